@@ -2,7 +2,7 @@
  * Makes the stacks in the log of a background process name source lines. It maps a stack when it is printed.
  * `Error.prepareStackTrace` would slow down runs without a crash, because Node.js reads the stack of each socket's error.
  */
-import type * as SourceLines from '../src/cluster/control/source-lines.ts';
+import type * as SourceLines from '../src/cluster/os/source-lines.ts';
 
 export function installStackHook(): void {
   const print = console.error.bind(console);

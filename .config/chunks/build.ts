@@ -38,7 +38,7 @@ export async function buildChunks(
     // The chunks come first, because a command may start at any moment.
     files: [
       ...files,
-      ['source-lines.cjs', await bundleCommonJs('../../src/cluster/control/source-lines.ts', {})],
+      ['source-lines.cjs', await bundleCommonJs('../../src/cluster/os/source-lines.ts', {})],
       ['stack-hook.js', await bundleStart('../stack-hook.ts', {})],
       ['loader.js', loader],
       ['cli.cjs', cli],

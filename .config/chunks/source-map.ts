@@ -1,4 +1,4 @@
-/** Writes the source map of a file of chunks, which `src/cluster/control/source-lines.ts` reads after an error. */
+/** Writes the source map of a file of chunks, which `src/cluster/os/source-lines.ts` reads after an error. */
 import { decode, encode, type SourceMapSegment } from '@jridgewell/sourcemap-codec';
 
 /** `line` is the first line of the chunk in the file, and `map` is esbuild's map of the chunk. */

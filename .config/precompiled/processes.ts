@@ -19,7 +19,7 @@ export const processes: readonly Precompiled[] = [
     deferred: [
       ...observers,
       'src/cluster/control/errors/error-table.ts',
-      'src/cluster/control/source-lines.ts',
+      'src/cluster/os/source-lines.ts',
       'src/cluster/servers/attached/attached-server.ts',
       'src/cluster/supervisor/baseline.ts',
       'src/cluster/supervisor/reset.ts',

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { readRecord } from '../../src/cluster/control/cluster-record.ts';
+import { readRecord } from '../../src/cluster/state/cluster-record.ts';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { runClients } from './clients.ts';

@@ -14,7 +14,7 @@ import {
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { isAlive, killIdentity, waitGone } from '../../src/cluster/control/process-identity.ts';
+import { isAlive, killIdentity, waitGone } from '../../src/cluster/os/process-identity.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { raw } from './raw.ts';

@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { identify, isAlive, killIdentity, waitGone } from '../../src/cluster/control/process-identity.ts';
+import { identify, isAlive, killIdentity, waitGone } from '../../src/cluster/os/process-identity.ts';
 import { tempDir } from '../support/until.ts';
 import { kept, refused } from './kept.ts';
 import { cluster, shell } from './replab.ts';

@@ -1,11 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { readRecord } from '../../src/cluster/control/cluster-record.ts';
-import {
-  isAlive,
-  killIdentity,
-  processStateOf,
-  waitGone,
-} from '../../src/cluster/control/process-identity.ts';
+import { readRecord } from '../../src/cluster/state/cluster-record.ts';
+import { isAlive, killIdentity, processStateOf, waitGone } from '../../src/cluster/os/process-identity.ts';
 import { until } from '../support/until.ts';
 import { cluster, shell } from './replab.ts';
 import { clusterDirIn, recordIn, identitiesIn } from './remains.ts';

@@ -9,7 +9,7 @@ import {
   killIdentity,
   waitGone,
   type ProcessIdentity,
-} from '../../src/cluster/control/process-identity.ts';
+} from '../../src/cluster/os/process-identity.ts';
 import { exitCodes } from '../../src/cluster/control/errors/exit-codes.ts';
 import { errorTable } from '../../src/cluster/control/errors/error-table.ts';
 import { tempDir, until } from '../support/until.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { drillCommand } from '../../src/app/commands/clusters/drill.ts';
 import { Cluster } from '../../src/app/library/index.ts';
 import type { DrillReport } from '../../src/app/programs/drill/result.ts';
-import { identify } from '../../src/cluster/control/process-identity.ts';
+import { identify } from '../../src/cluster/os/process-identity.ts';
 import { root } from '../support/root.ts';
 import { enterTempDir, tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';

@@ -6,7 +6,7 @@ import {
   isAlive,
   killIdentity,
   type ProcessIdentity,
-} from '../../src/cluster/control/process-identity.ts';
+} from '../../src/cluster/os/process-identity.ts';
 import { until } from '../support/until.ts';
 import { cluster, type Shell } from './replab.ts';
 

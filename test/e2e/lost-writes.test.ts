@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { identify, killIdentity } from '../../src/cluster/control/process-identity.ts';
+import { identify, killIdentity } from '../../src/cluster/os/process-identity.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';
 import { startLoad } from './running-load.ts';

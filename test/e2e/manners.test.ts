@@ -8,7 +8,7 @@ import { parseWords } from '../../src/app/cli/parse.ts';
 import type { Context } from '../../src/app/commands/command.ts';
 import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
 import { plain, type Style } from '../../src/lib/style.ts';
-import { killIdentity } from '../../src/cluster/control/process-identity.ts';
+import { killIdentity } from '../../src/cluster/os/process-identity.ts';
 import { enterTempDir, tempDir } from '../support/until.ts';
 import { createChoiceRng } from '../../src/lib/choice-rng.ts';
 import { changing } from '../app/commands/changing.ts';

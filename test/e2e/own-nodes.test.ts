@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { identify, isAlive } from '../../src/cluster/control/process-identity.ts';
+import { identify, isAlive } from '../../src/cluster/os/process-identity.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { tempDir, until } from '../support/until.ts';
 import { recordIn } from './remains.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { readRecord, type ClusterRecord } from '../../src/cluster/control/cluster-record.ts';
-import type { ProcessIdentity } from '../../src/cluster/control/process-identity.ts';
+import { readRecord, type ClusterRecord } from '../../src/cluster/state/cluster-record.ts';
+import type { ProcessIdentity } from '../../src/cluster/os/process-identity.ts';
 import type { Shell } from './replab.ts';
 
 /** The directory of a cluster, in the state directory of a shell. */

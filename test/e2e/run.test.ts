@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { identify } from '../../src/cluster/control/process-identity.ts';
+import { identify } from '../../src/cluster/os/process-identity.ts';
 import { openTerminal } from '../support/terminal.ts';
 import { tempDir, until } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../src/app/library/index.ts';
-import { identify } from '../../src/cluster/control/process-identity.ts';
+import { identify } from '../../src/cluster/os/process-identity.ts';
 import { enterTempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
 import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { identify } from '../../src/cluster/control/process-identity.ts';
+import { identify } from '../../src/cluster/os/process-identity.ts';
 import { installed } from '../support/installed.ts';
 import { tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { conditions } from '../../src/modes/conditions.ts';
 import { waitFor } from '../../src/cluster/client/wait-for.ts';
-import { growingPause } from '../../src/cluster/control/growing-pause.ts';
+import { growingPause } from '../../src/cluster/os/growing-pause.ts';
 import type { NodeObservation } from '../../src/cluster/supervisor/snapshot.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { epochOf, statusOf } from '../replication/single-leader/statuses.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import type { ClusterRecord } from '../../src/cluster/control/cluster-record.ts';
-import { paths } from '../../src/cluster/control/state-dir.ts';
+import type { ClusterRecord } from '../../src/cluster/state/cluster-record.ts';
+import { paths } from '../../src/cluster/state/state-dir.ts';
 import { asKeyChange, changesOf } from '../../src/replication/rows.ts';
 import { openStore } from '../../src/node/store/shard-store.ts';
 import { contents, digestOf, replay, wholeLog } from '../node/store/kit.ts';

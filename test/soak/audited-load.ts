@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ControlClient } from '../../src/cluster/control/client.ts';
-import { readRecord } from '../../src/cluster/control/cluster-record.ts';
-import { clusterDir } from '../../src/cluster/control/state-dir.ts';
+import { readRecord } from '../../src/cluster/state/cluster-record.ts';
+import { clusterDir } from '../../src/cluster/state/state-dir.ts';
 import { audit } from './audit.ts';
 import { connectTo } from './control.ts';
 import type { SoakShell } from './shell.ts';

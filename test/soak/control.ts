@@ -1,5 +1,5 @@
 import { connectControl, type ControlClient } from '../../src/cluster/control/client.ts';
-import { readRecord } from '../../src/cluster/control/cluster-record.ts';
+import { readRecord } from '../../src/cluster/state/cluster-record.ts';
 
 /** Asks the supervisor itself, not by `attach`: that would end what a dead one left, and the soak looks for it. */
 export async function connectTo(dir: string): Promise<ControlClient | null> {

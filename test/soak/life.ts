@@ -2,14 +2,14 @@ import { existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { type SingleLeaderSnapshot, withLeaders } from '../../src/modes/single-leader/client/view.ts';
 import type { ControlClient } from '../../src/cluster/control/client.ts';
-import { markOf, readRecord, type ClusterRecord } from '../../src/cluster/control/cluster-record.ts';
+import { markOf, readRecord, type ClusterRecord } from '../../src/cluster/state/cluster-record.ts';
 import {
   killIdentity,
   listMarked,
   waitGone,
   type ProcessIdentity,
-} from '../../src/cluster/control/process-identity.ts';
-import { clusterDir } from '../../src/cluster/control/state-dir.ts';
+} from '../../src/cluster/os/process-identity.ts';
+import { clusterDir } from '../../src/cluster/state/state-dir.ts';
 import type { Rng } from '../../src/lib/rng.ts';
 import { audit } from './audit.ts';
 import { disturb } from './disturb.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { identify, killIdentity } from '../../src/cluster/control/process-identity.ts';
+import { identify, killIdentity } from '../../src/cluster/os/process-identity.ts';
 import { root } from '../support/root.ts';
 
 export interface Ran {

@@ -1,5 +1,5 @@
 import { delimiter, dirname, join, relative } from 'node:path';
-import { isProgram } from '../../cluster/control/is-program.ts';
+import { isProgram } from '../../cluster/os/is-program.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { findLink, findNpxSpec, isOfProject, leadsTo } from './installed.ts';
 

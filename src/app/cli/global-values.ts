@@ -1,4 +1,4 @@
-import { saveNameFault } from '../../cluster/control/saved-results.ts';
+import { saveNameFault } from '../../cluster/state/saved-results.ts';
 import { parseDuration, waitable } from '../../lib/duration.ts';
 import type { AnyInput, Command } from '../commands/command.ts';
 import type { Globals } from './host.ts';

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
-import { onlyCluster } from '../../cluster/control/attach.ts';
+import { onlyCluster } from '../../cluster/state/attach.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { clusterDir } from '../../cluster/control/state-dir.ts';
-import { appendToCommandLog } from '../../cluster/control/command-log.ts';
+import { clusterDir } from '../../cluster/state/state-dir.ts';
+import { appendToCommandLog } from '../../cluster/state/command-log.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import type { Command } from '../commands/command.ts';

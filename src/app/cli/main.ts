@@ -1,7 +1,7 @@
 import { ReplabError, exitCodeOf, toReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
-import { ownFile } from '../../cluster/control/own-files.ts';
-import { mapStack } from '../../cluster/control/source-lines.ts';
+import { ownFile } from '../../cluster/os/own-files.ts';
+import { mapStack } from '../../cluster/os/source-lines.ts';
 import { plain } from '../../lib/style.ts';
 import { calledAs, calledElsewhere } from './called-as.ts';
 import type { Host } from './host.ts';
@@ -87,7 +87,7 @@ async function executeLine(): Promise<number> {
     },
     interrupts,
     stdin: async (limit, take) =>
-      (await import('../commands/shared/input.ts')).readStandardInput(limit, take),
+      (await import('../../cluster/user-files/input.ts')).readStandardInput(limit, take),
     progress: (enabled, isSparse) => createProgress(process.stderr, enabled, isSparse),
     show: (screen, output, signal) =>
       show(screen, { output, signal, onOpen: (close) => (closeScreen = close) }),

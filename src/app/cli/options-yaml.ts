@@ -1,6 +1,6 @@
 import { isMap, isScalar, isSeq } from 'yaml';
 import type { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { mistakeInYaml, readUserYaml } from '../../cluster/control/user-yaml.ts';
+import { mistakeInYaml, readUserYaml } from '../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 
 /** One value of an option in replab.yaml, as it would stand after its flag. */

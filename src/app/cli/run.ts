@@ -4,7 +4,7 @@ import { longestTimerMs } from '../../lib/duration.ts';
 import { defaultTimeoutMs } from './global-options.ts';
 import { advise, formatAdvice } from '../../lib/advice.ts';
 import { describeLimit } from '../../cluster/control/errors/facts.ts';
-import { within } from '../../cluster/control/poll.ts';
+import { within } from '../../cluster/os/poll.ts';
 
 export interface CommandRunOptions {
   readonly command: Command;

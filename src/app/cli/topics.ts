@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { ownFile } from '../../cluster/control/own-files.ts';
+import { ownFile } from '../../cluster/os/own-files.ts';
 import { findSpelled } from '../../lib/spelling.ts';
 
 /** A page of `docs/`. `replab help NAME` prints it. */

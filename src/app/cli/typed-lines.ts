@@ -1,6 +1,6 @@
 import { createInterface, type Interface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { decodeUserText, tooLarge } from '../../cluster/control/user-files.ts';
+import { decodeUserText, tooLarge } from '../../cluster/user-files/read.ts';
 import { takeWholeLines } from '../../lib/decode-file.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import type { TypedLines } from '../lab/aid.ts';

@@ -1,6 +1,6 @@
 import { table } from '../commands/shared/table.ts';
-import { summarizeClusters, type ClusterSummary } from '../../cluster/control/attach.ts';
-import { labRoots } from '../../cluster/control/lab-cluster.ts';
+import { summarizeClusters, type ClusterSummary } from '../../cluster/state/attach.ts';
+import { labRoots } from '../../cluster/state/lab-cluster.ts';
 import { fold } from '../../lib/fold.ts';
 import { count } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';

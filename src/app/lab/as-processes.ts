@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { Elsewhere, Invoked } from '../commands/command.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import type { Invoke } from './lab-run.ts';
-import { loadExeca } from '../../cluster/control/load-execa.ts';
+import { loadExeca } from '../../cluster/os/load-execa.ts';
 import { parseJson } from '../../lib/parse-json.ts';
 
 /**

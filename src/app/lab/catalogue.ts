@@ -1,6 +1,6 @@
 import { existsSync, lstatSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
-import { explainUnreadable, readUserFile } from '../../cluster/control/user-files.ts';
+import { explainUnreadable, readUserFile } from '../../cluster/user-files/read.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import {
   findLabFile,

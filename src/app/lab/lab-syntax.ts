@@ -1,6 +1,6 @@
 /** Reads the Markdown and YAML of a lab within the limit of nesting, because their parsers recurse. */
 import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
-import { findTooDeepYaml } from '../../cluster/control/user-yaml.ts';
+import { findTooDeepYaml } from '../../cluster/user-files/yaml.ts';
 import { describeDepth, inputLimits } from '../../lib/input-limits.ts';
 import { mistake } from './mistake.ts';
 

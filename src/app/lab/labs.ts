@@ -6,7 +6,7 @@ import { ReplabError, userFileError } from '../../cluster/control/errors/errors.
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/errors/exit-codes.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { exactDuration } from '../../lib/duration.ts';
-import { listLabDirs, removeLabDir } from '../../cluster/control/lab-dirs.ts';
+import { listLabDirs, removeLabDir } from '../../cluster/state/lab-dirs.ts';
 import type { LabAid } from './aid.ts';
 import { findLabOn, type Opened, openAll, openEach, openLab, wordFor } from './catalogue.ts';
 import { checkEach, checkLines } from './check-lines.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { delimiter, dirname, join } from 'node:path';
 import { describeError, ReplabError } from '../../cluster/control/errors/errors.ts';
-import { makePrivateDir } from '../../cluster/control/state-dir.ts';
+import { makePrivateDir } from '../../cluster/state/state-dir.ts';
 import { splitWords } from '../../lib/shell-words.ts';
 import type { Context } from '../commands/command.ts';
 import type { LabPlayer } from './lab-player.ts';

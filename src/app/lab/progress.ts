@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { makePrivateDir } from '../../cluster/control/state-dir.ts';
+import { makePrivateDir } from '../../cluster/state/state-dir.ts';
 import { isNewerFormat } from '../../lib/format-version.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { chaptersOf, labelOfLab, type Lab } from './lab.ts';

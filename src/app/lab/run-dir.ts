@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { labClusterName, labRunsDir, stateOfRun } from '../../cluster/control/lab-cluster.ts';
-import { labRunRecord } from '../../cluster/control/lab-dirs.ts';
-import { identify, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
+import { labClusterName, labRunsDir, stateOfRun } from '../../cluster/state/lab-cluster.ts';
+import { labRunRecord } from '../../cluster/state/lab-dirs.ts';
+import { identify, type ProcessIdentity } from '../../cluster/os/process-identity.ts';
 import { stateFileError } from '../../cluster/control/errors/errors.ts';
-import { listClusters, makePrivateDir, paths, removeTree } from '../../cluster/control/state-dir.ts';
+import { listClusters, makePrivateDir, paths, removeTree } from '../../cluster/state/state-dir.ts';
 import { copyRecording } from '../../cluster/recording/read-recording.ts';
 import type { Lab } from './lab.ts';
 

@@ -1,7 +1,7 @@
 /** Notes about input that looks like a lab, a part of one or an answer, and that replab leaves out. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { within } from '../../cluster/control/poll.ts';
+import { within } from '../../cluster/os/poll.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { findLabFile, isLab, labNames } from '../commands/shared/lab-names.ts';
 import type { LabAid, TypedLines } from './aid.ts';

@@ -1,7 +1,7 @@
 import type { StreamItem } from '../commands/command.ts';
 import type { Style } from '../../lib/style.ts';
 import { exitCodes, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
-import { within } from '../../cluster/control/poll.ts';
+import { within } from '../../cluster/os/poll.ts';
 import { foldLine } from '../../lib/fold.ts';
 import { shellLines } from '../../lib/shell-lines.ts';
 import type { LabAid, TypedLines } from './aid.ts';

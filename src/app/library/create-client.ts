@@ -8,7 +8,7 @@ import { resultAs, siblingsIn, valueIn } from '../../cluster/client/node-connect
 import { checkSqlScript } from '../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { endClientFact } from '../../cluster/control/unseen-clients.ts';
+import { endClientFact } from '../../cluster/state/unseen-clients.ts';
 import { createChoiceRng } from '../../lib/choice-rng.ts';
 import { waitable } from '../../lib/duration.ts';
 import { editVerbs, type ValueEdit } from '../../replication/edit.ts';

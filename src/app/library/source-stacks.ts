@@ -3,7 +3,7 @@
  * but here the user's program prints it.
  */
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { mapStack } from '../../cluster/control/source-lines.ts';
+import { mapStack } from '../../cluster/os/source-lines.ts';
 
 /** A `ReplabError` is no crash, or already names its line. */
 export function mapStackOf(error: unknown): void {

@@ -1,6 +1,6 @@
 import { watch, type FSWatcher } from 'node:fs';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
-import { paths } from '../../cluster/control/state-dir.ts';
+import { paths } from '../../cluster/state/state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { TrafficReader } from './motion/seen-traffic.ts';

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { diffShard, type ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import type { ListedConflict } from '../../cluster/client/listed-conflict.ts';
-import { manualHistory, paths } from '../../cluster/control/state-dir.ts';
+import { manualHistory, paths } from '../../cluster/state/state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { LostChange } from '../../model/lost-report.ts';
 import type { Snapshot } from '../../model/snapshot.ts';

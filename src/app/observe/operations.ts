@@ -1,9 +1,9 @@
-import { historiesOf, manualHistory, paths } from '../../cluster/control/state-dir.ts';
+import { historiesOf, manualHistory, paths } from '../../cluster/state/state-dir.ts';
 import { parseOrNull } from '../../cluster/recording/files.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { isFields } from '../../verify/history/events.ts';
 import { isList, type Value } from '../../verify/history/value.ts';
-import { readFileEnd, readFilePart } from '../../cluster/control/file-part.ts';
+import { readFileEnd, readFilePart } from '../../cluster/os/file-part.ts';
 import type { Dot } from '../../replication/version-vector.ts';
 import { parseClock } from '../../replication/context.ts';
 import type { SeenAnswer, SeenOperation } from './observation.ts';

@@ -1,6 +1,6 @@
 import type { ListedConflict } from '../../cluster/client/listed-conflict.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { manualHistory } from '../../cluster/state/state-dir.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import { shardCount } from '../../model/shard-view.ts';
 import { shardOf } from '../../replication/shard.ts';

@@ -7,7 +7,7 @@
  * directory of the cluster. With `now` after it, the reaper cleans up although it has watched no process.
  */
 import { createInterface } from 'node:readline';
-import { descendantsOf, killIdentity, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
+import { descendantsOf, killIdentity, type ProcessIdentity } from '../../cluster/os/process-identity.ts';
 
 const watched = new Map<number, ProcessIdentity>();
 
@@ -31,7 +31,7 @@ lines.on('close', () => {
 
 /** Most reapers never clean up, so they do not load this code. */
 async function cleanUp(dir: string): Promise<void> {
-  const read = (await import('../../cluster/control/cluster-record.ts')).readRecord(dir);
+  const read = (await import('../../cluster/state/cluster-record.ts')).readRecord(dir);
   if (read.type !== 'record') return;
   const { engine } = (await import('../../engines/engines.ts')).requireKind(read.record.spec);
   const { cleanUpServers } = await import('../../cluster/supervisor/clean-up-servers.ts');

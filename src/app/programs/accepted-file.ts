@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { Document, isMap, isScalar, isSeq, Scalar, YAMLSeq, type YAMLMap } from 'yaml';
 import type { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { replaceUserFile } from '../../cluster/control/user-file.ts';
-import { mistakeInYaml, readUserYaml, type UserYaml } from '../../cluster/control/user-yaml.ts';
+import { replaceUserFile } from '../../cluster/user-files/replace.ts';
+import { mistakeInYaml, readUserYaml, type UserYaml } from '../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 
 /** The names under which each section has the two fields that say what was tried. */

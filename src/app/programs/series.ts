@@ -1,6 +1,6 @@
 /** A series is a sweep or a drill: many trials of one program, spread over the clusters of `--jobs`. */
 import { resolve } from 'node:path';
-import { readRecord } from '../../cluster/control/cluster-record.ts';
+import { readRecord } from '../../cluster/state/cluster-record.ts';
 import {
   exitCodeOf,
   hasErrorCode,
@@ -10,8 +10,8 @@ import {
   usageError,
 } from '../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
-import { clusterDir } from '../../cluster/control/state-dir.ts';
-import { replaceUserFile } from '../../cluster/control/user-file.ts';
+import { clusterDir } from '../../cluster/state/state-dir.ts';
+import { replaceUserFile } from '../../cluster/user-files/replace.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../lib/await-all.ts';
 import type { PageRun } from '../page/page-data.ts';

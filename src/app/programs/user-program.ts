@@ -5,11 +5,11 @@ import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { isProgram } from '../../cluster/control/is-program.ts';
+import { isProgram } from '../../cluster/os/is-program.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
-import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
+import { parentDeathCommand } from '../../cluster/os/parent-death.ts';
 import { messageOf } from '../../lib/text.ts';
-import { ownFile } from '../../cluster/control/own-files.ts';
+import { ownFile } from '../../cluster/os/own-files.ts';
 import { guardedMark } from './processes/group-guard.ts';
 import { hasOwnGroup, ProgramTree, type ProgramScope } from './processes/program-tree.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import { formatEngineFlags } from '../../cluster/servers/engine-lists.ts';
 import { engines } from '../../engines/engines.ts';
 import { formatDuration, waitable } from '../../lib/duration.ts';

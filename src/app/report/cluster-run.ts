@@ -1,4 +1,4 @@
-import type { LoggedCommand } from '../../cluster/control/command-log.ts';
+import type { LoggedCommand } from '../../cluster/state/command-log.ts';
 import { requireKind } from '../../engines/engines.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { PageRun } from '../page/page-data.ts';

@@ -1,5 +1,5 @@
 import type { RecordedHistory } from '../../cluster/recording/recording.ts';
-import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { manualHistory } from '../../cluster/state/state-dir.ts';
 import { partsOf } from '../../verify/checkers/parts.ts';
 import { findUnwrittenRead } from '../../verify/checkers/provenance.ts';
 import { findStaleReads, hasApplied } from '../../verify/checkers/stale-reads.ts';

@@ -2,7 +2,7 @@ import type { RecordedHistory, Recording } from '../../cluster/recording/recordi
 import type { ModePage } from '../../replication/mode-page.ts';
 import type { CheckedClaim, CheckReport } from '../../verify/checkers/check-report.ts';
 import type { Operation } from '../../verify/history/operation.ts';
-import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { manualHistory } from '../../cluster/state/state-dir.ts';
 import { someOf } from '../../lib/text.ts';
 import { deadline } from '../../verify/checkers/checker.ts';
 import { findStaleReads, type StaleRead } from '../../verify/checkers/stale-reads.ts';

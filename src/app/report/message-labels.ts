@@ -1,4 +1,4 @@
-import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { manualHistory } from '../../cluster/state/state-dir.ts';
 import type { RecordedMessage } from '../../cluster/recording/recording.ts';
 import { precedes } from '../../verify/history/operation.ts';
 import { formatValue, registerValue, valuesIn } from '../../verify/history/value.ts';

@@ -12,7 +12,7 @@ import { clipText } from '../page/wording.ts';
 import { sayTimestamp, type ConflictPart } from './conflicts.ts';
 import { listDeletedKeys, listSteps, sayValue } from './plain-words.ts';
 import type { JudgedHistory } from './judge-histories.ts';
-import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { manualHistory } from '../../cluster/state/state-dir.ts';
 
 /** An operation on the time axis of its recording, with the findings about it. */
 export interface TimedOperation extends Pick<PageOperation, 'fromMs' | 'toMs' | 'kind' | 'loss'> {

@@ -1,4 +1,4 @@
-import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { manualHistory } from '../../cluster/state/state-dir.ts';
 import type { RecordedMessage } from '../../cluster/recording/recording.ts';
 import { joinWithAnd, beginSentence } from '../../lib/text.ts';
 import { describeEvent } from '../../model/event-sentences/describe-event.ts';

@@ -1,4 +1,4 @@
-import type { LoggedCommand } from '../../cluster/control/command-log.ts';
+import type { LoggedCommand } from '../../cluster/state/command-log.ts';
 import { escapeControls, escapeInLines } from '../../lib/controls.ts';
 import { quoteLiterally, toOctalBytes } from '../../lib/shell-words.ts';
 

@@ -1,5 +1,5 @@
 import { ReplabError } from '../control/errors/errors.ts';
-import { pollUntil } from '../control/poll.ts';
+import { pollUntil } from '../os/poll.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 
 const firstPauseMs = 25;

@@ -1,4 +1,4 @@
-import { readRecord } from '../control/cluster-record.ts';
+import { readRecord } from '../state/cluster-record.ts';
 import { createAxisClock } from '../../node/process/recording/axis.ts';
 
 /** The clock of the recording of the cluster in `dir`, in ms. */

@@ -1,12 +1,12 @@
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import { attach, helloMs, onlyCluster } from '../control/attach.ts';
-import { readRecord } from '../control/cluster-record.ts';
+import { attach, helloMs, onlyCluster } from '../state/attach.ts';
+import { readRecord } from '../state/cluster-record.ts';
 import type { RequestOptions } from '../control/client.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Method, Methods } from '../control/message.ts';
-import { stateRoot } from '../control/state-dir.ts';
-import type { Attachment } from '../control/attachment.ts';
+import { stateRoot } from '../state/state-dir.ts';
+import type { Attachment } from '../state/attachment.ts';
 import type { ClientKind } from './client-rules.ts';
 
 /** The connection to a cluster that is up. */

@@ -13,10 +13,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { readRecord } from '../control/cluster-record.ts';
+import { readRecord } from '../state/cluster-record.ts';
 import { errorTable } from '../control/errors/error-table.ts';
 import { ReplabError, stateFileError } from '../control/errors/errors.ts';
-import { makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
+import { makePrivateDir, manualHistory, paths } from '../state/state-dir.ts';
 import type { Header } from '../../verify/history/operation.ts';
 import { registerValue, type Value } from '../../verify/history/value.ts';
 import type { NodeId } from '../../replication/node-id.ts';

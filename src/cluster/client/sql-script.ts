@@ -2,7 +2,7 @@
 import { inputLimits } from '../../lib/input-limits.ts';
 import { findInvisible } from '../../lib/pasted.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { tooDeep } from '../control/user-files.ts';
+import { tooDeep } from '../user-files/read.ts';
 import type { SqlDialect } from '../servers/kind.ts';
 import { SqlLexer } from '../../lib/sql/lexer.ts';
 import { sqliteGrammar } from '../../lib/sql/sqlite.ts';

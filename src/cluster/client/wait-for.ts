@@ -1,7 +1,7 @@
 import { waitable } from '../../lib/duration.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { growingPause } from '../control/growing-pause.ts';
-import { pollUntil, within } from '../control/poll.ts';
+import { growingPause } from '../os/growing-pause.ts';
+import { pollUntil, within } from '../os/poll.ts';
 
 export interface WaitResult<Reason> {
   readonly snapshot: Snapshot;

@@ -38,6 +38,9 @@ export const promotionWays = ['failover', 'switchover'] as const;
 
 export const diskActions = ['save', 'restore'] as const;
 
+/** Valid names for copies of disks. They become names of files. */
+export const copyNamePattern = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
+
 /** The result of every request that changes something: whether it did, and the number of its event. */
 export interface Changed {
   readonly changed: boolean;

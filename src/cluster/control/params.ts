@@ -1,6 +1,12 @@
 import * as v from 'valibot';
-import { diskActions, nodeActions, promotionWays, type Method, type Methods } from './message.ts';
-import { copyNamePattern } from './state-dir.ts';
+import {
+  copyNamePattern,
+  diskActions,
+  nodeActions,
+  promotionWays,
+  type Method,
+  type Methods,
+} from './message.ts';
 import { longestForMs } from '../../lib/duration.ts';
 import {
   findWrongField,

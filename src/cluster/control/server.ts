@@ -8,7 +8,7 @@ import { createLineReader, encodeLine } from './framing.ts';
 import type { ControlReply, Method, Methods } from './message.ts';
 import { isParamsOf } from './params.ts';
 import { jsonInteger } from './json-schemas.ts';
-import { within } from './poll.ts';
+import { within } from '../os/poll.ts';
 
 /** The second argument of a handler. */
 export interface MethodCall<M extends Method> {

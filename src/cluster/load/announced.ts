@@ -2,10 +2,10 @@ import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { ReplabError, toReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import type { Facts } from '../control/message.ts';
-import { paths } from '../control/state-dir.ts';
+import { paths } from '../state/state-dir.ts';
 import type { LoadReport } from './report.ts';
 import { runLoad, type LoadRunOptions } from './run.ts';
-import { replaceJsonFile } from '../control/cluster-record.ts';
+import { replaceJsonFile } from '../state/cluster-record.ts';
 
 /** A load's document, as it is kept beside its history. */
 export interface LoadDocument extends LoadReport {

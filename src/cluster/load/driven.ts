@@ -18,7 +18,7 @@ import { workloads, type WorkloadName } from '../../verify/workloads/workloads.t
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { keyRulesOf } from '../client/mode-rules.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import { manualHistory, paths } from '../control/state-dir.ts';
+import { manualHistory, paths } from '../state/state-dir.ts';
 import { ownKeyPrefix } from '../servers/attached/attachment.ts';
 import { createActor, type Actor, type ActorOptions } from './actor.ts';
 import { FinalAsker, type Ending } from './asked-finals.ts';

@@ -4,7 +4,7 @@ import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { keyRulesOf } from '../client/mode-rules.ts';
 import { type ReplabError, toReplabError } from '../control/errors/errors.ts';
 import { loadLimits, type LoadPlan } from '../control/load-plan.ts';
-import { paths } from '../control/state-dir.ts';
+import { paths } from '../state/state-dir.ts';
 import type { Header, History, Operation } from '../../verify/history/operation.ts';
 import type { Actor } from './actor.ts';
 import { findAnomalies } from './anomalies.ts';

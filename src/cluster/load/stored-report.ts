@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isNewerFormat } from '../../lib/format-version.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { paths } from '../control/state-dir.ts';
+import { paths } from '../state/state-dir.ts';
 import type { LoadDocument } from './announced.ts';
 import { tryOr } from '../../lib/try-or.ts';
 

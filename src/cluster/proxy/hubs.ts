@@ -7,7 +7,7 @@ import { createLink, isLinkHeld, type Link, type LinkDependencies } from './link
 import type { ProxyMethods } from './message.ts';
 import { findSocketOwner, type ProcessRoots } from './process-sockets.ts';
 import { resetSocket } from './socket.ts';
-import { parseSourceAddress } from '../control/source-address.ts';
+import { parseSourceAddress } from '../os/source-address.ts';
 
 interface HubOptions extends Pick<LinkDependencies, 'counts'> {
   readonly service: string;

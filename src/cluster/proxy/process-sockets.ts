@@ -1,8 +1,8 @@
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { loadExeca } from '../control/load-execa.ts';
-import { listPids, readProcStat } from '../control/process-identity.ts';
+import { loadExeca } from '../os/load-execa.ts';
+import { listPids, readProcStat } from '../os/process-identity.ts';
 
 /** One end of a TCP connection. */
 export interface PortPair {

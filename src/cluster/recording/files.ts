@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { decodeFile } from '../../lib/decode-file.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
-import { paths } from '../control/state-dir.ts';
+import { paths } from '../state/state-dir.ts';
 import { listJournals, type JournalFile } from '../../node/process/recording/journal.ts';
 import { tryOr } from '../../lib/try-or.ts';
 

@@ -10,8 +10,8 @@ import {
 import type { MessageNotes } from '../../replication/message-notes.ts';
 import { findMode } from '../../replication/modes.ts';
 import { isNodeName, type NodeId } from '../../replication/node-id.ts';
-import { readRecord } from '../control/cluster-record.ts';
-import { readFileEnd } from '../control/file-part.ts';
+import { readRecord } from '../state/cluster-record.ts';
+import { readFileEnd } from '../os/file-part.ts';
 import { findJournals, splitLines } from './files.ts';
 import { isFollowed, listTraffic, findEndMs, type NodeTraffic, type PassingMessage } from './traffic.ts';
 

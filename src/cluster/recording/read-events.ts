@@ -1,5 +1,5 @@
 import { readEvent, isStoredEvent, type ClusterEvent } from '../../model/event.ts';
-import { paths } from '../control/state-dir.ts';
+import { paths } from '../state/state-dir.ts';
 import { count } from '../../lib/text.ts';
 import { parseOrNull, readWholeLines } from './files.ts';
 

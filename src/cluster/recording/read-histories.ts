@@ -1,5 +1,5 @@
 import { join, parse } from 'node:path';
-import { manualHistory, paths } from '../control/state-dir.ts';
+import { manualHistory, paths } from '../state/state-dir.ts';
 import { HistoryMistake } from '../../verify/history/mistake.ts';
 import { readHistory } from '../../verify/history/read-history.ts';
 import { listNames, parseOrNull, readTextOrNull } from './files.ts';

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { SnapshotLine } from '../control/recording-facts.ts';
+import type { SnapshotLine } from '../state/recording-facts.ts';
 import { applyDelta, findDelta } from '../../lib/json-delta.ts';
 import type { JournalFile } from '../../node/process/recording/journal.ts';
 import { formatAxisTime, parseOrNull, readWholeLines } from './files.ts';

@@ -1,14 +1,14 @@
 /** Adds and removes the servers in replab's cache. downloads.ts explains the folder. */
 import { mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { lockFile, type DirLock } from '../control/dir-lock.ts';
+import { lockFile, type DirLock } from '../state/dir-lock.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { isProgram } from '../control/is-program.ts';
-import { pollUntil } from '../control/poll.ts';
-import { randomHex } from '../control/random-hex.ts';
-import { removeTree } from '../control/state-dir.ts';
-import { whyRootUnsafe } from '../control/trust.ts';
-import { openCacheDir } from './cache-root.ts';
+import { isProgram } from '../os/is-program.ts';
+import { pollUntil } from '../os/poll.ts';
+import { randomHex } from '../os/random-hex.ts';
+import { removeTree } from '../state/state-dir.ts';
+import { whyRootUnsafe } from '../state/trust.ts';
+import { openCacheDir } from '../state/cache-root.ts';
 import { createEnvironment, requireInstaller, type DownloadWatch } from './conda.ts';
 import { findDownloadsDir, listDownloads, type Download } from './downloads.ts';
 import type { Database, Installation } from './kind.ts';

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { describeBytes } from '../../lib/size.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { isProgram } from '../control/is-program.ts';
+import { isProgram } from '../os/is-program.ts';
 import type { Product } from './kind.ts';
 
 export interface DownloadWatch {

@@ -6,8 +6,8 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryOr } from '../../lib/try-or.ts';
-import { whyRootUnsafe } from '../control/trust.ts';
-import { findCacheRoot } from './cache-root.ts';
+import { whyRootUnsafe } from '../state/trust.ts';
+import { findCacheRoot } from '../state/cache-root.ts';
 import { compareVersions } from './server-choice.ts';
 
 export interface Download {

@@ -6,7 +6,7 @@ import type { Op, Outcome, Request, Result } from '../../replication/request.ts'
 import type { Revision } from '../../replication/revisions.ts';
 import type { LogPoint } from '../../replication/log-point.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
-import type { Endpoint } from '../control/attachment.ts';
+import type { Endpoint } from '../state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
 
 /** Connects and logs in. Rejects if that fails or `signal` aborts; no operation was sent then. It writes nothing. */

@@ -1,6 +1,6 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve as resolvePath } from 'node:path';
-import { isProgram } from '../control/is-program.ts';
+import { isProgram } from '../os/is-program.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { Installation } from './kind.ts';
 import { compareVersions } from './server-choice.ts';

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { tryOr } from '../../lib/try-or.ts';
-import { whyNotPrivate } from '../control/trust.ts';
-import { findCacheRoot, openCacheDir } from './cache-root.ts';
+import { whyNotPrivate } from '../state/trust.ts';
+import { findCacheRoot, openCacheDir } from '../state/cache-root.ts';
 import type { DirImage } from './dir-image.ts';
 
 /** The drafts of killed processes count too, so they leave in their turn. */

@@ -1,7 +1,7 @@
 /** Finds the installations of a database: those of the system first, and then those of `engines install`. */
 import { realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isProgram } from '../control/is-program.ts';
+import { isProgram } from '../os/is-program.ts';
 import { listDownloads } from './downloads.ts';
 import { listPrograms, listVersionedDirs, readEnginePath } from './find-program.ts';
 import type { Database, Installation } from './kind.ts';

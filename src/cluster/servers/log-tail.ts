@@ -1,6 +1,6 @@
 import { tryOr } from '../../lib/try-or.ts';
-import { findFirstSourceLine } from '../control/source-lines.ts';
-import { readFileEnd, readFilePart } from '../control/file-part.ts';
+import { findFirstSourceLine } from '../os/source-lines.ts';
+import { readFileEnd, readFilePart } from '../os/file-part.ts';
 
 const tailBytes = 4096;
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { ClusterRecord } from '../control/cluster-record.ts';
+import type { ClusterRecord } from '../state/cluster-record.ts';
 import type { ServerEngine } from './server-engine.ts';
-import type { Endpoint } from '../control/attachment.ts';
+import type { Endpoint } from '../state/attachment.ts';
 
 /**
  * The way to a server of a cluster at `address` (`127.0.0.1:41001`). Users copy the password into their programs, so it

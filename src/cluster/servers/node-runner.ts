@@ -1,4 +1,4 @@
-import type { ProcessIdentity, ProcessState } from '../control/process-identity.ts';
+import type { ProcessIdentity, ProcessState } from '../os/process-identity.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
 import type { MemberAddresses, NodeInit, NodeReport } from '../../node/process/ipc.ts';
 import type { ConditionHits } from '../../faults/machine.ts';

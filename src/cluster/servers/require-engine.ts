@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../../model/spec.ts';
-import type { ClusterRecord } from '../control/cluster-record.ts';
+import type { ClusterRecord } from '../state/cluster-record.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { isProgram } from '../control/is-program.ts';
+import { isProgram } from '../os/is-program.ts';
 import { readEnginePath } from './find-program.ts';
 import { chooseInstallation } from './installations.ts';
 import type { Database, Installation, EngineMode, Engine } from './kind.ts';

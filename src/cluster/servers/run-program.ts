@@ -8,7 +8,7 @@ import {
   killIdentity,
   markVariable,
   type ProcessIdentity,
-} from '../control/process-identity.ts';
+} from '../os/process-identity.ts';
 import type { RunOptions } from './server.ts';
 import { buildEngineEnv } from './find-program.ts';
 

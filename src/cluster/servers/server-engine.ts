@@ -3,7 +3,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import type { UrlReader } from './urls/url-parts.ts';
 import type { OpenDriver } from './driver.ts';
 import type { ServerRecipe } from './server.ts';
-import type { Endpoint } from '../control/attachment.ts';
+import type { Endpoint } from '../state/attachment.ts';
 import type { Engine, Database, EngineMode } from './kind.ts';
 
 /**

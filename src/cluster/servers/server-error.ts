@@ -1,5 +1,5 @@
 import { hideLogin } from './attached/attachment.ts';
-import type { Endpoint } from '../control/attachment.ts';
+import type { Endpoint } from '../state/attachment.ts';
 import { connectionEndings } from './unanswered.ts';
 
 const socketFailure = /\bE(?:CONN(?:REFUSED|RESET|ABORTED)|PIPE|TIMEDOUT|(?:HOST|NET)UNREACH)\b/;

@@ -1,10 +1,10 @@
 import type { ReplicaStatus } from '../../replication/protocol.ts';
-import type { Endpoint } from '../control/attachment.ts';
+import type { Endpoint } from '../state/attachment.ts';
 import { quoteServerError } from './server-error.ts';
 import type { ServerControl, ServerDigest } from './server.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { messageOf } from '../../lib/text.ts';
-import { within } from '../control/poll.ts';
+import { within } from '../os/poll.ts';
 
 /** A digest may take this share of the time of a server. A slower one is computed less often. */
 const digestShare = 0.05;

@@ -6,7 +6,7 @@ import { zeroPosition } from '../../replication/position.ts';
 import type { OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { startPause } from '../control/growing-pause.ts';
+import { startPause } from '../os/growing-pause.ts';
 import {
   descendantsOf,
   identify,
@@ -15,7 +15,7 @@ import {
   waitGone,
   type ProcessIdentity,
   type ProcessState,
-} from '../control/process-identity.ts';
+} from '../os/process-identity.ts';
 import {
   BootError,
   type NodeExit,
@@ -25,10 +25,10 @@ import {
   type ProbeReport,
 } from './node-runner.ts';
 import { lastWords } from './log-tail.ts';
-import { parentDeathCommand } from './parent-death.ts';
-import { continueTree, stopTree } from './process-tree.ts';
-import type { Endpoint } from '../control/attachment.ts';
-import { pollUntil, within } from '../control/poll.ts';
+import { parentDeathCommand } from '../os/parent-death.ts';
+import { continueTree, stopTree } from '../os/process-tree.ts';
+import type { Endpoint } from '../state/attachment.ts';
+import { pollUntil, within } from '../os/poll.ts';
 import type { Installation } from './kind.ts';
 import { reservePorts } from './reserve-ports.ts';
 import { buildServerEnv, killTree, runProgram } from './run-program.ts';

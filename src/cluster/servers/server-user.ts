@@ -1,5 +1,5 @@
 import { ReplabError } from '../control/errors/errors.ts';
-import { parentDeathCommand } from './parent-death.ts';
+import { parentDeathCommand } from '../os/parent-death.ts';
 import type { ServerRecipe } from './server.ts';
 import { runProgram } from './run-program.ts';
 

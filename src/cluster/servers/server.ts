@@ -2,7 +2,7 @@ import type { Durability, ServerConfig } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions, ReplicaStatus } from '../../replication/protocol.ts';
 import type { EmitEvent } from '../../replication/events/event.ts';
-import type { Endpoint } from '../control/attachment.ts';
+import type { Endpoint } from '../state/attachment.ts';
 import type { Installation } from './kind.ts';
 import type { BaselineControl } from './baseline-control.ts';
 import type { ServerPace } from './lagging.ts';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { createSecureContext, getCACertificates, type ConnectionOptions, type SecureContext } from 'node:tls';
-import type { TlsSettings } from '../control/attachment.ts';
+import type { TlsSettings } from '../state/attachment.ts';
 
 /** A context parses all certificates of the system, which is too slow for each connection. */
 const contexts = new Map<string, SecureContext>();

@@ -7,7 +7,7 @@ import { AttachedServer } from '../servers/attached/attached-server.ts';
 import { viewAttachedServer } from '../servers/attached/attachment.ts';
 import { requireWritePermission } from '../servers/attached/guard.ts';
 import { nothingSynced, type NodeRunner } from '../servers/node-runner.ts';
-import type { Attachment } from '../control/attachment.ts';
+import type { Attachment } from '../state/attachment.ts';
 import type { ServerRecipe, ServerView } from '../servers/server.ts';
 import type { ModeDescriptor } from '../../replication/mode.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods } from '../control/message.ts';
-import { within } from '../control/poll.ts';
-import { makePrivateDir, manualHistory, paths, removeTree } from '../control/state-dir.ts';
+import { within } from '../os/poll.ts';
+import { makePrivateDir, manualHistory, paths, removeTree } from '../state/state-dir.ts';
 import type { BaselineControl } from '../servers/baseline-control.ts';
 import { toDiskError } from '../servers/disk-failure.ts';
 import type { RunningCluster } from './cluster.ts';

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { formatLatency } from '../../model/latency.ts';
 import { formatRegions } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import { recordOrThrow } from '../control/attach.ts';
+import { recordOrThrow } from '../state/attach.ts';
 import {
   lineFormats,
   newIncarnation,
@@ -13,11 +13,11 @@ import {
   recordSchema,
   type ClusterRecord,
   type ReadRecord,
-} from '../control/cluster-record.ts';
-import type { DirLock } from '../control/dir-lock.ts';
+} from '../state/cluster-record.ts';
+import type { DirLock } from '../state/dir-lock.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { identify } from '../control/process-identity.ts';
-import { endProcesses, lockCluster } from '../control/leftovers.ts';
+import { identify } from '../os/process-identity.ts';
+import { endProcesses, lockCluster } from '../state/leftovers.ts';
 import {
   chooseSocketPath,
   finishRemoval,
@@ -26,7 +26,7 @@ import {
   paths,
   refuseForeignDirectory,
   removeClusterDir,
-} from '../control/state-dir.ts';
+} from '../state/state-dir.ts';
 import { assert } from '../../lib/assert.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { renewKeptOptions } from '../../replication/check-options.ts';
@@ -36,7 +36,7 @@ import { openRecordFile, type RecordFile } from './record-file.ts';
 import { continueAxis } from './recording-axis.ts';
 import { cleanUpServers } from './clean-up-servers.ts';
 import { completeSpec } from './spec.ts';
-import type { Attachment } from '../control/attachment.ts';
+import type { Attachment } from '../state/attachment.ts';
 import { migrateCluster, type MigrationWatch } from './migrate-cluster.ts';
 import { keepKnownOptions } from './attached.ts';
 import type { SupervisorKind } from './supervisor-kind.ts';

@@ -1,6 +1,6 @@
-import type { ClusterRecord } from '../control/cluster-record.ts';
-import { endProcesses } from '../control/leftovers.ts';
-import { paths } from '../control/state-dir.ts';
+import type { ClusterRecord } from '../state/cluster-record.ts';
+import { endProcesses } from '../state/leftovers.ts';
+import { paths } from '../state/state-dir.ts';
 import type { EngineHosting } from './supervisor-kind.ts';
 
 /** Ends the processes of a cluster whose supervisor has died, and removes what its servers left, such as shared memory. */

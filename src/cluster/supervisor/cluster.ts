@@ -1,8 +1,8 @@
 import { regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { AddressChoice } from '../../model/address.ts';
-import { markOf } from '../control/cluster-record.ts';
-import { paths } from '../control/state-dir.ts';
+import { markOf } from '../state/cluster-record.ts';
+import { paths } from '../state/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import { storeOwnerOf } from '../../node/process/store-owner.ts';

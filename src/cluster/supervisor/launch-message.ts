@@ -2,7 +2,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { Facts } from '../control/message.ts';
 import type { Installation } from '../servers/kind.ts';
-import type { Attachment } from '../control/attachment.ts';
+import type { Attachment } from '../state/attachment.ts';
 import type { AddressChoice } from '../../model/address.ts';
 
 /**

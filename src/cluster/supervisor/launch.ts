@@ -5,19 +5,19 @@ import { dirname } from 'node:path';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { connectControl, type ControlClient } from '../control/client.ts';
-import { readRecord, type ReadRecord } from '../control/cluster-record.ts';
+import { readRecord, type ReadRecord } from '../state/cluster-record.ts';
 import { errorFromWire, ReplabError } from '../control/errors/errors.ts';
-import { keepCluster, removeCluster } from '../control/leftovers.ts';
-import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../control/state-dir.ts';
-import { entryFile } from '../control/entries.ts';
+import { keepCluster, removeCluster } from '../state/leftovers.ts';
+import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../state/state-dir.ts';
+import { entryFile } from '../os/entries.ts';
 import { lastWords } from '../servers/log-tail.ts';
 import { releaseMessage, type FromSupervisor, type ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
 import type { Installation } from '../servers/kind.ts';
 import { buildSupervisorEnv } from './supervisor-env.ts';
-import type { Attachment } from '../control/attachment.ts';
+import type { Attachment } from '../state/attachment.ts';
 import type { AddressChoice } from '../../model/address.ts';
-import { within } from '../control/poll.ts';
+import { within } from '../os/poll.ts';
 
 /** After a failed start the supervisor has this long to end its processes. Then they are all killed. */
 const orderlyMs = 1000;

@@ -1,11 +1,11 @@
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
-import { endProcesses } from '../control/leftovers.ts';
-import { removeClusterDir } from '../control/state-dir.ts';
+import { endProcesses } from '../state/leftovers.ts';
+import { removeClusterDir } from '../state/state-dir.ts';
 import { count } from '../../lib/text.ts';
 import type { ClusterReport } from '../../replication/observer.ts';
-import { growingPause } from '../control/growing-pause.ts';
-import { pollUntil } from '../control/poll.ts';
+import { growingPause } from '../os/growing-pause.ts';
+import { pollUntil } from '../os/poll.ts';
 import type { RunningCluster } from './cluster.ts';
 import { judgeRound } from './status.ts';
 import { verifyLinks } from './verify-links.ts';

@@ -4,11 +4,11 @@ import { dirname } from 'node:path';
 import { errorFromWire, ReplabError } from '../control/errors/errors.ts';
 import type { FromLoad, ToLoad } from '../control/load-message.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import { identify, markVariable, type ProcessIdentity } from '../control/process-identity.ts';
-import { paths } from '../control/state-dir.ts';
-import { entryFile } from '../control/entries.ts';
+import { identify, markVariable, type ProcessIdentity } from '../os/process-identity.ts';
+import { paths } from '../state/state-dir.ts';
+import { entryFile } from '../os/entries.ts';
 import { lastWords } from '../servers/log-tail.ts';
-import { parentDeathCommand } from '../servers/parent-death.ts';
+import { parentDeathCommand } from '../os/parent-death.ts';
 
 /** The process of a load in the background. */
 export interface LoadProcess {

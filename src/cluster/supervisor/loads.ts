@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Changed, Facts, Methods } from '../control/message.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import { within } from '../control/poll.ts';
-import { makePrivateDir, paths } from '../control/state-dir.ts';
+import { within } from '../os/poll.ts';
+import { makePrivateDir, paths } from '../state/state-dir.ts';
 import { startLoadProcess, type LoadProcess } from './load-process.ts';
 import type { RunningCluster } from './cluster.ts';
 

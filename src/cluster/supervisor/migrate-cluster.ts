@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
-import { writeRecord, type ClusterRecord } from '../control/cluster-record.ts';
+import { writeRecord, type ClusterRecord } from '../state/cluster-record.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { paths, savedDisksOf } from '../control/state-dir.ts';
+import { paths, savedDisksOf } from '../state/state-dir.ts';
 import { toDiskError } from '../servers/disk-failure.ts';
 import type { DiskMigration, EngineHosting } from './supervisor-kind.ts';
 import { findNewerObserverFormat } from './observer-file.ts';

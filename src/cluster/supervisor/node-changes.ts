@@ -7,7 +7,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import { ReplabError, usageError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
-import { makePrivateDir, paths } from '../control/state-dir.ts';
+import { makePrivateDir, paths } from '../state/state-dir.ts';
 import type { RunningCluster } from './cluster.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
 import { removeNodeHome } from './node-disk.ts';

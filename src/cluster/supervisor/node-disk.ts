@@ -2,7 +2,7 @@ import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Durability } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { paths, savedDisksOf } from '../control/state-dir.ts';
+import { paths, savedDisksOf } from '../state/state-dir.ts';
 import { nothingSynced, type LostUnsynced, type NodeProcess, type Synced } from '../servers/node-runner.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import { diskOf, incarnationOf, noDisk, type DiskId, type NodeId } from '../../replication/node-id.ts';

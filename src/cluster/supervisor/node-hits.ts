@@ -1,5 +1,5 @@
 import type { HitView } from '../../model/snapshot.ts';
-import type { ProcessIdentity } from '../control/process-identity.ts';
+import type { ProcessIdentity } from '../os/process-identity.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 
 const noProcess = 'supervisor';

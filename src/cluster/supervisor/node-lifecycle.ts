@@ -5,7 +5,7 @@ import type { EventFields, EventName, Exact } from '../../replication/events/eve
 import type { NodeDisk } from './node-disk.ts';
 import { unchanged, whyNotBooted, type Acted, type NodeDependencies } from './node-dependencies.ts';
 import type { SerialQueue } from '../../lib/serial-queue.ts';
-import { within } from '../control/poll.ts';
+import { within } from '../os/poll.ts';
 
 /** A node has this long to finish its turn and close its store. */
 const haltMs = 5000;

@@ -1,7 +1,7 @@
 import type { NodeState } from '../../replication/observer.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { LostUnsynced, NodeProcess, NodeReady } from '../servers/node-runner.ts';
-import type { ProcessIdentity } from '../control/process-identity.ts';
+import type { ProcessIdentity } from '../os/process-identity.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import { diskName, type DiskId, type NodeId } from '../../replication/node-id.ts';

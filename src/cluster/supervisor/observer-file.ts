@@ -1,5 +1,5 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { paths } from '../control/state-dir.ts';
+import { paths } from '../state/state-dir.ts';
 import { isNewerFormat } from '../../lib/format-version.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { RunningCluster } from './cluster.ts';

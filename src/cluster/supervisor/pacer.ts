@@ -4,7 +4,7 @@ import { findLag, isLag } from '../../faults/lag.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { FaultView } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { pollUntil } from '../control/poll.ts';
+import { pollUntil } from '../os/poll.ts';
 import type { FaultsSet } from '../proxy/message.ts';
 import { delaysHeartbeats, endlessMs, type Lagging, type ServerPace } from '../servers/lagging.ts';
 import type { RunningCluster } from './cluster.ts';

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { identify, type ProcessIdentity } from '../control/process-identity.ts';
-import { entryFile } from '../control/entries.ts';
-import { parentDeathCommand } from '../servers/parent-death.ts';
+import { identify, type ProcessIdentity } from '../os/process-identity.ts';
+import { entryFile } from '../os/entries.ts';
+import { parentDeathCommand } from '../os/parent-death.ts';
 import type { RecordFile } from './record-file.ts';
 import type { EngineHosting } from './supervisor-kind.ts';
 

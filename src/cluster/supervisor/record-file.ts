@@ -1,8 +1,8 @@
 import { setImmediate as immediate } from 'node:timers/promises';
-import { writeRecord, type ClusterRecord } from '../control/cluster-record.ts';
-import type { DirLock } from '../control/dir-lock.ts';
+import { writeRecord, type ClusterRecord } from '../state/cluster-record.ts';
+import type { DirLock } from '../state/dir-lock.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { ProcessIdentity } from '../control/process-identity.ts';
+import type { ProcessIdentity } from '../os/process-identity.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 
 /** The record of the cluster, in memory and on disk. When `change` returns, the change is on disk. */

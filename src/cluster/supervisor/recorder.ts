@@ -1,6 +1,6 @@
 import type { LinkView, Snapshot } from '../../model/snapshot.ts';
-import { snapshotJournal, type SnapshotLine } from '../control/recording-facts.ts';
-import { makePrivateDir, paths } from '../control/state-dir.ts';
+import { snapshotJournal, type SnapshotLine } from '../state/recording-facts.ts';
+import { makePrivateDir, paths } from '../state/state-dir.ts';
 import { applyDelta, findDelta } from '../../lib/json-delta.ts';
 import { createAxisClock, roundRecordingTime } from '../../node/process/recording/axis.ts';
 import { LineJournal, type RecordingTarget } from '../../node/process/recording/journal.ts';

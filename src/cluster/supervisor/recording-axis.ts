@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { RecordingFacts } from '../control/recording-facts.ts';
-import { manualHistory, paths } from '../control/state-dir.ts';
+import type { RecordingFacts } from '../state/recording-facts.ts';
+import { manualHistory, paths } from '../state/state-dir.ts';
 import { readMachineMs } from '../../node/process/recording/axis.ts';
 import { readLastAxisMs } from './event-log.ts';
 import { tryOr } from '../../lib/try-or.ts';

@@ -1,10 +1,10 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { newIncarnation, type BaselineRecord } from '../control/cluster-record.ts';
+import { newIncarnation, type BaselineRecord } from '../state/cluster-record.ts';
 import { summarizeError, ReplabError, toReplabError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
-import { forgetUsers, makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
+import { forgetUsers, makePrivateDir, manualHistory, paths } from '../state/state-dir.ts';
 import { diskName } from '../../replication/node-id.ts';
 import type { RunningCluster } from './cluster.ts';
 import { catchUp } from './lifecycle.ts';

@@ -17,7 +17,7 @@ import type { ManagedNode } from './node.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Engine } from '../servers/kind.ts';
-import type { ClusterRecord } from '../control/cluster-record.ts';
+import type { ClusterRecord } from '../state/cluster-record.ts';
 import type { RunningCluster } from './cluster.ts';
 import { reserveHubPort } from '../servers/reserve-ports.ts';
 

@@ -3,7 +3,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
 import { buildEndpoint } from '../servers/login.ts';
 import type { Installation } from '../servers/kind.ts';
-import type { ClusterRecord } from '../control/cluster-record.ts';
+import type { ClusterRecord } from '../state/cluster-record.ts';
 import { formatChoice, nameMajorVersion } from '../servers/server-choice.ts';
 import { requireFit } from '../servers/require-engine.ts';
 import { createServerRunner } from '../servers/server-runner.ts';
@@ -14,7 +14,7 @@ import { createAttachedRunner } from './attached.ts';
 import type { EngineHosting } from './supervisor-kind.ts';
 import type { ServerEngine } from '../servers/server-engine.ts';
 import type { ModeName } from '../../replication/modes.ts';
-import { pollUntil } from '../control/poll.ts';
+import { pollUntil } from '../os/poll.ts';
 
 /** Hosts the servers of a database, or watches those of an attached cluster. */
 export function createServerHosting(engine: ServerEngine): EngineHosting {

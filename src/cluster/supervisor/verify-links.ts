@@ -2,7 +2,7 @@ import { isClientEndpoint } from '../../model/link-endpoint.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { pollUntil } from '../control/poll.ts';
+import { pollUntil } from '../os/poll.ts';
 import { listSockets } from '../proxy/process-sockets.ts';
 import type { RunningCluster } from './cluster.ts';
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { request, type IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
 import { OneSocketAgent } from '../../cluster/servers/one-socket-agent.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';

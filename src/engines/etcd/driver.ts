@@ -10,7 +10,7 @@ import type {
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
 import { PagePacker } from '../../cluster/servers/page-packer.ts';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import {
   EtcdError,

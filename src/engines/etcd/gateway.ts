@@ -3,7 +3,7 @@ import { connect, isIP, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { once } from 'node:events';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';

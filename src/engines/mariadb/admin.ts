@@ -1,4 +1,4 @@
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import type { ConfigValues } from '../../cluster/servers/setting-table.ts';

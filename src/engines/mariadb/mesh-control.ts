@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import type { MeshStatus } from '../../replication/multi-leader/servers/status.ts';
 import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
 import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';

@@ -1,5 +1,5 @@
 /** Finds out which of the two servers a URL leads to, and whether replab can follow its replication. */
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
 import { MysqlConnection } from './connection.ts';
 

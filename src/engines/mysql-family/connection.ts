@@ -7,7 +7,7 @@ import mysql, {
   type QueryError,
   type ResultSetHeader,
 } from 'mysql2';
-import type { Endpoint, TlsSettings } from '../../cluster/control/attachment.ts';
+import type { Endpoint, TlsSettings } from '../../cluster/state/attachment.ts';
 import type { LongText } from '../../cluster/servers/long-text.ts';
 import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 import { ownMysqlAttribute } from '../../wire/mysql/handshake.ts';

@@ -1,5 +1,5 @@
 /** The part of steering a leader and its followers that is the same on MariaDB and MySQL. */
-import { within } from '../../cluster/control/poll.ts';
+import { within } from '../../cluster/os/poll.ts';
 import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
 import type { ServerDigest, ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { describeFilter, readNodeConfig } from '../../cluster/servers/setting-table.ts';

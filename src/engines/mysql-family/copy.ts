@@ -1,7 +1,7 @@
 /** Gives a server the data of another one, by a dump that it takes through the link. */
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { listOwnDatabases } from './accounts.ts';

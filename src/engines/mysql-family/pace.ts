@@ -1,4 +1,4 @@
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
 import type { Channel, FamilyAdmin } from './admin.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';

@@ -1,4 +1,4 @@
-import { within } from '../../cluster/control/poll.ts';
+import { within } from '../../cluster/os/poll.ts';
 import { parseGtidSet, subtractGtids, type GtidSet } from '../../lib/gtid-set.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { FamilyAdmin, keepAdminConnection, type Channel, type ChannelThread } from '../mysql-family/admin.ts';

@@ -1,4 +1,4 @@
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import { formatGtidSet, parseGtidSet, subtractGtids } from '../../lib/gtid-set.ts';

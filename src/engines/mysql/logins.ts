@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { mysqlLogins } from '../mysql-family/accounts.ts';
 import { MysqlConnection } from '../mysql-family/connection.ts';
 import { quoteMysqlText } from '../mysql-family/sql-text.ts';

@@ -1,6 +1,6 @@
 import { readdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import { locatePgFiles } from './data-dir.ts';
 import { runProgram } from '../../cluster/servers/run-program.ts';
 import { tryOr } from '../../lib/try-or.ts';

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import pg from 'pg';
-import type { Endpoint, PgClientSettings } from '../../cluster/control/attachment.ts';
+import type { Endpoint, PgClientSettings } from '../../cluster/state/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { ownPgApplicationName } from '../../wire/postgres/startup.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
-import { pollUntil } from '../../cluster/control/poll.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import type { PgLine } from './connection.ts';
 import { listPgOwnSession, locatePgFiles, pgNodeRole, writePgFile } from './data-dir.ts';

@@ -2,7 +2,7 @@ import { createConnection, Socket } from 'node:net';
 import pg from 'pg';
 import { writePieces, type LongText } from '../../cluster/servers/long-text.ts';
 import { maxResult } from '../../replication/limits.ts';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { createPgClient } from './client.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { finishOpening, useAndClose } from '../../cluster/servers/closing.ts';

@@ -30,9 +30,9 @@ import { readPgValues } from './values.ts';
 import { readPgLog } from './wal-log.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-point.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import { readPgData } from './stored-data.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;

@@ -3,9 +3,9 @@ import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { identify, markVariable, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
+import { identify, markVariable, type ProcessIdentity } from '../../cluster/os/process-identity.ts';
 import type { NodeExit, NodeStart } from '../../cluster/servers/node-runner.ts';
-import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
+import { parentDeathCommand } from '../../cluster/os/parent-death.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
 import type { NodeProgram } from '../../model/spec.ts';
 

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { within } from '../../cluster/control/poll.ts';
+import { within } from '../../cluster/os/poll.ts';
 import {
   processStateOf,
   waitGone,
   type ProcessIdentity,
   type ProcessState,
-} from '../../cluster/control/process-identity.ts';
+} from '../../cluster/os/process-identity.ts';
 import type {
   NodeExit,
   NodeProcess,
@@ -14,7 +14,7 @@ import type {
   NodeStart,
   ProbeReport,
 } from '../../cluster/servers/node-runner.ts';
-import { continueTree, stopTree } from '../../cluster/servers/process-tree.ts';
+import { continueTree, stopTree } from '../../cluster/os/process-tree.ts';
 import { killTree } from '../../cluster/servers/run-program.ts';
 import { reportServer } from '../../cluster/servers/server-process.ts';
 import { messageOf } from '../../lib/text.ts';

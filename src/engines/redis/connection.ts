@@ -1,7 +1,7 @@
 import { createConnection, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { RespValue } from '../../node/process/resp-value.ts';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { speakResp, type RespConnection, type RespExchange } from '../../cluster/servers/resp-connection.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';

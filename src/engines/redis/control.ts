@@ -1,4 +1,4 @@
-import { within } from '../../cluster/control/poll.ts';
+import { within } from '../../cluster/os/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';

@@ -2,7 +2,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServerCommands, ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
-import { hasSourceAddresses } from '../../cluster/control/source-address.ts';
+import { hasSourceAddresses } from '../../cluster/os/source-address.ts';
 import { RedisControl } from './control.ts';
 import { findRedisPort, readSavedSource, saveSource, writeRedisConfig } from './files.ts';
 import { readRedisOption } from './mode.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { pollUntil } from '../../cluster/control/poll.ts';
+import { pollUntil } from '../../cluster/os/poll.ts';
 import type { ServerNode, ServerSetting, ServerView } from '../../cluster/servers/server.ts';
 import { listItems, readScalar, RedisConnection, RedisLine } from './connection.ts';
 import { parseRedisInfo } from './info.ts';

@@ -5,7 +5,7 @@ import {
   type SettingRow,
   type SettingTable,
 } from '../../cluster/servers/setting-table.ts';
-import { hasSourceAddresses, sourceAddressOf } from '../../cluster/control/source-address.ts';
+import { hasSourceAddresses, sourceAddressOf } from '../../cluster/os/source-address.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import { parseSize } from '../../lib/size.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';

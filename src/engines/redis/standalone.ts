@@ -1,6 +1,6 @@
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { formatServerAddress } from '../../cluster/servers/attached/attachment.ts';
-import type { Endpoint } from '../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { RedisConnection } from './connection.ts';
 import { parseRedisInfo } from './info.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { identify, markVariable } from '../../cluster/control/process-identity.ts';
+import { identify, markVariable } from '../../cluster/os/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../node/store/disk-files.ts';
 import type { NodeRunner } from '../../cluster/servers/node-runner.ts';
-import { entryFile } from '../../cluster/control/entries.ts';
-import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
-import { markOf } from '../../cluster/control/cluster-record.ts';
-import { paths } from '../../cluster/control/state-dir.ts';
+import { entryFile } from '../../cluster/os/entries.ts';
+import { parentDeathCommand } from '../../cluster/os/parent-death.ts';
+import { markOf } from '../../cluster/state/cluster-record.ts';
+import { paths } from '../../cluster/state/state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { nodeFlags } from './node-flags.ts';

@@ -1,10 +1,10 @@
 import type { ChildProcess } from 'node:child_process';
-import { within } from '../../cluster/control/poll.ts';
+import { within } from '../../cluster/os/poll.ts';
 import {
   processStateOf,
   type ProcessIdentity,
   type ProcessState,
-} from '../../cluster/control/process-identity.ts';
+} from '../../cluster/os/process-identity.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
 import type { FromNode, MemberAddresses, NodeInit, NodeReport, ToNode } from '../../node/process/ipc.ts';
@@ -18,7 +18,7 @@ import {
   type NodeReady,
   type NodeStart,
 } from '../../cluster/servers/node-runner.ts';
-import { continueTree, stopTree } from '../../cluster/servers/process-tree.ts';
+import { continueTree, stopTree } from '../../cluster/os/process-tree.ts';
 import { lastWords } from '../../cluster/servers/log-tail.ts';
 import { Pending } from './pending.ts';
 

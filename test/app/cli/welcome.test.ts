@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { HelpLayout } from '../../../src/app/cli/help.ts';
 import { welcomeText } from '../../../src/app/cli/welcome.ts';
 import { plain } from '../../../src/lib/style.ts';
-import type { ClusterSummary } from '../../../src/cluster/control/attach.ts';
+import type { ClusterSummary } from '../../../src/cluster/state/attach.ts';
 import type { ClusterSpec } from '../../../src/model/spec.ts';
 
 const page: HelpLayout = { style: plain, width: 80, called: 'replab' };

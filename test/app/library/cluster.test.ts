@@ -4,8 +4,8 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { summarizeClusters } from '../../../src/cluster/control/attach.ts';
-import { stateRoot } from '../../../src/cluster/control/state-dir.ts';
+import { summarizeClusters } from '../../../src/cluster/state/attach.ts';
+import { stateRoot } from '../../../src/cluster/state/state-dir.ts';
 import {
   Cluster,
   ReplabError,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { ProgramScope } from '../../../src/app/programs/processes/program-tree.ts';
 import { startUserProgram } from '../../../src/app/programs/user-program.ts';
-import { identify, killIdentity } from '../../../src/cluster/control/process-identity.ts';
+import { identify, killIdentity } from '../../../src/cluster/os/process-identity.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 /** A worker notes its pid once it has its final group and environment. */

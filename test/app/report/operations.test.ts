@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { findLostRequests, type TimedOperation } from '../../../src/app/report/operations.ts';
-import { manualHistory } from '../../../src/cluster/control/state-dir.ts';
+import { manualHistory } from '../../../src/cluster/state/state-dir.ts';
 import { tellEvents } from './events.ts';
 
 test.each([

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { historyValue, ManualHistory } from '../../../src/cluster/client/manual-history.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import { forgetUsers } from '../../../src/cluster/control/state-dir.ts';
+import { forgetUsers } from '../../../src/cluster/state/state-dir.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { tempDir } from '../../support/until.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { hasSourceAddresses, sourceAddressOf } from '../../../src/cluster/control/source-address.ts';
+import { hasSourceAddresses, sourceAddressOf } from '../../../src/cluster/os/source-address.ts';
 import { KeptPort } from '../../../src/cluster/proxy/kept-port.ts';
 import { until } from '../../support/until.ts';
 import { dial, listen, startNet } from './support.ts';

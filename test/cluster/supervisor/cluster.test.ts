@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { snapshotShape } from '../../../src/model/snapshot-shape.ts';
 import { withLeaders } from '../../../src/modes/single-leader/client/view.ts';
-import { attach } from '../../../src/cluster/control/attach.ts';
+import { attach } from '../../../src/cluster/state/attach.ts';
 import { misfitsOf } from '../../support/misfits.ts';
 import { until } from '../../support/until.ts';
 import { ask, eventsAfter, freshNode, freshSnapshot, recordIn, useCluster } from './live.ts';

@@ -3,17 +3,17 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { withLeaders } from '../../../src/modes/single-leader/client/view.ts';
-import { attach, summarizeClusters } from '../../../src/cluster/control/attach.ts';
+import { attach, summarizeClusters } from '../../../src/cluster/state/attach.ts';
 import {
   identify,
   isAlive,
   killIdentity,
   processStateOf,
   waitGone,
-} from '../../../src/cluster/control/process-identity.ts';
-import { processesOf } from '../../../src/cluster/control/leftovers.ts';
-import { clusterDir, paths } from '../../../src/cluster/control/state-dir.ts';
-import { takeDownCluster } from '../../../src/cluster/control/take-down.ts';
+} from '../../../src/cluster/os/process-identity.ts';
+import { processesOf } from '../../../src/cluster/state/leftovers.ts';
+import { clusterDir, paths } from '../../../src/cluster/state/state-dir.ts';
+import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster } from '../../../src/cluster/supervisor/launch.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { listenLocally } from '../../../src/node/process/receiver.ts';

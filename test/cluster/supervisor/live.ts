@@ -7,11 +7,11 @@ import {
   withLeaders,
 } from '../../../src/modes/single-leader/client/view.ts';
 import type { ClusterSpec } from '../../../src/model/spec.ts';
-import { readRecord, type ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
-import { killIdentity, type ProcessIdentity } from '../../../src/cluster/control/process-identity.ts';
-import { processesOf } from '../../../src/cluster/control/leftovers.ts';
-import { clusterDir } from '../../../src/cluster/control/state-dir.ts';
-import { takeDownCluster } from '../../../src/cluster/control/take-down.ts';
+import { readRecord, type ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
+import { killIdentity, type ProcessIdentity } from '../../../src/cluster/os/process-identity.ts';
+import { processesOf } from '../../../src/cluster/state/leftovers.ts';
+import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
+import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster, type Launched } from '../../../src/cluster/supervisor/launch.ts';
 import { tempDir, until } from '../../support/until.ts';
 

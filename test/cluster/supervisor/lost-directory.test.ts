@@ -1,9 +1,9 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { waitGone } from '../../../src/cluster/control/process-identity.ts';
-import { clusterDir } from '../../../src/cluster/control/state-dir.ts';
-import { takeDownCluster } from '../../../src/cluster/control/take-down.ts';
+import { waitGone } from '../../../src/cluster/os/process-identity.ts';
+import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
+import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster } from '../../../src/cluster/supervisor/launch.ts';
 import { tempDir } from '../../support/until.ts';
 import { ask, identitiesIn, launch, recordIn } from './live.ts';

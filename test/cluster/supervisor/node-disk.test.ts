@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { paths } from '../../../src/cluster/control/state-dir.ts';
+import { paths } from '../../../src/cluster/state/state-dir.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { removeOtherDisks } from '../../../src/cluster/supervisor/node-disk.ts';
 import { tempDir } from '../../support/until.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { clusterDir, paths } from '../../../src/cluster/control/state-dir.ts';
+import { clusterDir, paths } from '../../../src/cluster/state/state-dir.ts';
 import { until } from '../../support/until.ts';
 import { ask, eventsAfter, freshNode, freshSnapshot, recordIn, useCluster } from './live.ts';
 import { specOf } from './specs.ts';

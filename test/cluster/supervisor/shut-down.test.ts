@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { clusterDir } from '../../../src/cluster/control/state-dir.ts';
+import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { startProxy } from '../../../src/cluster/proxy/host.ts';
 import { claimCluster } from '../../../src/cluster/supervisor/claim.ts';
 import { createCluster } from '../../../src/cluster/supervisor/cluster.ts';

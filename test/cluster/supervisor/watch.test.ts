@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { SingleLeaderNode } from '../../../src/modes/single-leader/client/view.ts';
 import type { LinkView, Snapshot } from '../../../src/model/snapshot.ts';
-import { attach } from '../../../src/cluster/control/attach.ts';
-import { takeDownCluster } from '../../../src/cluster/control/take-down.ts';
+import { attach } from '../../../src/cluster/state/attach.ts';
+import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { buildSnapshot, type NodeObservation } from '../../../src/cluster/supervisor/snapshot.ts';
 import { gistOf } from '../../../src/cluster/supervisor/watch.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';

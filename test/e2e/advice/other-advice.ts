@@ -8,7 +8,7 @@ import { openResp } from '../../../src/cluster/servers/resp-connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { sessionErrors } from '../../../src/cluster/control/errors/session-errors.ts';
 import type { sinkErrors } from '../../../src/cluster/control/errors/sink-errors.ts';
-import { paths } from '../../../src/cluster/control/state-dir.ts';
+import { paths } from '../../../src/cluster/state/state-dir.ts';
 import type { versionErrors } from '../../../src/cluster/control/errors/leaderless-errors.ts';
 import { until } from '../../support/until.ts';
 import { clusterDirIn } from '../remains.ts';

@@ -3,9 +3,9 @@ import { chmodSync, cpSync, readFileSync, readlinkSync, realpathSync, statSync }
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { readRecord, type ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
-import { processesOf } from '../../../src/cluster/control/leftovers.ts';
-import { waitGone } from '../../../src/cluster/control/process-identity.ts';
+import { readRecord, type ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
+import { processesOf } from '../../../src/cluster/state/leftovers.ts';
+import { waitGone } from '../../../src/cluster/os/process-identity.ts';
 import { isInDownload, listDownloads } from '../../../src/cluster/servers/downloads.ts';
 import { databases, engines } from '../../../src/engines/engines.ts';
 import { copyPackage } from '../../support/copy-package.ts';

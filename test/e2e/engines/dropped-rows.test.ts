@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Endpoint } from '../../../src/cluster/control/attachment.ts';
+import type { Endpoint } from '../../../src/cluster/state/attachment.ts';
 import { MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';
 import { RedisConnection } from '../../../src/engines/redis/connection.ts';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';

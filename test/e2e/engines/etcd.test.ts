@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
+import type { ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
 import { etcdEngine } from '../../../src/engines/etcd/etcd.ts';
 import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';

@@ -1,6 +1,6 @@
 /** The expectations that the conformance suites of all modes share. */
 import { expect } from 'vitest';
-import { processStateOf } from '../../../src/cluster/control/process-identity.ts';
+import { processStateOf } from '../../../src/cluster/os/process-identity.ts';
 import type { Engine } from '../../../src/cluster/servers/kind.ts';
 import { until } from '../../support/until.ts';
 import type { Shell } from '../replab.ts';

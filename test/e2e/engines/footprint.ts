@@ -4,7 +4,7 @@ import {
   identify,
   isAlive,
   type ProcessIdentity,
-} from '../../../src/cluster/control/process-identity.ts';
+} from '../../../src/cluster/os/process-identity.ts';
 
 /** Only Linux shows the sockets and the shared memory of a process. */
 export const showsFootprints = process.platform === 'linux';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
+import type { ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
 import { mysqlAdmin, MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';
 import { keepAdminConnection } from '../../../src/engines/mysql-family/admin.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';

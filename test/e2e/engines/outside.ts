@@ -9,7 +9,7 @@ import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
 import { reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
 import { chooseServerUser } from '../../../src/cluster/servers/server-user.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
-import { parentDeathCommand } from '../../../src/cluster/servers/parent-death.ts';
+import { parentDeathCommand } from '../../../src/cluster/os/parent-death.ts';
 
 /** Two servers that the test starts with the engine's own programs. They have the key or row `theirs`. */
 export interface Outside {

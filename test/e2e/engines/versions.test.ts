@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { identify, waitGone } from '../../../src/cluster/control/process-identity.ts';
+import { identify, waitGone } from '../../../src/cluster/os/process-identity.ts';
 import { redisEngine } from '../../../src/engines/redis/redis.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { installed } from '../../support/installed.ts';

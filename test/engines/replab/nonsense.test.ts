@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { identify } from '../../../src/cluster/control/process-identity.ts';
+import { identify } from '../../../src/cluster/os/process-identity.ts';
 import { ReplabProcess } from '../../../src/engines/replab/process.ts';
 import { normalConditions } from '../../../src/faults/conditions.ts';
 import { tempDir } from '../../support/until.ts';

@@ -2,7 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { entryFile } from '../../../src/cluster/control/entries.ts';
+import { entryFile } from '../../../src/cluster/os/entries.ts';
 import type { FromNode, NodeInit, NodeReport, ToNode } from '../../../src/node/process/ipc.ts';
 import { normalConditions } from '../../../src/faults/conditions.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';

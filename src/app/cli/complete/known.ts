@@ -1,7 +1,7 @@
 import type { Known } from '../../commands/shared/completes.ts';
-import { onlyCluster } from '../../../cluster/control/attach.ts';
-import { readRecord } from '../../../cluster/control/cluster-record.ts';
-import { clusterDir, stateRoot } from '../../../cluster/control/state-dir.ts';
+import { onlyCluster } from '../../../cluster/state/attach.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
+import { clusterDir, stateRoot } from '../../../cluster/state/state-dir.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 

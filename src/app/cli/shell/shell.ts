@@ -1,9 +1,9 @@
-import { decodeUserText } from '../../../cluster/control/user-files.ts';
+import { decodeUserText } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ShellResult } from '../../commands/command.ts';
 import { exitCodeOf, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { makePrivateDir, stateRoot } from '../../../cluster/control/state-dir.ts';
+import { makePrivateDir, stateRoot } from '../../../cluster/state/state-dir.ts';
 import { execute } from '../execute.ts';
 import type { Host } from '../host.ts';
 import { type Output, printError } from '../output.ts';

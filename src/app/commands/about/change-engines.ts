@@ -1,8 +1,8 @@
 /** `engines install` and `engines remove`. */
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { labRoots } from '../../../cluster/control/lab-cluster.ts';
-import { listPids } from '../../../cluster/control/process-identity.ts';
-import { listClusters } from '../../../cluster/control/state-dir.ts';
+import { labRoots } from '../../../cluster/state/lab-cluster.ts';
+import { listPids } from '../../../cluster/os/process-identity.ts';
+import { listClusters } from '../../../cluster/state/state-dir.ts';
 import { addDownload, removeDownload } from '../../../cluster/servers/change-downloads.ts';
 import { isInDownload, listDownloads, type Download } from '../../../cluster/servers/downloads.ts';
 import { readEnginePath } from '../../../cluster/servers/find-program.ts';

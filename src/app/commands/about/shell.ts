@@ -1,4 +1,4 @@
-import { onlyCluster } from '../../../cluster/control/attach.ts';
+import { onlyCluster } from '../../../cluster/state/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { flag } from '../params.ts';

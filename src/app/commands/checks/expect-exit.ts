@@ -1,6 +1,6 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { tooDeep } from '../../../cluster/control/user-files.ts';
+import { tooDeep } from '../../../cluster/user-files/read.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../command.ts';

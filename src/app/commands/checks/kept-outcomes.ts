@@ -1,4 +1,4 @@
-import { snapshotJournal } from '../../../cluster/control/recording-facts.ts';
+import { snapshotJournal } from '../../../cluster/state/recording-facts.ts';
 import { findJournals } from '../../../cluster/recording/files.ts';
 import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots.ts';

@@ -1,7 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { paths, historiesOf } from '../../../cluster/control/state-dir.ts';
+import { paths, historiesOf } from '../../../cluster/state/state-dir.ts';
 import type { LoadDocument } from '../../../cluster/load/announced.ts';
 import { readLoadReport } from '../../../cluster/load/stored-report.ts';
 import type { Context, DocumentResult } from '../command.ts';

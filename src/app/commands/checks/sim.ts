@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { mapStack } from '../../../cluster/control/source-lines.ts';
+import { mapStack } from '../../../cluster/os/source-lines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { simulatedLogKinds, type SimulatedLogKind } from '../../../verify/sim/memory-data.ts';

@@ -1,6 +1,6 @@
-import { readRecord } from '../../../cluster/control/cluster-record.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { formatServerAddress, ownKeyPrefix } from '../../../cluster/servers/attached/attachment.ts';
 import { contactServers } from '../../../cluster/servers/attached/first-contact.ts';
 import { identifyEngine, parseServerUrls } from '../../../engines/server-urls.ts';
@@ -8,7 +8,7 @@ import { launchCluster } from '../../../cluster/supervisor/launch.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { defineCommand, type Context } from '../command.ts';
-import { readText } from '../shared/input.ts';
+import { readText } from '../../../cluster/user-files/input.ts';
 import { flag, several, text } from '../params.ts';
 import { statusText } from '../shared/status-text.ts';
 import { requireKind } from '../../../engines/engines.ts';

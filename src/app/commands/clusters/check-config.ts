@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ClusterRecord } from '../../../cluster/control/cluster-record.ts';
+import type { ClusterRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError, summarizeError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { loadExeca } from '../../../cluster/control/load-execa.ts';
+import { loadExeca } from '../../../cluster/os/load-execa.ts';
 import { buildEngineEnv } from '../../../cluster/servers/find-program.ts';
 import type { Engine, Installation } from '../../../cluster/servers/kind.ts';
 import { requireInstallation } from '../../../cluster/servers/require-engine.ts';

@@ -1,10 +1,10 @@
-import { onlyCluster } from '../../../cluster/control/attach.ts';
-import { takeDownCluster } from '../../../cluster/control/take-down.ts';
+import { onlyCluster } from '../../../cluster/state/attach.ts';
+import { takeDownCluster } from '../../../cluster/state/take-down.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
 import { flag } from '../params.ts';
-import { readRecord } from '../../../cluster/control/cluster-record.ts';
-import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
+import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { advise } from '../../../lib/advice.ts';
 
 export const downCommand = defineCommand({

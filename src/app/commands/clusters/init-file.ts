@@ -14,7 +14,7 @@ import {
   type DumpFile,
   type DumpLocation,
 } from '../shared/dump-file.ts';
-import { nameInput } from '../shared/input.ts';
+import { nameInput } from '../../../cluster/user-files/input.ts';
 import { adviseTool } from './init-folder.ts';
 
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */

@@ -1,5 +1,5 @@
-import { greetClusters, type ClusterState, type ClusterSummary } from '../../../cluster/control/attach.ts';
-import { labRoots } from '../../../cluster/control/lab-cluster.ts';
+import { greetClusters, type ClusterState, type ClusterSummary } from '../../../cluster/state/attach.ts';
+import { labRoots } from '../../../cluster/state/lab-cluster.ts';
 import { defaultEngine } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
 import type { Style } from '../../../lib/style.ts';

@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
-import type { ClusterRecord } from '../../../cluster/control/cluster-record.ts';
+import type { ClusterRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';

@@ -1,10 +1,10 @@
 /** `run`, `sweep` and `drill` start a cluster that exists only for a program of the user. */
 import { randomBytes } from 'node:crypto';
-import { recordOrThrow } from '../../../cluster/control/attach.ts';
-import { readRecord } from '../../../cluster/control/cluster-record.ts';
+import { recordOrThrow } from '../../../cluster/state/attach.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { describeLimit } from '../../../cluster/control/errors/facts.ts';
-import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { derivePassword } from '../../../cluster/servers/login.ts';
 import { reservePorts } from '../../../cluster/servers/reserve-ports.ts';
 import { waitable } from '../../../lib/duration.ts';

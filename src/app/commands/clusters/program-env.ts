@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { hasErrorCode, summarizeError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { makePrivateDir } from '../../../cluster/control/state-dir.ts';
+import { makePrivateDir } from '../../../cluster/state/state-dir.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import type { AddressView } from '../../../model/snapshot.ts';
 import type { Context } from '../command.ts';

@@ -1,4 +1,4 @@
-import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
+import { checkJsonDepth } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import {
   defaultLatency,
@@ -17,7 +17,7 @@ import {
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
-import { readTextFile } from '../shared/input.ts';
+import { readTextFile } from '../../../cluster/user-files/input.ts';
 
 export const presetNames = Object.keys(latencyPresets);
 

@@ -2,11 +2,11 @@ import {
   isRunByFirstRelease,
   readRecord,
   type ClusterRecord,
-} from '../../../cluster/control/cluster-record.ts';
-import { summarizeClusters, type ClusterSummary } from '../../../cluster/control/attach.ts';
+} from '../../../cluster/state/cluster-record.ts';
+import { summarizeClusters, type ClusterSummary } from '../../../cluster/state/attach.ts';
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { clusterDir } from '../../../cluster/control/state-dir.ts';
-import { takeDownCluster } from '../../../cluster/control/take-down.ts';
+import { clusterDir } from '../../../cluster/state/state-dir.ts';
+import { takeDownCluster } from '../../../cluster/state/take-down.ts';
 import {
   programEngineName,
   type ClusterSpec,

@@ -11,7 +11,7 @@ import { siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { files } from '../shared/completes.ts';
 import { quoted } from '../shared/quoted.ts';
 import { writeLevel } from '../shared/replica-options.ts';
-import { readInput } from '../shared/input.ts';
+import { readInput } from '../../../cluster/user-files/input.ts';
 import { withCompletion, mayBeEmpty, optional, text } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';

@@ -1,10 +1,10 @@
 import { sinkStores } from '../../../modes/single-leader/sink/stores.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
+import { checkJsonDepth } from '../../../cluster/user-files/read.ts';
 import { describeRepeatedField } from '../../../lib/repeated-fields.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand, type Context } from '../command.ts';
-import { warnOfRepeatedField } from '../shared/input.ts';
+import { warnOfRepeatedField } from '../../../cluster/user-files/input.ts';
 import { files, fixed } from '../shared/completes.ts';
 import { withCompletion, flag, oneOf, required, several, text, nodeOption } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';

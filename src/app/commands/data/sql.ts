@@ -5,7 +5,7 @@ import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
+import { endClientFact } from '../../../cluster/state/unseen-clients.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';

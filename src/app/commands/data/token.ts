@@ -18,14 +18,14 @@ import {
   type ShardToken,
 } from '../../../cluster/client/session/token.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { identitiesIn } from '../../../cluster/control/state-dir.ts';
+import { identitiesIn } from '../../../cluster/state/state-dir.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { hasControls } from '../../../lib/controls.ts';
 import { count } from '../../../lib/text.ts';
 import { namedVersions } from '../../../replication/context.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { identityWords } from '../shared/completes.ts';
-import { readText } from '../shared/input.ts';
+import { readText } from '../../../cluster/user-files/input.ts';
 import { withCompletion, optional, required, requiredChoice } from '../params.ts';
 import { parseIdentity, tokenIn } from '../shared/session-options.ts';
 

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { decodeUserText } from '../../../cluster/control/user-files.ts';
+import { decodeUserText } from '../../../cluster/user-files/read.ts';
 import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
 import { required } from '../params.ts';

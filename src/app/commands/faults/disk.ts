@@ -1,7 +1,8 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { clusterDir, copyNamePattern, savedDisksOf } from '../../../cluster/control/state-dir.ts';
+import { copyNamePattern } from '../../../cluster/control/message.ts';
+import { clusterDir, savedDisksOf } from '../../../cluster/state/state-dir.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';

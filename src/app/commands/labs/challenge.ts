@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
 import { createChoiceRng } from '../../../lib/choice-rng.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';

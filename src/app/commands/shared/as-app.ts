@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { readRecord } from '../../../cluster/control/cluster-record.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { hasErrorCode, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { isTrap } from '../../../faults/trap.ts';
 import { joinWithAnd } from '../../../lib/text.ts';

@@ -1,10 +1,10 @@
 import { clientAt } from '../../../model/link-endpoint.ts';
 import { regionNames } from '../../../model/regions.ts';
 import { policyWords, policyWordsIn } from '../../../cluster/client/session/read-policy.ts';
-import { clusterDir, identitiesIn } from '../../../cluster/control/state-dir.ts';
-import type { ClusterRecord } from '../../../cluster/control/cluster-record.ts';
-import { summarizeClusters } from '../../../cluster/control/attach.ts';
-import { labRoots } from '../../../cluster/control/lab-cluster.ts';
+import { clusterDir, identitiesIn } from '../../../cluster/state/state-dir.ts';
+import type { ClusterRecord } from '../../../cluster/state/cluster-record.ts';
+import { summarizeClusters } from '../../../cluster/state/attach.ts';
+import { labRoots } from '../../../cluster/state/lab-cluster.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { labNames, labsHere, ownLabs } from './lab-names.ts';
 import { selectorForms, selectorFormsIn, leaderSelector } from '../../../cluster/client/selectors.ts';

@@ -21,14 +21,14 @@ import { KeyValueClient } from '../../../cluster/client/key-value.ts';
 import { findDriverEndpoint } from '../../../cluster/client/servers/drivers.ts';
 import { describeInvisible } from '../../../cluster/client/sql-script.ts';
 import { ReplabError, summarizeError } from '../../../cluster/control/errors/errors.ts';
-import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
+import { endClientFact } from '../../../cluster/state/unseen-clients.ts';
 import { findEngine } from '../../../engines/engines.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { messageOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
-import { nameInput, readInput } from './input.ts';
+import { nameInput, readInput } from '../../../cluster/user-files/input.ts';
 import { checkSmallHeap, withSmallHeap } from './small-heap.ts';
 
 export interface DumpFile extends NamedText {

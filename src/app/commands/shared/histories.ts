@@ -1,6 +1,6 @@
-import { onlyCluster } from '../../../cluster/control/attach.ts';
+import { onlyCluster } from '../../../cluster/state/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { clusterDir, manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
+import { clusterDir, manualHistory, paths, historiesOf } from '../../../cluster/state/state-dir.ts';
 import { type Completes, wordFrom } from './completes.ts';
 import type { Context } from '../command.ts';
 

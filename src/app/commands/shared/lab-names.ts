@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { explainReadError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
-import { ownFile } from '../../../cluster/control/own-files.ts';
+import { ownFile } from '../../../cluster/os/own-files.ts';
 
 /** The folder of the labs that come with replab. */
 export function ownLabs(): string {

@@ -6,14 +6,14 @@ import {
 } from '../../../cluster/client/session/guarantees.ts';
 import { badToken, parseToken, type SessionToken } from '../../../cluster/client/session/token.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
+import { checkJsonDepth } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { parseShards } from '../../../replication/token.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { files, identityWords, listOf } from './completes.ts';
 import type { Context, ValuesOf } from '../command.ts';
-import { readTextFile, warnOfRepeatedField } from './input.ts';
+import { readTextFile, warnOfRepeatedField } from '../../../cluster/user-files/input.ts';
 import { withCompletion, duration, flag, text, UsageError } from '../params.ts';
 
 /** The options of all commands on keys that set the user and the guarantees. */

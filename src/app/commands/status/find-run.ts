@@ -1,11 +1,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { onlyCluster, recordOrThrow, summarizeClusters } from '../../../cluster/control/attach.ts';
-import { readRecord } from '../../../cluster/control/cluster-record.ts';
+import { onlyCluster, recordOrThrow, summarizeClusters } from '../../../cluster/state/attach.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { labRunsDir, rootOfCluster } from '../../../cluster/control/lab-cluster.ts';
-import { listLabDirs } from '../../../cluster/control/lab-dirs.ts';
-import { clusterDir, historiesOf } from '../../../cluster/control/state-dir.ts';
+import { labRunsDir, rootOfCluster } from '../../../cluster/state/lab-cluster.ts';
+import { listLabDirs } from '../../../cluster/state/lab-dirs.ts';
+import { clusterDir, historiesOf } from '../../../cluster/state/state-dir.ts';
 import { hasRecording, readRecording } from '../../../cluster/recording/read-recording.ts';
 import type { Recording } from '../../../cluster/recording/recording.ts';
 import { clusterNamePattern } from '../../../model/spec.ts';

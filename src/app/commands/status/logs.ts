@@ -1,10 +1,10 @@
 import { watch } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import { StringDecoder } from 'node:string_decoder';
-import { readRecord } from '../../../cluster/control/cluster-record.ts';
-import { onlyCluster, recordOrThrow } from '../../../cluster/control/attach.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
+import { onlyCluster, recordOrThrow } from '../../../cluster/state/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { clusterDir, paths } from '../../../cluster/control/state-dir.ts';
+import { clusterDir, paths } from '../../../cluster/state/state-dir.ts';
 import { defineCommand, type StreamItem } from '../command.ts';
 import { logWords } from '../shared/completes.ts';
 import { withCompletion, flag, integerOr, required } from '../params.ts';

@@ -8,7 +8,7 @@ import { count } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { renderPage, renderSlide } from '../../page/render-page.ts';
 import { findOpeningScene, findScene, listScenes, numberScene, placeScenes } from '../../page/scenes.ts';
-import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
 
 interface WrittenReport {
   readonly bytes: number;

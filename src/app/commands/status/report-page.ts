@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { readCommandLog } from '../../../cluster/control/command-log.ts';
+import { readCommandLog } from '../../../cluster/state/command-log.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { readTextOrNull } from '../../../cluster/recording/files.ts';
 import { hasRecording } from '../../../cluster/recording/read-recording.ts';

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { usageError, userFileError } from '../../../cluster/control/errors/errors.ts';
-import { ownFile } from '../../../cluster/control/own-files.ts';
+import { ownFile } from '../../../cluster/os/own-files.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import type { DocumentResult } from '../command.ts';
 

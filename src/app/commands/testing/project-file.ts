@@ -2,7 +2,7 @@
 import { lstatSync } from 'node:fs';
 import { stringify } from 'yaml';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
 import { advise } from '../../../lib/advice.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { fold, textWidth } from '../../../lib/fold.ts';

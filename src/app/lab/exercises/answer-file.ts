@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { checkJsonDepth, explainUnreadable, readUserFile } from '../../../cluster/control/user-files.ts';
+import { checkJsonDepth, explainUnreadable, readUserFile } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { describeRepeatedField, hasRepeatedField } from '../../../lib/repeated-fields.ts';
 import { count } from '../../../lib/text.ts';
@@ -9,7 +9,7 @@ import { labNameFault } from '../catalogue.ts';
 import { answerBounds } from './answer-lines.ts';
 import { answerVerdicts } from './task.ts';
 import { isNewerFormat } from '../../../lib/format-version.ts';
-import { replaceUserFile } from '../../../cluster/control/user-file.ts';
+import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
 import { findWrongField, jsonCount, jsonObject } from '../../../cluster/control/json-schemas.ts';
 
 export const answerSchema = 'replab.answers/1';

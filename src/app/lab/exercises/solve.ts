@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
-import { readText } from '../../commands/shared/input.ts';
+import { readText } from '../../../cluster/user-files/input.ts';
 import { isOwnLab } from '../../commands/shared/lab-names.ts';
 import { table } from '../../commands/shared/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';

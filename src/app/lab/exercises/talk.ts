@@ -1,4 +1,4 @@
-import { within } from '../../../cluster/control/poll.ts';
+import { within } from '../../../cluster/os/poll.ts';
 import type { StreamItem } from '../../commands/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { foldLine } from '../../../lib/fold.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import type { ProgramSetting } from '../captured-run.ts';
 import { OutputFile } from '../output-file.ts';
 import { startUserProgram, type UserProgram } from '../user-program.ts';

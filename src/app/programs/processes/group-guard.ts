@@ -1,7 +1,7 @@
 /** Ends the programs that have a process group of their own when replab dies. One shell guards them all. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { psWithVariables } from '../../../cluster/control/process-table.ts';
+import { psWithVariables } from '../../../cluster/os/process-table.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
 /** The mark of each guarded program begins with this. */

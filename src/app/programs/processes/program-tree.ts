@@ -1,8 +1,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
-import { readProcessTable, type ProcessRow } from '../../../cluster/control/process-table.ts';
+import { readProcessTable, type ProcessRow } from '../../../cluster/os/process-table.ts';
 import { tryOr } from '../../../lib/try-or.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import { guardGroup, type GuardedGroup } from './group-guard.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { Endpoint } from '../../control/attachment.ts';
+import type { Endpoint } from '../../state/attachment.ts';
 import type { KeyValueClient } from '../key-value.ts';
 
 /**

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { messageOf } from '../../../lib/text.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { tooLarge } from '../../control/user-files.ts';
+import { tooLarge } from '../../user-files/read.ts';
 import type { DumpText } from './contract.ts';
 
 const memoryBytes = 4 * 2 ** 20;

@@ -5,7 +5,7 @@ import { createGunzip } from 'node:zlib';
 import { detectEncoding, lineAt } from '../../../lib/decode-file.ts';
 import { messageOf } from '../../../lib/text.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { decodeUserText } from '../../control/user-files.ts';
+import { decodeUserText } from '../../user-files/read.ts';
 import type { DumpReader, DumpText } from './contract.ts';
 import { findInDump, listBytes } from './text.ts';
 import type { Spool } from './spool.ts';

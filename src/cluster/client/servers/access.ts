@@ -7,7 +7,7 @@ import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
 import { askDirectly, tryDriver, findDriverEndpoint } from './drivers.ts';
 import { errorOfFailure, resultAs } from '../node-connection.ts';
-import { endClientFact } from '../../control/unseen-clients.ts';
+import { endClientFact } from '../../state/unseen-clients.ts';
 import { adviseOnHalt } from './halts.ts';
 
 const pageKeys = 5000;

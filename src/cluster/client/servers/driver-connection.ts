@@ -12,7 +12,7 @@ import { guardAttached } from '../../servers/attached/guard.ts';
 import type { LogPoint } from '../../../replication/log-point.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
-import { pollUntil } from '../../control/poll.ts';
+import { pollUntil } from '../../os/poll.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';
 
 const pauseMs = 10;

@@ -1,20 +1,20 @@
 import { assert } from '../../../lib/assert.ts';
 import { longestTimerMs } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
-import { readRecord } from '../../control/cluster-record.ts';
-import { recordOrThrow } from '../../control/attach.ts';
+import { readRecord } from '../../state/cluster-record.ts';
+import { recordOrThrow } from '../../state/attach.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { stateRoot } from '../../control/state-dir.ts';
+import { stateRoot } from '../../state/state-dir.ts';
 import type { Driver } from '../../servers/driver.ts';
 import { buildEndpoint } from '../../servers/login.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';
-import type { Endpoint } from '../../control/attachment.ts';
+import type { Endpoint } from '../../state/attachment.ts';
 import { quoteServerError } from '../../servers/server-error.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
 import { formatServerAddress, hideLogin } from '../../servers/attached/attachment.ts';
 import type { Patience } from '../engine-access.ts';
-import { pollUntil } from '../../control/poll.ts';
+import { pollUntil } from '../../os/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 
 /** A caller without a `--timeout`, such as a load, gets its default. */

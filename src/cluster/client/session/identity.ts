@@ -1,10 +1,10 @@
 import { lstatSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import * as v from 'valibot';
 import { join } from 'node:path';
-import { lockFile } from '../../control/dir-lock.ts';
+import { lockFile } from '../../state/dir-lock.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { encodeFileName, namedFile } from '../../control/file-names.ts';
-import { makePrivateDir, paths } from '../../control/state-dir.ts';
+import { encodeFileName, namedFile } from '../../state/file-names.ts';
+import { makePrivateDir, paths } from '../../state/state-dir.ts';
 import { isNewerFormat } from '../../../lib/format-version.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { SessionCounts, SessionState } from './state.ts';
@@ -18,10 +18,10 @@ import {
   type TokenCluster,
 } from './token.ts';
 import { describeLimit } from '../../control/errors/facts.ts';
-import { replaceJsonFile } from '../../control/cluster-record.ts';
+import { replaceJsonFile } from '../../state/cluster-record.ts';
 import { jsonInteger } from '../../control/json-schemas.ts';
 import { tryOr } from '../../../lib/try-or.ts';
-import { pollUntil } from '../../control/poll.ts';
+import { pollUntil } from '../../os/poll.ts';
 
 /** The record of a user that is kept between commands, in the cluster's directory. */
 export interface IdentityRecord {

@@ -1,4 +1,4 @@
-import { randomHex } from '../../control/random-hex.ts';
+import { randomHex } from '../../os/random-hex.ts';
 import { nothingSeen, type Contexts, type SeenPositions } from './token.ts';
 
 /** The data that a session keeps from one operation to the next. */

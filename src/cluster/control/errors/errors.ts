@@ -6,7 +6,7 @@ import type { Outcome } from '../../../replication/request.ts';
 import { errorTable, refusedCodes, unknownCodes, type ErrorCode, type FactsOf } from './error-table.ts';
 import { outcomeOf, type ExitCode } from './exit-codes.ts';
 import type { Facts } from '../message.ts';
-import { findThrowingLine } from '../source-lines.ts';
+import { findThrowingLine } from '../../os/source-lines.ts';
 import { messageOf } from '../../../lib/text.ts';
 import {
   publishFacts,

@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { Attachment, Endpoint } from '../../control/attachment.ts';
+import type { Attachment, Endpoint } from '../../state/attachment.ts';
 import type { ServerView } from '../server.ts';
 
 /** In an engine without tables, replab writes only keys that begin with this. */

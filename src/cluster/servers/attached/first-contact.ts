@@ -8,7 +8,7 @@ import type { ServerEngine } from '../server-engine.ts';
 import { describeServerError, logInAt } from '../urls/log-in.ts';
 import type { UrlServer } from '../urls/url-parts.ts';
 import { formatServerAddress, normalizeHost, viewAttachedServer } from './attachment.ts';
-import type { Attachment, Endpoint } from '../../control/attachment.ts';
+import type { Attachment, Endpoint } from '../../state/attachment.ts';
 import type { ModeName } from '../../../replication/modes.ts';
 import { useAndClose } from '../closing.ts';
 

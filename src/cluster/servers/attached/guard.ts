@@ -1,7 +1,7 @@
 import { isWrite, namedKeys, type Op } from '../../../replication/request.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { ownKeyPrefix } from './attachment.ts';
-import type { Attachment } from '../../control/attachment.ts';
+import type { Attachment } from '../../state/attachment.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
 
 /** Throws unless the user has allowed writes. */

@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../control/attachment.ts';
+import type { Endpoint } from '../../state/attachment.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { hideLogin } from '../attached/attachment.ts';
 import type { UrlServer } from './url-parts.ts';

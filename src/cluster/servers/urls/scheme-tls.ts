@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../control/attachment.ts';
+import type { Endpoint } from '../../state/attachment.ts';
 import { chooseValue, findSetting, type Setting } from './setting.ts';
 import { readTlsFiles } from './tls-files.ts';
 import { UrlError, type UrlParts } from './url-parts.ts';

@@ -1,6 +1,6 @@
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { readUserFile } from '../../control/user-files.ts';
+import { readUserFile } from '../../user-files/read.ts';
 import { UrlError } from './url-parts.ts';
 
 export interface Setting {

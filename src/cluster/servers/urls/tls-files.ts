@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { TlsSettings } from '../../control/attachment.ts';
+import type { TlsSettings } from '../../state/attachment.ts';
 import { readSettingFile, type Setting } from './setting.ts';
 import { UrlError } from './url-parts.ts';
 

@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../control/attachment.ts';
+import type { Endpoint } from '../../state/attachment.ts';
 
 /** Its message goes on after the name of the URL. It quotes no value of the URL, because any may be a password. */
 export class UrlError extends Error {}

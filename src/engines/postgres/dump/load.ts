@@ -7,7 +7,7 @@ import {
   refuseOpenTransaction,
 } from '../../../cluster/client/dumps/sentences.ts';
 import { editEnd, matchesStatement } from '../../../cluster/client/dumps/text.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import { useAndClose } from '../../../cluster/servers/closing.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import { quotePgText } from '../connection.ts';

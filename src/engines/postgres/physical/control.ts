@@ -1,11 +1,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { pollUntil, within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/os/poll.ts';
 import { assert } from '../../../lib/assert.ts';
 import type { DroppedTail } from '../../../model/dropped-rows.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
-import { identify, killIdentity } from '../../../cluster/control/process-identity.ts';
+import { identify, killIdentity } from '../../../cluster/os/process-identity.ts';
 import type { ServerNode, ServerView } from '../../../cluster/servers/server.ts';
 import type { FailoverSteps, LeaderControl, TailReader } from '../../../cluster/servers/leader-control.ts';
 import { awaitPgCondition, buildPgControlEndpoint, reloadPgConfig, writePgConfig } from '../config.ts';

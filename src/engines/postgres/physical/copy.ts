@@ -1,6 +1,6 @@
 import { copyFile, mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { newFileCopyMode } from '../../../cluster/servers/copy-files.ts';

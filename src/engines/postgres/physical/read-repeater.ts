@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import type { Endpoint } from '../../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../../cluster/state/attachment.ts';
 import { readPgAnswer, type PgRawAnswer } from '../../../wire/postgres/reads/answer.ts';
 import { namePgReadTables, pgReadTablesQuestion } from '../../../wire/postgres/reads/questions.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../../cluster/state/attachment.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { PgConnection } from '../connection.ts';
 

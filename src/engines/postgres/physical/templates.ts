@@ -3,7 +3,7 @@ import type { InPlaceReset } from '../../../cluster/servers/baseline-control.ts'
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { quotePgText, type PgConnection, type PgLine } from '../connection.ts';
 import { listPgHomeStatements, pgNodeRole } from '../data-dir.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 
 const templatePrefix = 'replab_baseline_';
 const isTemplate = `starts_with(datname, '${templatePrefix}')`;

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { TlsSettings } from '../../../cluster/control/attachment.ts';
+import type { TlsSettings } from '../../../cluster/state/attachment.ts';
 import { findHomeFile } from './files.ts';
 import type { PgParameter, PgParameters } from './parameters.ts';
 import { chooseValue, type Setting } from '../../../cluster/servers/urls/setting.ts';

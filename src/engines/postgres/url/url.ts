@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import type { PgClientSettings } from '../../../cluster/control/attachment.ts';
+import type { PgClientSettings } from '../../../cluster/state/attachment.ts';
 import { findHomeFile, searchPasswordFile } from './files.ts';
 import { collectPgParameters, type PgParameters } from './parameters.ts';
 import { readPgTls } from './tls.ts';

@@ -8,7 +8,7 @@ import { openReplabConnection } from '../../../engines/replab/connection.ts';
 import { isDone, type OkAnswer, type NodeConnection } from '../../../cluster/client/node-connection.ts';
 import type { WriteWatch } from '../../../cluster/client/load-rules.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 
 /** The questions are extra work for the nodes, so only some writes are followed. */
 const sampleEveryMs = 100;

@@ -5,7 +5,7 @@ import { findOptionsMistake, leaderlessSettings } from '../../../replication/lea
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import {
   announceConfiguration,
   orderReplica,

@@ -9,8 +9,8 @@ import { orderReplica, readConfiguration } from '../../../cluster/supervisor/con
 import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { requireRepairable } from '../refusals.ts';
 import { probeLiving } from './probe-living.ts';
-import { growingPause } from '../../../cluster/control/growing-pause.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { growingPause } from '../../../cluster/os/growing-pause.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 
 interface PullOrder {
   readonly node: NodeId;

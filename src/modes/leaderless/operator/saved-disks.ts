@@ -1,4 +1,4 @@
-import { paths } from '../../../cluster/control/state-dir.ts';
+import { paths } from '../../../cluster/state/state-dir.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { firstLayout } from '../../../replication/layout.ts';
 import { Ring } from '../../../replication/leaderless/ring.ts';

@@ -1,6 +1,6 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { within } from '../../../cluster/control/poll.ts';
-import { paths } from '../../../cluster/control/state-dir.ts';
+import { within } from '../../../cluster/os/poll.ts';
+import { paths } from '../../../cluster/state/state-dir.ts';
 import { oldDiskHarm, readDiskIncarnation } from '../../../cluster/servers/disk-incarnation.ts';
 import type { QuorumControl } from '../../../cluster/servers/quorum-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';

@@ -1,8 +1,8 @@
 import { count, messageOf } from '../../../lib/text.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { growingPause } from '../../../cluster/control/growing-pause.ts';
+import { growingPause } from '../../../cluster/os/growing-pause.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { pollUntil, within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/os/poll.ts';
 import type {
   ByPart,
   HeldVersions,

@@ -5,8 +5,8 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { lossLines } from '../../../replication/single-leader/observer/loss-lines.ts';
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { count } from '../../../lib/text.ts';
-import { growingPause } from '../../../cluster/control/growing-pause.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { growingPause } from '../../../cluster/os/growing-pause.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import { advise, type Advice } from '../../../lib/advice.ts';
 
 /** The command that lists lost writes with their values. */

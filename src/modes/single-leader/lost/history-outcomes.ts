@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { paths } from '../../../cluster/control/state-dir.ts';
+import { paths } from '../../../cluster/state/state-dir.ts';
 import { describeFilter } from '../../../cluster/servers/setting-table.ts';
 import type { LostChange } from '../../../model/lost-report.ts';
 import type { WriteOutcomes } from '../../../verify/history/operation.ts';

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
+import { manualHistory, paths, historiesOf } from '../../../cluster/state/state-dir.ts';
 import type { Position } from '../../../replication/position.ts';
 import { parseShards } from '../../../replication/token.ts';
 import { tryOr } from '../../../lib/try-or.ts';

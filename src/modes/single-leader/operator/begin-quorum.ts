@@ -3,10 +3,10 @@ import { fullMembersOf } from '../../../replication/single-leader/membership.ts'
 import type { AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { growingPause } from '../../../cluster/control/growing-pause.ts';
+import { growingPause } from '../../../cluster/os/growing-pause.ts';
 import { logsOf } from './logs.ts';
 import { describeLimit } from '../../../cluster/control/errors/facts.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 
 type ShardLeader = AnsweredNode & { readonly shard: number };
 

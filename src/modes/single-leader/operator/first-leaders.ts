@@ -7,8 +7,8 @@ import {
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import type { Round } from '../../../cluster/supervisor/sampler.ts';
-import { growingPause } from '../../../cluster/control/growing-pause.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { growingPause } from '../../../cluster/os/growing-pause.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import { logsOf } from './logs.ts';
 
 /** A slow node may be the only one with the data, so the supervisor waits this long for the answers of all nodes. */

@@ -21,8 +21,8 @@ import type {
   Removal,
   SettingTexts,
 } from '../../../cluster/supervisor/operator.ts';
-import { growingPause } from '../../../cluster/control/growing-pause.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { growingPause } from '../../../cluster/os/growing-pause.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import { readEvent } from '../../../model/event.ts';
 import { logsOf } from './logs.ts';
 import { shardField } from './running-node.ts';

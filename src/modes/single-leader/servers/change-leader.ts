@@ -8,7 +8,7 @@ import {
 } from '../../../replication/single-leader/servers/servers.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { pollUntil, within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/os/poll.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { findRunning } from '../operator/running-node.ts';

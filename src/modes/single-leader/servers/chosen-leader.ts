@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { tryOr } from '../../../lib/try-or.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { LeaderRecord } from '../../../cluster/control/cluster-record.ts';
+import type { LeaderRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';

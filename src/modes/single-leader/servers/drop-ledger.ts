@@ -1,4 +1,4 @@
-import { saveDrops } from '../../../cluster/control/drop-files.ts';
+import { saveDrops } from '../../../cluster/state/drop-files.ts';
 import type { TailReader } from '../../../cluster/servers/leader-control.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../replication/single-leader/servers/lineage.ts';
 import type { LogPoint } from '../../../replication/log-point.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 
 type Refusal = Extract<Outcome, { readonly type: 'refused' }>;
 

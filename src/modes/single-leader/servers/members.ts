@@ -1,6 +1,6 @@
 import { checkOptions } from '../../../replication/check-options.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { pollUntil, within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/os/poll.ts';
 import type {
   ChangeCall,
   ClusterOperator,

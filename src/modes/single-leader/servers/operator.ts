@@ -1,6 +1,6 @@
-import { within } from '../../../cluster/control/poll.ts';
+import { within } from '../../../cluster/os/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { beginClientFact } from '../../../cluster/control/unseen-clients.ts';
+import { beginClientFact } from '../../../cluster/state/unseen-clients.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';

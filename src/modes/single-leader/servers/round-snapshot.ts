@@ -1,4 +1,4 @@
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatEpoch } from '../../../replication/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';

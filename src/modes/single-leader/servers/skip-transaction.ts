@@ -3,7 +3,7 @@ import type { ReplicaStatus } from '../../../replication/protocol.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { pollUntil, within } from '../../../cluster/control/poll.ts';
+import { pollUntil, within } from '../../../cluster/os/poll.ts';
 import type { ServerControl } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';

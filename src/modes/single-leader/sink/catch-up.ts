@@ -4,7 +4,7 @@ import { readLogFormat } from '../../../replication/log-kinds.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { LogHistory } from '../../../replication/survival.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { paths } from '../../../cluster/control/state-dir.ts';
+import { paths } from '../../../cluster/state/state-dir.ts';
 import { inspectRows } from '../../../node/store/inspect-disk.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { streamChanges } from '../client/change-stream.ts';

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { lockFile } from '../../../cluster/control/dir-lock.ts';
+import { lockFile } from '../../../cluster/state/dir-lock.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { decodeFileName, encodeFileName } from '../../../cluster/control/file-names.ts';
-import { pollUntil } from '../../../cluster/control/poll.ts';
+import { decodeFileName, encodeFileName } from '../../../cluster/state/file-names.ts';
+import { pollUntil } from '../../../cluster/os/poll.ts';
 import {
   hashOf,
   storeFailure,

@@ -4,7 +4,7 @@ import { extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { inputLimits } from '../../../lib/input-limits.ts';
-import { readUserFile } from '../../../cluster/control/user-files.ts';
+import { readUserFile } from '../../../cluster/user-files/read.ts';
 
 /**
  * Imports a user's module. Node.js itself reads only UTF-8 and knows extensions only in lower case, so hooks read the

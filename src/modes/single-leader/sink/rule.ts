@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Row } from '../../../replication/entry.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { explainUnreadable } from '../../../cluster/control/user-files.ts';
+import { explainUnreadable } from '../../../cluster/user-files/read.ts';
 import { importUserModule } from './import-module.ts';
 import { isDocument, ownPrefix, type SinkDocument } from './store-transaction.ts';
 import type { DocumentKey } from './store.ts';

@@ -1,4 +1,4 @@
-import type { Endpoint } from '../../../cluster/control/attachment.ts';
+import type { Endpoint } from '../../../cluster/state/attachment.ts';
 import { describeServerError, logInAt } from '../../../cluster/servers/urls/log-in.ts';
 import { readServerUrl } from '../../../engines/server-urls.ts';
 import type { UrlServer } from '../../../cluster/servers/urls/url-parts.ts';

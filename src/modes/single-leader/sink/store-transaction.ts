@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as v from 'valibot';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
+import { checkJsonDepth } from '../../../cluster/user-files/read.ts';
 import type { DocumentKey, DocumentSwap, SinkStore, StoredText } from './store.ts';
 import { jsonObject } from '../../../cluster/control/json-schemas.ts';
 import { parseJson } from '../../../lib/parse-json.ts';

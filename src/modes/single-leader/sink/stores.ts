@@ -1,4 +1,4 @@
-import { namedFile } from '../../../cluster/control/file-names.ts';
+import { namedFile } from '../../../cluster/state/file-names.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { openFolderStore } from './folder-store.ts';
 import { type SinkStore, type StoreOpening } from './store.ts';

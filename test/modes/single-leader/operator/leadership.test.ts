@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { clusterDir } from '../../../../src/cluster/control/state-dir.ts';
+import { clusterDir } from '../../../../src/cluster/state/state-dir.ts';
 import { Writers } from '../../../soak/writers.ts';
 import { until } from '../../../support/until.ts';
 import { ask, eventsAfter, freshSnapshot, useCluster } from '../../../cluster/supervisor/live.ts';

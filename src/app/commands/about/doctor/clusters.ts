@@ -1,7 +1,7 @@
-import { greetClusters, type ClusterSummary } from '../../../../cluster/control/attach.ts';
-import { readRecord } from '../../../../cluster/control/cluster-record.ts';
-import { isAlive } from '../../../../cluster/control/process-identity.ts';
-import { keepCluster, processesOf } from '../../../../cluster/control/leftovers.ts';
+import { greetClusters, type ClusterSummary } from '../../../../cluster/state/attach.ts';
+import { readRecord } from '../../../../cluster/state/cluster-record.ts';
+import { isAlive } from '../../../../cluster/os/process-identity.ts';
+import { keepCluster, processesOf } from '../../../../cluster/state/leftovers.ts';
 import { count } from '../../../../lib/text.ts';
 import type { Check, MachineFinding } from './check.ts';
 

@@ -1,6 +1,6 @@
-import { labRunsDir, stateOfRun } from '../../../../cluster/control/lab-cluster.ts';
-import { listLabDirs, removeLabDir } from '../../../../cluster/control/lab-dirs.ts';
-import { listClusters } from '../../../../cluster/control/state-dir.ts';
+import { labRunsDir, stateOfRun } from '../../../../cluster/state/lab-cluster.ts';
+import { listLabDirs, removeLabDir } from '../../../../cluster/state/lab-dirs.ts';
+import { listClusters } from '../../../../cluster/state/state-dir.ts';
 import { count } from '../../../../lib/text.ts';
 import type { Check, MachineFinding } from './check.ts';
 

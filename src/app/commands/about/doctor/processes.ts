@@ -1,5 +1,5 @@
-import { killIdentity, waitGone } from '../../../../cluster/control/process-identity.ts';
-import { strayProcesses } from '../../../../cluster/control/stray-processes.ts';
+import { killIdentity, waitGone } from '../../../../cluster/os/process-identity.ts';
+import { strayProcesses } from '../../../../cluster/state/stray-processes.ts';
 import type { Check, MachineFinding } from './check.ts';
 
 const endMs = 3000;

@@ -1,11 +1,11 @@
 import { existsSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { clusterNamePattern } from '../../../../model/spec.ts';
-import { readRecord } from '../../../../cluster/control/cluster-record.ts';
-import { removeCluster } from '../../../../cluster/control/leftovers.ts';
-import { paths, foreignFilesIn } from '../../../../cluster/control/state-dir.ts';
-import { whyUnsafe } from '../../../../cluster/control/trust.ts';
-import { supervisedDirs } from '../../../../cluster/control/stray-processes.ts';
+import { readRecord } from '../../../../cluster/state/cluster-record.ts';
+import { removeCluster } from '../../../../cluster/state/leftovers.ts';
+import { paths, foreignFilesIn } from '../../../../cluster/state/state-dir.ts';
+import { whyUnsafe } from '../../../../cluster/state/trust.ts';
+import { supervisedDirs } from '../../../../cluster/state/stray-processes.ts';
 import type { Check, MachineFinding } from './check.ts';
 import { listNames } from '../../../../cluster/recording/files.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { paths, shortSocketDirs } from '../../../../cluster/control/state-dir.ts';
+import { paths, shortSocketDirs } from '../../../../cluster/state/state-dir.ts';
 import type { Check, MachineFinding, ExaminedMachine } from './check.ts';
 import { listNames } from '../../../../cluster/recording/files.ts';
 

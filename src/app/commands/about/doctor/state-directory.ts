@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { shortSocketDirs, socketFitsIn } from '../../../../cluster/control/state-dir.ts';
-import { whyNotPrivate, whyRootUnsafe } from '../../../../cluster/control/trust.ts';
+import { shortSocketDirs, socketFitsIn } from '../../../../cluster/state/state-dir.ts';
+import { whyNotPrivate, whyRootUnsafe } from '../../../../cluster/state/trust.ts';
 import type { Check, MachineFinding, ExaminedMachine } from './check.ts';
 
 /** A cluster name of typical length. The check uses it to find out whether the paths of sockets fit. */

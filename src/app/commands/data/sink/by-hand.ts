@@ -9,7 +9,7 @@ import type { PlacedDocument } from '../../../../modes/single-leader/sink/rule.t
 import { type DocumentKey, type SinkStore } from '../../../../modes/single-leader/sink/store.ts';
 import { openSinkStore } from '../../../../modes/single-leader/sink/stores.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import { paths } from '../../../../cluster/control/state-dir.ts';
+import { paths } from '../../../../cluster/state/state-dir.ts';
 import { compareText } from '../../../../lib/text.ts';
 import type { Context, DocumentResult } from '../../command.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';

@@ -1,6 +1,6 @@
 /** The list of the course, the page of a challenge, and the runs that earn a pass. */
 import { readFileSync } from 'node:fs';
-import { ownFile } from '../../../../cluster/control/own-files.ts';
+import { ownFile } from '../../../../cluster/os/own-files.ts';
 import { advise, type Advice } from '../../../../lib/advice.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
 import { courseChallenges, type CourseChallenge } from '../../../../verify/challenges/course.ts';

@@ -2,8 +2,8 @@
 import { cpSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { readFileEnd } from '../../../../cluster/control/file-part.ts';
-import { makePrivateDir, paths } from '../../../../cluster/control/state-dir.ts';
+import { readFileEnd } from '../../../../cluster/os/file-part.ts';
+import { makePrivateDir, paths } from '../../../../cluster/state/state-dir.ts';
 import { copyRecording } from '../../../../cluster/recording/read-recording.ts';
 import { tryOr } from '../../../../lib/try-or.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';

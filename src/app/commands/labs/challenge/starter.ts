@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { usageError, userFileError } from '../../../../cluster/control/errors/errors.ts';
-import { ownFile } from '../../../../cluster/control/own-files.ts';
+import { ownFile } from '../../../../cluster/os/own-files.ts';
 import { advise } from '../../../../lib/advice.ts';
 import { quoteLiterally } from '../../../../lib/shell-words.ts';
 import { courseChallenges } from '../../../../verify/challenges/course.ts';

@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
 import { requestEvents } from '../../../../cluster/control/client.ts';
-import { readSavedDrops, saveDrops } from '../../../../cluster/control/drop-files.ts';
+import { readSavedDrops, saveDrops } from '../../../../cluster/state/drop-files.ts';
 import { messageOf } from '../../../../lib/text.ts';
 import { tryOr } from '../../../../lib/try-or.ts';
 import {

@@ -2,7 +2,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { inputLimits } from '../../../../lib/input-limits.ts';
 import { tryOr } from '../../../../lib/try-or.ts';
-import { checkJsonDepth, readUserFile } from '../../../control/user-files.ts';
+import { checkJsonDepth, readUserFile } from '../../../user-files/read.ts';
 import { findFlywayLayout } from './flyway.ts';
 import {
   listFiles,

@@ -7,8 +7,8 @@ import type { MachineFinding } from '../../../../../src/app/commands/about/docto
 import { checks } from '../../../../../src/app/commands/about/doctor/checks.ts';
 import { spaceFinding } from '../../../../../src/app/commands/about/doctor/disk-space.ts';
 import { limitsFinding } from '../../../../../src/app/commands/about/doctor/limits.ts';
-import { identify } from '../../../../../src/cluster/control/process-identity.ts';
-import { recordSchema } from '../../../../../src/cluster/control/cluster-record.ts';
+import { identify } from '../../../../../src/cluster/os/process-identity.ts';
+import { recordSchema } from '../../../../../src/cluster/state/cluster-record.ts';
 import { tempDir } from '../../../../support/until.ts';
 
 type CheckName = keyof typeof checks;

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { join } from 'node:path';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { readRecord } from './cluster-record.ts';
-import { readUserFile } from './user-files.ts';
+import { readUserFile } from '../user-files/read.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /** A command line that ran on a cluster. The times are those of the wall clock. */

@@ -4,9 +4,9 @@ import {
   killIdentity,
   processStateOf,
   type ProcessIdentity,
-} from '../control/process-identity.ts';
+} from './process-identity.ts';
 import { assert } from '../../lib/assert.ts';
-import { pollUntil } from '../control/poll.ts';
+import { pollUntil } from './poll.ts';
 
 /** A process that waits for a busy disk stops only when the disk has answered. */
 const stopMs = 10_000;

@@ -10,7 +10,7 @@ import {
   processStateOf,
   readProcWords,
   waitGone,
-} from '../../../src/cluster/control/process-identity.ts';
+} from '../../../src/cluster/os/process-identity.ts';
 import { until } from '../../support/until.ts';
 
 async function sleeper(env: Readonly<Record<string, string>> = {}): Promise<ChildProcess & { pid: number }> {
@@ -82,7 +82,7 @@ describe('identity of a process', () => {
 
   test('without a file descriptor to look with, none is taken for dead, nor signalled', async () => {
     const child = await sleeper();
-    const module = new URL('../../../src/cluster/control/process-identity.ts', import.meta.url).href;
+    const module = new URL('../../../src/cluster/os/process-identity.ts', import.meta.url).href;
     const script = `
       import { openSync } from 'node:fs';
       import { identify, killIdentity, processStateOf } from '${module}';

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { lockDir } from '../../../src/cluster/control/dir-lock.ts';
+import { lockDir } from '../../../src/cluster/state/dir-lock.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 const fixture = fileURLToPath(new URL('fixtures/holds-lock.ts', import.meta.url));

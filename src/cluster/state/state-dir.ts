@@ -7,8 +7,9 @@ import { clusterNamePattern } from '../../model/spec.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { incarnationOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import { readRecord, type ReadRecord } from './cluster-record.ts';
-import { ReplabError, stateFileError } from './errors/errors.ts';
+import { ReplabError, stateFileError } from '../control/errors/errors.ts';
 import { namedFile, namesOfFiles } from './file-names.ts';
+import { copyNamePattern } from '../control/message.ts';
 import { whyNotPrivate, refuseUnsafe, whyRootUnsafe, whyUnsafe } from './trust.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -33,9 +34,6 @@ export function clusterDir(root: string, name: string): string {
   refuseUnsafe(dir, whyUnsafe(dir));
   return dir;
 }
-
-/** Valid names for copies of disks. They become names of files. */
-export const copyNamePattern = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 
 /** The files in a cluster's directory. */
 export const paths = {

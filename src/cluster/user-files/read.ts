@@ -9,7 +9,7 @@ import {
   type NestingLimit,
 } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
-import { describeError, explainReadError, ReplabError } from './errors/errors.ts';
+import { describeError, explainReadError, ReplabError } from '../control/errors/errors.ts';
 
 /** `source`: the path, or `Standard input`. */
 export function decodeUserText(bytes: Uint8Array, source: string, options: DecodeOptions = {}): string {
@@ -20,7 +20,7 @@ export function decodeUserText(bytes: Uint8Array, source: string, options: Decod
 
 /**
  * Reads a regular file, and throws the system's error if it cannot. A command that also takes pipes and standard input
- * uses `readText` of app/commands/shared/input.ts.
+ * uses `readText` of cluster/user-files/input.ts.
  */
 export function readUserFile(path: string, limit: InputLimit, options: DecodeOptions = {}): string {
   // Without O_NONBLOCK, opening a pipe waits for its writer.

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readSaved, saveNameFault, saveResult } from '../../../src/cluster/control/saved-results.ts';
+import { readSaved, saveNameFault, saveResult } from '../../../src/cluster/state/saved-results.ts';
 import { tempDir } from '../../support/until.ts';
 
 const result = (value: string) => ({ schema: 'replab.get/1', value, exit: 0, outcome: 'ok' });

@@ -1,5 +1,5 @@
 import { delimiter, join } from 'node:path';
-import { isProgram } from '../control/is-program.ts';
+import { isProgram } from './is-program.ts';
 
 /**
  * A command that runs another command, so that the kernel kills it when its parent dies. A stopped process needs this,

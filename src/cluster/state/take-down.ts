@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { attach, helloMs, recordOrThrow } from './attach.ts';
 import { readRecord, type ClusterRecord } from './cluster-record.ts';
 import { waitable } from '../../lib/duration.ts';
-import { ReplabError, hasErrorCode } from './errors/errors.ts';
-import { killIdentity, waitGone } from './process-identity.ts';
+import { ReplabError, hasErrorCode } from '../control/errors/errors.ts';
+import { killIdentity, waitGone } from '../os/process-identity.ts';
 import { endProcesses, keepCluster, processesOf, removeCluster } from './leftovers.ts';
 import { clusterDir, finishRemoval } from './state-dir.ts';
 

@@ -1,7 +1,7 @@
 import { closeSync, openSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { stateFileError } from './errors/errors.ts';
+import { stateFileError } from '../control/errors/errors.ts';
 import { paths } from './state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 

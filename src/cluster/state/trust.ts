@@ -1,5 +1,5 @@
 import { existsSync, lstatSync, realpathSync, type Stats } from 'node:fs';
-import { ReplabError } from './errors/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /** Throws `directory-unsafe` if `unsafe` gives a reason. */

@@ -9,7 +9,7 @@ import {
   recordSchema,
   writeRecord,
   type ClusterRecord,
-} from '../../../src/cluster/control/cluster-record.ts';
+} from '../../../src/cluster/state/cluster-record.ts';
 import {
   chooseSocketPath,
   clusterDir,
@@ -19,7 +19,7 @@ import {
   removeClusterDir,
   removeTree,
   stateRoot,
-} from '../../../src/cluster/control/state-dir.ts';
+} from '../../../src/cluster/state/state-dir.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { tempDir } from '../../support/until.ts';
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { labRunsDir, stateOfRun } from './lab-cluster.ts';
-import { isAlive, type ProcessIdentity } from './process-identity.ts';
+import { isAlive, type ProcessIdentity } from '../os/process-identity.ts';
 import { listClusters, removeTree } from './state-dir.ts';
 import { takeDownCluster } from './take-down.ts';
 import { tryOr } from '../../lib/try-or.ts';

@@ -9,7 +9,7 @@ import {
   listPids,
   readProcStat,
   readProcWords,
-} from './process-identity.ts';
+} from '../os/process-identity.ts';
 import { stateRoot } from './state-dir.ts';
 
 /** A process of a cluster that no supervisor controls any more, or a supervisor that has lost its directory. */

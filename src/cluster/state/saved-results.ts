@@ -2,7 +2,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { snapshotShape } from '../../model/snapshot-shape.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import { onlyCluster } from './attach.ts';
-import { ReplabError } from './errors/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { namedFile, namesOfFiles } from './file-names.ts';
 import { clusterDir, listClusters, makePrivateDir, paths } from './state-dir.ts';
 import { parseJson } from '../../lib/parse-json.ts';

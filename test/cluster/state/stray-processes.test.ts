@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { supervisedDirs } from '../../../src/cluster/control/stray-processes.ts';
+import { supervisedDirs } from '../../../src/cluster/state/stray-processes.ts';
 import { root } from '../../support/root.ts';
 import { tempDir, until } from '../../support/until.ts';
 

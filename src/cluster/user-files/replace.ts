@@ -1,5 +1,5 @@
 import { existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { usageError, userFileError } from './errors/errors.ts';
+import { usageError, userFileError } from '../control/errors/errors.ts';
 
 /** Replaces a file that the user has named in one step, so that a full disk or an interruption leaves the old one. */
 export function replaceUserFile(command: string, file: string, text: string, mode = 0o666): void {

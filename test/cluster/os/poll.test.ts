@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { pollUntil, within } from '../../../src/cluster/control/poll.ts';
+import { pollUntil, within } from '../../../src/cluster/os/poll.ts';
 
 const hourMs = 3_600_000;
 

@@ -1,13 +1,13 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { waitable } from '../../lib/duration.ts';
-import { connectControl, type ControlClient } from './client.ts';
+import { connectControl, type ControlClient } from '../control/client.ts';
 import { isRunByFirstRelease, readRecord, type ClusterRecord, type ReadRecord } from './cluster-record.ts';
-import { ReplabError } from './errors/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { labRoots } from './lab-cluster.ts';
-import { isAlive, processStateOf } from './process-identity.ts';
+import { isAlive, processStateOf } from '../os/process-identity.ts';
 import { endProcesses } from './leftovers.ts';
-import { pollUntil } from './poll.ts';
+import { pollUntil } from '../os/poll.ts';
 import {
   clusterDir,
   listClusters,

@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { ReplabError } from '../control/errors/errors.ts';
-import { makePrivateDir } from '../control/state-dir.ts';
+import { makePrivateDir } from './state-dir.ts';
 
 /** `$XDG_CACHE_HOME/replab`, else `~/.cache/replab`. */
 export function findCacheRoot(env: NodeJS.ProcessEnv): string {

@@ -1,8 +1,8 @@
 /** Reads a YAML file of the user. The parser is large, so import this module only when there is such a file. */
 import { isAlias, isScalar, Lexer, LineCounter, parseDocument, Parser, type Document, type Node } from 'yaml';
 import { describeDepth, type InputLimit, type NestingLimit } from '../../lib/input-limits.ts';
-import { usageError, type ReplabError } from './errors/errors.ts';
-import { explainUnreadable, readUserFile } from './user-files.ts';
+import { usageError, type ReplabError } from '../control/errors/errors.ts';
+import { explainUnreadable, readUserFile } from './read.ts';
 
 export interface UserYaml {
   readonly document: Document;

@@ -6,8 +6,8 @@ import { isNewerFormat } from '../../lib/format-version.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
-import { stateFileError } from './errors/errors.ts';
-import type { ProcessIdentity } from './process-identity.ts';
+import { stateFileError } from '../control/errors/errors.ts';
+import type { ProcessIdentity } from '../os/process-identity.ts';
 import type { Configuration } from '../../replication/layout.ts';
 import type { RecordingFacts } from './recording-facts.ts';
 import type { Attachment } from './attachment.ts';
@@ -18,7 +18,7 @@ import {
   jsonObject,
   jsonRecord,
   type FieldSchemas,
-} from './json-schemas.ts';
+} from '../control/json-schemas.ts';
 import type { AddressChoice } from '../../model/address.ts';
 
 export const recordSchema = 'replab.cluster/1';

@@ -4,12 +4,7 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import {
-  attach,
-  greetClusters,
-  onlyCluster,
-  summarizeClusters,
-} from '../../../src/cluster/control/attach.ts';
+import { attach, greetClusters, onlyCluster, summarizeClusters } from '../../../src/cluster/state/attach.ts';
 import {
   markOf,
   newToken,
@@ -17,9 +12,9 @@ import {
   writeRecord,
   type ClusterRecord,
   type NodeRecord,
-} from '../../../src/cluster/control/cluster-record.ts';
-import { labRunsDir, stateOfRun } from '../../../src/cluster/control/lab-cluster.ts';
-import { lockDir } from '../../../src/cluster/control/dir-lock.ts';
+} from '../../../src/cluster/state/cluster-record.ts';
+import { labRunsDir, stateOfRun } from '../../../src/cluster/state/lab-cluster.ts';
+import { lockDir } from '../../../src/cluster/state/dir-lock.ts';
 import {
   identify,
   isAlive,
@@ -27,10 +22,10 @@ import {
   markVariable,
   processStateOf,
   type ProcessIdentity,
-} from '../../../src/cluster/control/process-identity.ts';
-import { removeCluster } from '../../../src/cluster/control/leftovers.ts';
+} from '../../../src/cluster/os/process-identity.ts';
+import { removeCluster } from '../../../src/cluster/state/leftovers.ts';
 import { serveControl, type Handlers } from '../../../src/cluster/control/server.ts';
-import { clusterDir, makePrivateDir } from '../../../src/cluster/control/state-dir.ts';
+import { clusterDir, makePrivateDir } from '../../../src/cluster/state/state-dir.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { tempDir, until } from '../../support/until.ts';
 

@@ -2,12 +2,12 @@ import { closeSync, constants, createReadStream, fstatSync, openSync } from 'nod
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { isatty, ReadStream } from 'node:tty';
-import { explainReadError, ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { decodeUserText, tooLarge } from '../../../cluster/control/user-files.ts';
-import type { DecodeOptions } from '../../../lib/decode-file.ts';
-import type { InputLimit } from '../../../lib/input-limits.ts';
-import { describeRepeatedField, hasRepeatedField } from '../../../lib/repeated-fields.ts';
-import type { Context, TakeBytes } from '../command.ts';
+import { explainReadError, ReplabError } from '../control/errors/errors.ts';
+import { decodeUserText, tooLarge } from './read.ts';
+import type { DecodeOptions } from '../../lib/decode-file.ts';
+import type { InputLimit } from '../../lib/input-limits.ts';
+import { describeRepeatedField, hasRepeatedField } from '../../lib/repeated-fields.ts';
+import type { Context, TakeBytes } from '../../app/commands/command.ts';
 
 type Reader = Pick<Context, 'signal' | 'stdin'>;
 

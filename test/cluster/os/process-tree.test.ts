@@ -8,8 +8,8 @@ import {
   identify,
   killIdentity,
   processStateOf,
-} from '../../../src/cluster/control/process-identity.ts';
-import { continueTree, stopTree } from '../../../src/cluster/servers/process-tree.ts';
+} from '../../../src/cluster/os/process-identity.ts';
+import { continueTree, stopTree } from '../../../src/cluster/os/process-tree.ts';
 import { installed } from '../../support/installed.ts';
 import { tempDir, until } from '../../support/until.ts';
 

@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { namedFile, namesOfFiles } from '../../../src/cluster/control/file-names.ts';
+import { namedFile, namesOfFiles } from '../../../src/cluster/state/file-names.ts';
 import { tempDir } from '../../support/until.ts';
 
 test('names get different files where the file system ignores case and the form of accents', () => {

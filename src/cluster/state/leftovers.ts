@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { markOf, readRecord, writeRecord, type ClusterRecord } from './cluster-record.ts';
 import { lockDir, type DirLock } from './dir-lock.ts';
-import { entryFile } from './entries.ts';
-import { ReplabError } from './errors/errors.ts';
-import { isAlive, killIdentity, listMarked, waitGone, type ProcessIdentity } from './process-identity.ts';
+import { entryFile } from '../os/entries.ts';
+import { ReplabError } from '../control/errors/errors.ts';
+import { isAlive, killIdentity, listMarked, waitGone, type ProcessIdentity } from '../os/process-identity.ts';
 import { clusterDir, noSuchCluster, removeClusterDir } from './state-dir.ts';
-import { loadExeca } from './load-execa.ts';
-import { pollUntil } from './poll.ts';
+import { loadExeca } from '../os/load-execa.ts';
+import { pollUntil } from '../os/poll.ts';
 
 export interface EndedProcesses {
   /** The number of processes that were found and have ended. */
