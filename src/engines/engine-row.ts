@@ -1,6 +1,6 @@
 import type { DumpReader } from '../cluster/client/dumps/contract.ts';
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
-import { findDefaultInstallation } from '../cluster/servers/installations.ts';
+import { findDefaultInstallation } from '../cluster/installations/choose.ts';
 import type { Engine } from '../cluster/servers/kind.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import type { EngineHosting } from '../cluster/supervisor/supervisor-kind.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { openResp, type RespConnection } from '../../src/cluster/servers/resp-connection.ts';
+import { openResp, type RespConnection } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { CopyReport } from '../../src/modes/single-leader/client/join.ts';
 import { quantilesOf, type Quantiles } from '../../src/cluster/load/quantiles.ts';
 import type { Bench } from './cluster.ts';

@@ -3,8 +3,8 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { reservePorts } from '../../src/cluster/servers/reserve-ports.ts';
-import { chooseServerUser } from '../../src/cluster/servers/server-user.ts';
+import { reservePorts } from '../../src/cluster/servers/process/reserve-ports.ts';
+import { chooseServerUser } from '../../src/cluster/servers/process/server-user.ts';
 import { postgresEngine } from '../../src/engines/postgres/postgres.ts';
 import { runProcess, timed } from './measure.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { openResp } from '../../src/cluster/servers/resp-connection.ts';
+import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';

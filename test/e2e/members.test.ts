@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { openResp } from '../../src/cluster/servers/resp-connection.ts';
+import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import { readRecord } from '../../src/cluster/state/cluster-record.ts';
 import { waitGone } from '../../src/cluster/os/process-identity.ts';
 import type { LoadReport } from '../../src/cluster/load/report.ts';

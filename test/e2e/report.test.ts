@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { tempDir } from '../support/until.ts';
 import { cluster, shell } from './replab.ts';
 import type { RunCounts } from '../../src/app/report/facts.ts';
-import { openResp } from '../../src/cluster/servers/resp-connection.ts';
+import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 
 interface Reported {

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { reservePorts } from '../../src/cluster/servers/reserve-ports.ts';
-import { openResp } from '../../src/cluster/servers/resp-connection.ts';
+import { reservePorts } from '../../src/cluster/servers/process/reserve-ports.ts';
+import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, test } from 'vitest';
-import { reservePorts } from '../../src/cluster/servers/reserve-ports.ts';
+import { reservePorts } from '../../src/cluster/servers/process/reserve-ports.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { cluster } from './replab.ts';
 import { until } from '../support/until.ts';

@@ -1,4 +1,4 @@
-import { PagePacker } from '../../src/cluster/servers/page-packer.ts';
+import { PagePacker } from '../../src/cluster/servers/drivers/page-packer.ts';
 import type { Paged } from '../../src/lib/paged.ts';
 
 /** Packs values as a driver does, but with only a few in each page. */

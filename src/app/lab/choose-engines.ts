@@ -1,6 +1,6 @@
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { findEngine } from '../../engines/engines.ts';
-import { requireInstallation } from '../../cluster/servers/require-engine.ts';
+import { requireInstallation } from '../../cluster/installations/require-engine.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
 import { engineOfLab, type Lab } from './lab.ts';
 

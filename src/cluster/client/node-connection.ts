@@ -10,7 +10,7 @@ import {
 } from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { errorOfOutcome, ReplabError } from '../control/errors/errors.ts';
-import type { Unanswered } from '../servers/unanswered.ts';
+import type { Unanswered } from '../servers/drivers/unanswered.ts';
 import type { ErrorFacts, OnlyFacts, RequestFact } from '../control/errors/facts.ts';
 
 /**

@@ -4,7 +4,7 @@ import type { Methods } from '../control/message.ts';
 import { within } from '../os/poll.ts';
 import { makePrivateDir, manualHistory, paths, removeTree } from '../state/state-dir.ts';
 import type { BaselineControl } from '../servers/baseline-control.ts';
-import { toDiskError } from '../servers/disk-failure.ts';
+import { toDiskError } from '../servers/disks/disk-failure.ts';
 import type { RunningCluster } from './cluster.ts';
 import { catchUp } from './lifecycle.ts';
 import { freeze, type NextDisk } from './node-disk.ts';

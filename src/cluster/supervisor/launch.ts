@@ -10,7 +10,7 @@ import { errorFromWire, ReplabError } from '../control/errors/errors.ts';
 import { keepCluster, removeCluster } from '../state/leftovers.ts';
 import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../state/state-dir.ts';
 import { entryFile } from '../os/entries.ts';
-import { lastWords } from '../servers/log-tail.ts';
+import { lastWords } from '../servers/process/log-tail.ts';
 import { releaseMessage, type FromSupervisor, type ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
 import type { Installation } from '../servers/kind.ts';

@@ -7,7 +7,7 @@ import type { LoadPlan } from '../control/load-plan.ts';
 import { identify, markVariable, type ProcessIdentity } from '../os/process-identity.ts';
 import { paths } from '../state/state-dir.ts';
 import { entryFile } from '../os/entries.ts';
-import { lastWords } from '../servers/log-tail.ts';
+import { lastWords } from '../servers/process/log-tail.ts';
 import { parentDeathCommand } from '../os/parent-death.ts';
 
 /** The process of a load in the background. */

@@ -3,7 +3,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { writeRecord, type ClusterRecord } from '../state/cluster-record.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { paths, savedDisksOf } from '../state/state-dir.ts';
-import { toDiskError } from '../servers/disk-failure.ts';
+import { toDiskError } from '../servers/disks/disk-failure.ts';
 import type { DiskMigration, EngineHosting } from './supervisor-kind.ts';
 import { findNewerObserverFormat } from './observer-file.ts';
 

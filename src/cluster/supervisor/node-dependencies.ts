@@ -1,4 +1,4 @@
-import { codeOfStoreError } from '../servers/disk-failure.ts';
+import { codeOfStoreError } from '../servers/disks/disk-failure.ts';
 import { ReplabError, isPortShortage } from '../control/errors/errors.ts';
 import { BootError, type LostUnsynced } from '../servers/node-runner.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';

@@ -6,7 +6,7 @@ import { paths, savedDisksOf } from '../state/state-dir.ts';
 import { nothingSynced, type LostUnsynced, type NodeProcess, type Synced } from '../servers/node-runner.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import { diskOf, incarnationOf, noDisk, type DiskId, type NodeId } from '../../replication/node-id.ts';
-import { toDiskError } from '../servers/disk-failure.ts';
+import { toDiskError } from '../servers/disks/disk-failure.ts';
 import type { NodeHits } from './node-hits.ts';
 import type { RunningCluster } from './cluster.ts';
 

@@ -19,7 +19,7 @@ import { ReplabError } from '../control/errors/errors.ts';
 import type { Engine } from '../servers/kind.ts';
 import type { ClusterRecord } from '../state/cluster-record.ts';
 import type { RunningCluster } from './cluster.ts';
-import { reserveHubPort } from '../servers/reserve-ports.ts';
+import { reserveHubPort } from '../servers/process/reserve-ports.ts';
 
 export interface RosterDependencies extends Pick<RunningCluster, 'record' | 'runner' | 'ports'> {
   readonly proxy: Pick<Proxy, 'open' | 'openHubs' | 'closeLinks'>;

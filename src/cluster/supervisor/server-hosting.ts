@@ -1,13 +1,13 @@
 import { assert } from '../../lib/assert.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
-import { buildEndpoint } from '../servers/login.ts';
+import { buildEndpoint } from '../servers/drivers/login.ts';
 import type { Installation } from '../servers/kind.ts';
 import type { ClusterRecord } from '../state/cluster-record.ts';
 import { formatChoice, nameMajorVersion } from '../servers/server-choice.ts';
-import { requireFit } from '../servers/require-engine.ts';
-import { createServerRunner } from '../servers/server-runner.ts';
-import { chooseServerUser } from '../servers/server-user.ts';
+import { requireFit } from '../installations/require-engine.ts';
+import { createServerRunner } from '../servers/process/server-runner.ts';
+import { chooseServerUser } from '../servers/process/server-user.ts';
 import type { RunningCluster } from './cluster.ts';
 import type { RecordFile } from './record-file.ts';
 import { createAttachedRunner } from './attached.ts';

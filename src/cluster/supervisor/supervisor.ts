@@ -8,7 +8,7 @@ import { within } from '../os/poll.ts';
 import { type ControlServer, serveControl } from '../control/server.ts';
 import { paths, removeClusterDir } from '../state/state-dir.ts';
 import type { Proxy } from '../proxy/host.ts';
-import { findCrash } from '../servers/log-tail.ts';
+import { findCrash } from '../servers/process/log-tail.ts';
 import { BootError } from '../servers/node-runner.ts';
 import { type Claim, claimCluster, type ClaimOptions } from './claim.ts';
 import { type RunningCluster, createCluster, type ClusterStart } from './cluster.ts';

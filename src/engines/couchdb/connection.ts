@@ -3,9 +3,9 @@ import { request, type IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
-import { useAndClose } from '../../cluster/servers/closing.ts';
-import { OneSocketAgent } from '../../cluster/servers/one-socket-agent.ts';
-import { connectionEndings } from '../../cluster/servers/unanswered.ts';
+import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
+import { OneSocketAgent } from '../../cluster/servers/drivers/one-socket-agent.ts';
+import { connectionEndings } from '../../cluster/servers/drivers/unanswered.ts';
 import { parseExactJson } from '../../lib/exact-json.ts';
 import { tryOr } from '../../lib/try-or.ts';
 

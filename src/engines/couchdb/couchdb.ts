@@ -1,6 +1,6 @@
 import { globSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { listKegs } from '../../cluster/servers/find-program.ts';
+import { listKegs } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { laggingByLink, type Lagging } from '../../cluster/servers/lagging.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';

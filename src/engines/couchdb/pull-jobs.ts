@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { followLogFile } from '../../cluster/servers/log-tail.ts';
+import { followLogFile } from '../../cluster/servers/process/log-tail.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
 import type { NodeId } from '../../replication/node-id.ts';

@@ -23,7 +23,7 @@ import {
   pullCatalog,
 } from './catalog.ts';
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
-import { markIncarnation } from '../../cluster/servers/disk-incarnation.ts';
+import { markIncarnation } from '../../cluster/servers/disks/disk-incarnation.ts';
 import { catalogDatabase } from './documents.ts';
 import { ServerInventory, sumShards, type InventoriedShard } from './inventory.ts';
 import { listConnected, locateShard } from './shards.ts';

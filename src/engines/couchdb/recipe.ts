@@ -9,7 +9,7 @@ import {
   type ConfigValues,
   type SettingRow,
 } from '../../cluster/servers/setting-table.ts';
-import { requireSameIncarnation } from '../../cluster/servers/disk-incarnation.ts';
+import { requireSameIncarnation } from '../../cluster/servers/disks/disk-incarnation.ts';
 import { nameErlangNode } from './documents.ts';
 import { CouchMeshControl } from './mesh-control.ts';
 import { startPortMapper } from './port-mapper.ts';

@@ -9,7 +9,7 @@ import type {
   LogRange,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
-import { PagePacker } from '../../cluster/servers/page-packer.ts';
+import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import {
@@ -22,7 +22,7 @@ import {
 } from './gateway.ts';
 import { decodeEtcdText, encodeEtcdText, ownEtcdRange, readEtcdPages, watchEtcdChanges } from './keys.ts';
 import { runEtcdOperation } from './operations.ts';
-import { finishOpening } from '../../cluster/servers/closing.ts';
+import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 
 /** The server gives these errors before a request enters the log. After any other one, a write may still happen. */
 const refusals: readonly (readonly [RegExp, RefusedCode])[] = [

@@ -1,4 +1,4 @@
-import { inspectLoneServer, listKegs } from '../../cluster/servers/find-program.ts';
+import { inspectLoneServer, listKegs } from '../../cluster/servers/process/find-program.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { parseDuration } from '../../lib/duration.ts';

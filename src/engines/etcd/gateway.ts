@@ -4,13 +4,13 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { once } from 'node:events';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
-import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
+import { buildTlsOptions } from '../../cluster/servers/drivers/tls-options.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';
 import type { LogPoint } from '../../replication/log-point.ts';
-import { useAndClose } from '../../cluster/servers/closing.ts';
-import { OneSocketAgent } from '../../cluster/servers/one-socket-agent.ts';
-import { connectionEndings } from '../../cluster/servers/unanswered.ts';
+import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
+import { OneSocketAgent } from '../../cluster/servers/drivers/one-socket-agent.ts';
+import { connectionEndings } from '../../cluster/servers/drivers/unanswered.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
 export interface EtcdReply {

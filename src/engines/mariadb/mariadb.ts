@@ -1,4 +1,4 @@
-import { listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import { listKegs, readProgramVersion } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { defineServerEngine } from '../engine-row.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { installData } from '../../cluster/servers/install-data.ts';
+import { installData } from '../../cluster/servers/disks/install-data.ts';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
 import { resolveRows, type ConfigValues, type SettingRow } from '../../cluster/servers/setting-table.ts';
 import { mysqlLogins } from '../mysql-family/accounts.ts';

@@ -1,6 +1,6 @@
 /** Finds out which of the two servers a URL leads to, and whether replab can follow its replication. */
 import type { Endpoint } from '../../cluster/state/attachment.ts';
-import { useAndClose } from '../../cluster/servers/closing.ts';
+import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
 import { MysqlConnection } from './connection.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;

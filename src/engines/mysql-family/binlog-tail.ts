@@ -1,7 +1,7 @@
 /** Turns the dropped transactions in the files of a binary log into rows, with the engine's own tool. */
 import { join } from 'node:path';
 import { parentDeathCommand } from '../../cluster/os/parent-death.ts';
-import { runProgram } from '../../cluster/servers/run-program.ts';
+import { runProgram } from '../../cluster/servers/process/run-program.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { createUnknownTail, TailBuilder, type DroppedTail } from '../../model/dropped-rows.ts';
 import {

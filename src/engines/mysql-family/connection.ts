@@ -8,8 +8,8 @@ import mysql, {
   type ResultSetHeader,
 } from 'mysql2';
 import type { Endpoint, TlsSettings } from '../../cluster/state/attachment.ts';
-import type { LongText } from '../../cluster/servers/long-text.ts';
-import { connectionEndings } from '../../cluster/servers/unanswered.ts';
+import type { LongText } from '../../cluster/servers/drivers/long-text.ts';
+import { connectionEndings } from '../../cluster/servers/drivers/unanswered.ts';
 import { ownMysqlAttribute } from '../../wire/mysql/handshake.ts';
 import { prepareLongQuery } from './long-query.ts';
 

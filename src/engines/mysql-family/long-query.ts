@@ -1,7 +1,7 @@
 /** mysql2 builds a request in memory, several times over. So it gets a stand-in, whose packet is replaced on its way out. */
 import type { Writable } from 'node:stream';
 import type { Connection } from 'mysql2';
-import { writePieces, type LongText } from '../../cluster/servers/long-text.ts';
+import { writePieces, type LongText } from '../../cluster/servers/drivers/long-text.ts';
 
 /** The members of a connection of mysql2 that its types lack. */
 interface PacketWriter {

@@ -1,5 +1,5 @@
 /** The parts of a row that MariaDB and MySQL share. */
-import { findTool } from '../../cluster/servers/find-program.ts';
+import { findTool } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import type { ServerEngine } from '../../cluster/servers/server-engine.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';

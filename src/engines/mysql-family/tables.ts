@@ -4,7 +4,7 @@ import type { ColumnValue } from '../../replication/entry.ts';
 import type { TableDefinition, TableShape, TablesResult } from '../../replication/sql/tables.ts';
 import { scalarValueOf } from '../../replication/sql/values.ts';
 import type { EngineContents } from '../../cluster/servers/driver.ts';
-import { PagePacker } from '../../cluster/servers/page-packer.ts';
+import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
 import type { MysqlAnswer, MysqlConnection } from './connection.ts';
 import { describeOwnAccounts, listOwnDatabases } from './accounts.ts';
 import { pickSql, quoteMysqlName, quoteMysqlText, timeLimitVariable } from './sql-text.ts';

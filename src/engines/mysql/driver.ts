@@ -1,4 +1,4 @@
-import { finishOpening } from '../../cluster/servers/closing.ts';
+import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.ts';
 import { parseGtidSet } from '../../lib/gtid-set.ts';
 import type { LogPoint } from '../../replication/log-point.ts';

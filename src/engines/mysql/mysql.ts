@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
-import { listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import { listKegs, readProgramVersion } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { isOlderVersion } from '../../cluster/servers/server-choice.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';

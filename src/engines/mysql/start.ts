@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { installData } from '../../cluster/servers/install-data.ts';
+import { installData } from '../../cluster/servers/disks/install-data.ts';
 import type { ServerCommands, ServerNode } from '../../cluster/servers/server.ts';
 import { resolveRows, type ConfigValues } from '../../cluster/servers/setting-table.ts';
 import { formatServerFlags, userRow } from '../mysql-family/setting-table.ts';

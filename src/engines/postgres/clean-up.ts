@@ -2,7 +2,7 @@ import { readdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promise
 import { basename, join } from 'node:path';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { locatePgFiles } from './data-dir.ts';
-import { runProgram } from '../../cluster/servers/run-program.ts';
+import { runProgram } from '../../cluster/servers/process/run-program.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import pg from 'pg';
 import type { Endpoint, PgClientSettings } from '../../cluster/state/attachment.ts';
-import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
+import { buildTlsOptions } from '../../cluster/servers/drivers/tls-options.ts';
 import { ownPgApplicationName } from '../../wire/postgres/startup.ts';
 
 /** A client of `pg` that takes all its settings from the endpoint, and none from the `PG*` variables. */

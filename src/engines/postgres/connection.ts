@@ -1,11 +1,11 @@
 import { createConnection, Socket } from 'node:net';
 import pg from 'pg';
-import { writePieces, type LongText } from '../../cluster/servers/long-text.ts';
+import { writePieces, type LongText } from '../../cluster/servers/drivers/long-text.ts';
 import { maxResult } from '../../replication/limits.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { createPgClient } from './client.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
-import { finishOpening, useAndClose } from '../../cluster/servers/closing.ts';
+import { finishOpening, useAndClose } from '../../cluster/servers/drivers/closing.ts';
 import { PgRawRequest } from './raw-request.ts';
 
 /** The result of one statement. All values are in the text form of PostgreSQL. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { quoteName } from '../../replication/sql/statements.ts';
 import type { EngineContents, UnreadPart } from '../../cluster/servers/driver.ts';
-import { pickColumns } from '../../cluster/servers/page-packer.ts';
+import { pickColumns } from '../../cluster/servers/drivers/page-packer.ts';
 import { listPgDefinitions, listPgObjects, listPgTables, pgKeyTableName } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';

@@ -5,8 +5,8 @@ import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { quotePgText } from './connection.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
 import { mergeAlteredSettings } from './altered-settings.ts';
-import { stampFile } from '../../cluster/servers/find-program.ts';
-import { installData } from '../../cluster/servers/install-data.ts';
+import { stampFile } from '../../cluster/servers/process/find-program.ts';
+import { installData } from '../../cluster/servers/disks/install-data.ts';
 import { renewPgIdentity } from './identity.ts';
 
 /** The role of the supervisor and of the other nodes. With it, a server can lock out its clients alone. */

@@ -29,7 +29,7 @@ import { parsePgTransaction } from './sql-text.ts';
 import { readPgValues } from './values.ts';
 import { readPgLog } from './wal-log.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-point.ts';
-import { finishOpening } from '../../cluster/servers/closing.ts';
+import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
 import { pollUntil } from '../../cluster/os/poll.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { isProgram } from '../../cluster/os/is-program.ts';
-import { listKegs, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import { listKegs, readProgramVersion } from '../../cluster/servers/process/find-program.ts';
 import type { Installation, ServerSearch } from '../../cluster/servers/kind.ts';
 
 const tools = ['initdb', 'pg_basebackup', 'pg_rewind'];

@@ -1,5 +1,5 @@
 import { randomBytes, randomFillSync } from 'node:crypto';
-import type { DirImage } from '../../cluster/servers/dir-image.ts';
+import type { DirImage } from '../../cluster/servers/disks/dir-image.ts';
 import { crc32c } from './crc32c.ts';
 
 const controlFile = 'global/pg_control';

@@ -1,4 +1,4 @@
-import { PagePacker } from '../../cluster/servers/page-packer.ts';
+import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
 import type { Paged } from '../../lib/paged.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
 import { quoteName } from '../../replication/sql/statements.ts';

@@ -1,4 +1,4 @@
-import { plainDisk } from '../../cluster/servers/server-runner.ts';
+import { plainDisk } from '../../cluster/servers/process/server-runner.ts';
 import type { EngineHosting } from '../../cluster/supervisor/supervisor-kind.ts';
 import { assert } from '../../lib/assert.ts';
 import { ProgramNetwork } from './network.ts';

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { KnownValues, MessageExchange, Messenger } from '../../cluster/client/engine-access.ts';
-import { connectionEndings, type Unanswered } from '../../cluster/servers/unanswered.ts';
+import { connectionEndings, type Unanswered } from '../../cluster/servers/drivers/unanswered.ts';
 import { parseExactJson } from '../../lib/exact-json.ts';
 import { definiteErrors, type Body } from '../../model/message-body.ts';
 import type { Outcome } from '../../replication/request.ts';

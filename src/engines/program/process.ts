@@ -15,8 +15,8 @@ import type {
   ProbeReport,
 } from '../../cluster/servers/node-runner.ts';
 import { continueTree, stopTree } from '../../cluster/os/process-tree.ts';
-import { killTree } from '../../cluster/servers/run-program.ts';
-import { reportServer } from '../../cluster/servers/server-process.ts';
+import { killTree } from '../../cluster/servers/process/run-program.ts';
+import { reportServer } from '../../cluster/servers/process/server-process.ts';
 import { messageOf } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { NodeProgram } from '../../model/spec.ts';

@@ -10,7 +10,7 @@ import { batchStatements } from '../../cluster/client/dumps/batch.ts';
 import { DumpCursor } from '../../cluster/client/dumps/cursor.ts';
 import { refuseOpenTransaction } from '../../cluster/client/dumps/sentences.ts';
 import { decodeDumpText, sendRange } from '../../cluster/client/dumps/text.ts';
-import { useAndClose } from '../../cluster/servers/closing.ts';
+import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
 import { readCommandAt, splitCliLine } from '../../wire/resp/command-text.ts';
 import { listItems, RedisConnection, type RedisCommand } from './connection.ts';
 import { measureLongLine, skipRespCommand } from './long-command.ts';

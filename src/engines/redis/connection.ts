@@ -2,10 +2,14 @@ import { createConnection, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
-import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
-import { speakResp, type RespConnection, type RespExchange } from '../../cluster/servers/resp-connection.ts';
-import { finishOpening } from '../../cluster/servers/closing.ts';
-import { connectionEndings } from '../../cluster/servers/unanswered.ts';
+import { buildTlsOptions } from '../../cluster/servers/drivers/tls-options.ts';
+import {
+  speakResp,
+  type RespConnection,
+  type RespExchange,
+} from '../../cluster/servers/drivers/resp-connection.ts';
+import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
+import { connectionEndings } from '../../cluster/servers/drivers/unanswered.ts';
 
 /** Callers have their own deadlines, and close the connection then. */
 const foreverMs = 2 ** 31 - 1;

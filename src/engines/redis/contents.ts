@@ -2,7 +2,7 @@ import { createHash, type Hash } from 'node:crypto';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { Pair } from '../../replication/read-answer.ts';
 import type { UnreadPart } from '../../cluster/servers/driver.ts';
-import { PagePacker } from '../../cluster/servers/page-packer.ts';
+import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
 import type { Paged } from '../../lib/paged.ts';
 import { listItems, readScalar, RedisError, requireReply, type RedisConnection } from './connection.ts';
 import { readHyperLogLog } from './hyperloglog.ts';

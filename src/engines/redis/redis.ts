@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { respVariables } from '../../cluster/servers/client-variables.ts';
-import { inspectLoneServer, listKegs } from '../../cluster/servers/find-program.ts';
+import { inspectLoneServer, listKegs } from '../../cluster/servers/process/find-program.ts';
 import type { Installation, Product } from '../../cluster/servers/kind.ts';
 import { redisFilters, redisLeaderMode } from './mode.ts';
 import { defineServerEngine } from '../engine-row.ts';

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { followLogFile } from '../../cluster/servers/log-tail.ts';
+import { followLogFile } from '../../cluster/servers/process/log-tail.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /** The lines since the start of a server fit into this, when it is first read. */

@@ -3,7 +3,7 @@ import { formatServerAddress } from '../../cluster/servers/attached/attachment.t
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { RedisConnection } from './connection.ts';
 import { parseRedisInfo } from './info.ts';
-import { useAndClose } from '../../cluster/servers/closing.ts';
+import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
 
 const otherModes = new Map([
   [

@@ -1,4 +1,4 @@
-import { PagePacker } from '../../cluster/servers/page-packer.ts';
+import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
 import type { DataChoice, DataFields, DataKey, StoredData } from '../../model/dataset.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { listItems, readScalar, type RedisCommand, type RedisConnection } from './connection.ts';

@@ -10,7 +10,7 @@ import type { SingleLeaderFacts } from '../../replication/single-leader/facts.ts
 import type { Checkpoint } from '../../replication/store.ts';
 import { formatShards } from '../../replication/token.ts';
 import { readJsonItems, readOkReply, textOfReply } from './node-replies.ts';
-import { openResp } from '../../cluster/servers/resp-connection.ts';
+import { openResp } from '../../cluster/servers/drivers/resp-connection.ts';
 import type {
   ClientOp,
   Exchange,

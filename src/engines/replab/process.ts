@@ -19,7 +19,7 @@ import {
   type NodeStart,
 } from '../../cluster/servers/node-runner.ts';
 import { continueTree, stopTree } from '../../cluster/os/process-tree.ts';
-import { lastWords } from '../../cluster/servers/log-tail.ts';
+import { lastWords } from '../../cluster/servers/process/log-tail.ts';
 import { Pending } from './pending.ts';
 
 export interface ReplabProcessOptions extends Pick<NodeStart, 'logFile' | 'onEvent' | 'onShutDown'> {

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ServeOptions } from '../../../src/app/programs/host.ts';
 import { UserServer } from '../../../src/app/programs/user-server.ts';
-import { reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
+import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import { tempDir } from '../../support/until.ts';
 
 test('a server starts again although its port has closed later than its process', async ({ signal }) => {

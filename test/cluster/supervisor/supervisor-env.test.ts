@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { databases } from '../../../src/engines/engines.ts';
-import { findProgram } from '../../../src/cluster/servers/find-program.ts';
+import { findProgram } from '../../../src/cluster/servers/process/find-program.ts';
 import { buildSupervisorEnv } from '../../../src/cluster/supervisor/supervisor-env.ts';
 import { atEnd, tempDir } from '../../support/until.ts';
 

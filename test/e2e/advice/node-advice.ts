@@ -1,4 +1,4 @@
-import { openResp } from '../../../src/cluster/servers/resp-connection.ts';
+import { openResp } from '../../../src/cluster/servers/drivers/resp-connection.ts';
 import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
 import type { nodeErrors } from '../../../src/cluster/control/errors/node-errors.ts';
 import type { leaderErrors } from '../../../src/cluster/control/errors/single-leader-errors.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { installErrors } from '../../../src/cluster/control/errors/install-errors.ts';
 import type { labErrors } from '../../../src/cluster/control/errors/lab-errors.ts';
 import type { loadErrors } from '../../../src/cluster/control/errors/load-errors.ts';
-import { openResp } from '../../../src/cluster/servers/resp-connection.ts';
+import { openResp } from '../../../src/cluster/servers/drivers/resp-connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { sessionErrors } from '../../../src/cluster/control/errors/session-errors.ts';
 import type { sinkErrors } from '../../../src/cluster/control/errors/sink-errors.ts';

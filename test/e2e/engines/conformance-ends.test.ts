@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { readRecord, type ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
 import { processesOf } from '../../../src/cluster/state/leftovers.ts';
 import { waitGone } from '../../../src/cluster/os/process-identity.ts';
-import { isInDownload, listDownloads } from '../../../src/cluster/servers/downloads.ts';
+import { isInDownload, listDownloads } from '../../../src/cluster/installations/downloads.ts';
 import { databases, engines } from '../../../src/engines/engines.ts';
 import { copyPackage } from '../../support/copy-package.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';

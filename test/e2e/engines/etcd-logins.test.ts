@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
-import { reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
+import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';

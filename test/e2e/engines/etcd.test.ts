@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
-import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
+import { buildEndpoint } from '../../../src/cluster/servers/drivers/login.ts';
 import { etcdEngine } from '../../../src/engines/etcd/etcd.ts';
 import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
 import { listEtcdMembers } from '../../../src/engines/etcd/members.ts';

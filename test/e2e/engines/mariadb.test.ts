@@ -4,8 +4,8 @@ import type { ClusterRecord } from '../../../src/cluster/state/cluster-record.ts
 import { mysqlAdmin, MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';
 import { keepAdminConnection } from '../../../src/engines/mysql-family/admin.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
-import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
-import { connectionEndings } from '../../../src/cluster/servers/unanswered.ts';
+import { buildEndpoint } from '../../../src/cluster/servers/drivers/login.ts';
+import { connectionEndings } from '../../../src/cluster/servers/drivers/unanswered.ts';
 import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';

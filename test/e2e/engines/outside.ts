@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { findEngine } from '../../../src/engines/engines.ts';
 import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
-import { reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
-import { chooseServerUser } from '../../../src/cluster/servers/server-user.ts';
+import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
+import { chooseServerUser } from '../../../src/cluster/servers/process/server-user.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { parentDeathCommand } from '../../../src/cluster/os/parent-death.ts';
 

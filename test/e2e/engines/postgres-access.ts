@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
-import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
+import { buildEndpoint } from '../../../src/cluster/servers/drivers/login.ts';
 import type { Endpoint } from '../../../src/cluster/state/attachment.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { atEnd } from '../../support/until.ts';

@@ -3,10 +3,10 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { labRoots } from '../../../cluster/state/lab-cluster.ts';
 import { listPids } from '../../../cluster/os/process-identity.ts';
 import { listClusters } from '../../../cluster/state/state-dir.ts';
-import { addDownload, removeDownload } from '../../../cluster/servers/change-downloads.ts';
-import { isInDownload, listDownloads, type Download } from '../../../cluster/servers/downloads.ts';
-import { readEnginePath } from '../../../cluster/servers/find-program.ts';
-import { chooseInstallation } from '../../../cluster/servers/installations.ts';
+import { addDownload, removeDownload } from '../../../cluster/installations/change-downloads.ts';
+import { isInDownload, listDownloads, type Download } from '../../../cluster/installations/downloads.ts';
+import { readEnginePath } from '../../../cluster/servers/process/find-program.ts';
+import { chooseInstallation } from '../../../cluster/installations/choose.ts';
 import type { Database, Installation } from '../../../cluster/servers/kind.ts';
 import {
   findProduct,

@@ -3,10 +3,10 @@ import { adviseInstall, nameServer } from '../../../cluster/control/errors/insta
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engineNames, engines } from '../../../engines/engines.ts';
 import type { Installation, Database, Engine } from '../../../cluster/servers/kind.ts';
-import { isInDownload, listDownloads } from '../../../cluster/servers/downloads.ts';
-import { readEnginePath } from '../../../cluster/servers/find-program.ts';
-import { chooseInstallation, findInstallations } from '../../../cluster/servers/installations.ts';
-import { listInstallFacts } from '../../../cluster/servers/require-engine.ts';
+import { isInDownload, listDownloads } from '../../../cluster/installations/downloads.ts';
+import { readEnginePath } from '../../../cluster/servers/process/find-program.ts';
+import { chooseInstallation, findInstallations } from '../../../cluster/installations/choose.ts';
+import { listInstallFacts } from '../../../cluster/installations/require-engine.ts';
 import {
   findProduct,
   formatChoice,

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { ClusterRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError, summarizeError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { loadExeca } from '../../../cluster/os/load-execa.ts';
-import { buildEngineEnv } from '../../../cluster/servers/find-program.ts';
+import { buildEngineEnv } from '../../../cluster/servers/process/find-program.ts';
 import type { Engine, Installation } from '../../../cluster/servers/kind.ts';
-import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
+import { requireInstallation } from '../../../cluster/installations/require-engine.ts';
 import {
   pickNodeConfig,
   type SettingTable,

@@ -25,7 +25,7 @@ import { checkNamedUrls } from './env-option.ts';
 import { dealtBy, regionsFor } from './regions.ts';
 import { readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
 import { findEngine, nameDefaultMode, requireKind, refuseNewerKind } from '../../../engines/engines.ts';
-import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
+import { requireInstallation } from '../../../cluster/installations/require-engine.ts';
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';

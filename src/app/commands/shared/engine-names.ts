@@ -1,4 +1,4 @@
-import { listDownloads } from '../../../cluster/servers/downloads.ts';
+import { listDownloads } from '../../../cluster/installations/downloads.ts';
 import { formatChoice, listProducts, readChoice } from '../../../cluster/servers/server-choice.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines } from '../../../engines/engines.ts';

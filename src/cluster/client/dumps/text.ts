@@ -1,6 +1,6 @@
 /** Reads a `DumpText` piece by piece. */
 import { lineAt } from '../../../lib/decode-file.ts';
-import type { LongText } from '../../servers/long-text.ts';
+import type { LongText } from '../../servers/drivers/long-text.ts';
 import type { DumpRange, DumpStatement, DumpTarget, DumpText } from './contract.ts';
 
 export const windowBytes = 128 * 1024;

@@ -3,7 +3,7 @@ import { compareText } from '../../../lib/text.ts';
 import type { Row } from '../../../replication/entry.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
 import type { EngineContents, UnreadPart } from '../../servers/driver.ts';
-import { pickColumns } from '../../servers/page-packer.ts';
+import { pickColumns } from '../../servers/drivers/page-packer.ts';
 import type { KeyDiff, TableDiff } from '../diff-cluster.ts';
 import { diffTables, type ComparedTables } from '../diff-tables.ts';
 

@@ -7,7 +7,7 @@ import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
 import type { ClientOp, Exchange, RequestParts, NodeConnection } from '../node-connection.ts';
 import { openDriverAt } from './drivers.ts';
-import { quoteServerError } from '../../servers/server-error.ts';
+import { quoteServerError } from '../../servers/drivers/server-error.ts';
 import { guardAttached } from '../../servers/attached/guard.ts';
 import type { LogPoint } from '../../../replication/log-point.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';

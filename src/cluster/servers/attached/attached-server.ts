@@ -2,8 +2,8 @@ import { InvariantError } from '../../../lib/assert.ts';
 import type { NodeInit } from '../../../node/process/ipc.ts';
 import type { DiskId } from '../../../replication/node-id.ts';
 import type { NodeExit, NodeProcess, NodeReady, NodeStart, ProbeReport } from '../node-runner.ts';
-import { ServerProber } from '../server-prober.ts';
-import { reportServer } from '../server-process.ts';
+import { ServerProber } from '../process/server-prober.ts';
+import { reportServer } from '../process/server-process.ts';
 import type { ServerRecipe, ServerView } from '../server.ts';
 
 /**

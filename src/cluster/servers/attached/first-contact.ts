@@ -10,7 +10,7 @@ import type { UrlServer } from '../urls/url-parts.ts';
 import { formatServerAddress, normalizeHost, viewAttachedServer } from './attachment.ts';
 import type { Attachment, Endpoint } from '../../state/attachment.ts';
 import type { ModeName } from '../../../replication/modes.ts';
-import { useAndClose } from '../closing.ts';
+import { useAndClose } from '../drivers/closing.ts';
 
 /** A server may be down for a while. Other failures, such as a wrong password, do not end by themselves. */
 const absences = /ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|timeout expired/;

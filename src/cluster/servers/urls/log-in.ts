@@ -2,7 +2,7 @@ import type { Endpoint } from '../../state/attachment.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { hideLogin } from '../attached/attachment.ts';
 import type { UrlServer } from './url-parts.ts';
-import { connectionEndings } from '../unanswered.ts';
+import { connectionEndings } from '../drivers/unanswered.ts';
 
 /** Tries the readings of a URL in order. If none works, it throws the error of the first one. */
 export async function logInAt<T>(server: UrlServer, open: (endpoint: Endpoint) => Promise<T>): Promise<T> {

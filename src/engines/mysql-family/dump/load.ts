@@ -9,7 +9,7 @@ import { mysqlSystemDatabases } from '../../../lib/sql/mysql.ts';
 import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
 import { describeOtherDatabase, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
 import { decodeDumpText, findRest, readStatement } from '../../../cluster/client/dumps/text.ts';
-import { useAndClose } from '../../../cluster/servers/closing.ts';
+import { useAndClose } from '../../../cluster/servers/drivers/closing.ts';
 import { formatLimit } from '../../../lib/input-limits.ts';
 import { MysqlConnection, MysqlError } from '../connection.ts';
 import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';

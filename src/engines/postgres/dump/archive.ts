@@ -4,8 +4,8 @@ import type { DumpText } from '../../../cluster/client/dumps/contract.ts';
 import { listBytes } from '../../../cluster/client/dumps/text.ts';
 import { isProgram } from '../../../cluster/os/is-program.ts';
 import { loadExeca } from '../../../cluster/os/load-execa.ts';
-import { listPrograms } from '../../../cluster/servers/find-program.ts';
-import { findInstallations } from '../../../cluster/servers/installations.ts';
+import { listPrograms } from '../../../cluster/servers/process/find-program.ts';
+import { findInstallations } from '../../../cluster/installations/choose.ts';
 import { postgresEngine } from '../postgres.ts';
 
 /** Without a database, pg_restore only prints the script of an archive. */

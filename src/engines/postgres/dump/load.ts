@@ -8,7 +8,7 @@ import {
 } from '../../../cluster/client/dumps/sentences.ts';
 import { editEnd, matchesStatement } from '../../../cluster/client/dumps/text.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
-import { useAndClose } from '../../../cluster/servers/closing.ts';
+import { useAndClose } from '../../../cluster/servers/drivers/closing.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import { quotePgText } from '../connection.ts';
 import { PgDumpError, PgDumpSession } from './session.ts';

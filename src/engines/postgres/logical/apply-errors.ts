@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { parseLsn } from '../wal-point.ts';
-import { followLogFile } from '../../../cluster/servers/log-tail.ts';
+import { followLogFile } from '../../../cluster/servers/process/log-tail.ts';
 
 /** An error with which an apply worker has ended. */
 export interface ApplyError {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
-import { newFileCopyMode } from '../../../cluster/servers/copy-files.ts';
+import { newFileCopyMode } from '../../../cluster/servers/disks/copy-files.ts';
 import { buildPgConninfo } from '../config.ts';
 import type { PgConnection } from '../connection.ts';
 import {

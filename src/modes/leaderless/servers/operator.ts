@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { within } from '../../../cluster/os/poll.ts';
 import { paths } from '../../../cluster/state/state-dir.ts';
-import { oldDiskHarm, readDiskIncarnation } from '../../../cluster/servers/disk-incarnation.ts';
+import { oldDiskHarm, readDiskIncarnation } from '../../../cluster/servers/disks/disk-incarnation.ts';
 import type { QuorumControl } from '../../../cluster/servers/quorum-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';

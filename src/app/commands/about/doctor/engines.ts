@@ -1,5 +1,5 @@
 import { adviseInstall } from '../../../../cluster/control/errors/install-errors.ts';
-import { listInstallFacts } from '../../../../cluster/servers/require-engine.ts';
+import { listInstallFacts } from '../../../../cluster/installations/require-engine.ts';
 import { readChoice } from '../../../../cluster/servers/server-choice.ts';
 import { engines } from '../../../../engines/engines.ts';
 import { describeAbsence } from '../engines.ts';

@@ -1,0 +1,122 @@
+/** Adds and removes the servers in replab's cache. downloads.ts explains the folder. */
+import { mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { lockFile, type DirLock } from '../state/dir-lock.ts';
+import { ReplabError } from '../control/errors/errors.ts';
+import { isProgram } from '../os/is-program.ts';
+import { pollUntil } from '../os/poll.ts';
+import { randomHex } from '../os/random-hex.ts';
+import { removeTree } from '../state/state-dir.ts';
+import { whyRootUnsafe } from '../state/trust.ts';
+import { openCacheDir } from '../state/cache-root.ts';
+import { createEnvironment, requireInstaller, type DownloadWatch } from './conda.ts';
+import { findDownloadsDir, listDownloads, type Download } from './downloads.ts';
+import type { Database, Installation } from '../servers/kind.ts';
+import { listInstallFacts } from './require-engine.ts';
+import { findProduct, includesChoice, type ServerChoice } from '../servers/server-choice.ts';
+
+export interface Installed {
+  readonly installation: Installation;
+  /** False if the cache had this version before. */
+  readonly changed: boolean;
+}
+
+/** A version that the cache has needs no network. Without a version, it asks conda-forge for the newest. */
+export async function addDownload(
+  database: Database,
+  choice: ServerChoice,
+  env: NodeJS.ProcessEnv,
+  watch: DownloadWatch,
+): Promise<Installed> {
+  const product = findProduct(database, choice.product);
+  const { version } = choice;
+  const refuse = (detail: string | null): ReplabError =>
+    new ReplabError('no-package', { ...listInstallFacts(database, choice, env), download: null, detail });
+  if (product.packages.conda === undefined) throw refuse(null);
+  const findPresent = async (wanted: string): Promise<Installed | null> => {
+    for (const one of listDownloads(product.name, env)) {
+      if (!includesChoice(database, { ...choice, version: wanted }, one)) continue;
+      const installation = await inspectEnvironment(database, one.dir, env);
+      if (installation !== null) return { installation, changed: false };
+    }
+    return null;
+  };
+  return await changeDownloads(env, watch, async (builds) => {
+    const present = version === null ? null : await findPresent(version);
+    if (present !== null) return present;
+    const prefix = join(builds, `${product.name}-${randomHex(4)}`);
+    const job = { installer: requireInstaller(env), product, version, prefix, scratch: `${prefix}-archives` };
+    mkdirSync(job.scratch);
+    const lack = await createEnvironment(job, env, watch);
+    if (lack !== null) throw refuse(lack);
+    // The server has to run without the archives.
+    removeTree(job.scratch);
+    const installation = await inspectEnvironment(database, prefix, env);
+    if (installation === null) {
+      const detail = 'The server of its package does not run on this machine, or lacks a tool';
+      throw new ReplabError('install-failed', { database: product.title, detail });
+    }
+    const same = await findPresent(installation.version);
+    if (same !== null) return same;
+    watch.signal.throwIfAborted();
+    const link = join(findDownloadsDir(env), `${product.name}-${installation.version}`);
+    // A link of this name can only lead to a damaged environment.
+    rmSync(link, { force: true });
+    symlinkSync(join(basename(builds), basename(prefix)), link);
+    return { installation, changed: true };
+  });
+}
+
+/** `refuseUsed` runs under the lock, because a cluster may start while this waits for it. */
+export async function removeDownload(
+  { link }: Download,
+  env: NodeJS.ProcessEnv,
+  watch: DownloadWatch,
+  refuseUsed: () => void,
+): Promise<void> {
+  await changeDownloads(env, watch, async () => {
+    refuseUsed();
+    rmSync(link, { force: true });
+  });
+}
+
+async function inspectEnvironment(
+  { search }: Database,
+  dir: string,
+  env: NodeJS.ProcessEnv,
+): Promise<Installation | null> {
+  const server = search.names.map((name) => join(dir, 'bin', name)).find(isProgram);
+  return server === undefined ? null : await search.inspect(server, env);
+}
+
+/** One change runs at a time. So each folder without a link is a leftover, also that of a killed process. */
+async function changeDownloads<T>(
+  env: NodeJS.ProcessEnv,
+  { signal, progress }: DownloadWatch,
+  change: (builds: string) => Promise<T>,
+): Promise<T> {
+  openCacheDir(findDownloadsDir(env), (path) => whyRootUnsafe(path)?.detail ?? null);
+  const root = realpathSync(findDownloadsDir(env));
+  const builds = join(root, 'builds');
+  const tryLock = (round: number): DirLock | null => {
+    if (round === 2) progress('waiting for another `replab engines install`');
+    return lockFile(join(root, 'lock'));
+  };
+  const lock = (await pollUntil(tryLock, { pauseMs: 100, signal }))!;
+  const removeLeftovers = (): void => {
+    const linked = new Set(listDownloads(null, env).map(({ dir }) => dir));
+    for (const name of readdirSync(builds))
+      if (!linked.has(join(builds, name))) removeTree(join(builds, name));
+  };
+  try {
+    mkdirSync(builds, { recursive: true });
+    removeLeftovers();
+    try {
+      return await change(builds);
+    } finally {
+      removeLeftovers();
+    }
+  } finally {
+    lock.release();
+  }
+}

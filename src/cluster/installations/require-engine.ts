@@ -1,0 +1,84 @@
+import type { ClusterSpec } from '../../model/spec.ts';
+import type { ClusterRecord } from '../state/cluster-record.ts';
+import { ReplabError } from '../control/errors/errors.ts';
+import { isProgram } from '../os/is-program.ts';
+import { readEnginePath } from '../servers/process/find-program.ts';
+import { chooseInstallation } from './choose.ts';
+import type { Database, Installation, EngineMode, Engine } from '../servers/kind.ts';
+import {
+  findProduct,
+  formatChoice,
+  includesChoice,
+  nameMajorVersion,
+  readChoice,
+  type ServerChoice,
+} from '../servers/server-choice.ts';
+
+/**
+ * `word`: the value of `--engine`. Throws `not-installed` if the machine lacks that server, and `kept-differs` if the kept
+ * data are of another major version.
+ */
+export async function requireInstallation(
+  { name, database }: Engine,
+  env: NodeJS.ProcessEnv,
+  word: string | null = null,
+  kept: ClusterRecord | null = null,
+): Promise<Installation | undefined> {
+  if (database === null || kept?.attached !== undefined) return undefined;
+  const asked = readChoice(word ?? name);
+  const own = kept && (await findKeptVersion(database, kept, env));
+  const choice = own !== null && includesChoice(database, asked, own) ? own : asked;
+  if (own !== null && !includesChoice(database, own, choice)) {
+    const facts = { field: 'engine', kept: formatChoice(own), asked: formatChoice(asked) };
+    throw new ReplabError('kept-differs', { cluster: kept!.spec.name, ...facts });
+  }
+  const installation = await chooseInstallation(database, env, choice, kept?.serverProgram);
+  if (installation !== null) return installation;
+  throw new ReplabError('not-installed', {
+    ...listInstallFacts(database, choice, env),
+    ...(own !== null && { cluster: kept!.spec.name }),
+  });
+}
+
+/** Earlier releases recorded only the program. Null if that is gone too, so that the user's word decides. */
+async function findKeptVersion(
+  database: Database,
+  { serverMajor, serverProgram }: ClusterRecord,
+  env: NodeJS.ProcessEnv,
+): Promise<ServerChoice | null> {
+  if (serverMajor !== undefined) return readChoice(serverMajor);
+  if (serverProgram === undefined || !isProgram(serverProgram)) return null;
+  const last = await database.search.inspect(serverProgram, env);
+  return last && nameMajorVersion(database, last);
+}
+
+type InstallFacts = Readonly<
+  Record<'program' | 'database' | 'debian' | 'brew', string> &
+    Record<'version' | 'download' | 'onlyIn', string | null>
+>;
+
+/** The facts for the advice to install a server. The releases declare a text for `debian`, so none is an empty one. */
+export function listInstallFacts(
+  database: Database,
+  choice: ServerChoice,
+  env: NodeJS.ProcessEnv,
+): InstallFacts {
+  const { title, packages } = findProduct(database, choice.product);
+  return {
+    program: title,
+    database: title,
+    version: choice.version,
+    debian: packages.debian ?? '',
+    brew: packages.brew,
+    download: packages.conda === undefined ? null : formatChoice(choice),
+    onlyIn: readEnginePath(env),
+  };
+}
+
+/** Throws `unsupported` if the installed version cannot run this cluster. */
+export function requireFit(mode: EngineMode, installation: Installation, spec: ClusterSpec): void {
+  const misfit = mode.findMisfit?.(installation, spec.options) ?? null;
+  if (misfit === null) return;
+  const advice = `replab has found ${installation.server}. Choose another version with \`--engine ${spec.engine}@VERSION\`. \`replab engines\` lists those that are installed, and \`replab engines install ${spec.engine}@VERSION\` adds one.`;
+  throw new ReplabError('unsupported', { detail: misfit.replace(/\.$/, ''), advice });
+}

@@ -1,0 +1,134 @@
+import { createConnection, type Socket } from 'node:net';
+import { RespReplyDecoder } from '../../../node/process/resp-reply.ts';
+import type { RespValue } from '../../../node/process/resp-value.ts';
+import { encodeCommand } from '../../../node/process/resp-writer.ts';
+import { markAsOwn } from '../../../wire/resp/own-mark.ts';
+import { writePieces } from './long-text.ts';
+import { type Unanswered, connectionEndings } from './unanswered.ts';
+
+export type RespExchange = { readonly type: 'reply'; readonly value: RespValue } | Unanswered;
+
+/** A connection to a node's client port. Commands are answered in order. */
+export interface RespConnection {
+  /**
+   * Never rejects. If no answer comes in `withinMs`, the connection ends with RST, so that a late answer reaches no
+   * client. `prefaces`: commands that are sent just before this one, such as RL.SESSION. They must be answered without
+   * an error.
+   */
+  ask(
+    args: readonly string[],
+    withinMs: number,
+    prefaces?: readonly (readonly string[])[],
+  ): Promise<RespExchange>;
+  /** Like `ask` without a time limit, for a command that is RESP already. No other may be asked until it has its answer. */
+  askInPieces(pieces: Iterable<string>): Promise<RespExchange>;
+  /** Ends the connection. Commands that still wait for an answer end as `lost`. */
+  close(): void;
+}
+
+interface Open {
+  /** The number of answers that come before the answer to the command itself. */
+  prefaces: number;
+  readonly settle: (exchange: RespExchange) => void;
+  readonly timer?: NodeJS.Timeout;
+}
+
+/**
+ * `address`: such as `127.0.0.1:41001`. Connects at once. Commands that come earlier are sent when the connection is
+ * open.
+ */
+export function openResp(address: string, asApp = false): RespConnection {
+  const split = address.lastIndexOf(':');
+  const port = Number(address.slice(split + 1));
+  return speakResp(createConnection({ host: address.slice(0, split), port, noDelay: true }), { asApp });
+}
+
+/** The options for servers that keep any bytes, and that may need TLS. */
+interface RespWire {
+  /** The stream inside the TCP connection. */
+  readonly stream?: Socket;
+  /** Arguments and bulks have one character for each byte. */
+  readonly isBinary?: boolean;
+  /** Leaves out the mark of replab's own connections, so that traps can hit this one. */
+  readonly asApp?: boolean;
+}
+
+/** `socket` must still be connecting. */
+export function speakResp(
+  socket: Socket,
+  { stream = socket, isBinary = false, asApp = false }: RespWire = {},
+): RespConnection {
+  const encoding = isBinary ? 'latin1' : 'utf8';
+  const decoder = new RespReplyDecoder(encoding);
+  const open: Open[] = [];
+  let connected = false;
+  let needsMark = !asApp;
+  let ended: string | null = null;
+
+  const end = (how: 'silent' | 'lost', detail: string): void => {
+    ended ??= detail;
+    destroy(socket);
+    if (stream !== socket) stream.destroy();
+    for (const [i, { settle, timer }] of open.splice(0).entries()) {
+      clearTimeout(timer);
+      if (!connected) settle({ type: 'unreachable', detail });
+      else settle(how === 'silent' && i === 0 ? { type: 'silent' } : { type: 'lost', detail });
+    }
+  };
+  socket.once('connect', () => (connected = true));
+  // The error for a name with several addresses has only a code.
+  const fail = (error: NodeJS.ErrnoException): void => end('lost', error.message || String(error.code));
+  socket.on('error', fail);
+  if (stream !== socket) stream.on('error', fail);
+  stream.once('close', () => {
+    // A TLS stream may close before the listeners above get the error.
+    const error = socket.errored ?? stream.errored;
+    if (error === null) end('lost', connectionEndings.byNode);
+    else fail(error);
+  });
+  stream.on('data', (chunk) => {
+    decoder.push(chunk);
+    for (let next = decoder.next(); next !== null; next = decoder.next()) {
+      if (next.type === 'fault') return end('lost', `an answer that is no RESP: ${next.detail}`);
+      const [asked] = open;
+      if (asked === undefined) return end('lost', 'an answer to nothing');
+      if (asked.prefaces > 0) {
+        if (next.value.kind === 'error') return end('lost', `it does not know who asks: ${next.value.text}`);
+        asked.prefaces -= 1;
+        continue;
+      }
+      open.shift();
+      clearTimeout(asked.timer);
+      asked.settle({ type: 'reply', value: next.value });
+    }
+  });
+
+  return {
+    ask: (args, withinMs, prefaces = []) =>
+      new Promise((resolve) => {
+        if (withinMs <= 0) return resolve({ type: 'late' });
+        if (ended !== null) return resolve({ type: 'unreachable', detail: ended });
+        // Whichever timer fires, the node is silent about the oldest open command.
+        const timer = setTimeout(() => end('silent', connectionEndings.lateReply), withinMs);
+        open.push({ prefaces: prefaces.length, settle: resolve, timer });
+        const commands = [...prefaces, args];
+        if (needsMark) commands[0] = commands[0]!.map((word, i) => (i === 0 ? markAsOwn(word) : word));
+        needsMark = false;
+        stream.write(commands.map((words) => encodeCommand(words, encoding)).join(''), encoding);
+      }),
+    askInPieces: (pieces) =>
+      new Promise((resolve) => {
+        if (ended !== null) return resolve({ type: 'unreachable', detail: ended });
+        open.push({ prefaces: 0, settle: resolve });
+        void writePieces(stream, pieces);
+      }),
+    close: () => end('lost', connectionEndings.byRespClient),
+  };
+}
+
+function destroy(socket: Socket): void {
+  if (socket.destroyed) return;
+  // `resetAndDestroy` would wait for the connection, and first send the commands that have just ended as not sent.
+  if (socket.connecting) socket.destroy();
+  else socket.resetAndDestroy();
+}

@@ -1,0 +1,69 @@
+/**
+ * Ports for a server that cannot report its own choice. Seconds pass before it binds them, because its data come first.
+ * A port that the kernel has chosen could go to any other program in that time.
+ */
+import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { PortShortage } from '../../control/errors/errors.ts';
+
+export interface PortRange {
+  readonly first: number;
+  readonly count: number;
+}
+
+/** Below the ports that Linux and macOS hand out by themselves, and beside the usual ones of databases. */
+const serverPorts: PortRange = { first: 20_000, count: 5000 };
+
+/** For hubs, whose ports the data of a kept cluster may contain. */
+const hubPorts: PortRange = { first: 28_100, count: 4600 };
+
+const host = '127.0.0.1';
+
+/** Finds free TCP ports, which no other call gets, in any process, until `signal` aborts or this process ends. */
+export async function reservePorts(
+  count: number,
+  signal?: AbortSignal,
+  range: PortRange = serverPorts,
+): Promise<readonly number[]> {
+  const ports: number[] = [];
+  const start = randomInt(range.count);
+  for (let i = 0; i < range.count && ports.length < count; i += 1) {
+    const port = range.first + ((start + i) % range.count);
+    if (await reserve(port, signal)) ports.push(port);
+  }
+  if (ports.length === count) return ports;
+  throw new PortShortage(`too few of the ports ${range.first} to ${range.first + range.count - 1} are free`);
+}
+
+/**
+ * The port for a hub, which stays reserved until this process ends. `former` is the one that it had before `down --keep`.
+ * The result is another one if a hub of another cluster has that now.
+ */
+export async function reserveHubPort(former: number | undefined): Promise<number> {
+  // Releases let the kernel choose the port.
+  if (former !== undefined && (former >= hubPorts.first + hubPorts.count || former < hubPorts.first))
+    return former;
+  if (former !== undefined && (await reserve(former, undefined))) return former;
+  return (await reservePorts(1, undefined, hubPorts))[0]!;
+}
+
+/** The UDP port with the same number is the lock: it does not hinder the server, and it ends with its process. */
+async function reserve(port: number, signal: AbortSignal | undefined): Promise<boolean> {
+  signal?.throwIfAborted();
+  const lock = createSocket('udp4').unref();
+  try {
+    await once(lock.bind(port, host), 'listening');
+    const probe = createServer((socket) => socket.destroy()).listen({ host, port });
+    await once(probe, 'listening');
+    await once(probe.close(), 'close');
+    signal?.throwIfAborted();
+  } catch (error) {
+    lock.close();
+    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return false;
+    throw error;
+  }
+  signal?.addEventListener('abort', () => lock.close());
+  return true;
+}

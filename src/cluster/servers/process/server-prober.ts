@@ -1,0 +1,137 @@
+import type { ReplicaStatus } from '../../../replication/protocol.ts';
+import type { Endpoint } from '../../state/attachment.ts';
+import { quoteServerError } from '../drivers/server-error.ts';
+import type { ServerControl, ServerDigest } from '../server.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
+import { messageOf } from '../../../lib/text.ts';
+import { within } from '../../os/poll.ts';
+
+/** A digest may take this share of the time of a server. A slower one is computed less often. */
+const digestShare = 0.05;
+/** A probe waits this long for a digest. After that, a later probe gets it. */
+const digestWaitMs = 150;
+
+/** The supervisor's use of a `ServerControl`: probes with deadlines, digests, and settings that are retried. */
+export class ServerProber {
+  readonly control: ServerControl;
+  /** While this is true, probes begin no digest. */
+  holdsDigests = false;
+  readonly #endpoint: Endpoint;
+  readonly #hasDigests: boolean;
+  readonly #onFailure: (reason: string) => void;
+  #asked: Promise<ReplicaStatus | null> | null = null;
+  #silentSince: number | null = null;
+  #probeError: string | null = null;
+  #isRefused = false;
+  #lastState = '';
+  #digest: (ServerDigest & { readonly state: string }) | null = null;
+  #hashing: Promise<void> | null = null;
+  #digestDueMs = 0;
+  readonly #configuring = new SerialQueue();
+  #failure: string | null = null;
+
+  constructor(
+    control: ServerControl,
+    options: { endpoint: Endpoint; hasDigests: boolean; onFailure(reason: string): void },
+  ) {
+    this.control = control;
+    this.#endpoint = options.endpoint;
+    this.#hasDigests = options.hasDigests && control.digest !== undefined;
+    this.#onFailure = options.onFailure;
+  }
+
+  get silentSince(): number | null {
+    return this.#silentSince;
+  }
+
+  /** The last probe found no listener at the port of the server. */
+  get isRefused(): boolean {
+    return this.#isRefused;
+  }
+
+  get probeError(): string | null {
+    return this.#probeError;
+  }
+
+  /** Null: no answer within the deadline. The answer to an earlier probe is never used, because it may be old. */
+  async probe(deadlineMs: number): Promise<ReplicaStatus | null> {
+    const endMs = performance.now() + deadlineMs;
+    const left = (): number => endMs - performance.now();
+    this.#silentSince ??= performance.now();
+    if (this.#asked !== null) await within(this.#asked, left());
+    if (this.#asked !== null) return null;
+    const answer = this.#readStatus().finally(() => (this.#asked = null));
+    this.#asked = answer;
+    const status = await within(answer, left());
+    if (status === null) return null;
+    this.#silentSince = null;
+    if (this.#failure !== null) void this.configure();
+    return this.#hasDigests ? await this.#addDigest(status, Math.min(digestWaitMs, left())) : status;
+  }
+
+  /** Puts the newest settings into force, after earlier ones. False: that has failed, and the next probe tries again. */
+  configure(): Promise<boolean> {
+    const before = this.#failure;
+    this.#failure = null;
+    return this.#configuring.run(async () => {
+      try {
+        await this.control.configure();
+        return true;
+      } catch (error) {
+        this.#failure = messageOf(error);
+        if (this.#failure !== before) this.#onFailure(this.#failure);
+        return false;
+      }
+    });
+  }
+
+  async #readStatus(): Promise<ReplicaStatus | null> {
+    try {
+      const status = await this.control.status();
+      this.#probeError = null;
+      this.#isRefused = false;
+      return status;
+    } catch (error) {
+      this.#probeError = quoteServerError(error, this.#endpoint);
+      this.#isRefused = `${(error as NodeJS.ErrnoException).code} ${messageOf(error)}`.includes(
+        'ECONNREFUSED',
+      );
+      return null;
+    }
+  }
+
+  /** A write that waits for followers is in the log but not yet in the data, so there is no digest then. */
+  async #addDigest(status: ReplicaStatus, waitMs: number): Promise<ReplicaStatus> {
+    const state = stateOf(status);
+    const isQuiet = state === this.#lastState && status.pending === 0;
+    this.#lastState = state;
+    if (isQuiet && !this.holdsDigests && this.#hashing === null && this.#isDigestDue(state)) {
+      this.#hashing = this.#hash(state).finally(() => (this.#hashing = null));
+      await within(this.#hashing, waitMs);
+    }
+    const known = this.#digest;
+    const digest = isQuiet && known?.state === state ? known.value : null;
+    const withDigest = { ...status, keys: Math.max(status.keys, 0) || (known?.keys ?? 0), digest };
+    return withDigest;
+  }
+
+  /** Data can change without a new position, as by a write that is not logged. So an old digest is computed again too. */
+  #isDigestDue(state: string): boolean {
+    const graceMs = this.#digest?.state === state ? 0 : 1000;
+    return performance.now() + graceMs >= this.#digestDueMs;
+  }
+
+  async #hash(state: string): Promise<void> {
+    const fromMs = performance.now();
+    const digest = await this.control.digest!().catch(() => null);
+    const after = await this.#readStatus();
+    this.#digestDueMs = fromMs + (performance.now() - fromMs) / digestShare;
+    this.#digest =
+      digest !== null && after !== null && stateOf(after) === state ? { ...digest, state } : null;
+  }
+}
+
+function stateOf(status: ReplicaStatus): string {
+  if ('dataVersion' in status) return JSON.stringify(status.dataVersion);
+  return JSON.stringify({ ...status, keys: 0, digest: null });
+}

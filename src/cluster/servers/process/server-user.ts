@@ -1,0 +1,57 @@
+import { ReplabError } from '../../control/errors/errors.ts';
+import { parentDeathCommand } from '../../os/parent-death.ts';
+import type { ServerRecipe } from '../server.ts';
+import { runProgram } from './run-program.ts';
+
+/** The user as which the programs of an engine run. */
+export interface ServerUser {
+  /** The words before each command. They replace themselves with the command, so its pid is that of the child. */
+  readonly prefix: readonly string[];
+  /** Gives a directory and its files to this user. */
+  adopt(dir: string): Promise<void>;
+}
+
+/** The id of `nobody`. PostgreSQL looks its user up, and every system has this one. */
+const id = 65534;
+
+/** Root appears as another user in a namespace, and still owns its files. */
+const inNamespace = ['unshare', '--user', `--map-user=${id}`, `--map-group=${id}`];
+
+/** Containers often forbid namespaces. The capability lets the user through the state directory, which is root's alone. */
+const asNobody = [
+  'setpriv',
+  `--reuid=${id}`,
+  `--regid=${id}`,
+  '--clear-groups',
+  '--inh-caps=+dac_override',
+  '--ambient-caps=+dac_override',
+];
+
+/** access(2) ignores the capability without this bit. PostgreSQL calls it on its programs, which may be in root's cache. */
+const keepingAccess = [...asNobody, '--securebits=+no_setuid_fixup'];
+
+export async function chooseServerUser({
+  refusesRoot,
+}: Pick<ServerRecipe, 'refusesRoot'>): Promise<ServerUser> {
+  // A change of the user clears the signal for the parent's death, so that comes last.
+  const mortal = parentDeathCommand() ?? [];
+  if (refusesRoot !== true || process.getuid?.() !== 0) return { prefix: mortal, adopt: async () => {} };
+  if (await runs(inNamespace)) return { prefix: [...inNamespace, ...mortal], adopt: async () => {} };
+  const adopt = async (dir: string): Promise<void> =>
+    void (await runProgram(['chown', '-R', `${id}:${id}`, dir]));
+  // A container may forbid the bit, and still run a server of the system.
+  for (const words of [keepingAccess, asNobody])
+    if (await runs(words)) return { prefix: [...words, ...mortal], adopt };
+  throw new ReplabError('unsupported', {
+    detail:
+      'This engine refuses to run as root, and neither `unshare` nor `setpriv` can change the user here',
+    advice: 'Run replab as another user than root.',
+  });
+}
+
+function runs(prefix: readonly string[]): Promise<boolean> {
+  return runProgram(['true'], { prefix }).then(
+    () => true,
+    () => false,
+  );
+}
