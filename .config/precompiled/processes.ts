@@ -21,8 +21,8 @@ export const processes: readonly Precompiled[] = [
       'src/cluster/control/errors/error-table.ts',
       'src/cluster/os/source-lines.ts',
       'src/cluster/servers/attached/attached-server.ts',
-      'src/cluster/supervisor/baseline.ts',
-      'src/cluster/supervisor/reset.ts',
+      'src/cluster/supervisor/reset/baseline.ts',
+      'src/cluster/supervisor/reset/reset.ts',
     ],
   },
   {

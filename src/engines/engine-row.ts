@@ -41,7 +41,7 @@ export function defineServerEngine(
     sql: { listTables, queriesMayWrite: true, endsWithClient: true, ...engine.sql },
     steering: 'servers',
     loadHosting: async () =>
-      (await import('../cluster/supervisor/server-hosting.ts')).createServerHosting(engine),
+      (await import('../cluster/supervisor/nodes/server-hosting.ts')).createServerHosting(engine),
     loadAccess: async () => (await import('../cluster/client/servers/access.ts')).createServerAccess(engine),
   };
 }

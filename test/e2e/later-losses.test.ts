@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { killIdentity, waitGone } from '../../src/cluster/os/process-identity.ts';
-import { readObserverMemory } from '../../src/cluster/supervisor/observer-file.ts';
+import { readObserverMemory } from '../../src/cluster/supervisor/status/observer-file.ts';
 import { hasDoubtfulLeader } from '../../src/replication/single-leader/servers/observer.ts';
 import { until } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';

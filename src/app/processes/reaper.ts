@@ -34,6 +34,6 @@ async function cleanUp(dir: string): Promise<void> {
   const read = (await import('../../cluster/state/cluster-record.ts')).readRecord(dir);
   if (read.type !== 'record') return;
   const { engine } = (await import('../../engines/engines.ts')).requireKind(read.record.spec);
-  const { cleanUpServers } = await import('../../cluster/supervisor/clean-up-servers.ts');
+  const { cleanUpServers } = await import('../../cluster/supervisor/start/clean-up-servers.ts');
   await cleanUpServers(dir, read.record, await engine.loadHosting());
 }

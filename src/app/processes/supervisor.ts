@@ -11,7 +11,7 @@ import {
   releaseMessage,
   type FromSupervisor,
   type ToSupervisor,
-} from '../../cluster/supervisor/launch-message.ts';
+} from '../../cluster/supervisor/start/launch-message.ts';
 import type { Supervisor } from '../../cluster/supervisor/supervisor.ts';
 
 const [, , dir] = process.argv;

@@ -2,7 +2,7 @@ import { firstLayout, type Configuration } from '../../replication/layout.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { OperatorCommand } from '../../replication/protocol.ts';
 import type { OperatorDependencies, ClusterOperator } from './operator.ts';
-import { refuseSettings } from './spec.ts';
+import { refuseSettings } from './start/spec.ts';
 
 const answerMs = 5000;
 

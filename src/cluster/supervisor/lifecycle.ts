@@ -7,8 +7,8 @@ import type { ClusterReport } from '../../replication/observer.ts';
 import { growingPause } from '../os/growing-pause.ts';
 import { pollUntil } from '../os/poll.ts';
 import type { RunningCluster } from './cluster.ts';
-import { judgeRound } from './status.ts';
-import { verifyLinks } from './verify-links.ts';
+import { judgeRound } from './status/status.ts';
+import { verifyLinks } from './start/verify-links.ts';
 
 type Progress = (line: string) => void;
 

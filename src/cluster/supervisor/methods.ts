@@ -5,15 +5,15 @@ import type { Methods, NodeAction } from '../control/message.ts';
 import type { MethodCall, Handlers } from '../control/server.ts';
 import { diskName, type NodeId } from '../../replication/node-id.ts';
 import type { RunningCluster } from './cluster.ts';
-import type { ManagedNode } from './node.ts';
-import { refuseTooManyClients } from './machine-limits.ts';
-import type { Acted } from './node-dependencies.ts';
-import { addNode, changeCallOf, removeNode } from './node-changes.ts';
-import { resetCluster } from './reset.ts';
-import { takeSnapshot, type StatusDependencies } from './status.ts';
-import { watchCluster } from './watch.ts';
-import { saveBaseline } from './baseline.ts';
-import { requireWire } from './commits.ts';
+import type { ManagedNode } from './nodes/node.ts';
+import { refuseTooManyClients } from './start/machine-limits.ts';
+import type { Acted } from './nodes/node-dependencies.ts';
+import { addNode, changeCallOf, removeNode } from './nodes/node-changes.ts';
+import { resetCluster } from './reset/reset.ts';
+import { takeSnapshot, type StatusDependencies } from './status/status.ts';
+import { watchCluster } from './status/watch.ts';
+import { saveBaseline } from './reset/baseline.ts';
+import { requireWire } from './faults/commits.ts';
 import { createReadCheckHandlers } from './read-check.ts';
 
 /** The part of the supervisor that the methods need. */

@@ -1,10 +1,10 @@
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods, MovedKeys } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
-import type { Round } from './sampler.ts';
+import type { Round } from './status/sampler.ts';
 import type { ServerControl, ServerNode } from '../servers/server.ts';
 import type { RunningCluster } from './cluster.ts';
-import type { NextDisk } from './node-disk.ts';
+import type { NextDisk } from './nodes/node-disk.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 
 /** The operations on a cluster that depend on its mode. */

@@ -5,8 +5,8 @@ import { ReplabError } from '../control/errors/errors.ts';
 import type { Handlers } from '../control/server.ts';
 import type { ServerControl } from '../servers/server.ts';
 import type { RunningCluster } from './cluster.ts';
-import type { Round } from './sampler.ts';
-import { judgeRound } from './status.ts';
+import type { Round } from './status/sampler.ts';
+import { judgeRound } from './status/status.ts';
 
 /** The methods of `run --check stale-reads`. */
 export function createReadCheckHandlers(

@@ -10,14 +10,14 @@ import { paths, removeClusterDir } from '../state/state-dir.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { findCrash } from '../servers/process/log-tail.ts';
 import { BootError } from '../servers/node-runner.ts';
-import { type Claim, claimCluster, type ClaimOptions } from './claim.ts';
+import { type Claim, claimCluster, type ClaimOptions } from './start/claim.ts';
 import { type RunningCluster, createCluster, type ClusterStart } from './cluster.ts';
 import { bringUp, takeDown } from './lifecycle.ts';
 import { type Lifecycle, createHandlers } from './methods.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/errors/error-table.ts';
-import { limitToAttached } from './attached.ts';
-import { steerLagAround } from './lag-handlers.ts';
+import { limitToAttached } from './nodes/attached.ts';
+import { steerLagAround } from './lag/lag-handlers.ts';
 
 export interface SupervisorOptions extends ClaimOptions, ClusterStart {
   /** The cluster's directory. */

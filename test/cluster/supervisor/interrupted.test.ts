@@ -10,7 +10,7 @@ import { processesOf } from '../../../src/cluster/state/leftovers.ts';
 import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { entryFile } from '../../../src/cluster/os/entries.ts';
-import { launchCluster } from '../../../src/cluster/supervisor/launch.ts';
+import { launchCluster } from '../../../src/cluster/supervisor/start/launch.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { endAfterTest, recordIn } from './live.ts';
 import { specOf } from './specs.ts';

@@ -14,7 +14,7 @@ import {
 import { processesOf } from '../../../src/cluster/state/leftovers.ts';
 import { clusterDir, paths } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
-import { launchCluster } from '../../../src/cluster/supervisor/launch.ts';
+import { launchCluster } from '../../../src/cluster/supervisor/start/launch.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { listenLocally } from '../../../src/node/process/receiver.ts';
 import { openStore } from '../../../src/node/store/shard-store.ts';

@@ -12,7 +12,7 @@ import { killIdentity, type ProcessIdentity } from '../../../src/cluster/os/proc
 import { processesOf } from '../../../src/cluster/state/leftovers.ts';
 import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
-import { launchCluster, type Launched } from '../../../src/cluster/supervisor/launch.ts';
+import { launchCluster, type Launched } from '../../../src/cluster/supervisor/start/launch.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 /** A cluster of real processes that is ended with its test (or its describe) whatever becomes of it. */

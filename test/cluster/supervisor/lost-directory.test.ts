@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { waitGone } from '../../../src/cluster/os/process-identity.ts';
 import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
-import { launchCluster } from '../../../src/cluster/supervisor/launch.ts';
+import { launchCluster } from '../../../src/cluster/supervisor/start/launch.ts';
 import { tempDir } from '../../support/until.ts';
 import { ask, identitiesIn, launch, recordIn } from './live.ts';
 import { specOf } from './specs.ts';

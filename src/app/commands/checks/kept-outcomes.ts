@@ -2,7 +2,7 @@ import { snapshotJournal } from '../../../cluster/state/recording-facts.ts';
 import { findJournals } from '../../../cluster/recording/files.ts';
 import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots.ts';
-import { readObserverMemory } from '../../../cluster/supervisor/observer-file.ts';
+import { readObserverMemory } from '../../../cluster/supervisor/status/observer-file.ts';
 import { hasDoubtfulLeader } from '../../../replication/single-leader/servers/observer.ts';
 import { upheavals } from '../../../verify/checkers/write-outcomes.ts';
 import type { WriteOutcomes } from '../../../verify/history/operation.ts';

@@ -4,7 +4,7 @@ import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { formatServerAddress, ownKeyPrefix } from '../../../cluster/servers/attached/attachment.ts';
 import { contactServers } from '../../../cluster/servers/attached/first-contact.ts';
 import { identifyEngine, parseServerUrls } from '../../../engines/server-urls.ts';
-import { launchCluster } from '../../../cluster/supervisor/launch.ts';
+import { launchCluster } from '../../../cluster/supervisor/start/launch.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { defineCommand, type Context } from '../command.ts';

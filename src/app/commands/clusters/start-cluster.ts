@@ -15,7 +15,7 @@ import {
 } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
-import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';
+import { launchCluster, type Launched } from '../../../cluster/supervisor/start/launch.ts';
 import { renewKeptOptions } from '../../../replication/check-options.ts';
 import type { Context } from '../command.ts';
 import { checkGivenOptions, pickModeOptions } from '../shared/mode-options.ts';

@@ -1,5 +1,5 @@
 import type { Recording } from '../../../cluster/recording/recording.ts';
-import { AddressRoutes } from '../../../cluster/supervisor/address-routes.ts';
+import { AddressRoutes } from '../../../cluster/supervisor/addresses/address-routes.ts';
 import { parseAddressBehaviour } from '../../../model/address.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';

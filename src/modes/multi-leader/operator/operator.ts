@@ -13,7 +13,7 @@ import {
   readConfiguration,
 } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, Led, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import type { Round } from '../../../cluster/supervisor/sampler.ts';
+import type { Round } from '../../../cluster/supervisor/status/sampler.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { logsOf } from '../../single-leader/operator/logs.ts';
 import { promoteNode } from '../../single-leader/operator/promote.ts';

@@ -6,7 +6,7 @@ import {
 } from '../../../replication/single-leader/operator/promotion.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import type { Round } from '../../../cluster/supervisor/sampler.ts';
+import type { Round } from '../../../cluster/supervisor/status/sampler.ts';
 import { growingPause } from '../../../cluster/os/growing-pause.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import { logsOf } from './logs.ts';

@@ -10,13 +10,13 @@ import type {
   OperatorDependencies,
   SettingTexts,
 } from '../../../cluster/supervisor/operator.ts';
-import { liveOptions, refuseSettings } from '../../../cluster/supervisor/spec.ts';
+import { liveOptions, refuseSettings } from '../../../cluster/supervisor/start/spec.ts';
 import { awaitQuorumEverywhere, refuseAbsentMembers } from './begin-quorum.ts';
 import { brokenPromotions, shardsWithoutEpoch } from './first-leaders.ts';
 import { logsOf } from './logs.ts';
 import { createMemberOperator } from './members.ts';
 import { findRunning, shardField } from './running-node.ts';
-import type { ManagedNode } from '../../../cluster/supervisor/node.ts';
+import type { ManagedNode } from '../../../cluster/supervisor/nodes/node.ts';
 import { promoteNode, type PromoteOptions } from './promote.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import type { NodeId } from '../../../replication/node-id.ts';

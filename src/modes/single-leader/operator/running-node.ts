@@ -1,6 +1,6 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { ManagedNode } from '../../../cluster/supervisor/node.ts';
+import type { ManagedNode } from '../../../cluster/supervisor/nodes/node.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 
 /** The field `shard` of facts and events. It is left out if the cluster has a single shard. */

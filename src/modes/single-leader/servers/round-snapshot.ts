@@ -7,10 +7,10 @@ import { positionOfServer, type AnsweredServer } from '../../../replication/sing
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
-import type { ManagedNode } from '../../../cluster/supervisor/node.ts';
+import type { ManagedNode } from '../../../cluster/supervisor/nodes/node.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import type { Round } from '../../../cluster/supervisor/sampler.ts';
-import { judgeRound } from '../../../cluster/supervisor/status.ts';
+import type { Round } from '../../../cluster/supervisor/status/sampler.ts';
+import { judgeRound } from '../../../cluster/supervisor/status/status.ts';
 
 export interface LiveServer extends AnsweredServer {
   readonly node: ManagedNode;

@@ -3,7 +3,7 @@ import {
   maxNodesFor,
   readLimits,
   type MachineLimits,
-} from '../../../../cluster/supervisor/machine-limits.ts';
+} from '../../../../cluster/supervisor/start/machine-limits.ts';
 import type { Check, MachineFinding } from './check.ts';
 
 export const limitsCheck: Check = { title: 'Limits', look: () => [limitsFinding(readLimits())] };

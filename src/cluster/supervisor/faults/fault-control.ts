@@ -1,0 +1,336 @@
+import type { FaultView, HitView } from '../../../model/snapshot.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
+import type { EndedFault, Methods } from '../../control/message.ts';
+import type { ActiveFault, FaultParams } from '../../../faults/fault.ts';
+import { sameConditions } from '../../../faults/conditions.ts';
+import {
+  addFault,
+  conditionsOf,
+  countsOf,
+  faultKinds,
+  formatFault,
+  nodeOf,
+  decodeFault,
+} from '../../../faults/faults.ts';
+import { fitFaultToNodes } from '../../../faults/fit-to-nodes.ts';
+import { findEngineMisfit } from '../../../faults/on-engines.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { Pacer } from '../lag/pacer.ts';
+import type { FaultsSet } from '../../proxy/message.ts';
+import { requireWire } from './commits.ts';
+import { createExpiryTimers, type ExpiryTimers } from './expiry-timers.ts';
+import type { ManagedNode } from '../nodes/node.ts';
+import type { NodeHits } from '../nodes/node-hits.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
+import type { Engine } from '../../servers/kind.ts';
+import type { RunningCluster } from '../cluster.ts';
+import { connectivityAmong } from '../../../faults/connectivity.ts';
+import { findLag } from '../../../faults/lag.ts';
+import { majorityOf } from '../../../replication/quorum.ts';
+
+export interface FaultDependencies extends Pick<
+  RunningCluster,
+  'record' | 'proxy' | 'events' | 'nowMs' | 'kind'
+> {
+  readonly cluster: string;
+  readonly engine: Engine;
+  readonly regions: readonly string[];
+  readonly nodes: readonly Pick<ManagedNode, 'id' | 'condition'>[];
+  /** The hits that nodes have reported for the faults on them. */
+  readonly hits: NodeHits;
+  readonly pacer: Pacer;
+}
+
+/**
+ * Changes the record before it tells the proxy and the nodes, so that a node that starts meanwhile already gets the new
+ * faults.
+ */
+export class FaultControl {
+  readonly #world: FaultDependencies;
+  /** When each fault began, in ms since `up`. */
+  readonly #since = new Map<string, number>();
+  readonly #endings: ExpiryTimers;
+  /** Runs one change after the other, so that the faults in force stay the same while a command changes them. */
+  readonly #turns: SerialQueue;
+  #standing: FaultParams | null = null;
+
+  constructor(world: FaultDependencies) {
+    this.#world = world;
+    this.#turns = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
+    this.#endings = createExpiryTimers(world.nowMs, () => {
+      // If the record cannot be written, the fault stays in force, as with `heal`.
+      void this.#turns
+        .run(() => this.#end(this.#endings.takeDue(), 'expired'))
+        .catch((error: unknown) => console.error(error));
+    });
+  }
+
+  get pacer(): Pacer {
+    return this.#world.pacer;
+  }
+
+  async inject(request: Methods['fault']['params']): Promise<Methods['fault']['result']> {
+    const { fault, isStanding } = request;
+    const answer = await this.#turns.run(() => this.#inject(request));
+    if (isStanding === true) this.#standing = fault;
+    await this.pacer.awaitDelay(answer.id);
+    if (fault.kind !== 'lag') return answer;
+    await this.pacer.awaitLags(fault.delayMs ?? 0);
+    return { ...answer, nodes: this.pacer.viewLag(answer.id).nodes };
+  }
+
+  /** Begins the lag of `up --lag` again. */
+  async restoreStanding(): Promise<void> {
+    if (this.#standing !== null) await this.inject({ fault: this.#standing });
+  }
+
+  /** Null: all faults. */
+  heal(ids: readonly string[] | null): Promise<Methods['heal']['result']> {
+    return this.#turns.run(() => this.#heal(ids));
+  }
+
+  /** Call it after the nodes have changed (see `fitFaultToNodes`). Returns the faults that end because of that. */
+  fitToNodes(beside: NodeId | null): Promise<readonly EndedFault[]> {
+    return this.#turns.run(async () => {
+      const { record, regions } = this.#world;
+      const fit = ({ params }: ActiveFault) => fitFaultToNodes(params, { nodes: this.#ids, regions }, beside);
+      const over = record.now.faults.filter((fault) => fit(fault) === null).map(({ id }) => id);
+      const { healed } = await this.#end(over, 'healed');
+      const { faults } = record.now;
+      record.change({ faults: faults.map((fault) => ({ ...fault, params: fit(fault)! })) });
+      await carryOut(this.#world, faults, record.now.faults);
+      return healed;
+    });
+  }
+
+  /** Refuses all further changes, because the cluster goes down. Settles when the current change is complete. */
+  stop(): Promise<void> {
+    this.#endings.stop();
+    return this.#turns.close();
+  }
+
+  views(counted: Counted): readonly FaultView[] {
+    return this.#world.record.now.faults.map((fault) => ({
+      id: fault.id,
+      kind: fault.params.kind,
+      text: formatFault(fault.params),
+      sinceMs: Math.round(this.#since.get(fault.id) ?? 0),
+      untilMs: this.#endings.of(fault.id),
+      ...viewEffects(fault, counted, this.#world.hits),
+      ...(fault.params.kind === 'lag' && { lag: this.pacer.viewLag(fault.id) }),
+    }));
+  }
+
+  /** Which nodes reach each other, in both directions, under the faults in force. Nodes notice a cut only after a timeout. */
+  readCuts(): (a: NodeId, b: NodeId) => boolean {
+    const { regions, engine } = this.#world;
+    const { cutBy } = connectivityAmong(this.#ids, regions, this.views(nothingCounted), engine.name);
+    return (a, b) => cutBy(a, b).length + cutBy(b, a).length === 0;
+  }
+
+  linksPass(a: NodeId, b: NodeId): boolean {
+    return this.readCuts()(a, b);
+  }
+
+  get #ids(): readonly NodeId[] {
+    return this.#world.nodes.map(({ id }) => id);
+  }
+
+  async #inject({ fault, add, forMs }: Methods['fault']['params']): Promise<Methods['fault']['result']> {
+    const { record, events, nowMs, regions } = this.#world;
+    const params = fitLag(this.#world, checked(fault, this.#ids, regions));
+    refuseEngineMisfit(this.#world, params);
+    const fired = params.kind === 'trap' ? await listFiredTraps(this.#world) : [];
+    const { faults, nextFault } = record.now;
+    const since = Date.now();
+    const until = forMs === undefined ? {} : { until: since + forMs };
+    const added = addFault(faults, { id: `f${nextFault}`, since, ...until, params }, add, fired);
+    const { id } = added.fault;
+    const text = formatFault(params);
+    if (!added.changed) {
+      return { changed: false, event: events.last, id, text, ...nowhere, nodes: [], replaced: [] };
+    }
+    record.change({ faults: added.faults, nextFault: id === `f${nextFault}` ? nextFault + 1 : nextFault });
+    const atMs = nowMs();
+    if (!this.#since.has(id)) this.#since.set(id, atMs);
+    this.#endings.set(id, forMs === undefined ? null : atMs + forMs);
+    const { reach, nodes, ...counted } = await carryOut(this.#world, faults, added.faults);
+    const replaced = this.#lastWords(added.replaced, counted);
+    const { links, connections } = reach[id] ?? nowhere;
+    const event = events.append(null, params.kind, {
+      id,
+      text,
+      ...(faultKinds[params.kind].on === 'flow' ? { links, connections } : {}),
+      ...(forMs === undefined ? {} : { forMs }),
+      ...(replaced.length === 0
+        ? {}
+        : { replaced: replaced.map((one) => one.id).join(' '), ...sum(replaced.map(({ hit }) => hit)) }),
+    });
+    return { changed: true, event, id, text, links, connections, nodes, replaced };
+  }
+
+  async #heal(asked: readonly string[] | null): Promise<Methods['heal']['result']> {
+    const { cluster, record } = this.#world;
+    const { faults, nextFault } = record.now;
+    const ids = faults.map(({ id }) => id);
+    const unknown = asked?.find((id) => !wasIssued(id, nextFault));
+    if (unknown !== undefined) {
+      throw new ReplabError('no-such-fault', { cluster, id: unknown, ids: ids.join(', ') });
+    }
+    return await this.#end(asked ?? ids, 'healed');
+  }
+
+  async #end(ids: readonly string[], name: 'healed' | 'expired'): Promise<Methods['heal']['result']> {
+    const { record, events } = this.#world;
+    const { faults } = record.now;
+    const ending = faults.filter(({ id }) => ids.includes(id));
+    if (ending.length === 0) return { changed: false, event: events.last, healed: [] };
+    const left = faults.filter((fault) => !ending.includes(fault));
+    record.change({ faults: left });
+    const counted = await carryOut(this.#world, faults, left);
+    const healed = this.#lastWords(ending, counted);
+    const event = events.append(null, name, {
+      ids: ending.map(({ id }) => id).join(' '),
+      ...sum(healed.map(({ hit }) => hit)),
+      ...unhit(healed),
+    });
+    return { changed: true, event, healed };
+  }
+
+  /** Returns the final hits of faults that have ended, and deletes what is stored about these faults. */
+  #lastWords(over: readonly ActiveFault[], counted: Counted): readonly EndedFault[] {
+    const { hits: nodeHits } = this.#world;
+    return over.map((fault) => {
+      const { id, params } = fault;
+      const words = { id, text: formatFault(params), ...viewEffects(fault, counted, nodeHits) };
+      nodeHits.forget(id);
+      this.#endings.set(id, null);
+      this.#since.delete(id);
+      return words;
+    });
+  }
+}
+
+const nowhere = { links: 0, connections: 0 } as const;
+/** A node has this long to confirm new conditions. The command does not wait for a paused node. */
+const conditionMs = 1000;
+
+/** The counts of the proxy, by fault. */
+type Counted = Pick<FaultsSet, 'hits' | 'traps'>;
+const nothingCounted: Counted = { hits: {}, traps: {} };
+
+/** All but `nodes` is empty if no fault of the proxy changed. */
+interface CarriedOut extends Counted {
+  /** The number of links and connections that each fault affects. */
+  readonly reach: FaultsSet['reach'];
+  readonly nodes: readonly NodeId[];
+}
+
+/** Applies new faults. The proxy and each node get a message only if something changes for them. */
+async function carryOut(
+  { pacer, nodes, hits: nodeHits }: FaultDependencies,
+  before: readonly ActiveFault[],
+  after: readonly ActiveFault[],
+): Promise<CarriedOut> {
+  const onFlows = (faults: readonly ActiveFault[]): readonly ActiveFault[] =>
+    faults.filter(({ params }) => nodeOf(params) === null);
+  const touched = nodes.filter(
+    ({ id }) => !sameConditions(conditionsOf(before, id), conditionsOf(after, id)),
+  );
+  const told = touched.map(async (node) => {
+    const said = await node.condition(conditionsOf(after, node.id), conditionMs);
+    if (said !== null) nodeHits.note(said.process, said.hits);
+  });
+  const flows = onFlows(after);
+  const isSame = flows.length === onFlows(before).length && flows.every((fault) => before.includes(fault));
+  const [{ reach, hits, traps }] = await Promise.all([
+    isSame ? { reach: {}, ...nothingCounted } : pacer.setFaults(flows),
+    ...told,
+  ]);
+  return { reach, hits, traps, nodes: touched.map(({ id }) => id) };
+}
+
+function viewEffects(
+  { id, params }: ActiveFault,
+  { hits, traps }: Counted,
+  nodes: NodeHits,
+): Pick<FaultView, 'hit' | 'trap'> {
+  const hit = (nodeOf(params) === null ? hits[id] : undefined) ?? nodes.of(id, countsOf(params));
+  if (params.kind !== 'trap') return { hit };
+  const trap = traps[id] ?? { passed: 0, fired: null, unread: [] };
+  const fired = trap.fired === null ? 0 : 1;
+  return { hit: { ...hit, connections: fired, counts: { fired } }, trap };
+}
+
+/** Asks the proxy, because a client can notice a trap and arm the next one before the supervisor has the notice. */
+async function listFiredTraps({ proxy }: FaultDependencies): Promise<readonly string[]> {
+  const { traps } = await proxy.counters();
+  return Object.keys(traps).filter((id) => traps[id]!.fired !== null);
+}
+
+/**
+ * Checks parameters from the socket. They are formatted and parsed again, so that the proxy gets only what the parser
+ * accepts.
+ */
+function checked(given: FaultParams, nodes: readonly NodeId[], regions: readonly string[]): FaultParams {
+  const bad = (text: string, detail: string): ReplabError => new ReplabError('bad-fault', { text, detail });
+  const kind: string = given.kind;
+  if (!Object.hasOwn(faultKinds, kind)) throw bad(kind, 'There is no such kind');
+  let text: string;
+  try {
+    text = formatFault(given);
+  } catch {
+    throw bad(JSON.stringify(given), 'Its parameters are not those of its kind');
+  }
+  const parsed = decodeFault(text, nodes, regions);
+  if (typeof parsed === 'string') throw bad(text, parsed);
+  return parsed;
+}
+
+function refuseEngineMisfit({ cluster, engine, kind }: FaultDependencies, params: FaultParams): void {
+  if (params.kind === 'trap') requireWire(kind, cluster);
+  const misfit = findEngineMisfit(params);
+  if (misfit === null || !(misfit.name in engine.faultMisfits)) return;
+  const { why } = engine.faultMisfits[misfit.name as keyof typeof engine.faultMisfits]!;
+  throw new ReplabError('unsupported', {
+    detail: `\`${misfit.name}\` does not work on ${engine.refusalName ?? engine.name}: ${why}`,
+    advice: `Use the built-in nodes for it, or try \`replab ${misfit.instead} -c ${cluster}\`.`,
+  });
+}
+
+/** Rounds a lag up to a time that the servers take, and refuses a pause that would leave no leader. */
+function fitLag(
+  { cluster, engine, pacer, nodes, record }: FaultDependencies,
+  params: FaultParams,
+): FaultParams {
+  if (params.kind !== 'lag') return params;
+  const { stepMs = 1, needsMajority = false } = pacer.lagging;
+  if (params.delayMs !== null) return { ...params, delayMs: Math.ceil(params.delayMs / stepMs) * stepMs };
+  const faults = [...record.now.faults, { id: '', since: 0, params }];
+  const going = nodes.filter(({ id }) => findLag(faults, id, true)?.params.delayMs !== null);
+  if (!needsMajority || going.length >= majorityOf(nodes.length)) return params;
+  throw new ReplabError('unsupported', {
+    detail: `The leader of ${engine.title} steps down unless a majority of the nodes goes on`,
+    advice: `Pause fewer nodes, or give a time: \`replab lag -c ${cluster} ${String(params.target)} 1s\`.`,
+  });
+}
+
+function wasIssued(id: string, nextFault: number): boolean {
+  const match = /^f([1-9]\d{0,8})$/.exec(id);
+  return match !== null && Number(match[1]) < nextFault;
+}
+
+/** The ids of faults that had no effect on frames with data or on their node. */
+function unhit(healed: Methods['heal']['result']['healed']): { readonly unhit?: string } {
+  const ids = healed
+    .filter(({ hit }) => hit.payload === 0 && Object.values(hit.counts).every((count) => count === 0))
+    .map(({ id }) => id);
+  return ids.length === 0 ? {} : { unhit: ids.join(' ') };
+}
+
+function sum(hits: readonly HitView[]): { readonly heldFrames: number; readonly heldBytes: number } {
+  return {
+    heldFrames: hits.reduce((all, { payload }) => all + payload, 0),
+    heldBytes: hits.reduce((all, { bytes }) => all + bytes, 0),
+  };
+}

@@ -1,0 +1,81 @@
+import type { ActiveLag } from '../../../faults/lag.ts';
+import { delaysHeartbeats, endlessMs, type Lagging } from '../../servers/lagging.ts';
+import type { LagRole } from './lag-roles.ts';
+import { growDelay, hasGrownEnough } from './growing-delay.ts';
+
+export interface LagSituation extends LagRole {
+  readonly fault: ActiveLag | null;
+  /** Names the processes at the ends of its replication. With other ones, the node has to connect again. */
+  readonly ends: string;
+  /** One of its sources runs, and no fault cuts it off. */
+  readonly reachesSource: boolean;
+  /** The node is down, or the cluster needs its followers for a change. */
+  readonly isExempt: boolean;
+  /** The user has just asked for the lag, so it does not wait for the node to catch up. */
+  readonly isAsked: boolean;
+}
+
+/** Under load a node may never be seen without a backlog. It lags again when it has been connected for this long. */
+const catchUpMs = 2000;
+/** A node that could hear its source, and has not for this long, has lost its connection. */
+const lostMs = 1000;
+
+/**
+ * Decides how late one node is. A node that has to connect again catches up first: a handshake on a delayed link takes
+ * many times the delay, and PostgreSQL calls its source only after it has applied all that it has.
+ */
+export class NodeLag {
+  /** 0 while it catches up, or has no lag; `endlessMs` for a pause. */
+  delayMs = 0;
+  seen: LagSituation;
+  readonly #lagging: Lagging;
+  #seenAtMs: number;
+  /** Since when `isConnected`, `reachesSource` and `ends` are as in `seen`. */
+  #steadySinceMs: number;
+
+  constructor(lagging: Lagging, first: LagSituation, nowMs: number) {
+    this.#lagging = lagging;
+    this.seen = first;
+    this.#seenAtMs = this.#steadySinceMs = nowMs;
+  }
+
+  get isGrowing(): boolean {
+    return this.delayMs > 0 && this.delayMs < this.#goalMs;
+  }
+
+  /** True if the next write gets the whole lag. */
+  get isInForce(): boolean {
+    return hasGrownEnough(this.delayMs, this.#goalMs);
+  }
+
+  update(now: LagSituation, nowMs: number): void {
+    const { seen } = this;
+    const hasNewEnds = now.ends !== seen.ends;
+    if (hasNewEnds || now.isConnected !== seen.isConnected || now.reachesSource !== seen.reachesSource)
+      this.#steadySinceMs = nowMs;
+    const passedMs = nowMs - this.#seenAtMs;
+    [this.seen, this.#seenAtMs] = [now, nowMs];
+    if (hasNewEnds || !this.#lags(nowMs - this.#steadySinceMs)) this.delayMs = 0;
+    else if (this.#lagging.growsSlowly !== true || this.#goalMs === endlessMs) this.delayMs = this.#goalMs;
+    else this.delayMs = growDelay(this.delayMs, this.#goalMs, passedMs);
+  }
+
+  get #goalMs(): number {
+    const { fault } = this.seen;
+    return fault === null ? 0 : (fault.params.delayMs ?? endlessMs);
+  }
+
+  #lags(steadyMs: number): boolean {
+    const { isExempt, isAsked, isConnected, isBehind, reachesSource } = this.seen;
+    const { only } = this.#lagging;
+    const delaysAll = delaysHeartbeats(this.#lagging);
+    // Heartbeats in flight would hide the loss of the leader.
+    if (isExempt || (delaysAll && !reachesSource)) return false;
+    if (this.delayMs === 0)
+      return isAsked
+        ? isConnected !== false || only !== undefined
+        : isConnected === true && (!isBehind || steadyMs >= catchUpMs);
+    if (only !== undefined || (delaysAll && this.delayMs === endlessMs)) return true;
+    return !(isConnected === false && reachesSource && steadyMs >= lostMs);
+  }
+}

@@ -1,0 +1,93 @@
+import { spawn } from 'node:child_process';
+import { closeSync, fstatSync, openSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { errorFromWire, ReplabError } from '../../control/errors/errors.ts';
+import type { FromLoad, ToLoad } from '../../control/load-message.ts';
+import type { LoadPlan } from '../../control/load-plan.ts';
+import { identify, markVariable, type ProcessIdentity } from '../../os/process-identity.ts';
+import { paths } from '../../state/state-dir.ts';
+import { entryFile } from '../../os/entries.ts';
+import { lastWords } from '../../servers/process/log-tail.ts';
+import { parentDeathCommand } from '../../os/parent-death.ts';
+
+/** The process of a load in the background. */
+export interface LoadProcess {
+  readonly identity: ProcessIdentity;
+  /** Resolves when a write of the load is acknowledged. Rejects if the process gives up or ends before that. */
+  readonly acknowledged: Promise<{ readonly id: string; readonly event: number }>;
+  readonly exited: Promise<void>;
+  kill(): void;
+}
+
+export interface LoadProcessOptions {
+  readonly dir: string;
+  readonly cluster: string;
+  readonly mark: string;
+  readonly plan: LoadPlan;
+  /** If no write is acknowledged within most of this time, the process gives up. */
+  readonly withinMs: number;
+}
+
+/**
+ * The process gives up after this share of the time, so that the command gets the reason before its own time is over.
+ */
+const shareOfTime = 0.8;
+/** A process that has given up has this long to end. Then it is killed. */
+const graceMs = 10_000;
+
+/** Starts the process of a load. It ends with the supervisor, even if the supervisor is killed. */
+export function startLoadProcess({ dir, cluster, mark, plan, withinMs }: LoadProcessOptions): LoadProcess {
+  const logFile = paths.loadLog(dir);
+  const log = openSync(logFile, 'a', 0o600);
+  try {
+    const logStart = fstatSync(log).size;
+    const [command, ...args] = [
+      ...(parentDeathCommand() ?? []),
+      process.execPath,
+      entryFile('load'),
+    ] as const;
+    const child = spawn(command, args, {
+      cwd: '/',
+      stdio: ['ignore', log, log, 'ipc'],
+      env: { ...process.env, [markVariable]: mark },
+    });
+    child.on('error', () => {});
+    const identity = child.pid === undefined ? null : identify(child.pid);
+    const facts = { cluster, workload: plan.workload, log: logFile };
+    if (identity === null) {
+      child.kill('SIGKILL');
+      throw new ReplabError('load-failed', { ...facts, detail: `${command} could not be started` });
+    }
+    const acknowledged = Promise.withResolvers<{ readonly id: string; readonly event: number }>();
+    acknowledged.promise.catch(() => {});
+    const exited = Promise.withResolvers<void>();
+    child.on('message', (message) => {
+      const told = message as FromLoad;
+      if (told.type === 'acknowledged') acknowledged.resolve(told);
+      else acknowledged.reject(errorFromWire(told.code, told.facts));
+    });
+    child.once('exit', () => {
+      const detail = lastWords(logFile, logStart);
+      acknowledged.reject(
+        new ReplabError('load-failed', { ...facts, ...(detail === null ? {} : { detail }) }),
+      );
+      exited.resolve();
+    });
+    const kill = (): void => void child.kill('SIGKILL');
+    const send = (message: ToLoad): void => void (child.connected && child.send(message, () => {}));
+    send({ type: 'start', root: dirname(dir), cluster, plan });
+    const impatient = setTimeout(() => send({ type: 'give-up', withinMs }), withinMs * shareOfTime);
+    const hangs = setTimeout(kill, withinMs + graceMs);
+    void acknowledged.promise.then(
+      () => clearTimeout(hangs),
+      () => {},
+    );
+    void exited.promise.then(() => clearTimeout(hangs));
+    void Promise.race([acknowledged.promise.catch(() => {}), exited.promise]).then(() =>
+      clearTimeout(impatient),
+    );
+    return { identity, acknowledged: acknowledged.promise, exited: exited.promise, kill };
+  } finally {
+    closeSync(log);
+  }
+}

@@ -1,0 +1,226 @@
+import type { NodeState } from '../../../replication/observer.ts';
+import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../../servers/node-runner.ts';
+import { diskName, type NodeId } from '../../../replication/node-id.ts';
+import type { EventFields, EventName, Exact } from '../../../replication/events/event.ts';
+import type { NodeDisk } from './node-disk.ts';
+import { unchanged, whyNotBooted, type Acted, type NodeDependencies } from './node-dependencies.ts';
+import type { SerialQueue } from '../../../lib/serial-queue.ts';
+import { within } from '../../os/poll.ts';
+
+/** A node has this long to finish its turn and close its store. */
+const haltMs = 5000;
+
+/**
+ * The processes of one node, one after the other. `ManagedNode` runs one action at a time; only `end` may be called
+ * during another action.
+ */
+export class NodeLifecycle {
+  readonly #id: NodeId;
+  readonly #storage: NodeDisk;
+  readonly #world: NodeDependencies;
+  readonly #turns: SerialQueue;
+  #process: NodeProcess | null = null;
+  #ready: NodeReady | null = null;
+  /** The state of the node while it has no process. */
+  #rest: 'stopped' | 'killed' = 'stopped';
+  /** The supervisor has asked for the end of the process, so there is no event `exited`. */
+  #expectsEnd = false;
+  /** The reason of the order that ended the last process; null if there was no order, or a new process runs. */
+  endedBy: string | null = null;
+
+  constructor(storage: NodeDisk, world: NodeDependencies, turns: SerialQueue) {
+    this.#id = storage.node;
+    this.#storage = storage;
+    this.#world = world;
+    this.#turns = turns;
+  }
+
+  /** Null while the node has no process. */
+  get process(): NodeProcess | null {
+    return this.#process;
+  }
+
+  /** Null while the node does not serve. */
+  get ready(): NodeReady | null {
+    return this.#ready;
+  }
+
+  /** The state that the operating system shows now. */
+  get state(): NodeState {
+    switch (this.#process?.state() ?? null) {
+      case 'paused':
+        return 'paused';
+      case 'alive':
+        return this.#ready === null ? 'starting' : 'running';
+      case 'unknown':
+        return 'unknown';
+      case null:
+        return this.#rest;
+    }
+  }
+
+  async start(): Promise<Acted> {
+    this.#turns.refuseIfClosed();
+    const { runner, events, mark, reaper } = this.#world;
+    const process = runner.start({
+      node: this.#id,
+      logFile: this.#world.logFile(this.#id),
+      mark,
+      onEvent: (name, fields) => void events.append(this.#id, name, fields),
+      onServices: (servicePorts) => {
+        const ports = { replicationPort: null, clientPort: null, servicePorts };
+        this.#world.proxy.upstream(this.#id, ports).catch(() => {});
+      },
+      admitPeers: (replicationPort) =>
+        this.#world.proxy.upstream(this.#id, { replicationPort, clientPort: null }),
+      admitClients: (admits): Promise<void> => this.#admitClients(process, admits),
+      onShutDown: (order) => this.#world.shutDown(order, this.#id),
+    });
+    this.#process = process;
+    this.endedBy = null;
+    this.#expectsEnd = false;
+    // Rejects only when the proxy has ended, which ends the supervisor.
+    this.#world.proxy.identify(this.#id, process.identity?.pid ?? null).catch(() => {});
+    if (process.identity !== null) reaper.watch(process.identity);
+    void process.exited.then((exit) => this.#onExit(process, exit));
+    return await this.#serve(process);
+  }
+
+  async #admitClients(process: NodeProcess, admits: boolean): Promise<void> {
+    if (process !== this.#process || this.#ready === null || this.#expectsEnd) return;
+    const ports = admits ? this.#ready : { ...this.#ready, clientPort: null };
+    // Rejects only when the proxy has ended, which ends the supervisor.
+    await this.#world.proxy.upstream(this.#id, ports).catch(() => {});
+  }
+
+  async #serve(process: NodeProcess): Promise<Acted> {
+    const { boot } = await this.#boot(process);
+    const fields = { pid: process.identity?.pid ?? null, disk: diskName(this.#storage.id), boot };
+    return { ...unchanged, changed: true, event: this.emit('started', fields) };
+  }
+
+  /**
+   * Kills a real server that is starting, and returns null if there is none. Its start may wait for a copy through a cut
+   * link, so a kill cannot wait for its turn.
+   */
+  abortStart(): Acted | null {
+    const process = this.#process;
+    if (process?.control === undefined || this.state !== 'starting') return null;
+    this.#expectsEnd = true;
+    process.kill();
+    return {
+      ...unchanged,
+      changed: true,
+      event: this.emit('killed', { pid: process.identity?.pid ?? null }),
+    };
+  }
+
+  async die(process: NodeProcess, keeps: boolean, lostUnsynced: LostUnsynced | null): Promise<Acted> {
+    this.#expectsEnd = true;
+    const { proxy } = this.#world;
+    // The order matters: the proxy refuses new connections to the node, then the process dies, and then the proxy drops
+    // the frames in flight.
+    const unreachable = proxy.upstream(this.#id, null);
+    const { address } = this.#world.record.now;
+    // Otherwise the kernel's FIN could pass the proxy before it has silenced the connection.
+    if (address?.behaviour === 'silent' || address?.replicaBehaviour === 'silent') await unreachable;
+    process.kill();
+    const lost = keeps ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
+    await Promise.all([unreachable, process.exited]);
+    if (lostUnsynced !== null) this.#storage.countDeath(lostUnsynced);
+    const event = this.emit('killed', {
+      pid: process.identity?.pid ?? null,
+      ...(keeps ? { process: true } : { lostFrames: lost.frames, lostBytes: lost.bytes }),
+      ...(lostUnsynced && { unsyncedCommits: lostUnsynced.commits, unsyncedBytes: lostUnsynced.bytes }),
+    });
+    return { changed: true, lostInFlight: lost.frames, lostUnsynced, event };
+  }
+
+  /**
+   * Halts the node and returns its process. Returns null if the process has ended, or was killed because it did not
+   * halt.
+   */
+  async halt(process: NodeProcess): Promise<NodeProcess | null> {
+    process.resume();
+    if (await process.halt(haltMs)) return process;
+    if (process.state() === null) await process.exited;
+    else await this.die(process, true, null);
+    this.#turns.refuseIfClosed();
+    return null;
+  }
+
+  /** Starts the node in its process, or in a new one if that process has ended. */
+  async goOn(process: NodeProcess | null): Promise<Acted> {
+    if (process === null || this.#process !== process) return await this.start();
+    return await this.#serve(process);
+  }
+
+  async #boot(process: NodeProcess): Promise<NodeReady> {
+    try {
+      if (process.identity !== null) await this.#world.record.started(this.#id, process.identity);
+      const ready = await within(
+        process.boot(this.#world.init(this.#id, this.#storage.id)),
+        this.#world.runner.bootMs,
+      );
+      if (ready === null) throw new Error('it did not get ready in time');
+      await this.#storage.served();
+      await this.#world.proxy.upstream(this.#id, ready);
+      this.#ready = ready;
+      return ready;
+    } catch (error) {
+      this.#expectsEnd = true;
+      process.kill();
+      await process.exited;
+      const { cluster, record } = this.#world;
+      throw whyNotBooted(error, { cluster, node: this.#id, starting: record.now.phase === 'starting' });
+    }
+  }
+
+  /** `rejoins`: the supervisor itself restarts the node, so that it can follow. */
+  async stop(process: NodeProcess, rejoins = false): Promise<Acted> {
+    // A server closes its port some time before it ends.
+    const refusing = this.#admitClients(process, false);
+    this.#expectsEnd = true;
+    await refusing;
+    await process.stop();
+    const { code, signal } = await process.exited;
+    return {
+      ...unchanged,
+      changed: true,
+      event: this.emit('stopped', { code, signal, ...(rejoins && { rejoins }) }),
+    };
+  }
+
+  #onExit(process: NodeProcess, { code, signal, reason }: NodeExit): void {
+    this.#process = null;
+    this.#ready = null;
+    this.#rest = signal === 'SIGKILL' ? 'killed' : 'stopped';
+    if (process.identity !== null) this.#world.reaper.ended(process.identity);
+    if (!this.#expectsEnd) this.emit('exited', { code, signal, reason });
+    // Rejects only when the proxy has ended, which ends the supervisor.
+    this.#world.proxy.upstream(this.#id, null).catch(() => {});
+    this.#world.proxy.identify(this.#id, null).catch(() => {});
+  }
+
+  /**
+   * Ends the process, because the cluster goes down. It has `graceMs` to finish by itself. Returns false if there was
+   * none.
+   */
+  async end(graceMs: number): Promise<boolean> {
+    const process = this.#process;
+    if (process === null) return false;
+    this.#expectsEnd = true;
+    if (graceMs > 0) await within(process.stop(), graceMs);
+    process.kill();
+    await process.exited;
+    return process.identity !== null;
+  }
+
+  /** Appends an event of this node, and returns its number. */
+  emit<Name extends EventName, const Fields extends EventFields[Name]>(
+    name: Name,
+    fields: Exact<Name, Fields>,
+  ): number {
+    return this.#world.events.append(this.#id, name, fields);
+  }
+}

@@ -1,0 +1,275 @@
+import type { NodeState } from '../../../replication/observer.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
+import type { LostUnsynced, NodeProcess, NodeReady } from '../../servers/node-runner.ts';
+import type { ProcessIdentity } from '../../os/process-identity.ts';
+import type { NodeConditions } from '../../../faults/conditions.ts';
+import type { ConditionHits } from '../../../faults/machine.ts';
+import { diskName, type DiskId, type NodeId } from '../../../replication/node-id.ts';
+import type { ShutDownOrder } from '../../../replication/protocol.ts';
+import { createExpiryTimers, type ExpiryTimers } from '../faults/expiry-timers.ts';
+import { freeze, NodeDisk, turnTo } from './node-disk.ts';
+import type { Barrier } from '../reset/barrier.ts';
+import { NodeLifecycle } from './node-lifecycle.ts';
+import {
+  unchanged,
+  type Acted,
+  type DiskActed,
+  type KillOptions,
+  type NodeDependencies,
+} from './node-dependencies.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
+
+/** A node with its disk and at most one process at a time. Its actions run one after the other. */
+export class ManagedNode {
+  readonly id: NodeId;
+  readonly storage: NodeDisk;
+  readonly #world: NodeDependencies;
+  /** Otherwise `wait caught-up` would skip a follower that restarts for a copy, as if it were down. */
+  #comesBack = false;
+  readonly #lifecycle: NodeLifecycle;
+  readonly #turns: SerialQueue;
+  /** The times at which pauses end, by process. */
+  readonly #pauseEnds: ExpiryTimers;
+
+  constructor(id: NodeId, world: NodeDependencies) {
+    this.id = id;
+    this.storage = new NodeDisk(id, world);
+    this.#world = world;
+    this.#turns = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
+    this.#lifecycle = new NodeLifecycle(this.storage, world, this.#turns);
+    this.#pauseEnds = createExpiryTimers(
+      () => performance.now(),
+      () => {
+        // This fails only when the cluster goes down, and that ends all processes.
+        this.#turns.run(() => this.#resumeOneOf(this.#pauseEnds.takeDue())).catch(() => {});
+      },
+    );
+  }
+
+  get disk(): DiskId {
+    return this.storage.id;
+  }
+
+  /** Null while the node has no process. */
+  get process(): NodeProcess | null {
+    return this.#lifecycle.process;
+  }
+
+  /** Null while the node does not serve. */
+  get ready(): NodeReady | null {
+    return this.#lifecycle.ready;
+  }
+
+  /** The state that the operating system shows now. Between two processes of the supervisor's own restart, `starting`. */
+  get state(): NodeState {
+    const { state } = this.#lifecycle;
+    return this.#comesBack && (state === 'stopped' || state === 'killed') ? 'starting' : state;
+  }
+
+  get endedBy(): string | null {
+    return this.#lifecycle.endedBy;
+  }
+
+  start(): Promise<Acted> {
+    return this.#turns.run(async () => (this.process === null ? await this.#lifecycle.start() : unchanged));
+  }
+
+  /**
+   * Kills the machine of the node, or only its process, and returns the losses. The disk that remains is prepared and
+   * recorded before that. So if there is no space for it, the kill is refused and the process lives on.
+   */
+  kill(options: KillOptions): Promise<Acted> {
+    const aborted = this.#lifecycle.abortStart() ?? unchanged;
+    return this.#turns.run(async () => {
+      const process = this.process;
+      if (process === null && !options.wipe) return aborted;
+      const { lost, removeFormer } = await this.#prepareDeath(process, options);
+      const died = process === null ? aborted : await this.#lifecycle.die(process, options.process, lost);
+      await removeFormer();
+      if (!options.wipe) return died;
+      const event = this.#lifecycle.emit('wiped', { disk: diskName(this.disk) });
+      return { ...died, changed: true, event: died.event ?? event };
+    });
+  }
+
+  /**
+   * Carries out the order of the node `by`. The order means the process that runs now, with its present disk. So it ends
+   * nothing if the node was restarted or reset meanwhile.
+   */
+  shutDown({ afterMs, why }: ShutDownOrder, by: NodeId): void {
+    const { process, disk } = this;
+    const carryOut = async (): Promise<void> => {
+      if (process === null || this.process !== process || this.disk !== disk) return;
+      this.#lifecycle.emit('shut-down', { by, why });
+      this.#lifecycle.endedBy = why;
+      await this.#lifecycle.die(process, false, null);
+    };
+    // This fails only when the cluster goes down, and that ends all processes.
+    setTimeout(() => void this.#turns.run(carryOut).catch(() => {}), afterMs).unref();
+  }
+
+  stop(): Promise<Acted> {
+    const aborted = this.#lifecycle.abortStart() ?? unchanged;
+    return this.#turns.run(async () =>
+      this.process === null ? aborted : await this.#lifecycle.stop(this.process),
+    );
+  }
+
+  /** `only`: do nothing unless this process still runs. A user may have killed or paused it meanwhile. */
+  restart(only?: NodeProcess): Promise<Acted> {
+    return this.#turns.run(async () => {
+      if (only !== undefined && (this.process !== only || this.state !== 'running')) return unchanged;
+      this.#comesBack = only !== undefined;
+      const stopping =
+        this.process === null ? Promise.resolve(null) : this.#lifecycle.stop(this.process, this.#comesBack);
+      const first = await stopping.finally(() => (this.#comesBack = false));
+      const { event } = await this.#lifecycle.start();
+      return { ...unchanged, changed: true, event: first?.event ?? event };
+    });
+  }
+
+  /** `forMs`: the process resumes after this time, unless this pause has already ended. */
+  pause(forMs: number | null): Promise<Acted> {
+    return this.#turns.run(async () => {
+      const process = this.#running();
+      if (process.state() === 'paused') return unchanged;
+      await process.pause();
+      this.#pauseEnds.set(nameOf(process), forMs === null ? null : performance.now() + forMs);
+      return {
+        ...unchanged,
+        changed: true,
+        event: this.#lifecycle.emit('paused', forMs === null ? {} : { forMs }),
+      };
+    });
+  }
+
+  resume(): Promise<Acted> {
+    return this.#turns.run(() => Promise.resolve(this.#resume(this.#running())));
+  }
+
+  /** Saves a copy of the disk. If the process runs, it is frozen meanwhile. */
+  save(name: string): Promise<DiskActed> {
+    return this.#turns.run(async () => {
+      const from = performance.now();
+      const process = this.process?.state() === 'paused' ? null : this.process;
+      const thaw = await freeze(process);
+      const copy = await this.storage.copyAs(name).finally(thaw);
+      const frozenMs = process === null ? 0 : Math.round(performance.now() - from);
+      // When the cluster goes down, frozen processes resume, so the copy may be inconsistent.
+      this.#turns.refuseIfClosed();
+      await copy.keep();
+      const saved = { bytes: copy.bytes, frozenMs };
+      return { event: this.#lifecycle.emit('disk-saved', { name, ...saved }), ...saved };
+    });
+  }
+
+  /** Gives the node a disk from a saved copy. If its process runs, the node stops and starts again. */
+  restore(name: string): Promise<DiskActed> {
+    return this.#turns.run(async () => {
+      const process = this.process;
+      const { next, bytes } = await this.storage.prepareCopy(name);
+      const removeFormer = await turnTo([next], this.#world);
+      if (process !== null) await this.#lifecycle.stop(process);
+      await removeFormer();
+      const event = this.#lifecycle.emit('disk-restored', { name, disk: diskName(this.disk), bytes });
+      if (process !== null) await this.#lifecycle.start();
+      return { event, bytes, frozenMs: 0 };
+    });
+  }
+
+  /**
+   * Restarts the node with an empty disk, together with all other nodes. At `turned` the record gets the new disks of
+   * all nodes, and at `emptied` all nodes have halted. The node keeps its process, unless that has ended or does not
+   * halt.
+   */
+  renew(turned: Barrier<unknown>, emptied: Barrier<unknown>): Promise<Acted> {
+    const renewed = this.#turns.run(async () => {
+      await turned.arrive();
+      const process = this.process === null ? null : await this.#lifecycle.halt(this.process);
+      await emptied.arrive();
+      return await this.#lifecycle.goOn(process);
+    });
+    renewed.catch((error: unknown) => {
+      turned.fail(error);
+      emptied.fail(error);
+    });
+    return renewed;
+  }
+
+  /**
+   * Applies these conditions, and returns the hits under the previous ones. Null if the node has no process, is paused
+   * or does not answer in time. The next process gets the conditions at its start, and a paused one when it resumes.
+   */
+  async condition(
+    conditions: NodeConditions,
+    deadlineMs: number,
+  ): Promise<{ readonly process: ProcessIdentity; readonly hits: ConditionHits } | null> {
+    const { diskLosesUnsynced } = conditions;
+    if (diskLosesUnsynced) await this.#turns.run(() => this.storage.setForgets(true));
+    else await this.storage.setForgets(false);
+    const process = this.process;
+    if (process === null) return null;
+    const answer = process.condition(conditions, deadlineMs);
+    const hits = process.state() === 'paused' ? null : await answer;
+    return hits === null || process.identity === null ? null : { process: process.identity, hits };
+  }
+
+  /**
+   * Ends the process, because the cluster goes down. This does not wait for the current action. The process has
+   * `graceMs` to finish by itself. Returns false if there was none. When this settles, no action changes the node any
+   * more.
+   */
+  async end(graceMs: number): Promise<boolean> {
+    const idle = this.#turns.close();
+    this.#pauseEnds.stop();
+    const ended = await this.#lifecycle.end(graceMs);
+    await idle;
+    return ended;
+  }
+
+  /**
+   * Prepares the disk that remains after a kill. If the disk loses data, the process is frozen until it dies, so that
+   * it writes no more.
+   */
+  async #prepareDeath(
+    process: NodeProcess | null,
+    { process: keeps, wipe }: KillOptions,
+  ): Promise<{ readonly lost: LostUnsynced | null; removeFormer(): Promise<void> }> {
+    if (keeps && !wipe) return { lost: null, removeFormer: async () => {} };
+    const thaw = await freeze(!wipe && this.storage.forgets ? process : null);
+    try {
+      const { lost, next } = wipe
+        ? { lost: null, next: await this.storage.prepareEmpty() }
+        : await this.storage.prepareDeath();
+      return { lost, removeFormer: await turnTo(next === null ? [] : [next], this.#world) };
+    } catch (error) {
+      thaw();
+      throw error;
+    }
+  }
+
+  #resume(process: NodeProcess): Acted {
+    this.#pauseEnds.set(nameOf(process), null);
+    if (process.state() !== 'paused') return unchanged;
+    process.resume();
+    return { ...unchanged, changed: true, event: this.#lifecycle.emit('resumed', {}) };
+  }
+
+  /**
+   * Resumes the process if its own pause is due. That pause has ended if the process was resumed or killed meanwhile.
+   */
+  #resumeOneOf(paused: readonly string[]): Promise<Acted> {
+    const process = this.process;
+    const isMeant = process !== null && paused.includes(nameOf(process));
+    return Promise.resolve(isMeant ? this.#resume(process) : unchanged);
+  }
+
+  #running(): NodeProcess {
+    if (this.process !== null) return this.process;
+    throw new ReplabError('node-down', { cluster: this.#world.cluster, node: this.id, state: this.state });
+  }
+}
+
+function nameOf({ identity }: NodeProcess): string {
+  return `${identity?.pid} ${identity?.startTime}`;
+}

@@ -1,0 +1,239 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { formatLatency } from '../../../model/latency.ts';
+import { formatRegions } from '../../../model/regions.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import { recordOrThrow } from '../../state/attach.ts';
+import {
+  lineFormats,
+  newIncarnation,
+  newMark,
+  newToken,
+  readRecord,
+  recordSchema,
+  type ClusterRecord,
+  type ReadRecord,
+} from '../../state/cluster-record.ts';
+import type { DirLock } from '../../state/dir-lock.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
+import { identify } from '../../os/process-identity.ts';
+import { endProcesses, lockCluster } from '../../state/leftovers.ts';
+import {
+  chooseSocketPath,
+  finishRemoval,
+  makePrivateDir,
+  noSuchCluster,
+  paths,
+  refuseForeignDirectory,
+  removeClusterDir,
+} from '../../state/state-dir.ts';
+import { assert } from '../../../lib/assert.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import { renewKeptOptions } from '../../../replication/check-options.ts';
+import { diskOf } from '../../../replication/node-id.ts';
+import { removeNodeHome, removeOtherDisks } from '../nodes/node-disk.ts';
+import { openRecordFile, type RecordFile } from '../record-file.ts';
+import { continueAxis } from '../recording/recording-axis.ts';
+import { cleanUpServers } from './clean-up-servers.ts';
+import { completeSpec } from './spec.ts';
+import type { Attachment } from '../../state/attachment.ts';
+import { migrateCluster, type MigrationWatch } from './migrate-cluster.ts';
+import { keepKnownOptions } from '../nodes/attached.ts';
+import type { SupervisorKind } from '../supervisor-kind.ts';
+
+/** The directory of a cluster, which this process has locked. */
+export interface Claim {
+  readonly lock: DirLock;
+  readonly record: RecordFile;
+  readonly kind: SupervisorKind;
+  /** The cluster had data before this start. */
+  readonly kept: boolean;
+  /** The values of `--config` before this start. */
+  readonly keptConfig: ClusterSpec['config'];
+  /** This start has brought the data to a newer schema. */
+  readonly migrated: boolean;
+  /** The number of processes that a dead supervisor had left, and that the claim has ended. */
+  readonly reaped: number;
+}
+
+export interface ClaimOptions extends MigrationWatch {
+  readonly attached?: Attachment | undefined;
+  /** The options that the user gives now. Kept data take those with `actsWithoutRequest` here, and the others by `set`. */
+  readonly settings?: ModeOptions | undefined;
+  /** Kept data decide the kind, so it is known only under the lock. */
+  loadKind(spec: ClusterSpec): Promise<SupervisorKind>;
+}
+
+/**
+ * Locks the directory of a cluster for this process, and creates it if it is missing. Ends the processes that a dead
+ * supervisor has left. Existing data stay, and must match `spec`. Null accepts any data, but refuses a directory
+ * without data.
+ */
+export async function claimCluster(
+  dir: string,
+  name: string,
+  spec: ClusterSpec | null,
+  { attached, settings = {}, loadKind, ...watch }: ClaimOptions,
+): Promise<Claim> {
+  refuseForeignDirectory(dir);
+  const lock = await lockMade(dir);
+  if (lock === null) throw new ReplabError('cluster-exists', { cluster: name });
+  try {
+    finishRemoval(dir);
+    // An unfinished `down` may have removed the directory of the log.
+    makePrivateDir(dirname(paths.supervisorLog(dir)));
+    const existing = existingRecord(readRecord(dir), name, dir);
+    if (existing === null && spec === null) throw noSuchCluster(dirname(dir), name);
+    if (existing !== null && attached !== undefined)
+      throw new ReplabError('cluster-exists', { cluster: name });
+    // Kept data have no processes. Any with their mark belong to a copy, which an earlier release runs.
+    const reaped =
+      existing === null || existing.phase === 'kept' ? 0 : (await endProcesses(name, existing)).ended;
+    const kind = await loadKind(existing?.spec ?? spec!);
+    // The reaper may have died with the supervisor.
+    if (existing?.reaper !== undefined) await cleanUpServers(dir, existing, kind.hosting);
+    const next =
+      existing === null
+        ? freshRecord(dir, kind, spec!, attached)
+        : takenOver(dir, kind, existing, spec, settings);
+    // This comes before the first write, so that data which it refuses stay as they are.
+    const migrated = existing !== null && (await migrateCluster(dir, existing, next, kind.hosting, watch));
+    const record = openRecordFile(dir, next, lock);
+    for (const node of record.now.nodes) {
+      const hadHome = existsSync(paths.nodeHome(dir, node.id));
+      makePrivateDir(paths.nodeData(dir, node.id, node.disk));
+      if (hadHome) await removeOtherDisks(dir, node.id, node.disk);
+    }
+    for (const node of record.now.removed ?? []) await removeNodeHome(dir, node);
+    return {
+      lock,
+      record,
+      kind,
+      kept: existing !== null,
+      keptConfig: existing?.spec.config,
+      migrated,
+      reaped,
+    };
+  } catch (error) {
+    // The directory has no data of a cluster, so this claim has created it.
+    if (lock.isOurs() && readRecord(dir).type === 'missing' && isBare(dir)) await removeClusterDir(dir, null);
+    lock.release();
+    throw error;
+  }
+}
+
+/** Creates the directory if it is missing, and locks it. Tries again if a `down` removes the directory in between. */
+async function lockMade(dir: string): Promise<DirLock | null> {
+  for (let tries = 1; ; tries += 1) {
+    makePrivateDir(dir);
+    try {
+      return await lockCluster(dir);
+    } catch (error) {
+      if (existsSync(dir) || tries === 10) throw error;
+    }
+  }
+}
+
+function existingRecord(read: ReadRecord, name: string, dir: string): ClusterRecord | null {
+  if (read.type === 'missing') return null;
+  return recordOrThrow(read, name, dirname(dir));
+}
+
+function freshRecord(
+  dir: string,
+  kind: SupervisorKind,
+  spec: ClusterSpec,
+  attached: Attachment | undefined,
+): ClusterRecord {
+  const complete = completeSpec(spec, kind);
+  return {
+    schema: recordSchema,
+    formats: lineFormats,
+    ...(attached === undefined
+      ? { spec: complete }
+      : { spec: keepKnownOptions(kind.descriptor, complete), attached }),
+    token: newToken(),
+    life: newIncarnation(),
+    phase: 'starting',
+    supervisor: self(),
+    socket: chooseSocketPath(dir),
+    faults: [],
+    nextFault: 1,
+    recording: continueAxis(dir, undefined),
+    highestEpoch: 0,
+    nodes: complete.nodes.map((id) => ({ id, disk: diskOf(id), process: null })),
+  };
+}
+
+/**
+ * The record for a cluster with existing data. It has no faults, because they ended with the proxy that applied them.
+ */
+function takenOver(
+  dir: string,
+  kind: SupervisorKind,
+  record: ClusterRecord,
+  spec: ClusterSpec | null,
+  settings: ModeOptions,
+): ClusterRecord {
+  if (spec !== null) refuseIfDifferent(record.spec, completeSpec(spec, kind));
+  const { spec: kept, configuration } = record;
+  return {
+    ...record,
+    ...(configuration && {
+      configuration: {
+        ...configuration,
+        options: renewKeptOptions(kind.descriptor, configuration.options, settings, 'actsWithoutRequest'),
+      },
+    }),
+    spec:
+      spec === null
+        ? kept
+        : {
+            ...kept,
+            options: renewKeptOptions(kind.descriptor, kept.options, spec.options),
+            ...(spec.config && { config: spec.config }),
+            ...(spec.program && { program: spec.program }),
+            ...(spec.lagMs !== undefined && { lagMs: spec.lagMs }),
+          },
+    formats: lineFormats,
+    mark: newMark(),
+    phase: 'starting',
+    supervisor: self(),
+    socket: chooseSocketPath(dir),
+    faults: [],
+    nodes: record.nodes.map((node) => ({ ...node, process: null })),
+    loads: [],
+    recording: continueAxis(dir, record.recording),
+  };
+}
+
+/**
+ * Throws `kept-differs` if a fixed setting differs from that of the existing data. Live settings do not matter here:
+ * they are in the log, and keep their values.
+ */
+function refuseIfDifferent(kept: ClusterSpec, asked: ClusterSpec): void {
+  const texts = (spec: ClusterSpec) => ({
+    mode: spec.mode,
+    engine: spec.engine,
+    nodes: String(spec.nodes),
+    shards: String(spec.shards),
+    durability: spec.durability,
+    regions: spec.regions === undefined ? 'none' : formatRegions(spec.regions),
+    latency: formatLatency(spec.regions?.latencyMs ?? {}).join(','),
+  });
+  const [before, now] = [texts(kept), texts(asked)];
+  for (const field of Object.keys(before) as (keyof typeof before)[]) {
+    const [a, b] = [before[field], now[field]];
+    if (a !== b) throw new ReplabError('kept-differs', { cluster: kept.name, field, kept: a, asked: b });
+  }
+}
+
+function self(): ClusterRecord['supervisor'] {
+  const identity = identify(process.pid);
+  assert(identity !== null, 'a running process has an identity');
+  return identity;
+}
+
+function isBare(dir: string): boolean {
+  return readdirSync(dir).every((name) => ['lock', 'logs', 'cluster.json.new'].includes(name));
+}

@@ -1,0 +1,203 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import { connectControl, type ControlClient } from '../../control/client.ts';
+import { readRecord, type ReadRecord } from '../../state/cluster-record.ts';
+import { errorFromWire, ReplabError } from '../../control/errors/errors.ts';
+import { keepCluster, removeCluster } from '../../state/leftovers.ts';
+import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../../state/state-dir.ts';
+import { entryFile } from '../../os/entries.ts';
+import { lastWords } from '../../servers/process/log-tail.ts';
+import { releaseMessage, type FromSupervisor, type ToSupervisor } from './launch-message.ts';
+import { refuseTooLowLimits } from './machine-limits.ts';
+import type { Installation } from '../../servers/kind.ts';
+import { buildSupervisorEnv } from './supervisor-env.ts';
+import type { Attachment } from '../../state/attachment.ts';
+import type { AddressChoice } from '../../../model/address.ts';
+import { within } from '../../os/poll.ts';
+
+/** After a failed start the supervisor has this long to end its processes. Then they are all killed. */
+const orderlyMs = 1000;
+
+export interface LaunchOptions {
+  readonly root: string;
+  readonly name: string;
+  /** Null: the specification of the kept data. */
+  readonly spec: ClusterSpec | null;
+  /** The programs of a real engine. Their search depends on the working directory, so the supervisor cannot make it. */
+  readonly installation?: Installation | undefined;
+  /** The servers of a cluster that runs elsewhere. */
+  readonly attached?: Attachment;
+  /** The cluster ends with this process, even if the process is killed. Data from before the start stay. */
+  readonly bound?: boolean;
+  /** False: the cluster records no messages and no snapshots. */
+  readonly isRecorded?: boolean;
+  readonly address?: AddressChoice;
+  /** See `ClaimOptions.settings`. */
+  readonly settings?: ToSupervisor['settings'];
+  /** An abort takes down the cluster that is starting, and `launchCluster` rejects with the reason of the signal. */
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (line: string) => void;
+}
+
+export interface Launched {
+  readonly client: ControlClient;
+  readonly dir: string;
+  readonly spec: ClusterSpec;
+  readonly snapshot: Snapshot;
+  /** The cluster had data before this start. */
+  readonly kept: boolean;
+  /** This start has brought the data to a newer schema. */
+  readonly migrated: boolean;
+  /** The number of processes that a dead supervisor had left, and that have been ended. */
+  readonly reaped: number;
+  /** The number of the event `up`. */
+  readonly event: number;
+  /** Lets a bound cluster outlive this process. False: it has ended already. */
+  release(): Promise<boolean>;
+}
+
+/**
+ * Starts the supervisor of a cluster as a daemon. Returns when every node is ready and every follower has caught up. If
+ * this process ends before that, the cluster ends too. If it throws a `ReplabError`, no process of the cluster is left.
+ */
+export async function launchCluster(options: LaunchOptions): Promise<Launched> {
+  const dir = clusterDir(options.root, options.name);
+  const before = readRecord(dir);
+  refuseTooLowLimits(nodesOf(before, options));
+  options.signal?.throwIfAborted();
+  const child = spawnSupervisor(dir);
+  const exited = once(child, 'exit').catch(() => {});
+  const abort = Promise.withResolvers<never>();
+  abort.promise.catch(() => {});
+  const onAbort = (): void => abort.reject(options.signal?.reason);
+  options.signal?.addEventListener('abort', onAbort, { once: true });
+  let client: ControlClient | null = null;
+  try {
+    const listening = await Promise.race([greet(child, dir, options), abort.promise]);
+    const { spec, kept, migrated, reaped, event } = listening;
+    client = await connectControl({
+      socketPath: listening.socket,
+      token: listening.token,
+      cluster: options.name,
+    });
+    const onItem = ({ progress }: { readonly progress: string }): void => options.onProgress?.(progress);
+    const snapshot = await Promise.race([client.request('ready', {}, { onItem }), abort.promise]);
+    if (options.bound !== true) child.disconnect();
+    child.channel?.unref();
+    child.unref();
+    return { client, dir, spec, snapshot, kept, migrated, reaped, event, release: () => release(child) };
+  } catch (error) {
+    client?.close();
+    // When the channel closes, the supervisor takes down what it has started, and exits.
+    if (child.connected) child.disconnect();
+    await within(exited, orderlyMs);
+    if (child.kill('SIGKILL')) {
+      await exited;
+      await endAbandoned(options, child.pid, before.type === 'record');
+    }
+    throw error;
+  } finally {
+    options.signal?.removeEventListener('abort', onAbort);
+  }
+}
+
+async function release(child: ChildProcess): Promise<boolean> {
+  const error = await new Promise((resolve) => {
+    child.send(releaseMessage, resolve);
+  });
+  if (child.connected) child.disconnect();
+  return error === null;
+}
+
+/**
+ * Ends the processes that a killed supervisor had started, and removes its cluster. Data from before the start stay.
+ */
+async function endAbandoned({ root, name }: LaunchOptions, pid: number | undefined, hadData: boolean) {
+  const read = readRecord(clusterDir(root, name));
+  // The killed supervisor had not written a record yet, so this one belongs to another supervisor.
+  if (read.type === 'record' && read.record.supervisor.pid !== pid) return;
+  try {
+    await (hadData ? keepCluster : removeCluster)(root, name);
+  } catch {
+    // The directory is gone, or belongs to another cluster. The caller reports the error that came first.
+  }
+}
+
+/**
+ * The number of nodes in the specification, or else in the kept data. If both are missing, the supervisor refuses the
+ * start.
+ */
+function nodesOf(read: ReadRecord, { spec }: LaunchOptions): number {
+  const kept = read.type === 'record' ? read.record.spec.nodes.length : 0;
+  return spec?.nodes.length ?? kept;
+}
+
+function spawnSupervisor(dir: string): ChildProcess {
+  const logFile = paths.supervisorLog(dir);
+  refuseForeignDirectory(dir);
+  makePrivateDir(dirname(logFile));
+  const log = openSync(logFile, 'a', 0o600);
+  try {
+    // Not execa, which is made for commands with a result. The daemon outlives this process.
+    return spawn(process.execPath, [entryFile('supervisor'), dir], {
+      cwd: '/',
+      env: buildSupervisorEnv(process.env),
+      detached: true,
+      stdio: ['ignore', log, log, 'ipc'],
+    });
+  } finally {
+    closeSync(log);
+  }
+}
+
+type Listening = FromSupervisor & { readonly type: 'listening' };
+
+/**
+ * Tells the supervisor what to start. Resolves when the supervisor listens. Otherwise rejects with the error that it
+ * sends, or with the end of its log.
+ */
+function greet(
+  child: ChildProcess,
+  dir: string,
+  {
+    name,
+    spec,
+    installation,
+    attached,
+    address,
+    settings,
+    isRecorded,
+    onProgress,
+    bound = false,
+  }: LaunchOptions,
+): Promise<Listening> {
+  return new Promise((resolve, reject) => {
+    const failed = (): void => {
+      const detail = lastWords(paths.supervisorLog(dir));
+      reject(new ReplabError('supervisor-failed', { cluster: name, ...(detail === null ? {} : { detail }) }));
+    };
+    child.once('error', failed);
+    child.once('exit', failed);
+    child.on('message', (message) => {
+      const answer = message as FromSupervisor;
+      if (answer.type === 'progress') onProgress?.(answer.line);
+      else if (answer.type === 'listening') resolve(answer);
+      else reject(errorFromWire(answer.code, answer.facts));
+    });
+    const start: ToSupervisor = {
+      type: 'start',
+      spec,
+      installation,
+      attached,
+      address,
+      settings,
+      isRecorded,
+      bound,
+    };
+    child.send(start, () => {});
+  });
+}

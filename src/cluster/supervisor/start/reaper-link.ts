@@ -1,0 +1,55 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { identify, type ProcessIdentity } from '../../os/process-identity.ts';
+import { entryFile } from '../../os/entries.ts';
+import { parentDeathCommand } from '../../os/parent-death.ts';
+import type { RecordFile } from '../record-file.ts';
+import type { EngineHosting } from '../supervisor-kind.ts';
+
+/** Starts the reaper that the cluster's engine needs. Commands wait for one that cleans up, so the record names it. */
+export function startClusterReaper(dir: string, record: RecordFile, hosting: EngineHosting): Reaper {
+  if (hosting.cleanUp === undefined) return startReaper();
+  const reaper = startReaper(dir);
+  const identity = reaper.pid === null ? null : identify(reaper.pid);
+  if (identity !== null) record.tryChange({ reaper: identity });
+  return reaper;
+}
+
+/** Ends the nodes if this supervisor dies. */
+export interface Reaper {
+  /** The id of the reaper process; null if the kernel ends the nodes. */
+  readonly pid: number | null;
+  watch(identity: ProcessIdentity): void;
+  ended(identity: ProcessIdentity): void;
+  close(): Promise<void>;
+}
+
+/**
+ * Starts the reaper process, unless the kernel sends nodes a signal when their parent dies and that is enough. `serversDir`
+ * is the directory of a cluster on a real engine.
+ */
+function startReaper(serversDir: string | null = null): Reaper {
+  if (serversDir === null && parentDeathCommand() !== null) {
+    return { pid: null, watch() {}, ended() {}, close: () => Promise.resolve() };
+  }
+  const child = spawn(process.execPath, [entryFile('reaper'), ...(serversDir === null ? [] : [serversDir])], {
+    detached: true,
+    stdio: ['pipe', 'inherit', 'inherit'],
+  });
+  const exited = once(child, 'exit');
+  // The reaper may end before the supervisor. The nodes then end when their IPC channel closes.
+  child.stdin.on('error', () => {});
+  child.unref();
+  const tell = (sign: '+' | '-', identity: ProcessIdentity): void => {
+    child.stdin.write(`${sign} ${JSON.stringify(identity)}\n`);
+  };
+  return {
+    pid: child.pid ?? null,
+    watch: (identity) => tell('+', identity),
+    ended: (identity) => tell('-', identity),
+    async close() {
+      child.stdin.end();
+      if (child.exitCode === null && child.signalCode === null) await exited;
+    },
+  };
+}

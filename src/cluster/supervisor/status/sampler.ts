@@ -1,0 +1,253 @@
+import type { ProbeReport } from '../../servers/node-runner.ts';
+import type { ModeDescriptor } from '../../../replication/mode.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { ProbeAnswer } from '../../../replication/observer.ts';
+import type { ReplicaStatus } from '../../../replication/protocol.ts';
+import { shardsOf } from '../../../replication/shard.ts';
+import type { ManagedNode } from '../nodes/node.ts';
+import type { NodeHits } from '../nodes/node-hits.ts';
+import type { RunningCluster } from '../cluster.ts';
+
+/** The answers of all nodes to one probe. Probes do not use the links, so no fault affects them. */
+export interface Round {
+  /** The number of the round, from 1. */
+  readonly seq: number;
+  /** The reports by node. A node that did not answer is missing. */
+  readonly reports: ReadonlyMap<NodeId, ProbeReport>;
+}
+
+/** A node that takes longer to answer counts as silent. */
+const probeMs = 500;
+/**
+ * The time between two rounds, while replicas change or lag, and while they do not. The lag in ms is not more exact.
+ */
+const busyEveryMs = 200;
+const quietEveryMs = 1000;
+/** Rounds are at least this far apart for each node, because a round of many nodes costs more. */
+const perNodeMs = 10;
+
+export interface SamplerOptions extends Pick<RunningCluster, 'nodes' | 'observer'> {
+  readonly hits: NodeHits;
+  readonly shards: number;
+  readonly mode: ModeDescriptor;
+}
+
+/** Probes the nodes, on request and regularly, and gives their answers to the observer of the mode. */
+export class Sampler {
+  readonly #options: SamplerOptions;
+  readonly #shards: readonly number[];
+  readonly #seenAt = new Map<NodeId, number>();
+  #latest: Round = { seq: 0, reports: new Map() };
+  /** The reference of each shard: the replica that the others are compared with. */
+  #references: readonly (NodeId | null)[];
+  /** When the latest round ended (`performance.now`). */
+  #latestAtMs = -Infinity;
+  #beginnings = 0;
+  #digestHolds = 0;
+  #running: Promise<Round> | null = null;
+  #next: Promise<Round> | null = null;
+  #timer: NodeJS.Timeout | null = null;
+  readonly #watchers = new Set<() => void>();
+  readonly #listeners: ((round: Round) => void)[] = [];
+
+  constructor(options: SamplerOptions) {
+    this.#options = options;
+    this.#shards = shardsOf(options.shards);
+    this.#references = this.#shards.map(() => null);
+  }
+
+  get latest(): Round {
+    return this.#latest;
+  }
+
+  /** When a node last answered (`performance.now`); null: never. */
+  seenAt(node: NodeId): number | null {
+    return this.#seenAt.get(node) ?? null;
+  }
+
+  /** Returns a round that begins after the call. Calls during a round share the next one. */
+  fresh(): Promise<Round> {
+    if (this.#running === null) return this.#begin();
+    this.#next ??= this.#running.then(() => {
+      this.#next = null;
+      return this.#begin();
+    });
+    return this.#next;
+  }
+
+  /**
+   * Calls `watcher` after each regular round, or the one that replaced it. The returned function ends that. With a
+   * watcher, rounds are as frequent as while replicas change.
+   */
+  watch(watcher: () => void): () => void {
+    this.#watchers.add(watcher);
+    return () => void this.#watchers.delete(watcher);
+  }
+
+  /** Calls `listener` at the end of every round, before its callers get it. This does not change the pace. */
+  onRound(listener: (round: Round) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Forgets all earlier answers, because the nodes have new data. Call it after a reset. */
+  forget(): void {
+    this.#beginnings += 1;
+    this.#options.observer.forget();
+  }
+
+  /** During `work`, probes begin no digest. A server reads all its data for one, and the round waits for it. */
+  async withoutDigests<T>(work: () => Promise<T>): Promise<T> {
+    this.holdDigests(1);
+    return await work().finally(() => this.holdDigests(-1));
+  }
+
+  /** Adds or removes a reason to begin no digest. */
+  holdDigests(step: 1 | -1): void {
+    this.#digestHolds += step;
+    for (const { process } of this.#options.nodes) process?.holdDigests?.(this.#digestHolds > 0);
+  }
+
+  /** Starts the regular rounds. */
+  start(): void {
+    this.#schedule(busyEveryMs);
+  }
+
+  stop(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer = null;
+  }
+
+  #schedule(everyMs: number): void {
+    const ageMs = performance.now() - this.#latestAtMs;
+    const { seq } = this.#latest;
+    this.#timer = setTimeout(() => void this.#poll(seq), Math.max(0, everyMs - ageMs));
+  }
+
+  /** `seq` is the latest round when the timer was set. If a command has caused a newer one, that replaces the regular round. */
+  async #poll(seq: number): Promise<void> {
+    const isReplaced = this.#latest.seq !== seq;
+    if (!isReplaced) await this.fresh();
+    for (const watcher of this.#watchers) watcher();
+    // A requested round may follow the last one too closely to see a change, so it must not slow the pace.
+    const isBusy = isReplaced || this.#watchers.size > 0 || this.#options.observer.isMoving();
+    if (this.#timer !== null) this.#schedule(pace(isBusy, this.#options.nodes.length));
+  }
+
+  #begin(): Promise<Round> {
+    this.#running = this.#run().finally(() => {
+      this.#running = null;
+    });
+    return this.#running;
+  }
+
+  /**
+   * Asks the reference replica of each shard first, and then the others, so that their lag is not too large. If a shard
+   * has a new reference since the last round, the others are asked again.
+   */
+  async #run(): Promise<Round> {
+    const { nodes, observer } = this.#options;
+    const beginnings = this.#beginnings;
+    const before = this.#references;
+    const isReference: Takes = (id, shard) => before[shard] === id;
+    const answers: Answers = new Map();
+    await this.#probe(
+      nodes.filter(({ id }) => this.#shards.some((shard) => isReference(id, shard))),
+      answers,
+      () => true,
+    );
+    await this.#probe(
+      nodes.filter(({ id }) => !this.#shards.every((shard) => isReference(id, shard))),
+      answers,
+      (id, shard) => !isReference(id, shard),
+    );
+    const now = this.#findReferences(answers);
+    const isLate: Takes = (id, shard) =>
+      now[shard] !== null && now[shard] !== before[shard] && now[shard] !== id;
+    await this.#probe(
+      nodes.filter(({ id }) => answers.has(id) && this.#shards.some((shard) => isLate(id, shard))),
+      answers,
+      isLate,
+    );
+    this.#references = this.#findReferences(answers);
+    const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
+    this.#latest = { seq: this.#latest.seq + 1, reports };
+    this.#latestAtMs = performance.now();
+    if (beginnings === this.#beginnings) {
+      observer.note([...answers].map(answerOf));
+      for (const listener of this.#listeners) listener(this.#latest);
+    }
+    return this.#latest;
+  }
+
+  #findReferences(answers: Answers): readonly (NodeId | null)[] {
+    const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
+    return this.#shards.map((shard) => this.#options.mode.chooseReference(answersOf(reports, shard)));
+  }
+
+  /**
+   * Adds the answers of these nodes. If a node has already answered, `takes` says for which shards the new answer
+   * counts.
+   */
+  async #probe(nodes: readonly ManagedNode[], answers: Answers, takes: Takes): Promise<void> {
+    const ask = async (node: ManagedNode): Promise<void> => {
+      // A paused process cannot answer.
+      if (node.state === 'paused') return;
+      const { process } = node;
+      // The process may have started after the hold.
+      process?.holdDigests?.(this.#digestHolds > 0);
+      const report = (await process?.probe(probeMs)) ?? null;
+      if (process === null || report === null) return;
+      if (process.identity !== null) this.#options.hits.note(process.identity, report.hits);
+      const atMs = performance.now();
+      this.#seenAt.set(node.id, atMs);
+      const answer = { report, atMs: report.replicas.map(() => atMs) };
+      const earlier = answers.get(node.id);
+      answers.set(
+        node.id,
+        earlier === undefined ? answer : mergeAnswers(earlier, answer, (shard) => takes(node.id, shard)),
+      );
+    };
+    await Promise.all(nodes.map(ask));
+  }
+}
+
+type Takes = (node: NodeId, shard: number) => boolean;
+
+interface TimedReport {
+  readonly report: ProbeReport;
+  /** The time of the answer, for each replica. */
+  readonly atMs: readonly number[];
+}
+
+type Answers = Map<NodeId, TimedReport>;
+
+function answerOf([id, { report, atMs }]: readonly [NodeId, TimedReport]): ProbeAnswer {
+  return { id, disk: report.disk, replicas: report.replicas, atMs };
+}
+
+function mergeAnswers(
+  earlier: TimedReport,
+  now: TimedReport,
+  takes: (shard: number) => boolean,
+): TimedReport {
+  const { report } = now;
+  return {
+    report: {
+      ...report,
+      replicas: report.replicas.map((replica, i) => (takes(i) ? replica : earlier.report.replicas[i]!)),
+    },
+    atMs: now.atMs.map((atMs, i) => (takes(i) ? atMs : earlier.atMs[i]!)),
+  };
+}
+
+/** The replica that each node has of one shard. */
+export function answersOf(
+  reports: ReadonlyMap<NodeId, ProbeReport>,
+  shard: number,
+): readonly { readonly id: NodeId; readonly status: ReplicaStatus }[] {
+  return [...reports].map(([id, { replicas }]) => ({ id, status: replicas[shard]! }));
+}
+
+function pace(isBusy: boolean, nodes: number): number {
+  return Math.max(isBusy ? busyEveryMs : quietEveryMs, perNodeMs * nodes);
+}

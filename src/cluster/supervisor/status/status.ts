@@ -1,0 +1,114 @@
+import { clientAt, clientEndpoint, linkName } from '../../../model/link-endpoint.ts';
+import { regionNames, regionOf } from '../../../model/regions.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ProbeReport } from '../../servers/node-runner.ts';
+import type { ClusterReport, SeenNode } from '../../../replication/observer.ts';
+import type { ProxyCounters } from '../../proxy/message.ts';
+import type { ManagedNode } from '../nodes/node.ts';
+import type { Round } from './sampler.ts';
+import { buildSnapshot, type NodeObservation } from './snapshot.ts';
+import type { RunningCluster } from '../cluster.ts';
+
+export interface StatusDependencies extends RunningCluster {
+  phase(): Snapshot['phase'];
+}
+
+/**
+ * Combines the answers of the nodes, the counters of the proxy and the states of the processes. `fresh`: asks the nodes
+ * again first.
+ */
+export async function takeSnapshot(world: StatusDependencies, fresh: boolean): Promise<Snapshot> {
+  const { sampler } = world;
+  const round = fresh ? await sampler.fresh() : sampler.latest;
+  const snapshot = buildWithCounters(world, round, await world.proxy.counters());
+  // So every state that a command has seen is in the recording.
+  world.recorder.offer(snapshot, world.nowMs());
+  return snapshot;
+}
+
+export function buildWithCounters(
+  world: StatusDependencies,
+  round: Round,
+  counters: ProxyCounters,
+): Snapshot {
+  const { spec } = world;
+  // Each read of a node's state opens a file in /proc, so the view and the judgement share one read.
+  const nodes = world.nodes.map((node) => observe(node, round, world));
+  const seen = nodes.map((node) => seenNode(node, node.report));
+  return buildSnapshot({
+    cluster: spec.name,
+    mode: spec.mode,
+    engine: spec.engine,
+    seq: round.seq,
+    tMs: world.nowMs(),
+    nowMs: performance.now(),
+    phase: world.phase(),
+    events: world.events.last,
+    nodes,
+    report: world.observer.report(seen, performance.now()),
+    fields: world.kind.descriptor.fields,
+    entrances: { ...world.addresses.view(), addressConnections: counters.addressConnections },
+    links: counters.links,
+    faults: world.faults.views(counters),
+  });
+}
+
+/** The judgement of the mode, from the answers in a round and the current states of the processes. */
+export function judgeRound(
+  { nodes, observer }: Pick<StatusDependencies, 'nodes' | 'observer'>,
+  round: Round,
+): ClusterReport {
+  const seen = nodes.map((node) => seenNode(node, reportOf(node, round)));
+  return observer.report(seen, performance.now());
+}
+
+/**
+ * A node, as the observer sees it. `disk` is the one that the node reported with its replicas, even if it has a new
+ * disk now.
+ */
+export function seenNode(
+  { id, disk, state }: Pick<NodeObservation, 'id' | 'disk' | 'state'>,
+  report: ProbeReport | null,
+): SeenNode {
+  return {
+    id,
+    disk: report?.disk ?? disk,
+    state,
+    replicas: report?.replicas ?? null,
+    isAudited: report !== null && report.unaudited !== true,
+  };
+}
+
+/** The answer of a node in this round; null if it did not answer or has died since. */
+function reportOf({ id, process }: ManagedNode, { reports }: Round): ProbeReport | null {
+  return process === null ? null : (reports.get(id) ?? null);
+}
+
+function observe(
+  node: ManagedNode,
+  round: Round,
+  { spec, sampler, ports, roster }: StatusDependencies,
+): NodeObservation {
+  const { id, process, ready } = node;
+  const report = reportOf(node, round);
+  const seenAt = sampler.seenAt(id);
+  return {
+    id,
+    state: node.state,
+    endedBy: node.endedBy,
+    pid: process?.identity?.pid ?? null,
+    disk: node.disk,
+    region: regionOf(spec.regions, id),
+    clientPort: ports[linkName({ from: clientEndpoint, to: id })] ?? null,
+    clientPortAt: Object.fromEntries(
+      regionNames(spec.regions).map((name) => [name, ports[linkName({ from: clientAt(name), to: id })]!]),
+    ),
+    directHost: ready?.host,
+    directPort: ready?.clientPort ?? null,
+    sentinelPort: roster.hubs[id]?.['sentinel'],
+    report,
+    seenAt,
+    silentSince: process === null || report !== null ? null : (process.silentSince() ?? seenAt),
+    probeError: process?.probeError?.(),
+  };
+}
