@@ -1,4 +1,4 @@
-import type { MessageClass } from '../replication/message-class.ts';
+import type { MessageClass } from '../replication/messages/message-class.ts';
 import { isFor, type FlowShape, type ShapePart } from './shape.ts';
 
 /** A connection gets at most this many bytes at a time, so that a small frame never waits for all of a large one. */

@@ -1,5 +1,5 @@
 import { Heap } from '../lib/heap.ts';
-import type { MessageClass } from '../replication/message-class.ts';
+import type { MessageClass } from '../replication/messages/message-class.ts';
 import { latenessMs, type FrameOutcome, type Lateness, type FlowShape } from './shape.ts';
 
 /** A tolerance for rounding errors. Without it, `next` could return nothing at the very time that `dueAt` gave. */

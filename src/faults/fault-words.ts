@@ -4,7 +4,7 @@ import { exactDuration } from '../lib/duration.ts';
 import { describeBytes } from '../lib/size.ts';
 import { joinWithAnd } from '../lib/text.ts';
 import type { LinkEndpoint } from '../model/link-endpoint.ts';
-import { copyClasses } from '../replication/message-class.ts';
+import { copyClasses } from '../replication/messages/message-class.ts';
 
 /** What a fault does while it is in force, for readers who do not know its command. `text` is that command. */
 export function describeFault(text: string, nodes: readonly string[], regions: readonly string[]): string {

@@ -1,7 +1,7 @@
 import type { TrapEffect, TrapManner } from '../model/commit.ts';
 import type { LinkId, LinkEndpoint } from '../model/link-endpoint.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { Lane, MessageClass } from '../replication/message-class.ts';
+import type { Lane, MessageClass } from '../replication/messages/message-class.ts';
 import type { Conditions } from './conditions.ts';
 import type { LinkConditions } from './shape.ts';
 

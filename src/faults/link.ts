@@ -6,7 +6,7 @@ import {
   messageClasses,
   type Lane,
   type MessageClass,
-} from '../replication/message-class.ts';
+} from '../replication/messages/message-class.ts';
 import type { FlowFaultKind, ParamsOf } from './fault.ts';
 import { receiverOf, senderOf } from './flow.ts';
 import { formatRate, parsePercent, parseRate } from './measures.ts';

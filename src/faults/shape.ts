@@ -1,4 +1,4 @@
-import { messageClasses, type MessageClass } from '../replication/message-class.ts';
+import { messageClasses, type MessageClass } from '../replication/messages/message-class.ts';
 import type { Rng } from '../lib/rng.ts';
 import { drawLatencyMs, measuredLatencies, type MeasuredName } from '../model/measured-latency.ts';
 

@@ -1,5 +1,5 @@
 import { appendKept, type Paged } from '../lib/paged.ts';
-import type { ColumnValue } from '../replication/entry.ts';
+import type { ColumnValue } from '../replication/log/entry.ts';
 import type { TableShape } from '../replication/sql/tables.ts';
 
 /** The data of a cluster as its programs see them, without positions or versions. */

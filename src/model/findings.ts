@@ -1,4 +1,4 @@
-import type { HealthFinding } from '../replication/observer.ts';
+import type { HealthFinding } from '../replication/status/observer.ts';
 
 /**
  * Shortens a long list of problems: keeps those of the first nodes, and replaces the others by the number of their

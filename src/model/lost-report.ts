@@ -1,4 +1,4 @@
-import type { EntryBody } from '../replication/entry.ts';
+import type { EntryBody } from '../replication/log/entry.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { FailoverDrop } from './dropped-rows.ts';
 

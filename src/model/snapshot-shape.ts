@@ -6,7 +6,7 @@ import {
   type HealthFinding,
   type ModeFields,
   type HealthNote,
-} from '../replication/observer.ts';
+} from '../replication/status/observer.ts';
 import type {
   AddressView,
   FaultView,

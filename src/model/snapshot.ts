@@ -6,7 +6,7 @@ import type {
   NodeState,
   ShardReport,
   HealthNote,
-} from '../replication/observer.ts';
+} from '../replication/status/observer.ts';
 import type { LinkEndpoint } from './link-endpoint.ts';
 import type { AddressConnections } from './address.ts';
 

@@ -1,8 +1,8 @@
-import type { Accepted } from './accepted.ts';
+import type { Accepted } from './requests/accepted.ts';
 import type { NodeRegions } from './layout.ts';
-import type { MessageNotes } from './message-notes.ts';
+import type { MessageNotes } from './messages/message-notes.ts';
 import type { NodeId } from './node-id.ts';
-import type { ModeFields, ObservedCluster, Observer } from './observer.ts';
+import type { ModeFields, ObservedCluster, Observer } from './status/observer.ts';
 import type { Boot, ModeOptions, Replica, ReplicaStatus } from './protocol.ts';
 
 export interface OptionSpec {

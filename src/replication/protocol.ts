@@ -1,12 +1,12 @@
 import type { TraceEvent } from './events/event.ts';
 import type { Rng } from '../lib/rng.ts';
-import type { Entry } from './entry.ts';
+import type { Entry } from './log/entry.ts';
 import type { Configuration, Layout } from './layout.ts';
-import type { MessageClass, Lane } from './message-class.ts';
+import type { MessageClass, Lane } from './messages/message-class.ts';
 import type { DiskId, NodeId } from './node-id.ts';
-import type { Epoch, Position } from './position.ts';
-import type { Outcome, Request, RequestId } from './request.ts';
-import type { Store } from './store.ts';
+import type { Epoch, Position } from './log/position.ts';
+import type { Outcome, Request, RequestId } from './requests/request.ts';
+import type { Store } from './store/store.ts';
 
 /**
  * A replica is a state machine. One step reads and writes the store, and returns the effects that the host carries out

@@ -1,8 +1,8 @@
 import { assert, InvariantError } from '../lib/assert.ts';
-import { refuseUnaccepted, type Accepted } from './accepted.ts';
+import { refuseUnaccepted, type Accepted } from './requests/accepted.ts';
 import type { Effect, Input, Replica, ReplicaStatus } from './protocol.ts';
-import type { RequestId } from './request.ts';
-import type { HostStore } from './store.ts';
+import type { RequestId } from './requests/request.ts';
+import type { HostStore } from './store/store.ts';
 import { messageOf } from '../lib/text.ts';
 
 export interface TurnHostOptions<S extends ReplicaStatus = ReplicaStatus> {

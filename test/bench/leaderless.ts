@@ -1,5 +1,5 @@
 import { siblingsIn } from '../../src/cluster/client/node-connection.ts';
-import type { RepairCounts } from '../../src/replication/repair-counts.ts';
+import type { RepairCounts } from '../../src/replication/status/repair-counts.ts';
 import { runClients, type AskNode } from './clients.ts';
 import type { Bench } from './cluster.ts';
 import { median, repeat, timed, type Figure } from './measure.ts';

@@ -1,4 +1,4 @@
-import { logKinds } from '../../src/replication/log-kinds.ts';
+import { logKinds } from '../../src/replication/log/log-kinds.ts';
 import { runClients } from './clients.ts';
 import type { Bench } from './cluster.ts';
 import { timed, type Figure } from './measure.ts';

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { HostStore } from '../../src/replication/store.ts';
+import type { HostStore } from '../../src/replication/store/store.ts';
 import { createMemoryStore } from '../../src/verify/sim/memory-store.ts';
 import { openStore } from '../../src/node/store/shard-store.ts';
 import type { Bench } from './cluster.ts';

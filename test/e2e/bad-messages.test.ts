@@ -3,7 +3,7 @@ import { createConnection, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { createRng } from '../../src/lib/rng.ts';
-import { maxKeyBytes, maxValueBytes } from '../../src/replication/limits.ts';
+import { maxKeyBytes, maxValueBytes } from '../../src/replication/requests/limits.ts';
 import { tempDir } from '../support/until.ts';
 import { raw, talk } from './raw.ts';
 import { recordIn } from './remains.ts';

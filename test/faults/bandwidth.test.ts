@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { BandwidthGate, type Payer } from '../../src/faults/bandwidth.ts';
 import type { FlowShape } from '../../src/faults/shape.ts';
-import type { MessageClass } from '../../src/replication/message-class.ts';
+import type { MessageClass } from '../../src/replication/messages/message-class.ts';
 import { shapeOf } from './texts.ts';
 import { fc } from '../support/property.ts';
 

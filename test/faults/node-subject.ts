@@ -5,7 +5,7 @@ import type { ConditionHits } from '../../src/faults/machine.ts';
 import { Machine } from '../../src/node/process/machine.ts';
 import { RunningNode } from '../../src/node/process/node.ts';
 import { diskOf } from '../../src/replication/node-id.ts';
-import type { Outcome } from '../../src/replication/request.ts';
+import type { Outcome } from '../../src/replication/requests/request.ts';
 import { calendarStart } from '../../src/verify/sim/machine.ts';
 import { createMemoryStore } from '../../src/verify/sim/memory-store.ts';
 import { World } from '../../src/verify/sim/world.ts';

@@ -2,7 +2,7 @@ import { answerBounds } from '../../src/app/lab/exercises/answer-lines.ts';
 import { exactDuration, waitable, longestForMs } from '../../src/lib/duration.ts';
 import { commandLimits, formatLimit, inputLimits } from '../../src/lib/input-limits.ts';
 import { maxNodes } from '../../src/model/spec.ts';
-import { maxHoldMs, maxSqlMemoryBytes, maxVersionBytes } from '../../src/replication/limits.ts';
+import { maxHoldMs, maxSqlMemoryBytes, maxVersionBytes } from '../../src/replication/requests/limits.ts';
 import { maxShards } from '../../src/replication/shard.ts';
 
 /** Where users meet a limit, if its name does not say so. */
@@ -16,7 +16,7 @@ const places: Readonly<Record<string, string>> = {
 };
 import { loadLimits } from '../../src/cluster/control/load-plan.ts';
 import { exactSize } from '../../src/lib/size.ts';
-import { sqlTimeLimit } from '../../src/replication/shared-options.ts';
+import { sqlTimeLimit } from '../../src/replication/options/shared-options.ts';
 
 /** The limits that are not a row of `inputLimits`. */
 const others: readonly (readonly string[])[] = [

@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { openReplabConnection } from '../../src/engines/replab/connection.ts';
 import type { NodeConnection } from '../../src/cluster/client/node-connection.ts';
 import { withLeaders } from '../../src/modes/single-leader/client/view.ts';
-import { formatPosition } from '../../src/replication/position.ts';
+import { formatPosition } from '../../src/replication/log/position.ts';
 import { connectTo } from './control.ts';
 
 export interface Acknowledged {

@@ -3,7 +3,7 @@ import type { CommandName } from './commands.ts';
 import { databases } from '../../engines/engines.ts';
 import type { ModeDescriptor, OptionSpec } from '../../replication/mode.ts';
 import { replicationModes } from '../../replication/modes.ts';
-import type { Op } from '../../replication/request.ts';
+import type { Op } from '../../replication/requests/request.ts';
 import { workloadNames, workloads } from '../../verify/workloads/workloads.ts';
 
 type Ability = (mode: ModeDescriptor) => boolean;

@@ -34,7 +34,7 @@ import { verdictOfExit, type LabVerdict } from './verdict.ts';
 import { LabTranscript, type LabEnding } from './transcript.ts';
 import { labPageFile } from '../report/lab-page.ts';
 import { briefOutputOf, eventOf, isThin, outputOf } from './step-output.ts';
-import type { ModeFields } from '../../replication/observer.ts';
+import type { ModeFields } from '../../replication/status/observer.ts';
 import { findKind } from '../../engines/engines.ts';
 import { resolveOptionPath } from '../commands/shared/mode-options.ts';
 import { splitWords } from '../../lib/shell-words.ts';

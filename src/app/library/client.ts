@@ -4,11 +4,11 @@ import type { Moved, ReadWait } from '../../cluster/client/session/read-in-order
 import type { ShownCounts } from '../../cluster/client/session/state.ts';
 import type { IssuedToken, SessionToken } from '../../cluster/client/session/token.ts';
 import type { SqlAnswer } from '../../cluster/client/sql.ts';
-import type { ValueEdit } from '../../replication/edit.ts';
-import type { ColumnValue } from '../../replication/entry.ts';
+import type { ValueEdit } from '../../replication/requests/edit.ts';
+import type { ColumnValue } from '../../replication/log/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { PositionView } from '../../replication/position-view.ts';
-import type { StandIn } from '../../replication/request.ts';
+import type { PositionView } from '../../replication/log/position-view.ts';
+import type { StandIn } from '../../replication/requests/request.ts';
 import type { Role } from '../../replication/single-leader/status.ts';
 import type { AnyRole } from './snapshots.ts';
 

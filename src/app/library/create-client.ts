@@ -11,17 +11,17 @@ import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../cluster/state/unseen-clients.ts';
 import { createChoiceRng } from '../../lib/choice-rng.ts';
 import { waitable } from '../../lib/duration.ts';
-import { editVerbs, type ValueEdit } from '../../replication/edit.ts';
-import { maxHoldMs } from '../../replication/limits.ts';
-import { positionView } from '../../replication/position-view.ts';
-import type { WriteOp } from '../../replication/request.ts';
+import { editVerbs, type ValueEdit } from '../../replication/requests/edit.ts';
+import { maxHoldMs } from '../../replication/requests/limits.ts';
+import { positionView } from '../../replication/log/position-view.ts';
+import type { WriteOp } from '../../replication/requests/request.ts';
 import { onlyReads } from '../../replication/sql/statements.ts';
 import { refuseReplicaOptions } from '../commands/shared/replica-options.ts';
 import { checkWord } from '../commands/data/values.ts';
 import type { Client, ClientOptions, Done, PutOptions, SqlDone, SqlOptions, WriteDone } from './client.ts';
 import { lowerAscii, respellWords } from '../../lib/spelling.ts';
 import { respellAs } from '../commands/spellings.ts';
-import { levelWords } from '../../replication/levels.ts';
+import { levelWords } from '../../replication/requests/levels.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 
 function checkEdit(typed: ValueEdit): ValueEdit {

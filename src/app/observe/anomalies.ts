@@ -1,5 +1,5 @@
 import { tryOr } from '../../lib/try-or.ts';
-import { comparePositions, parsePosition } from '../../replication/position.ts';
+import { comparePositions, parsePosition } from '../../replication/log/position.ts';
 import { findStaleReads, mayBeMissed, type StaleRead } from '../../verify/checkers/stale-reads.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { isList, printValue, valuesIn, type Value } from '../../verify/history/value.ts';

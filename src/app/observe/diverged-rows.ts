@@ -1,5 +1,5 @@
 import type { ClusterDiff, TableDiff } from '../../cluster/client/diff-cluster.ts';
-import type { Row } from '../../replication/entry.ts';
+import type { Row } from '../../replication/log/entry.ts';
 import type { SeenCopy, SeenKey } from './observation.ts';
 
 /** The rows of tables that differ between nodes, in the form of keys such as `users 1 name`. */

@@ -13,9 +13,9 @@ import { outlineFault } from '../../faults/faults.ts';
 import { compareText } from '../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { nameVersion, type Result } from '../../replication/request.ts';
+import { nameVersion, type Result } from '../../replication/requests/request.ts';
 import { shardOf } from '../../replication/shard.ts';
-import { dotOfPosition } from '../../replication/version-vector.ts';
+import { dotOfPosition } from '../../replication/causality/version-vector.ts';
 import { identifyCopy, type SeenCopy, type SeenKey } from './observation.ts';
 import { listTableCells, maxTableRows, type ReadTable } from './table-rows.ts';
 

@@ -4,7 +4,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { StaleRead } from '../../verify/checkers/stale-reads.ts';
 import type { Value } from '../../verify/history/value.ts';
-import type { Dot } from '../../replication/version-vector.ts';
+import type { Dot } from '../../replication/causality/version-vector.ts';
 import type { SeenTraffic } from './motion/seen-traffic.ts';
 
 /** Everything that was seen of a cluster at one time. The picture draws nothing else. */

@@ -4,8 +4,8 @@ import { tryOr } from '../../lib/try-or.ts';
 import { isFields } from '../../verify/history/events.ts';
 import { isList, type Value } from '../../verify/history/value.ts';
 import { readFileEnd, readFilePart } from '../../cluster/os/file-part.ts';
-import type { Dot } from '../../replication/version-vector.ts';
-import { parseClock } from '../../replication/context.ts';
+import type { Dot } from '../../replication/causality/version-vector.ts';
+import { parseClock } from '../../replication/causality/context.ts';
 import type { SeenAnswer, SeenOperation } from './observation.ts';
 import { customMode } from '../../replication/custom/mode.ts';
 

@@ -6,7 +6,7 @@ import { shardCount } from '../../model/shard-view.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { countUntil, type ReplayedRun } from '../commands/status/replayed-run.ts';
 import { cutEventKey, listEventVersions } from '../../replication/events/conflict-event.ts';
-import type { PlacedWrite } from '../../replication/mode-page.ts';
+import type { PlacedWrite } from '../../replication/status/mode-page.ts';
 import { isNamed } from '../../replication/events/event.ts';
 import { RecordedTraffic } from './motion/recorded-traffic.ts';
 import { findWritten, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';

@@ -1,5 +1,5 @@
 import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
-import type { ModePage } from '../../replication/mode-page.ts';
+import type { ModePage } from '../../replication/status/mode-page.ts';
 import { listWitnessed } from './contradictions.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { findTellingMessages } from './message-labels.ts';

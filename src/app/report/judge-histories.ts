@@ -1,5 +1,5 @@
 import type { RecordedHistory, Recording } from '../../cluster/recording/recording.ts';
-import type { ModePage } from '../../replication/mode-page.ts';
+import type { ModePage } from '../../replication/status/mode-page.ts';
 import type { CheckedClaim, CheckReport } from '../../verify/checkers/check-report.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { manualHistory } from '../../cluster/state/state-dir.ts';

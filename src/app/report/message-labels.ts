@@ -2,12 +2,12 @@ import { manualHistory } from '../../cluster/state/state-dir.ts';
 import type { RecordedMessage } from '../../cluster/recording/recording.ts';
 import { precedes } from '../../verify/history/operation.ts';
 import { formatValue, registerValue, valuesIn } from '../../verify/history/value.ts';
-import { shortenForNote, type MessageGist } from '../../replication/message-notes.ts';
+import { shortenForNote, type MessageGist } from '../../replication/messages/message-notes.ts';
 import type { MessageLabel } from '../page/page-data.ts';
 import type { TimedOperation } from './operations.ts';
 import { namePerson, sayKey, sayElapsed, sayValue, sayWrite } from './plain-words.ts';
 import { showsWrite } from '../../verify/checkers/stale-reads.ts';
-import { copyClasses } from '../../replication/message-class.ts';
+import { copyClasses } from '../../replication/messages/message-class.ts';
 
 /** A message that explains the run. `news` is a sentence about it, for the result. */
 export interface TellingMessage {

@@ -1,4 +1,4 @@
-import type { MessageClass } from '../../replication/message-class.ts';
+import type { MessageClass } from '../../replication/messages/message-class.ts';
 
 /** The purpose of each class of messages, for readers of a page. */
 export const messageMeanings: Readonly<Record<MessageClass, string>> = {

@@ -10,7 +10,7 @@ import {
   type ReplayedNode,
 } from '../../model/node-states.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { ModePage } from '../../replication/mode-page.ts';
+import type { ModePage } from '../../replication/status/mode-page.ts';
 import type { LaneSpan, TimeRange } from '../page/page-data.ts';
 import { isOneOf } from '../../replication/events/event.ts';
 import { sayElapsed } from './plain-words.ts';

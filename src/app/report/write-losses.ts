@@ -1,5 +1,5 @@
 import type { RecordedHistory, Recording } from '../../cluster/recording/recording.ts';
-import type { ModePage, PlacedWrite } from '../../replication/mode-page.ts';
+import type { ModePage, PlacedWrite } from '../../replication/status/mode-page.ts';
 import type { CheckedClaim } from '../../verify/checkers/check-report.ts';
 import { upheavals } from '../../verify/checkers/write-outcomes.ts';
 

@@ -3,7 +3,7 @@ import { fewFindings } from '../../model/findings.ts';
 import type { NodeView } from '../../model/snapshot.ts';
 import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
-import type { HealthFinding, HealthNote } from '../../replication/observer.ts';
+import type { HealthFinding, HealthNote } from '../../replication/status/observer.ts';
 import { isSlow } from './node-words.ts';
 import { fitFindings, sortByHarm, type News } from './worst-news.ts';
 import { safe, widthOf, type Line, type Paint } from './line.ts';

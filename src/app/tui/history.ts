@@ -1,6 +1,6 @@
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { PositionView } from '../../replication/position-view.ts';
+import type { PositionView } from '../../replication/log/position-view.ts';
 
 /**
  * Data from earlier snapshots, because a snapshot has no history: lag over time, the rate of writes, and the last

@@ -1,4 +1,4 @@
-import type { HealthFinding, HealthNote, HealthTopic } from '../../replication/observer.ts';
+import type { HealthFinding, HealthNote, HealthTopic } from '../../replication/status/observer.ts';
 import { takeCells } from '../../lib/cells.ts';
 import { widthOf } from './line.ts';
 

@@ -3,7 +3,7 @@ import { eachShard } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ClientKind } from './client-rules.ts';
-import type { HealthFinding } from '../../replication/observer.ts';
+import type { HealthFinding } from '../../replication/status/observer.ts';
 import type { Advice } from '../../lib/advice.ts';
 
 /** A text for people that says what is missing; null if nothing is. */

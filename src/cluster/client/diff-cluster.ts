@@ -1,10 +1,10 @@
 import { compareText } from '../../lib/text.ts';
 import { eachShard, ofShard } from '../../model/shard-view.ts';
 import type { Snapshot, NodeView } from '../../model/snapshot.ts';
-import type { Row } from '../../replication/entry.ts';
+import type { Row } from '../../replication/log/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Position } from '../../replication/position.ts';
-import type { Version } from '../../replication/request.ts';
+import type { Position } from '../../replication/log/position.ts';
+import type { Version } from '../../replication/requests/request.ts';
 import type { ListedConflict } from './listed-conflict.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';

@@ -1,5 +1,5 @@
 import { compareText } from '../../lib/text.ts';
-import type { Row } from '../../replication/entry.ts';
+import type { Row } from '../../replication/log/entry.ts';
 import type { TableDiff } from './diff-cluster.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 

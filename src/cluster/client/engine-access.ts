@@ -2,14 +2,14 @@ import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { Exchange, NodeConnection } from './node-connection.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import type { Epoch, Position } from '../../replication/position.ts';
+import type { Epoch, Position } from '../../replication/log/position.ts';
 import type { ReplabError } from '../control/errors/errors.ts';
 import type { Driver, EngineLogRecord } from '../servers/driver.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
-import type { Result } from '../../replication/request.ts';
+import type { Result } from '../../replication/requests/request.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Entry } from '../../replication/entry.ts';
-import type { Checkpoint } from '../../replication/store.ts';
+import type { Entry } from '../../replication/log/entry.ts';
+import type { Checkpoint } from '../../replication/store/store.ts';
 import type { Body } from '../../model/message-body.ts';
 
 /** The way in which clients talk to the nodes of an engine. */

@@ -3,7 +3,7 @@ import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { RefusedCode, WriteOp } from '../../replication/request.ts';
+import type { RefusedCode, WriteOp } from '../../replication/requests/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { awaitLeader, type Attempt } from './await-leader.ts';
 import type { ClusterConnection } from './cluster-connection.ts';

@@ -1,5 +1,5 @@
 import { assert } from '../../lib/assert.ts';
-import { parseContext } from '../../replication/context.ts';
+import { parseContext } from '../../replication/causality/context.ts';
 import {
   namedKeys,
   type Outcome,
@@ -7,7 +7,7 @@ import {
   type Request,
   type Result,
   type WriteOp,
-} from '../../replication/request.ts';
+} from '../../replication/requests/request.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { errorOfOutcome, ReplabError } from '../control/errors/errors.ts';
 import type { Unanswered } from '../servers/drivers/unanswered.ts';

@@ -1,4 +1,4 @@
-import type { ColumnValue, Row } from '../../replication/entry.ts';
+import type { ColumnValue, Row } from '../../replication/log/entry.ts';
 import { isKeyword } from '../../replication/sql/sql-tokens.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { mayWriteAtServer, skimStatements } from '../../replication/sql/statements.ts';

@@ -2,7 +2,7 @@ import { isClientEndpoint, type LinkEndpoint } from '../../model/link-endpoint.t
 import { describeSilence, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { HealthFinding } from '../../replication/observer.ts';
+import type { HealthFinding } from '../../replication/status/observer.ts';
 import { decodeFault } from '../../faults/faults.ts';
 import { advise, decodeAdvice, type Advice } from '../../lib/advice.ts';
 import type { LeaderFact } from '../control/errors/single-leader-errors.ts';

@@ -4,7 +4,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import type { FaultParams } from '../../faults/fault.ts';
 import type { LoadPlan } from './load-plan.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { RepairCounts } from '../../replication/repair-counts.ts';
+import type { RepairCounts } from '../../replication/status/repair-counts.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 import type { TrapView } from '../../model/commit.ts';
 import type { GateRule, GateView } from '../../model/query-gate.ts';

@@ -1,8 +1,8 @@
 import { assert, unreachable } from '../../lib/assert.ts';
 import { createChoiceRng } from '../../lib/choice-rng.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { WriteOp } from '../../replication/request.ts';
-import { formatShardPosition } from '../../replication/token.ts';
+import type { WriteOp } from '../../replication/requests/request.ts';
+import { formatShardPosition } from '../../replication/log/token.ts';
 import { registerValue, type Value } from '../../verify/history/value.ts';
 import type { Call } from '../../verify/workloads/workload.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';

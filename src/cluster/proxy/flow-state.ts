@@ -3,7 +3,7 @@ import type { SharedFlow } from '../../faults/traffic-shaper.ts';
 import { BandwidthGate } from '../../faults/bandwidth.ts';
 import { distance, isFor, needsFrames, type FlowShape } from '../../faults/shape.ts';
 import { createRng, type Rng } from '../../lib/rng.ts';
-import type { MessageClass } from '../../replication/message-class.ts';
+import type { MessageClass } from '../../replication/messages/message-class.ts';
 import type { Timed, TimerQueue } from './timer-queue.ts';
 import type { Hit } from './hit.ts';
 

@@ -1,5 +1,5 @@
 import { frameFault, frameHeaderBytes, readFrameHeader } from '../../node/process/frame.ts';
-import { classOfNumber, type MessageClass } from '../../replication/message-class.ts';
+import { classOfNumber, type MessageClass } from '../../replication/messages/message-class.ts';
 import type { TrafficCount } from './traffic.ts';
 
 /** The header of the latest frame. */

@@ -1,4 +1,4 @@
-import { messageClasses, type MessageClass } from '../../replication/message-class.ts';
+import { messageClasses, type MessageClass } from '../../replication/messages/message-class.ts';
 
 /**
  * The kinds of traffic that a fault's hits are counted by: the class of a frame between nodes, or the requests and

@@ -7,7 +7,7 @@ import {
   type LossRecord,
   type NodeJournalRecord,
 } from '../../node/process/recording/records.ts';
-import type { MessageNotes } from '../../replication/message-notes.ts';
+import type { MessageNotes } from '../../replication/messages/message-notes.ts';
 import { findMode } from '../../replication/modes.ts';
 import { isNodeName, type NodeId } from '../../replication/node-id.ts';
 import { readRecord } from '../state/cluster-record.ts';

@@ -1,4 +1,4 @@
-import type { MessageMeaning, WriteMark } from '../../replication/message-notes.ts';
+import type { MessageMeaning, WriteMark } from '../../replication/messages/message-notes.ts';
 import type { NewIncarnation } from './cluster-phases.ts';
 import type { MatchedMessage } from './match-messages.ts';
 import { OperationIndex } from './operation-index.ts';

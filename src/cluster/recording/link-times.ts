@@ -1,7 +1,7 @@
 import { judgeFlow, type Judgement } from '../../faults/faults.ts';
 import { isFor } from '../../faults/shape.ts';
 import type { FaultsRecord } from '../../node/process/recording/records.ts';
-import type { MessageClass } from '../../replication/message-class.ts';
+import type { MessageClass } from '../../replication/messages/message-class.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { findBoundary } from '../../lib/sorted.ts';
 

@@ -1,7 +1,7 @@
 import type { Batch } from '../../node/process/recording/batch-journal.ts';
 import type { LossRecord, NodeJournalRecord } from '../../node/process/recording/records.ts';
-import type { Lane, MessageClass } from '../../replication/message-class.ts';
-import type { MessageNote } from '../../replication/message-notes.ts';
+import type { Lane, MessageClass } from '../../replication/messages/message-class.ts';
+import type { MessageNote } from '../../replication/messages/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { findBoundary } from '../../lib/sorted.ts';
 

@@ -3,7 +3,7 @@
  * they never change when a sentence does.
  */
 import type { HealthView } from '../../model/snapshot.ts';
-import type { HealthNote, HealthTopic } from '../../replication/observer.ts';
+import type { HealthNote, HealthTopic } from '../../replication/status/observer.ts';
 
 const topics: readonly (readonly [RegExp, HealthTopic])[] = [
   [/^(at least )?\d+ (acknowledged )?\w+ (is|are) lost/, 'lost-writes'],

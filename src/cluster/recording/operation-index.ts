@@ -1,4 +1,4 @@
-import { shortenForNote, type CarriedWrite } from '../../replication/message-notes.ts';
+import { shortenForNote, type CarriedWrite } from '../../replication/messages/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { findBoundary } from '../../lib/sorted.ts';

@@ -1,8 +1,8 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import type { MessageClass } from '../../replication/message-class.ts';
-import type { MessageGist } from '../../replication/message-notes.ts';
+import type { MessageClass } from '../../replication/messages/message-class.ts';
+import type { MessageGist } from '../../replication/messages/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { History } from '../../verify/history/operation.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';

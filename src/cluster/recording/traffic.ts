@@ -1,13 +1,13 @@
 import type { Batch } from '../../node/process/recording/batch-journal.ts';
 import type { LossRecord, NodeJournalRecord } from '../../node/process/recording/records.ts';
 import { findBoundary } from '../../lib/sorted.ts';
-import type { MessageClass } from '../../replication/message-class.ts';
+import type { MessageClass } from '../../replication/messages/message-class.ts';
 import {
   shortenForNote,
   type CarriedWrite,
   type MessageMeaning,
   type MessageNotes,
-} from '../../replication/message-notes.ts';
+} from '../../replication/messages/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { matchMessages } from './match-messages.ts';
 

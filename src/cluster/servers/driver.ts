@@ -1,10 +1,10 @@
 import type { Paged } from '../../lib/paged.ts';
-import type { ColumnValue } from '../../replication/entry.ts';
+import type { ColumnValue } from '../../replication/log/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
-import type { Op, Outcome, Request, Result } from '../../replication/request.ts';
-import type { Revision } from '../../replication/revisions.ts';
-import type { LogPoint } from '../../replication/log-point.ts';
+import type { Op, Outcome, Request, Result } from '../../replication/requests/request.ts';
+import type { Revision } from '../../replication/causality/revisions.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 import type { Endpoint } from '../state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';

@@ -1,4 +1,4 @@
-import type { MessageClass } from '../../replication/message-class.ts';
+import type { MessageClass } from '../../replication/messages/message-class.ts';
 
 /** The way in which an engine makes a node late. */
 export interface Lagging {

@@ -5,7 +5,7 @@ import type { ConditionHits } from '../../faults/machine.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { OperatorCommand, ShutDownOrder } from '../../replication/protocol.ts';
 import type { EmitEvent } from '../../replication/events/event.ts';
-import type { Outcome } from '../../replication/request.ts';
+import type { Outcome } from '../../replication/requests/request.ts';
 import type { StoreErrorCode } from '../../node/store/store-error.ts';
 import { nothingSynced, type LostUnsynced, type Synced } from '../../node/store/disk-files.ts';
 import type { ServerControl } from './server.ts';

@@ -7,7 +7,7 @@ import { conditionsOf } from '../../faults/faults.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import { storeOwnerOf } from '../../node/process/store-owner.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
-import type { Observer } from '../../replication/observer.ts';
+import type { Observer } from '../../replication/status/observer.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { openEventLog, type EventLog } from './recording/event-log.ts';

@@ -3,7 +3,7 @@ import type { Methods } from '../control/message.ts';
 import { endProcesses } from '../state/leftovers.ts';
 import { removeClusterDir } from '../state/state-dir.ts';
 import { count } from '../../lib/text.ts';
-import type { ClusterReport } from '../../replication/observer.ts';
+import type { ClusterReport } from '../../replication/status/observer.ts';
 import { growingPause } from '../os/growing-pause.ts';
 import { pollUntil } from '../os/poll.ts';
 import type { RunningCluster } from './cluster.ts';

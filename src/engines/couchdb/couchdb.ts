@@ -8,7 +8,7 @@ import { parseDuration } from '../../lib/duration.ts';
 import { defineQuorumEngineMode } from '../../replication/leaderless/servers/mode.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
-import { durationFrom, electionTimeout } from '../../replication/shared-options.ts';
+import { durationFrom, electionTimeout } from '../../replication/options/shared-options.ts';
 import { defineServerEngine } from '../engine-row.ts';
 
 const defaultDatabase = 'replab';

@@ -1,6 +1,6 @@
 /** Translates between replab's keys and values, and the documents of CouchDB. */
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Revision } from '../../replication/revisions.ts';
+import type { Revision } from '../../replication/causality/revisions.ts';
 
 type Attachments = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 

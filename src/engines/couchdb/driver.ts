@@ -5,9 +5,9 @@ import type {
   DriverOutcome,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
-import { isRegional, levelOf } from '../../replication/levels.ts';
+import { isRegional, levelOf } from '../../replication/requests/levels.ts';
 import { nodeList } from '../../replication/node-id.ts';
-import { namedKeys, toVersion, type Op, type RefusedCode } from '../../replication/request.ts';
+import { namedKeys, toVersion, type Op, type RefusedCode } from '../../replication/requests/request.ts';
 import {
   formatRevisionContext,
   joinRevisions,
@@ -15,7 +15,7 @@ import {
   listRevisionValues,
   parseRevisionContext,
   type Revision,
-} from '../../replication/revisions.ts';
+} from '../../replication/causality/revisions.ts';
 import { CouchConnection, CouchError, nullOnStatus } from './connection.ts';
 import { catalogDatabase, nameKey, placeKey, type DocumentLocation } from './documents.ts';
 import {

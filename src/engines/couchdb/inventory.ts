@@ -1,7 +1,7 @@
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { identifyRevisions, listRevisionValues } from '../../replication/revisions.ts';
+import { identifyRevisions, listRevisionValues } from '../../replication/causality/revisions.ts';
 import { nullOnStatus, type CouchConnection } from './connection.ts';
 import {
   catalogShard,

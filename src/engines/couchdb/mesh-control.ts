@@ -3,7 +3,7 @@ import { addHash, formatHash } from '../../lib/hash.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { HeldRevisions, MeshStatus } from '../../replication/multi-leader/servers/status.ts';
 import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
-import { mayHaveAncestors, sortRevisions } from '../../replication/revisions.ts';
+import { mayHaveAncestors, sortRevisions } from '../../replication/causality/revisions.ts';
 import { CouchConnection, nullOnStatus, path, withCouchConnection } from './connection.ts';
 import { readRevision, type CouchDocument } from './documents.ts';
 import { ServerInventory, sumShards, type InventoriedShard, type ReadPage } from './inventory.ts';

@@ -1,7 +1,7 @@
 import type { DriverOutcome } from '../../cluster/servers/driver.ts';
 import { compareNodes, nodeList, type NodeId } from '../../replication/node-id.ts';
-import type { Result } from '../../replication/request.ts';
-import { sortRevisions, type Revision } from '../../replication/revisions.ts';
+import type { Result } from '../../replication/requests/request.ts';
+import { sortRevisions, type Revision } from '../../replication/causality/revisions.ts';
 import { CouchError, nullOnStatus, path, type CouchConnection } from './connection.ts';
 import {
   catalogDatabase,

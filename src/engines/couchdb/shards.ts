@@ -1,6 +1,6 @@
 /** Reads the files of single nodes. These requests ask no other replica, and so they repair nothing. */
 import type { NodeId } from '../../replication/node-id.ts';
-import { sortRevisions, type Revision } from '../../replication/revisions.ts';
+import { sortRevisions, type Revision } from '../../replication/causality/revisions.ts';
 import { nullOnStatus, path, type CouchConnection } from './connection.ts';
 import {
   catalogDatabase,

@@ -1,13 +1,13 @@
 import type { DriverOutcome } from '../../cluster/servers/driver.ts';
 import { count } from '../../lib/text.ts';
 import { nodeList, type NodeId } from '../../replication/node-id.ts';
-import type { Result } from '../../replication/request.ts';
+import type { Result } from '../../replication/requests/request.ts';
 import {
   formatRevisionContext,
   joinRevisions,
   listLiveIds,
   shortenRevision,
-} from '../../replication/revisions.ts';
+} from '../../replication/causality/revisions.ts';
 import { CouchError, path, type CouchConnection } from './connection.ts';
 import type { DocumentLocation } from './documents.ts';
 import { listAnswered, readOwnLeaves, readReplicaCopies, readSiblings, refuseUnreached } from './reads.ts';

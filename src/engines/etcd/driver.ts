@@ -1,5 +1,5 @@
 import { majorityOf } from '../../replication/quorum.ts';
-import { isWrite, type Op, type RefusedCode } from '../../replication/request.ts';
+import { isWrite, type Op, type RefusedCode } from '../../replication/requests/request.ts';
 import type {
   Driver,
   DriverContext,

@@ -2,7 +2,7 @@ import { inspectLoneServer, listKegs } from '../../cluster/servers/process/find-
 import { nameSecretHost } from './secret-host.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { parseDuration } from '../../lib/duration.ts';
-import { electionTimeout, fixedWordOption, wordOption } from '../../replication/shared-options.ts';
+import { electionTimeout, fixedWordOption, wordOption } from '../../replication/options/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { singleLeader } from '../../replication/single-leader/mode.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';

@@ -7,7 +7,7 @@ import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/drivers/tls-options.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';
-import type { LogPoint } from '../../replication/log-point.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
 import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
 import { OneSocketAgent } from '../../cluster/servers/drivers/one-socket-agent.ts';
 import { connectionEndings } from '../../cluster/servers/drivers/unanswered.ts';

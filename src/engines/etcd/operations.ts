@@ -1,4 +1,4 @@
-import type { Op, Outcome, Result } from '../../replication/request.ts';
+import type { Op, Outcome, Result } from '../../replication/requests/request.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import { isEtcdDenial, type EtcdGateway, type EtcdReply } from './gateway.ts';
 import {

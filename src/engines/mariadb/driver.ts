@@ -1,7 +1,7 @@
 import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.ts';
-import type { LogPoint } from '../../replication/log-point.ts';
-import type { WriteOp } from '../../replication/request.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
+import type { WriteOp } from '../../replication/requests/request.ts';
 import { MysqlConnection } from '../mysql-family/connection.ts';
 import { FamilyDriver, type WriteWatch } from '../mysql-family/driver.ts';
 import { isOff } from '../mysql-family/sql-text.ts';

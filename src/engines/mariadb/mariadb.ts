@@ -3,7 +3,7 @@ import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
-import { electionTimeout } from '../../replication/shared-options.ts';
+import { electionTimeout } from '../../replication/options/shared-options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { binlogOption } from '../mysql-family/options.ts';
 import { defineFamilyDescriptor, familyFacts, findTools } from '../mysql-family/row.ts';

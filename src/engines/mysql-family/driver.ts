@@ -1,6 +1,6 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
-import type { LogPoint } from '../../replication/log-point.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
 import {
   isWrite,
   readsState,
@@ -8,7 +8,7 @@ import {
   type ReadOp,
   type Result,
   type WriteOp,
-} from '../../replication/request.ts';
+} from '../../replication/requests/request.ts';
 import type { OrRefused, Refused } from '../../replication/sql/tables.ts';
 import type {
   Driver,

@@ -1,7 +1,12 @@
-import { answerRead, pageOf, type Pair } from '../../replication/read-answer.ts';
-import { namedKeys, type KeyWriteOp, type Result, type StateReadOp } from '../../replication/request.ts';
+import { answerRead, pageOf, type Pair } from '../../replication/store/read-answer.ts';
+import {
+  namedKeys,
+  type KeyWriteOp,
+  type Result,
+  type StateReadOp,
+} from '../../replication/requests/request.ts';
 import type { OrRefused } from '../../replication/sql/tables.ts';
-import { planWrite } from '../../replication/write-plan.ts';
+import { planWrite } from '../../replication/store/write-plan.ts';
 import type { MysqlConnection } from './connection.ts';
 import { quoteMysqlText } from './sql-text.ts';
 import { mysqlKeyTable, maxMysqlKeyChars } from './tables.ts';

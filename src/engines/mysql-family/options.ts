@@ -1,7 +1,7 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
-import { electionTimeout, fixedWordOption } from '../../replication/shared-options.ts';
+import { electionTimeout, fixedWordOption } from '../../replication/options/shared-options.ts';
 
 const formats = ['row', 'statement', 'mixed'] as const;
 

@@ -5,7 +5,7 @@ import type { ServerEngine } from '../../cluster/servers/server-engine.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { mysqlGrammar, notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import type { ModeDescriptor, OptionSpec } from '../../replication/mode.ts';
-import { wordOption } from '../../replication/shared-options.ts';
+import { wordOption } from '../../replication/options/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
 import { binlogFilters, binlogOption } from './options.ts';

@@ -1,4 +1,4 @@
-import { maxResult } from '../../replication/limits.ts';
+import { maxResult } from '../../replication/requests/limits.ts';
 import type { OrRefused, SqlResult, SqlText, StatementResult } from '../../replication/sql/tables.ts';
 import { MysqlError, type MysqlAnswer, type MysqlConnection } from './connection.ts';
 import { controlsMysqlTransaction, pickSql, splitMysqlStatements, timeLimitVariable } from './sql-text.ts';

@@ -1,6 +1,6 @@
 import { findMysqlGrammar, followSqlMode } from '../../lib/sql/mysql.ts';
 import { outlineSql, replaceTokens, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
-import type { ColumnValue } from '../../replication/entry.ts';
+import type { ColumnValue } from '../../replication/log/entry.ts';
 
 /** A text of which MariaDB runs only the first part, and MySQL only the second: each takes the other one for a comment. */
 export function pickSql(onMaria: string, onMysql: string): string {

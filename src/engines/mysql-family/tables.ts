@@ -1,6 +1,6 @@
 import type { Paged } from '../../lib/paged.ts';
 import { compareText } from '../../lib/text.ts';
-import type { ColumnValue } from '../../replication/entry.ts';
+import type { ColumnValue } from '../../replication/log/entry.ts';
 import type { TableDefinition, TableShape, TablesResult } from '../../replication/sql/tables.ts';
 import { scalarValueOf } from '../../replication/sql/values.ts';
 import type { EngineContents } from '../../cluster/servers/driver.ts';

@@ -1,5 +1,5 @@
 import { within } from '../../cluster/os/poll.ts';
-import { parseGtidSet, subtractGtids, type GtidSet } from '../../lib/gtid-set.ts';
+import { parseGtidSet, subtractGtids, type GtidSet } from '../../replication/log/gtid-set.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { FamilyAdmin, keepAdminConnection, type Channel, type ChannelThread } from '../mysql-family/admin.ts';
 import { mysqlAdmin } from '../mysql-family/connection.ts';

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { countGtids, parseGtidSet, subtractGtids } from '../../lib/gtid-set.ts';
+import { countGtids, parseGtidSet, subtractGtids } from '../../replication/log/gtid-set.ts';
 import type { DroppedTail } from '../../model/dropped-rows.ts';
 import { listBinlogEvents, listBinlogFiles } from '../mysql-family/binlog-file.ts';
 import type { PrintedTransaction } from '../mysql-family/binlog-rows.ts';

@@ -1,5 +1,5 @@
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
-import { countGtids, parseGtidSet } from '../../lib/gtid-set.ts';
+import { countGtids, parseGtidSet } from '../../replication/log/gtid-set.ts';
 import { describeTransaction, readBinlog } from '../mysql-family/binlog.ts';
 import type { MysqlConnection } from '../mysql-family/connection.ts';
 import { isMark } from './lineage.ts';

@@ -1,7 +1,7 @@
 import { pollUntil } from '../../cluster/os/poll.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
-import { formatGtidSet, parseGtidSet, subtractGtids } from '../../lib/gtid-set.ts';
+import { formatGtidSet, parseGtidSet, subtractGtids } from '../../replication/log/gtid-set.ts';
 import type { DroppedTail } from '../../model/dropped-rows.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';

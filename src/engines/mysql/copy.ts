@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { text } from 'node:stream/consumers';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { formatGtidSet, parseGtidSet, type GtidSet } from '../../lib/gtid-set.ts';
+import { formatGtidSet, parseGtidSet, type GtidSet } from '../../replication/log/gtid-set.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { MysqlConnection } from '../mysql-family/connection.ts';
 import { askSource, copyData } from '../mysql-family/copy.ts';

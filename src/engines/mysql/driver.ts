@@ -1,8 +1,8 @@
 import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.ts';
-import { parseGtidSet } from '../../lib/gtid-set.ts';
-import type { LogPoint } from '../../replication/log-point.ts';
-import type { WriteOp } from '../../replication/request.ts';
+import { parseGtidSet } from '../../replication/log/gtid-set.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
+import type { WriteOp } from '../../replication/requests/request.ts';
 import { MysqlConnection, nameColumns } from '../mysql-family/connection.ts';
 import { FamilyDriver, type WriteWatch } from '../mysql-family/driver.ts';
 import { isOff, splitMysqlStatements } from '../mysql-family/sql-text.ts';

@@ -3,8 +3,8 @@
  * mark, whose GTID says that. Its UUID names the branch and ends like that of the server, and its number is its own offset.
  */
 import { randomBytes } from 'node:crypto';
-import { countGtids, splitGtids, subtractGtids, type GtidSet } from '../../lib/gtid-set.ts';
-import type { LogPoint } from '../../replication/log-point.ts';
+import { countGtids, splitGtids, subtractGtids, type GtidSet } from '../../replication/log/gtid-set.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
 import { diskOf, type NodeId } from '../../replication/node-id.ts';
 
 /** The letters `repl` in hex. */

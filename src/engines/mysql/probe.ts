@@ -1,4 +1,4 @@
-import { formatGtidSet, parseGtidSet } from '../../lib/gtid-set.ts';
+import { formatGtidSet, parseGtidSet } from '../../replication/log/gtid-set.ts';
 import { shortenHalt, type Channel } from '../mysql-family/admin.ts';
 import type { FamilyProbe } from '../mysql-family/control.ts';
 import { isOff } from '../mysql-family/sql-text.ts';

@@ -1,7 +1,7 @@
 import { createConnection, Socket } from 'node:net';
 import pg from 'pg';
 import { writePieces, type LongText } from '../../cluster/servers/drivers/long-text.ts';
-import { maxResult } from '../../replication/limits.ts';
+import { maxResult } from '../../replication/requests/limits.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { createPgClient } from './client.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';

@@ -7,10 +7,10 @@ import {
   type RefusedCode,
   type Result,
   type StateReadOp,
-} from '../../replication/request.ts';
-import type { LogPoint } from '../../replication/log-point.ts';
+} from '../../replication/requests/request.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { SqlText, SqlWriteOp, StatementResult } from '../../replication/sql/tables.ts';
-import { planWrite } from '../../replication/write-plan.ts';
+import { planWrite } from '../../replication/store/write-plan.ts';
 import type {
   Driver,
   DriverContext,

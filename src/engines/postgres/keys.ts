@@ -1,6 +1,6 @@
 import { unreachable } from '../../lib/assert.ts';
-import { maxPageChars } from '../../replication/limits.ts';
-import type { KeyWriteOp, RefusedCode, Result, StateReadOp } from '../../replication/request.ts';
+import { maxPageChars } from '../../replication/requests/limits.ts';
+import type { KeyWriteOp, RefusedCode, Result, StateReadOp } from '../../replication/requests/request.ts';
 import { quotePgText, type PgResult } from './connection.ts';
 
 /** The statements of an operation on keys, and the meaning of their results. */

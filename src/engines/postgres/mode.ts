@@ -1,7 +1,7 @@
 import { parseSize } from '../../lib/size.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
-import { fixedWordOption } from '../../replication/shared-options.ts';
+import { fixedWordOption } from '../../replication/options/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';

@@ -1,5 +1,5 @@
 import pg from 'pg';
-import type { ColumnValue } from '../../replication/entry.ts';
+import type { ColumnValue } from '../../replication/log/entry.ts';
 import { scalarValueOf } from '../../replication/sql/values.ts';
 import { quotePgText, type PgResult } from './connection.ts';
 

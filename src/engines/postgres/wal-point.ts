@@ -1,4 +1,4 @@
-import type { LogPoint } from '../../replication/log-point.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { PgConnection } from './connection.ts';
 import { withoutRoleLimits } from './session-settings.ts';
 

@@ -1,6 +1,6 @@
 import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
 import type { Paged } from '../../lib/paged.ts';
-import type { ColumnValue } from '../../replication/entry.ts';
+import type { ColumnValue } from '../../replication/log/entry.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
 import type { PgConnection } from './connection.ts';
 import { readPgRow } from './values.ts';

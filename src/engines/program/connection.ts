@@ -6,8 +6,8 @@ import type {
   RequestParts,
 } from '../../cluster/client/node-connection.ts';
 import { decodeText, encodeText, errorCodes, type Body } from '../../model/message-body.ts';
-import { zeroPosition } from '../../replication/position.ts';
-import type { KeyWriteOp, Result } from '../../replication/request.ts';
+import { zeroPosition } from '../../replication/log/position.ts';
+import type { KeyWriteOp, Result } from '../../replication/requests/request.ts';
 import { ProgramMessenger, reportMistake } from './messenger.ts';
 import { quoteStart } from '../../lib/controls.ts';
 

@@ -3,7 +3,7 @@ import type { KnownValues, MessageExchange, Messenger } from '../../cluster/clie
 import { connectionEndings, type Unanswered } from '../../cluster/servers/drivers/unanswered.ts';
 import { parseExactJson } from '../../lib/exact-json.ts';
 import { definiteErrors, type Body } from '../../model/message-body.ts';
-import type { Outcome } from '../../replication/request.ts';
+import type { Outcome } from '../../replication/requests/request.ts';
 import type { PortAnswer, PortLine } from './client-wire.ts';
 import { readLines } from './lines.ts';
 import { programLimits } from './protocol.ts';

@@ -22,7 +22,7 @@ import { tryOr } from '../../lib/try-or.ts';
 import type { NodeProgram } from '../../model/spec.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId } from '../../replication/node-id.ts';
-import type { Outcome } from '../../replication/request.ts';
+import type { Outcome } from '../../replication/requests/request.ts';
 import { ProgramAdapter } from './adapter.ts';
 import { spawnChild, type ProgramChild } from './child.ts';
 import type { Member, ProgramNetwork } from './network.ts';

@@ -1,6 +1,6 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { RespValue } from '../../node/process/resp-value.ts';
-import type { Pair } from '../../replication/read-answer.ts';
+import type { Pair } from '../../replication/store/read-answer.ts';
 import type { UnreadPart } from '../../cluster/servers/driver.ts';
 import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
 import type { Paged } from '../../lib/paged.ts';

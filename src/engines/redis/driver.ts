@@ -1,8 +1,8 @@
 import type { RespValue } from '../../node/process/resp-value.ts';
-import { pageOf } from '../../replication/read-answer.ts';
-import type { KeyWriteOp, Op, RefusedCode, Result } from '../../replication/request.ts';
+import { pageOf } from '../../replication/store/read-answer.ts';
+import type { KeyWriteOp, Op, RefusedCode, Result } from '../../replication/requests/request.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
-import { planWrite } from '../../replication/write-plan.ts';
+import { planWrite } from '../../replication/store/write-plan.ts';
 import type {
   Driver,
   DriverContext,

@@ -1,4 +1,4 @@
-import type { LogPoint } from '../../replication/log-point.ts';
+import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { RedisInfo } from './info.ts';
 
 export function isRedisMaster(info: RedisInfo): boolean {

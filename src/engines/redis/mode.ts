@@ -1,7 +1,7 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
-import { durationFrom, fixedWordOption, wordOption } from '../../replication/shared-options.ts';
+import { durationFrom, fixedWordOption, wordOption } from '../../replication/options/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';

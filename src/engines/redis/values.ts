@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { RespValue } from '../../node/process/resp-value.ts';
-import type { Pair } from '../../replication/read-answer.ts';
+import type { Pair } from '../../replication/store/read-answer.ts';
 import {
   listItems,
   readScalar,

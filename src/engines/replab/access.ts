@@ -1,6 +1,6 @@
 import { type EngineAccess, scanPrefix } from '../../cluster/client/engine-access.ts';
 import { openReplabConnection } from './connection.ts';
-import { parseEpoch } from '../../replication/position.ts';
+import { parseEpoch } from '../../replication/log/position.ts';
 import { openNodeReader, tryReading } from './node-reader.ts';
 
 const pageKeys = 1000;

@@ -1,14 +1,14 @@
 import { unreachable } from '../../lib/assert.ts';
 import { parseFailure } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
-import type { DiscardedEntry } from '../../replication/discarded.ts';
-import { formatEdit } from '../../replication/edit.ts';
-import { readShownEntry, type Entry } from '../../replication/entry.ts';
-import { formatEpoch } from '../../replication/position.ts';
-import { isWrite } from '../../replication/request.ts';
+import type { DiscardedEntry } from '../../replication/log/discarded.ts';
+import { formatEdit } from '../../replication/requests/edit.ts';
+import { readShownEntry, type Entry } from '../../replication/log/entry.ts';
+import { formatEpoch } from '../../replication/log/position.ts';
+import { isWrite } from '../../replication/requests/request.ts';
 import type { SingleLeaderFacts } from '../../replication/single-leader/facts.ts';
-import type { Checkpoint } from '../../replication/store.ts';
-import { formatShards } from '../../replication/token.ts';
+import type { Checkpoint } from '../../replication/store/store.ts';
+import { formatShards } from '../../replication/log/token.ts';
 import { readJsonItems, readOkReply, textOfReply } from './node-replies.ts';
 import { openResp } from '../../cluster/servers/drivers/resp-connection.ts';
 import type {

@@ -1,7 +1,7 @@
 import type { NodeView } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import type { DiscardedEntry } from '../../replication/discarded.ts';
-import type { LogHistory } from '../../replication/survival.ts';
+import type { DiscardedEntry } from '../../replication/log/discarded.ts';
+import type { LogHistory } from '../../replication/log/survival.ts';
 import { paths } from '../../cluster/state/state-dir.ts';
 import { inspectDiscarded, inspectLog, type InspectedLog } from '../../node/store/inspect-disk.ts';
 

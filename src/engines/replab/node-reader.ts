@@ -1,13 +1,13 @@
 import type { NodeView } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
-import type { DiscardedEntry } from '../../replication/discarded.ts';
-import type { Entry } from '../../replication/entry.ts';
+import type { DiscardedEntry } from '../../replication/log/discarded.ts';
+import type { Entry } from '../../replication/log/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { parsePosition, type Position } from '../../replication/position.ts';
-import type { HeldHint, Result } from '../../replication/request.ts';
+import { parsePosition, type Position } from '../../replication/log/position.ts';
+import type { HeldHint, Result } from '../../replication/requests/request.ts';
 import type { StatementResult, TablesResult } from '../../replication/sql/tables.ts';
-import type { Checkpoint } from '../../replication/store.ts';
+import type { Checkpoint } from '../../replication/store/store.ts';
 import { explainUnread } from '../../cluster/client/exchange-errors.ts';
 import { openReplabConnection, type Told } from './connection.ts';
 import { errorOfFailure, isDone, resultAs, type Exchange } from '../../cluster/client/node-connection.ts';

@@ -2,8 +2,8 @@
 import { unreachable } from '../../lib/assert.ts';
 import { parseHolders } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
-import { parsePosition } from '../../replication/position.ts';
-import type { HeldHint, Outcome, Result, Version } from '../../replication/request.ts';
+import { parsePosition } from '../../replication/log/position.ts';
+import type { HeldHint, Outcome, Result, Version } from '../../replication/requests/request.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { ClientOp } from '../../cluster/client/node-connection.ts';
 import { pairsOf } from '../../wire/resp/value.ts';

@@ -10,7 +10,7 @@ import type { NodeConditions } from '../../faults/conditions.ts';
 import type { FromNode, MemberAddresses, NodeInit, NodeReport, ToNode } from '../../node/process/ipc.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { OperatorCommand } from '../../replication/protocol.ts';
-import type { Outcome } from '../../replication/request.ts';
+import type { Outcome } from '../../replication/requests/request.ts';
 import {
   BootError,
   type NodeExit,

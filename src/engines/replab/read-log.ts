@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Entry } from '../../replication/entry.ts';
-import { samePosition } from '../../replication/position.ts';
+import type { Entry } from '../../replication/log/entry.ts';
+import { samePosition } from '../../replication/log/position.ts';
 import { catchTrimmed, type NodeReader, openNodeReader } from './node-reader.ts';
 import type { AskedLog, LogItem } from '../../cluster/client/engine-access.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';

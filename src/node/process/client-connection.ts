@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { isWrite, type Outcome } from '../../replication/request.ts';
+import { isWrite, type Outcome } from '../../replication/requests/request.ts';
 import type { Guest } from '../../lib/crowd.ts';
 import { afterTask } from './after-task.ts';
 import { clientMemory, heldFull, openFull, type ClientMemory, type Holder } from './client-memory.ts';

@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Outcome, RequestId } from '../../replication/request.ts';
+import type { Outcome, RequestId } from '../../replication/requests/request.ts';
 import { afterTask } from './after-task.ts';
 import { Crowd } from '../../lib/crowd.ts';
 import { ClientMemory } from './client-memory.ts';

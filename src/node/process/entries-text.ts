@@ -1,5 +1,5 @@
-import { bodyText, type Entry } from '../../replication/entry.ts';
-import { BodyText } from '../../replication/entry-caches.ts';
+import { bodyText, type Entry } from '../../replication/log/entry.ts';
+import { BodyText } from '../../replication/log/entry-caches.ts';
 
 /**
  * A list of entries as JSON. Each body has a line of its own, and JSON has no other line breaks. So the receiver finds

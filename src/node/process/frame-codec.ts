@@ -1,6 +1,10 @@
 import { crc32 } from 'node:zlib';
-import type { Entry } from '../../replication/entry.ts';
-import { classOfNumber, messageClasses, type MessageClass } from '../../replication/message-class.ts';
+import type { Entry } from '../../replication/log/entry.ts';
+import {
+  classOfNumber,
+  messageClasses,
+  type MessageClass,
+} from '../../replication/messages/message-class.ts';
 import type { Message } from '../../replication/protocol.ts';
 import { ByteFeed } from './byte-feed.ts';
 import { formatEntries, keepBodyTexts } from './entries-text.ts';

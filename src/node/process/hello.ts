@@ -1,4 +1,4 @@
-import { lanes, type Lane } from '../../replication/message-class.ts';
+import { lanes, type Lane } from '../../replication/messages/message-class.ts';
 import { nodeOfDisk, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 

@@ -1,4 +1,4 @@
-import { lanes, type Lane } from '../../replication/message-class.ts';
+import { lanes, type Lane } from '../../replication/messages/message-class.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Clock } from '../../replication/turn.ts';
 import type { Counters } from './counters.ts';

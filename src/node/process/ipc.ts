@@ -8,7 +8,7 @@ import type {
   ShutDownOrder,
 } from '../../replication/protocol.ts';
 import type { TraceEvent } from '../../replication/events/event.ts';
-import type { Outcome } from '../../replication/request.ts';
+import type { Outcome } from '../../replication/requests/request.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { StoreErrorCode } from '../store/store-error.ts';
 import type { RecordingTarget } from './recording/journal.ts';

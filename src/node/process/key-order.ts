@@ -1,5 +1,5 @@
 import { PassingMap } from '../../lib/passing-map.ts';
-import { type Op, keyOfOp } from '../../replication/request.ts';
+import { type Op, keyOfOp } from '../../replication/requests/request.ts';
 
 interface Step {
   /** The number of earlier requests that have to end first. */

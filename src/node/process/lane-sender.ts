@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { Rng } from '../../lib/rng.ts';
-import type { Lane } from '../../replication/message-class.ts';
+import type { Lane } from '../../replication/messages/message-class.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 import type { NodeClock } from './clock.ts';

@@ -3,9 +3,9 @@
  * closes, so a node never outlives its supervisor.
  */
 import { unreachable } from '../../lib/assert.ts';
-import { readLogFormat } from '../../replication/log-kinds.ts';
+import { readLogFormat } from '../../replication/log/log-kinds.ts';
 import type { TraceEvent } from '../../replication/events/event.ts';
-import { readSqlTimeLimit } from '../../replication/shared-options.ts';
+import { readSqlTimeLimit } from '../../replication/options/shared-options.ts';
 import { openDisk } from '../store/shard-store.ts';
 import { StoreError } from '../store/store-error.ts';
 import { storeOwnerOf } from './store-owner.ts';

@@ -1,5 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Lane } from '../../replication/message-class.ts';
+import type { Lane } from '../../replication/messages/message-class.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 import type { Counters, DropReason } from './counters.ts';

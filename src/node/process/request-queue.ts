@@ -1,4 +1,4 @@
-import type { Outcome, Request, RequestId } from '../../replication/request.ts';
+import type { Outcome, Request, RequestId } from '../../replication/requests/request.ts';
 import type { Clock } from '../../replication/turn.ts';
 import type { Counters } from './counters.ts';
 import { Fifo } from '../../lib/fifo.ts';

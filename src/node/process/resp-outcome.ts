@@ -1,6 +1,6 @@
 import { isNodeId, type NodeId } from '../../replication/node-id.ts';
-import { formatPosition, parsePosition } from '../../replication/position.ts';
-import type { Outcome, UnknownCode } from '../../replication/request.ts';
+import { formatPosition, parsePosition } from '../../replication/log/position.ts';
+import type { Outcome, UnknownCode } from '../../replication/requests/request.ts';
 
 /**
  * Outcomes other than `ok`, which clients get as error replies. The first word says whether the outcome is definite.

@@ -1,4 +1,4 @@
-import type { Op } from '../../replication/request.ts';
+import type { Op } from '../../replication/requests/request.ts';
 import { shardOf } from '../../replication/shard.ts';
 
 /** The shard that executes an operation. `every`: all shards do. `apart`: its keys are in several, so it is refused. */

@@ -1,5 +1,5 @@
 import type { Rng } from '../../lib/rng.ts';
-import type { Lane } from '../../replication/message-class.ts';
+import type { Lane } from '../../replication/messages/message-class.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 import type { NodeClock } from './clock.ts';

@@ -1,10 +1,10 @@
 import { DatabaseSync } from 'node:sqlite';
 import { addHash, type Hash48 } from '../../lib/hash.ts';
-import { sealTexts, type IdentifiedWrite } from '../../replication/entry.ts';
-import type { LogFormat } from '../../replication/log-kinds.ts';
+import { sealTexts, type IdentifiedWrite } from '../../replication/log/entry.ts';
+import type { LogFormat } from '../../replication/log/log-kinds.ts';
 import { itemHash } from '../../replication/sql/tables.ts';
-import { pairHash } from '../../replication/rows.ts';
-import { emptyPartition, hashesOfRow, partitionOfHash } from '../../replication/versions-core.ts';
+import { pairHash } from '../../replication/store/rows.ts';
+import { emptyPartition, hashesOfRow, partitionOfHash } from '../../replication/store/versions-core.ts';
 import { loadHead } from './head.ts';
 import { readItems } from './table-store.ts';
 import {

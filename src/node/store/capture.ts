@@ -1,5 +1,5 @@
-import { digestAfterKey, growth, type KeyChange } from '../../replication/rows.ts';
-import type { Head } from '../../replication/store-medium.ts';
+import { digestAfterKey, growth, type KeyChange } from '../../replication/store/rows.ts';
+import type { Head } from '../../replication/store/store-medium.ts';
 
 type Listener = (change: KeyChange) => void;
 

@@ -3,9 +3,9 @@
  * in use. So it is part of an ordinary transaction, and a disk has no files that a crash could leave in disagreement.
  */
 import type { DatabaseSync } from 'node:sqlite';
-import type { LogFormat } from '../../replication/log-kinds.ts';
+import type { LogFormat } from '../../replication/log/log-kinds.ts';
 import type { TableItem } from '../../replication/sql/tables.ts';
-import type { CopyTables, FrozenTables, StagedTables } from '../../replication/store-medium.ts';
+import type { CopyTables, FrozenTables, StagedTables } from '../../replication/store/store-medium.ts';
 import type { Capture } from './capture.ts';
 import { dedupeSchema, rememberedWriter } from './dedupe-rows.ts';
 import { freezeItems, freezeTables } from './frozen-tables.ts';

@@ -8,15 +8,15 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { Durability } from '../../model/spec.ts';
-import { logOf, type TurnLog } from '../../replication/log-core.ts';
-import type { Epoch } from '../../replication/position.ts';
-import { snapshotsOf } from '../../replication/snapshots-core.ts';
-import type { Snapshots } from '../../replication/snapshots.ts';
-import { storeStateOf } from '../../replication/state-core.ts';
-import { versionsOf } from '../../replication/versions-core.ts';
-import type { Versions } from '../../replication/versions.ts';
-import type { State } from '../../replication/store.ts';
-import type { Head, Medium, TurnState } from '../../replication/store-medium.ts';
+import { logOf, type TurnLog } from '../../replication/store/log-core.ts';
+import type { Epoch } from '../../replication/log/position.ts';
+import { snapshotsOf } from '../../replication/store/snapshots-core.ts';
+import type { Snapshots } from '../../replication/store/snapshots.ts';
+import { storeStateOf } from '../../replication/store/state-core.ts';
+import { versionsOf } from '../../replication/store/versions-core.ts';
+import type { Versions } from '../../replication/store/versions.ts';
+import type { State } from '../../replication/store/store.ts';
+import type { Head, Medium, TurnState } from '../../replication/store/store-medium.ts';
 import { captureOf, type Capture } from './capture.ts';
 import { SqliteCopyTables } from './copy-tables.ts';
 import { createSchema, withStoreErrors, openDatabase } from './database.ts';

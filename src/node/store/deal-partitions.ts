@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { rangeOfPartition } from '../../replication/versions-core.ts';
+import { rangeOfPartition } from '../../replication/store/versions-core.ts';
 import { withStoreErrors } from './database.ts';
 import { dataFileName } from './disk-names.ts';
 import { writePending } from './version-journal.ts';

@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite';
-import { dedupeWindow } from '../../replication/limits.ts';
-import type { Result } from '../../replication/request.ts';
-import type { RememberedWrite } from '../../replication/snapshots.ts';
-import type { DedupeTable } from '../../replication/store-medium.ts';
+import { dedupeWindow } from '../../replication/requests/limits.ts';
+import type { Result } from '../../replication/requests/request.ts';
+import type { RememberedWrite } from '../../replication/store/snapshots.ts';
+import type { DedupeTable } from '../../replication/store/store-medium.ts';
 
 export const dedupeSchema = `
   create table replab_dedupe (

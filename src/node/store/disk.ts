@@ -1,10 +1,10 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Durability } from '../../model/spec.ts';
-import { defaultLogFormat } from '../../replication/log-kinds.ts';
+import { defaultLogFormat } from '../../replication/log/log-kinds.ts';
 import { nodeOfDisk, type DiskId } from '../../replication/node-id.ts';
-import { zeroEpoch } from '../../replication/position.ts';
-import { newTurn, type TurnState } from '../../replication/store-medium.ts';
+import { zeroEpoch } from '../../replication/log/position.ts';
+import { newTurn, type TurnState } from '../../replication/store/store-medium.ts';
 import { openDataFile, type DataFile } from './data-file.ts';
 import { withStoreErrors } from './database.ts';
 import { dataFileName, nodeFileName, pageFileName } from './disk-names.ts';

@@ -7,12 +7,12 @@
  */
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { compareText } from '../../lib/text.ts';
-import type { Pair } from '../../replication/read-answer.ts';
-import type { FrozenTables } from '../../replication/store-medium.ts';
+import type { Pair } from '../../replication/store/read-answer.ts';
+import type { FrozenTables } from '../../replication/store/store-medium.ts';
 import type { Capture } from './capture.ts';
 import { readWritesUpTo } from './dedupe-rows.ts';
 import { readConfigUpTo, readEntriesAfter } from './log-rows.ts';
-import type { LogFormat } from '../../replication/log-kinds.ts';
+import type { LogFormat } from '../../replication/log/log-kinds.ts';
 import type { TableItem } from '../../replication/sql/tables.ts';
 import { readItems } from './table-store.ts';
 

@@ -1,13 +1,13 @@
 import type { DatabaseSync } from 'node:sqlite';
-import { zeroChain } from '../../replication/entry.ts';
+import { zeroChain } from '../../replication/log/entry.ts';
 import {
   epochAt,
   sameEpoch,
   zeroPosition,
   type EpochStart,
   type Position,
-} from '../../replication/position.ts';
-import type { Head, Measure } from '../../replication/store-medium.ts';
+} from '../../replication/log/position.ts';
+import type { Head, Measure } from '../../replication/store/store-medium.ts';
 import { corruptStore } from './store-error.ts';
 
 export const headSchema = `

@@ -1,5 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite';
-import type { HintRow, HintTable } from '../../replication/versions.ts';
+import type { HintRow, HintTable } from '../../replication/store/versions.ts';
 
 export const hintSchema = `
   create table replab_hint (

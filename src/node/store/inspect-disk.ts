@@ -2,12 +2,12 @@
 import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import type { DiscardedEntry } from '../../replication/discarded.ts';
-import type { Entry, Row } from '../../replication/entry.ts';
-import type { Publication } from '../../replication/log-kinds.ts';
-import { epochAt, forkOf, type Position } from '../../replication/position.ts';
+import type { DiscardedEntry } from '../../replication/log/discarded.ts';
+import type { Entry, Row } from '../../replication/log/entry.ts';
+import type { Publication } from '../../replication/log/log-kinds.ts';
+import { epochAt, forkOf, type Position } from '../../replication/log/position.ts';
 import type { TableItem } from '../../replication/sql/tables.ts';
-import type { LogHistory } from '../../replication/survival.ts';
+import type { LogHistory } from '../../replication/log/survival.ts';
 import { withStoreErrors } from './database.ts';
 import { dataFileName, nodeFileName } from './disk-names.ts';
 import { loadHead } from './head.ts';

@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite';
-import { asKeyChange, type KeyChange } from '../../replication/rows.ts';
-import type { KvTable } from '../../replication/store-medium.ts';
+import { asKeyChange, type KeyChange } from '../../replication/store/rows.ts';
+import type { KvTable } from '../../replication/store/store-medium.ts';
 import type { Capture } from './capture.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hash48 } from '../../lib/hash.ts';
-import type { EntryBody, Entry, IdentifiedWrite } from '../../replication/entry.ts';
-import type { LogTable, Measure } from '../../replication/store-medium.ts';
+import type { EntryBody, Entry, IdentifiedWrite } from '../../replication/log/entry.ts';
+import type { LogTable, Measure } from '../../replication/store/store-medium.ts';
 import { saveBase, saveEpoch } from './head.ts';
 import { LogWriter } from './log-writer.ts';
 

@@ -1,6 +1,6 @@
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
-import type { Entry, Sealed } from '../../replication/entry.ts';
-import { sameEpoch } from '../../replication/position.ts';
+import type { Entry, Sealed } from '../../replication/log/entry.ts';
+import { sameEpoch } from '../../replication/log/position.ts';
 
 /** Larger batches are no faster. And each number of rows needs a statement, which keeps a copy of its last values. */
 const batchLimits = { rows: 16, chars: 16 * 1024 };

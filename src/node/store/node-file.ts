@@ -7,12 +7,17 @@
  * kernel's lock lasts until the process ends, however it ends: a second process is refused, and no stale lock remains.
  */
 import { DatabaseSync } from 'node:sqlite';
-import type { DiscardedEntry } from '../../replication/discarded.ts';
+import type { DiscardedEntry } from '../../replication/log/discarded.ts';
 import { diskName, type DiskId } from '../../replication/node-id.ts';
-import { localEpochsOf, noEpochs, type KeptEpochs, type LocalEpochs } from '../../replication/local-core.ts';
-import type { Epoch } from '../../replication/position.ts';
-import type { Local } from '../../replication/store.ts';
-import type { TurnState } from '../../replication/store-medium.ts';
+import {
+  localEpochsOf,
+  noEpochs,
+  type KeptEpochs,
+  type LocalEpochs,
+} from '../../replication/store/local-core.ts';
+import type { Epoch } from '../../replication/log/position.ts';
+import type { Local } from '../../replication/store/store.ts';
+import type { TurnState } from '../../replication/store/store-medium.ts';
 import { createSchema, withStoreErrors, hasSchema, openDatabase } from './database.ts';
 import { corruptStore, foreignStore } from './store-error.ts';
 import type { DiskState } from './disk.ts';

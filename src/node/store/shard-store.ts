@@ -1,10 +1,10 @@
 import { assert } from '../../lib/assert.ts';
-import type { Entry } from '../../replication/entry.ts';
-import type { Snapshots } from '../../replication/snapshots.ts';
+import type { Entry } from '../../replication/log/entry.ts';
+import type { Snapshots } from '../../replication/store/snapshots.ts';
 import type { SqlText } from '../../replication/sql/tables.ts';
-import type { Checkpoint, HostStore, Local, Log, State } from '../../replication/store.ts';
-import type { TurnState } from '../../replication/store-medium.ts';
-import type { Versions } from '../../replication/versions.ts';
+import type { Checkpoint, HostStore, Local, Log, State } from '../../replication/store/store.ts';
+import type { TurnState } from '../../replication/store/store-medium.ts';
+import type { Versions } from '../../replication/store/versions.ts';
 import { auditData } from './audit.ts';
 import type { DataFile } from './data-file.ts';
 import { DiskFiles, type DiskOptions } from './disk.ts';

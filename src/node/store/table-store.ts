@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite';
-import type { LogFormat } from '../../replication/log-kinds.ts';
+import type { LogFormat } from '../../replication/log/log-kinds.ts';
 import type { CostlyNames } from '../../replication/sql/cost.ts';
 import type { SqlTables, SqlText, SqlWriteOp, TableItem } from '../../replication/sql/tables.ts';
-import type { Checkpoint } from '../../replication/store.ts';
+import type { Checkpoint } from '../../replication/store/store.ts';
 import { readPageItems } from './pages/page-rows.ts';
 import type { RequestValues } from './sql/sql-functions.ts';
 import { readTableItems } from './sql/table-items.ts';

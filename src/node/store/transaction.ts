@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { assert } from '../../lib/assert.ts';
-import type { TurnState } from '../../replication/store-medium.ts';
+import type { TurnState } from '../../replication/store/store-medium.ts';
 import type { DiskState } from './disk.ts';
 
 /** The transaction of one database in a turn. It begins with the first write: a turn that only reads syncs nothing. */

@@ -1,6 +1,6 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
-import { partitionOfHash } from '../../replication/versions-core.ts';
-import type { VersionPartition } from '../../replication/versions.ts';
+import { partitionOfHash } from '../../replication/store/versions-core.ts';
+import type { VersionPartition } from '../../replication/store/versions.ts';
 import {
   notePending,
   replayVersionRecords,

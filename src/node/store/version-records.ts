@@ -1,8 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hash48 } from '../../lib/hash.ts';
-import type { RowHashes } from '../../replication/store-medium.ts';
-import { hashesOfRow } from '../../replication/versions-core.ts';
-import type { VersionPartition, VersionRow } from '../../replication/versions.ts';
+import type { RowHashes } from '../../replication/store/store-medium.ts';
+import { hashesOfRow } from '../../replication/store/versions-core.ts';
+import type { VersionPartition, VersionRow } from '../../replication/store/versions.ts';
 import { corruptStore } from './store-error.ts';
 
 export const versionJournalSchema =

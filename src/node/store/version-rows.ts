@@ -1,15 +1,15 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import { compareText } from '../../lib/text.ts';
-import type { RowHashes, VersionTable } from '../../replication/store-medium.ts';
-import { emptyPartition, hashesOfRow, partitionOfHash } from '../../replication/versions-core.ts';
+import type { RowHashes, VersionTable } from '../../replication/store/store-medium.ts';
+import { emptyPartition, hashesOfRow, partitionOfHash } from '../../replication/store/versions-core.ts';
 import type {
   HashRange,
   HintTable,
   PartDigest,
   VersionPartition,
   VersionRow,
-} from '../../replication/versions.ts';
+} from '../../replication/store/versions.ts';
 import { hintRows, hintSchema } from './hint-rows.ts';
 import { SortedKeys } from './sorted-keys.ts';
 import { VersionJournal } from './version-journal.ts';

@@ -1,6 +1,6 @@
 import type { DatabaseSync, SQLInputValue } from 'node:sqlite';
-import type { VersionTable } from '../../replication/store-medium.ts';
-import type { VersionPartition, VersionRow } from '../../replication/versions.ts';
+import type { VersionTable } from '../../replication/store/store-medium.ts';
+import type { VersionPartition, VersionRow } from '../../replication/store/versions.ts';
 
 /** The index has all columns that anti-entropy compares, so a comparison reads neither keys nor values. */
 export const versionTablesSchema = `

@@ -1,6 +1,6 @@
 import { scalar } from '../../lib/shape.ts';
-import { createGauge } from '../mode-page.ts';
-import type { ModeFields, ReplicaField, ShownReplica } from '../observer.ts';
+import { createGauge } from '../status/mode-page.ts';
+import type { ModeFields, ReplicaField, ShownReplica } from '../status/observer.ts';
 import type { CustomReplicaReport } from './observer.ts';
 
 function defineNumber(name: string, means: string): ReplicaField {

@@ -1,4 +1,4 @@
-import type { MessageNotes } from '../message-notes.ts';
+import type { MessageNotes } from '../messages/message-notes.ts';
 import type { Message } from '../protocol.ts';
 
 /** A message from one program to another. It travels as the line that the sender printed, so no number loses digits. */

@@ -12,7 +12,7 @@ import {
   type ReportedFinding,
   type SeenNode,
   type ShardReport,
-} from '../observer.ts';
+} from '../status/observer.ts';
 import type { CustomStatus, Told } from './status.ts';
 
 /** The facts about a program, as snapshots contain them. */

@@ -6,7 +6,7 @@ import {
   type NodeDifference,
   type ReportedFinding,
   type ShardReport,
-} from '../observer.ts';
+} from '../status/observer.ts';
 import type { ReplicaStatus } from '../protocol.ts';
 
 /** The part of a status that the built-in nodes and database servers both report. */

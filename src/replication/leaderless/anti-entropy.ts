@@ -3,7 +3,7 @@ import type { MessageInput } from '../protocol.ts';
 import { answerRepair } from './hash-tree.ts';
 import type { MessageOf } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
-import { addRepairCounts, noRepairCounts } from '../repair-counts.ts';
+import { addRepairCounts, noRepairCounts } from '../status/repair-counts.ts';
 import { AntiEntropyRound, type RoundOrder } from './round.ts';
 import type { LeaderlessStatus } from './status.ts';
 

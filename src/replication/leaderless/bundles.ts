@@ -1,6 +1,6 @@
-import { fewWrites } from '../message-notes.ts';
+import { fewWrites } from '../messages/message-notes.ts';
 import type { Effect, Message } from '../protocol.ts';
-import type { VersionVector } from '../version-vector.ts';
+import type { VersionVector } from '../causality/version-vector.ts';
 import { estimateSize, largeCharacters } from './large-messages.ts';
 import type { LeaderlessMessage, MessageOf, OperationId } from './message.ts';
 import type { KeyVersions } from './siblings.ts';

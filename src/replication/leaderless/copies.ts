@@ -1,7 +1,7 @@
 import type { NodeId } from '../node-id.ts';
-import { formatPosition } from '../position.ts';
-import type { Outcome } from '../request.ts';
-import { isMet } from '../levels.ts';
+import { formatPosition } from '../log/position.ts';
+import type { Outcome } from '../requests/request.ts';
+import { isMet } from '../requests/levels.ts';
 import type { MessageOf, OperationId } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
 import type { KeyVersions } from './siblings.ts';

@@ -1,10 +1,10 @@
-import { formatContext } from '../context.ts';
+import { formatContext } from '../causality/context.ts';
 import { firstLayout, nodesOfLayout, type Layout } from '../layout.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
-import { Outbox } from '../outbox.ts';
+import { Outbox } from '../messages/outbox.ts';
 import type { Boot, ModeOptions } from '../protocol.ts';
-import type { Outcome } from '../request.ts';
-import type { VersionVector } from '../version-vector.ts';
+import type { Outcome } from '../requests/request.ts';
+import type { VersionVector } from '../causality/version-vector.ts';
 import { LargeMessages } from './large-messages.ts';
 import type { Asker, LeaderlessMessage, OperationId, ReplicaIncarnation } from './message.ts';
 import { PartitionClocks } from './partition-clocks.ts';

@@ -1,8 +1,8 @@
 import { objectShape, scalar } from '../../lib/shape.ts';
-import type { Cell, ModeFields, ShownReplica } from '../observer.ts';
-import { noRepairCounts } from '../repair-counts.ts';
+import type { Cell, ModeFields, ShownReplica } from '../status/observer.ts';
+import { noRepairCounts } from '../status/repair-counts.ts';
 import type { LeaderlessReplicaReport } from './observer.ts';
-import { createGauge } from '../mode-page.ts';
+import { createGauge } from '../status/mode-page.ts';
 import { leaderlessSettings } from './settings.ts';
 
 const hintTotals = ['held', 'delivered', 'expired'];

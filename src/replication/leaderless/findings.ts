@@ -1,8 +1,8 @@
 import { someOf } from '../../lib/text.ts';
-import { quorumOf, isRegional, unmetIn } from '../levels.ts';
+import { quorumOf, isRegional, unmetIn } from '../requests/levels.ts';
 import type { NodeId } from '../node-id.ts';
-import type { ReportedFinding } from '../observer.ts';
-import { versionPartitions } from '../versions-core.ts';
+import type { ReportedFinding } from '../status/observer.ts';
+import { versionPartitions } from '../store/versions-core.ts';
 import { listSuspected } from './agreement.ts';
 import type { Ring } from './ring.ts';
 import type { LeaderlessSettings } from './settings.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../node-id.ts';
-import type { HintRow } from '../versions.ts';
+import type { HintRow } from '../store/versions.ts';
 import { batchCharacters, takeWithin } from './batch.ts';
 import type { MessageOf, OperationId } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';

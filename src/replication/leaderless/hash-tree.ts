@@ -1,7 +1,7 @@
 import { addHash, hash48, type Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
-import { partitionOfHash, partitionWidth } from '../versions-core.ts';
-import type { HashRange, VersionRow } from '../versions.ts';
+import { partitionOfHash, partitionWidth } from '../store/versions-core.ts';
+import type { HashRange, VersionRow } from '../store/versions.ts';
 import { batchCharacters, takeWithin } from './batch.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { RangeAnswer, RepairAnswer, RepairQuestion } from './message.ts';

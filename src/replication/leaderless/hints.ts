@@ -1,6 +1,6 @@
 import type { NodeId } from '../node-id.ts';
-import type { HeldHint } from '../request.ts';
-import type { HintRow } from '../versions.ts';
+import type { HeldHint } from '../requests/request.ts';
+import type { HintRow } from '../store/versions.ts';
 import type { LeaderlessCore } from './core.ts';
 import { partitionOf } from './ring.ts';
 import { joinVersions, noVersions, parseVersions, valuesOf, type KeyVersions } from './siblings.ts';

@@ -1,9 +1,9 @@
 import { addHash, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
-import { pageOf, type Pair } from '../read-answer.ts';
-import type { Result } from '../request.ts';
-import { emptyPartition } from '../versions-core.ts';
-import type { VersionPartition, VersionRow } from '../versions.ts';
+import { pageOf, type Pair } from '../store/read-answer.ts';
+import type { Result } from '../requests/request.ts';
+import { emptyPartition } from '../store/versions-core.ts';
+import type { VersionPartition, VersionRow } from '../store/versions.ts';
 import type { LeaderlessCore } from './core.ts';
 import { partitionOf } from './ring.ts';
 import {

@@ -1,4 +1,4 @@
-import { rangeOfPartition } from '../versions-core.ts';
+import { rangeOfPartition } from '../store/versions-core.ts';
 import { takeWithin } from './batch.ts';
 import type { LeaderlessParts } from './parts.ts';
 import { removedAtOnce } from './tombstones.ts';

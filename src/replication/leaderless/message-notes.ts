@@ -1,6 +1,6 @@
 import { count } from '../../lib/text.ts';
-import { diskOfActor } from '../actor.ts';
-import type { MessageClass } from '../message-class.ts';
+import { diskOfActor } from '../causality/actor.ts';
+import type { MessageClass } from '../messages/message-class.ts';
 import {
   describeKeyWrite,
   fewWrites,
@@ -8,11 +8,11 @@ import {
   type MessageMeaning,
   type MessageNote,
   type MessageNotes,
-} from '../message-notes.ts';
+} from '../messages/message-notes.ts';
 import { nodeOfDisk, type NodeId } from '../node-id.ts';
-import { formatPosition } from '../position.ts';
+import { formatPosition } from '../log/position.ts';
 import type { Message } from '../protocol.ts';
-import { positionOfDot } from '../version-vector.ts';
+import { positionOfDot } from '../causality/version-vector.ts';
 import { isBundle, unbundle, type Bundle } from './bundles.ts';
 import type { LeaderlessMessage } from './message.ts';
 import type { KeyVersions, Sibling } from './siblings.ts';

@@ -1,8 +1,8 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
-import type { Outcome, Request } from '../request.ts';
-import type { VersionVector } from '../version-vector.ts';
-import type { HashRange, PartDigest } from '../versions.ts';
+import type { Outcome, Request } from '../requests/request.ts';
+import type { VersionVector } from '../causality/version-vector.ts';
+import type { HashRange, PartDigest } from '../store/versions.ts';
 import type { PartitionClock } from './partition-clocks.ts';
 import type { KeyVersions } from './siblings.ts';
 

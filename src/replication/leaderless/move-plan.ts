@@ -1,8 +1,8 @@
 import type { ChangePhase, Layout, NodeRegions } from '../layout.ts';
 import { nodeList, type DiskId, type NodeId } from '../node-id.ts';
 import type { OperatorCommand } from '../protocol.ts';
-import { addRepairCounts, noRepairCounts, type RepairCounts } from '../repair-counts.ts';
-import { versionPartitions } from '../versions-core.ts';
+import { addRepairCounts, noRepairCounts, type RepairCounts } from '../status/repair-counts.ts';
+import { versionPartitions } from '../store/versions-core.ts';
 import { Ring } from './ring.ts';
 import type { LeaderlessSettings } from './settings.ts';
 import type { LeaderlessStatus } from './status.ts';

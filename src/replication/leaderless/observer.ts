@@ -10,7 +10,7 @@ import {
   type ShardReport,
   type NodeDifference,
   differAt,
-} from '../observer.ts';
+} from '../status/observer.ts';
 import { findUnheard, fingerprintReplicas, judgeAgreement } from './agreement.ts';
 import { listFindings, showLevel, type AnsweredReplica, type PlacedCluster } from './findings.ts';
 import { Ring } from './ring.ts';

@@ -1,7 +1,7 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, electionTimeout, wordOption } from '../shared-options.ts';
-import { levelForm, levelOf, levelsText } from '../levels.ts';
+import { durationFrom, electionTimeout, wordOption } from '../options/shared-options.ts';
+import { levelForm, levelOf, levelsText } from '../requests/levels.ts';
 import { versionRules } from './version-rules.ts';
 
 /** Parses `eu:3,us:2`; null for any other text. */

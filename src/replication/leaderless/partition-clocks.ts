@@ -1,7 +1,7 @@
-import { actorOf } from '../actor.ts';
+import { actorOf } from '../causality/actor.ts';
 import { noDisk, type DiskId } from '../node-id.ts';
-import type { Store } from '../store.ts';
-import { counterIn, joinClocks, type Dot, type VersionVector } from '../version-vector.ts';
+import type { Store } from '../store/store.ts';
+import { counterIn, joinClocks, type Dot, type VersionVector } from '../causality/version-vector.ts';
 
 /** The knowledge of a home about all keys of one partition. */
 export interface PartitionClock {

@@ -1,9 +1,9 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
-import type { RepairCounts } from '../repair-counts.ts';
-import { includesClock } from '../version-vector.ts';
-import { partitionOfHash, rangeOfPartition } from '../versions-core.ts';
-import type { HashRange } from '../versions.ts';
+import type { RepairCounts } from '../status/repair-counts.ts';
+import { includesClock } from '../causality/version-vector.ts';
+import { partitionOfHash, rangeOfPartition } from '../store/versions-core.ts';
+import type { HashRange } from '../store/versions.ts';
 import { hashRoot, summarizePartitions, takeRanges } from './hash-tree.ts';
 import type { RangeAnswer, RepairAnswer, RepairQuestion } from './message.ts';
 import type { PartitionClock } from './partition-clocks.ts';

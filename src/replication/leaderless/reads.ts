@@ -1,6 +1,6 @@
 import { nodeList, type NodeId } from '../node-id.ts';
-import { isWrite, type Outcome, type Result, type Version } from '../request.ts';
-import { describeQuorum, isMet, unmetIn, type Quorum } from '../levels.ts';
+import { isWrite, type Outcome, type Result, type Version } from '../requests/request.ts';
+import { describeQuorum, isMet, unmetIn, type Quorum } from '../requests/levels.ts';
 import type { MessageOf, OperationId } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
 import {
@@ -16,7 +16,7 @@ import {
 import { StandIns } from './stand-ins.ts';
 import type { Task } from './task.ts';
 import { Waiting } from './waiting.ts';
-import { joinClocks, positionOfDot } from '../version-vector.ts';
+import { joinClocks, positionOfDot } from '../causality/version-vector.ts';
 import type { LeaderlessCore } from './core.ts';
 
 /** The versions at each home that has answered. */

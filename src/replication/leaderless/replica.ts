@@ -1,6 +1,6 @@
 import { unreachable } from '../../lib/assert.ts';
 import type { Layout } from '../layout.ts';
-import { zeroPosition } from '../position.ts';
+import { zeroPosition } from '../log/position.ts';
 import type {
   Boot,
   Effect,
@@ -10,7 +10,7 @@ import type {
   OperatorCommand,
   Replica,
 } from '../protocol.ts';
-import { isWrite, type Outcome, type Request, type Result } from '../request.ts';
+import { isWrite, type Outcome, type Request, type Result } from '../requests/request.ts';
 import { AntiEntropy } from './anti-entropy.ts';
 import { bundleMessages, unbundle } from './bundles.ts';
 import { WriteCopies } from './copies.ts';

@@ -1,7 +1,7 @@
 import { hash48 } from '../../lib/hash.ts';
 import { nodesOfLayout, type Layout } from '../layout.ts';
 import { compareNodes, type NodeId } from '../node-id.ts';
-import { partitionOfHash } from '../versions-core.ts';
+import { partitionOfHash } from '../store/versions-core.ts';
 import type { LeaderlessSettings } from './settings.ts';
 
 /** From 0 to 255: the top 8 bits of the key's hash. */

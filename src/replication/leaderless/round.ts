@@ -4,7 +4,7 @@ import type { MessageInput, OperatorCommand } from '../protocol.ts';
 import type { MessageOf, RepairAnswer } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
 import { Pull, type RepairSteps } from './pull.ts';
-import { addRepairCounts, noRepairCounts, type RepairCounts } from '../repair-counts.ts';
+import { addRepairCounts, noRepairCounts, type RepairCounts } from '../status/repair-counts.ts';
 import type { RepairRound } from './status.ts';
 import { collectCovered, removedAtOnce } from './tombstones.ts';
 import { repeatMs } from './waiting.ts';

@@ -3,7 +3,7 @@ import type { NodeRegions } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
 import type { ModeOptions } from '../protocol.ts';
 import { majorityOf } from '../quorum.ts';
-import { isRegional, levelOf } from '../levels.ts';
+import { isRegional, levelOf } from '../requests/levels.ts';
 import { leaderlessOptions, parseRegionCounts } from './options.ts';
 import type { VersionRule } from './siblings.ts';
 import { versionRules } from './version-rules.ts';

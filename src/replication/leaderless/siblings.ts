@@ -1,4 +1,4 @@
-import { zeroPosition, type Position } from '../position.ts';
+import { zeroPosition, type Position } from '../log/position.ts';
 import {
   covers,
   includesClock,
@@ -6,7 +6,7 @@ import {
   positionOfDot,
   type Dot,
   type VersionVector,
-} from '../version-vector.ts';
+} from '../causality/version-vector.ts';
 import type { versionRules } from './version-rules.ts';
 
 /** One version of a key. */

@@ -1,5 +1,5 @@
 import type { NodeId } from '../node-id.ts';
-import type { StandIn } from '../request.ts';
+import type { StandIn } from '../requests/request.ts';
 import type { LeaderlessParts } from './parts.ts';
 import type { Task } from './task.ts';
 

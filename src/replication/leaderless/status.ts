@@ -1,5 +1,5 @@
 import type { NodeId } from '../node-id.ts';
-import type { RepairCounts } from '../repair-counts.ts';
+import type { RepairCounts } from '../status/repair-counts.ts';
 import type { SharingStatus } from './agreement.ts';
 
 /** The counts begin when the replica starts. `created` is the sum of all others. */

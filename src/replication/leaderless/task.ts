@@ -1,9 +1,9 @@
-import { parseContext } from '../context.ts';
-import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from '../levels.ts';
+import { parseContext } from '../causality/context.ts';
+import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from '../requests/levels.ts';
 import { nodeList, type NodeId } from '../node-id.ts';
-import { isWrite, type Op, type Outcome, type Request } from '../request.ts';
-import type { VersionVector } from '../version-vector.ts';
-import { planWrite } from '../write-plan.ts';
+import { isWrite, type Op, type Outcome, type Request } from '../requests/request.ts';
+import type { VersionVector } from '../causality/version-vector.ts';
+import { planWrite } from '../store/write-plan.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { Asker } from './message.ts';
 import { whyNotRegional, type LeaderlessSettings } from './settings.ts';

@@ -1,4 +1,4 @@
-import { includesClock, joinClocks, type VersionVector } from '../version-vector.ts';
+import { includesClock, joinClocks, type VersionVector } from '../causality/version-vector.ts';
 import type { LeaderlessParts } from './parts.ts';
 import { parseVersions } from './siblings.ts';
 

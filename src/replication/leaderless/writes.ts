@@ -1,9 +1,9 @@
 import { exceedsJsonBytes } from '../../lib/text.ts';
-import { describeQuorum, isRegional, unmetIn } from '../levels.ts';
-import { maxEntryBytes, maxSiblings } from '../limits.ts';
+import { describeQuorum, isRegional, unmetIn } from '../requests/levels.ts';
+import { maxEntryBytes, maxSiblings } from '../requests/limits.ts';
 import { nodeList } from '../node-id.ts';
-import { zeroPosition } from '../position.ts';
-import type { Result } from '../request.ts';
+import { zeroPosition } from '../log/position.ts';
+import type { Result } from '../requests/request.ts';
 import {
   counterIn,
   formatDot,
@@ -13,7 +13,7 @@ import {
   positionOfDot,
   type Dot,
   type VersionVector,
-} from '../version-vector.ts';
+} from '../causality/version-vector.ts';
 import type { MadeWrite, WriteCopies } from './copies.ts';
 import type { LeaderlessParts } from './parts.ts';
 import type { FirstRead } from './reads.ts';

@@ -1,5 +1,5 @@
 import { count } from '../../lib/text.ts';
-import type { MessageClass } from '../message-class.ts';
+import type { MessageClass } from '../messages/message-class.ts';
 import {
   describeCarried,
   fewWrites,
@@ -8,12 +8,12 @@ import {
   type MessageNote,
   type MessageNotes,
   type WriteMark,
-} from '../message-notes.ts';
+} from '../messages/message-notes.ts';
 import type { NodeId } from '../node-id.ts';
-import { formatPosition } from '../position.ts';
+import { formatPosition } from '../log/position.ts';
 import type { Message } from '../protocol.ts';
 import { markInLog, singleLeaderNotes } from '../single-leader/message-notes.ts';
-import { positionOfDot } from '../version-vector.ts';
+import { positionOfDot } from '../causality/version-vector.ts';
 import { changesIn, type Change } from './data/change.ts';
 import { isForLeader } from './message.ts';
 

@@ -1,7 +1,7 @@
-import type { ActorId } from '../actor.ts';
+import type { ActorId } from '../causality/actor.ts';
 import type { Message } from '../protocol.ts';
-import type { Pair } from '../read-answer.ts';
-import type { VersionVector } from '../version-vector.ts';
+import type { Pair } from '../store/read-answer.ts';
+import type { VersionVector } from '../causality/version-vector.ts';
 import type { Change } from './data/change.ts';
 
 /** M2. Each leader sends it regularly to the nodes of all other regions, and after it has applied changes. */

@@ -1,5 +1,5 @@
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, electionTimeout, fixedWordOption, wordOption } from '../shared-options.ts';
+import { durationFrom, electionTimeout, fixedWordOption, wordOption } from '../options/shared-options.ts';
 import { snapshotOptions } from '../single-leader/snapshot-options.ts';
 import { conflictPolicies } from './data/policies.ts';
 import { parseHomes } from './homes.ts';

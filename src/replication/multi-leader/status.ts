@@ -1,6 +1,6 @@
 import type { NodeId } from '../node-id.ts';
 import type { SingleLeaderStatus } from '../single-leader/status.ts';
-import type { VersionVector } from '../version-vector.ts';
+import type { VersionVector } from '../causality/version-vector.ts';
 import type { RegionTotals } from './data/rows.ts';
 
 /** The traffic of a leader since its replica started. */

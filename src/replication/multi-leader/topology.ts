@@ -1,4 +1,4 @@
-import { nodeOfActor, type ActorId } from '../actor.ts';
+import { nodeOfActor, type ActorId } from '../causality/actor.ts';
 import type { Layout, NodeRegions } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
 

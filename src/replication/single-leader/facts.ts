@@ -1,5 +1,5 @@
 import type { ReplicaFacts } from '../mode.ts';
-import { formatEpoch, formatPosition } from '../position.ts';
+import { formatEpoch, formatPosition } from '../log/position.ts';
 import type { SingleLeaderStatus } from './status.ts';
 
 /**

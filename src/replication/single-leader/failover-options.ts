@@ -1,5 +1,5 @@
 import type { OptionSpec } from '../mode.ts';
-import { electionTimeout, wordOption } from '../shared-options.ts';
+import { electionTimeout, wordOption } from '../options/shared-options.ts';
 
 export const failoverKinds = ['manual', 'naive', 'quorum'] as const;
 

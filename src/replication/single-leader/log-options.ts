@@ -1,8 +1,8 @@
-import { defaultPageSize, logKinds, parsePublication, readLogFormat } from '../log-kinds.ts';
+import { defaultPageSize, logKinds, parsePublication, readLogFormat } from '../log/log-kinds.ts';
 import type { OptionSpec } from '../mode.ts';
 import { isNodeId } from '../node-id.ts';
 import type { ModeOptions } from '../protocol.ts';
-import { fixedWordOption, sqlTimeLimit } from '../shared-options.ts';
+import { fixedWordOption, sqlTimeLimit } from '../options/shared-options.ts';
 
 const pageSizes = Array.from({ length: 8 }, (_, power) => String(512 << power));
 

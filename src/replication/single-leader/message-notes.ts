@@ -1,5 +1,5 @@
-import type { Entry } from '../entry.ts';
-import type { MessageClass } from '../message-class.ts';
+import type { Entry } from '../log/entry.ts';
+import type { MessageClass } from '../messages/message-class.ts';
 import {
   describeCarried,
   fewWrites,
@@ -8,10 +8,10 @@ import {
   type MessageNote,
   type MessageNotes,
   type WriteMark,
-} from '../message-notes.ts';
-import { formatEpoch, sameEpoch, type Epoch, type Position } from '../position.ts';
+} from '../messages/message-notes.ts';
+import { formatEpoch, sameEpoch, type Epoch, type Position } from '../log/position.ts';
 import type { Message } from '../protocol.ts';
-import { asKeyChange } from '../rows.ts';
+import { asKeyChange } from '../store/rows.ts';
 import type { SingleLeaderMessage } from './message.ts';
 
 /** Consecutive entries of one epoch. A run of one entry may have its key and value. */

@@ -1,7 +1,7 @@
 import type { Hash48 } from '../../lib/hash.ts';
-import type { Entry } from '../entry.ts';
-import type { Epoch, EpochStart, Position } from '../position.ts';
-import type { SnapshotChunk, SnapshotHeader } from '../snapshots.ts';
+import type { Entry } from '../log/entry.ts';
+import type { Epoch, EpochStart, Position } from '../log/position.ts';
+import type { SnapshotChunk, SnapshotHeader } from '../store/snapshots.ts';
 import type { FailoverSettings } from './failover-options.ts';
 
 /**

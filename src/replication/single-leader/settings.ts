@@ -3,7 +3,7 @@ import { exactSize, parseSize } from '../../lib/size.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { NodeId } from '../node-id.ts';
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, oneWordOf } from '../shared-options.ts';
+import { durationFrom, oneWordOf } from '../options/shared-options.ts';
 import type { ModeOptions } from '../protocol.ts';
 import { failoverOptions, type FailoverSettings } from './failover-options.ts';
 import { findLogContradiction, logOptions } from './log-options.ts';

@@ -1,6 +1,6 @@
 import { parseSize } from '../../lib/size.ts';
 import type { OptionSpec } from '../mode.ts';
-import { oneWordOf } from '../shared-options.ts';
+import { oneWordOf } from '../options/shared-options.ts';
 
 export interface SnapshotSettings {
   readonly snapshot: 'online' | 'locking';

@@ -1,9 +1,9 @@
 import type { Hash48 } from '../../lib/hash.ts';
-import type { DiscardedRun } from '../discarded.ts';
+import type { DiscardedRun } from '../log/discarded.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
-import type { Epoch, EpochStart, Position } from '../position.ts';
+import type { Epoch, EpochStart, Position } from '../log/position.ts';
 import type { ReplicaStatus } from '../protocol.ts';
-import type { Digest } from '../store.ts';
+import type { Digest } from '../store/store.ts';
 import type { FailoverSettings } from './failover-options.ts';
 import type { Membership } from './membership.ts';
 

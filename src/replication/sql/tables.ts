@@ -1,7 +1,7 @@
 import { hash48, type Hash48 } from '../../lib/hash.ts';
-import type { ColumnValue, EntryBody, Row, RowChange } from '../entry.ts';
-import type { RefusedCode } from '../request.ts';
-import { rowHash } from '../rows.ts';
+import type { ColumnValue, EntryBody, Row, RowChange } from '../log/entry.ts';
+import type { RefusedCode } from '../requests/request.ts';
+import { rowHash } from '../store/rows.ts';
 
 /** One transaction. Each `?` in the text takes the next of `params`. */
 export interface SqlText {

@@ -1,4 +1,4 @@
-import type { ColumnValue, Row } from '../entry.ts';
+import type { ColumnValue, Row } from '../log/entry.ts';
 
 /** Whether a value from a client has one of the forms of `ColumnValue`. */
 export function isColumnValue(value: unknown): value is ColumnValue {

@@ -1,7 +1,7 @@
 import type { LogRecord, Operation } from '../history/operation.ts';
-import { parsePosition, type Position } from '../../replication/position.ts';
-import { survivalOf, type LogHistory, type Survival } from '../../replication/survival.ts';
-import { parseShards } from '../../replication/token.ts';
+import { parsePosition, type Position } from '../../replication/log/position.ts';
+import { survivalOf, type LogHistory, type Survival } from '../../replication/log/survival.ts';
+import { parseShards } from '../../replication/log/token.ts';
 import type { Subject } from './subject.ts';
 
 /** Decides by log positions whether acknowledged writes were kept, even if their keys were written again later. */

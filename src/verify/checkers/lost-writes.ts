@@ -1,4 +1,4 @@
-import type { Survival } from '../../replication/survival.ts';
+import type { Survival } from '../../replication/log/survival.ts';
 import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
 import { nameAlike, unknown, violated, type Checker, type Finding } from './checker.ts';

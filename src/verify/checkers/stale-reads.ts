@@ -4,7 +4,7 @@
  * the way in which its client could notice that.
  */
 import { findBoundary } from '../../lib/sorted.ts';
-import { parsePosition, sameEpoch } from '../../replication/position.ts';
+import { parsePosition, sameEpoch } from '../../replication/log/position.ts';
 import { precedes, type History, type Operation } from '../history/operation.ts';
 import { formatValue, isList, valuesIn } from '../history/value.ts';
 import type { OutOfTime } from './checker.ts';

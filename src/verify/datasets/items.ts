@@ -2,7 +2,7 @@ import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { dropCommon, pickEach } from '../../lib/paged.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { DataFields, DataKey, DataTable, Dataset } from '../../model/dataset.ts';
-import type { ColumnValue } from '../../replication/entry.ts';
+import type { ColumnValue } from '../../replication/log/entry.ts';
 import { parseJson } from '../../lib/parse-json.ts';
 
 /** The unit of a comparison: a row of a table, a string or a hash, or a member of a list, a set or a stream. */

@@ -1,7 +1,7 @@
 import { unreachable } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { lanes } from '../../replication/message-class.ts';
+import { lanes } from '../../replication/messages/message-class.ts';
 import { clientEndpoint, type LinkEndpoint } from '../../model/link-endpoint.ts';
 import type { FaultParams, ParamsOf, NodeFaultParams } from '../../faults/fault.ts';
 import { isChaosKind, type ChaosKind } from './chaos-kinds.ts';

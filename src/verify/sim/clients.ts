@@ -4,7 +4,7 @@ import type { Flow } from '../../faults/fault.ts';
 import { drawOutcome, latenessMs } from '../../faults/shape.ts';
 import type { Rng } from '../../lib/rng.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Outcome, Request } from '../../replication/request.ts';
+import type { Outcome, Request } from '../../replication/requests/request.ts';
 import { drawMs, type Range } from './scheduler.ts';
 import type { TrialClient, TrialOperation, TrialRun } from './trial.ts';
 import type { World } from './world.ts';

@@ -1,4 +1,4 @@
-import { messageClasses } from '../../replication/message-class.ts';
+import { messageClasses } from '../../replication/messages/message-class.ts';
 import type { Message } from '../../replication/protocol.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { TrafficShaper } from '../../faults/traffic-shaper.ts';
-import type { Lane } from '../../replication/message-class.ts';
+import type { Lane } from '../../replication/messages/message-class.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 

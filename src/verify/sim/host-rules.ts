@@ -1,5 +1,5 @@
 import type { NodeId } from '../../replication/node-id.ts';
-import type { RequestId } from '../../replication/request.ts';
+import type { RequestId } from '../../replication/requests/request.ts';
 import { must } from './must.ts';
 import type { SimNode } from './node.ts';
 import type { Turn } from './turn.ts';

@@ -1,7 +1,7 @@
-import type { Lane } from '../../replication/message-class.ts';
+import type { Lane } from '../../replication/messages/message-class.ts';
 import type { Input } from '../../replication/protocol.ts';
 import { replacedBy } from './coalesce.ts';
-import type { RequestId } from '../../replication/request.ts';
+import type { RequestId } from '../../replication/requests/request.ts';
 
 type Timeless<T> = T extends unknown ? Omit<T, 'now' | 'wall'> : never;
 export type Arrival = Timeless<Input>;

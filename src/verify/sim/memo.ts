@@ -1,5 +1,5 @@
 import type { Hash48 } from '../../lib/hash.ts';
-import { rowHash } from '../../replication/rows.ts';
+import { rowHash } from '../../replication/store/rows.ts';
 
 /** For shorter values, a look-up takes as long as the hash. */
 const longChars = 200;

@@ -1,8 +1,8 @@
 import { assert } from '../../lib/assert.ts';
 import { compareText } from '../../lib/text.ts';
-import { dedupeWindow } from '../../replication/limits.ts';
-import type { RememberedWrite } from '../../replication/snapshots.ts';
-import type { CopyTables } from '../../replication/store-medium.ts';
+import { dedupeWindow } from '../../replication/requests/limits.ts';
+import type { RememberedWrite } from '../../replication/store/snapshots.ts';
+import type { CopyTables } from '../../replication/store/store-medium.ts';
 import type { Journal } from './memory-journal.ts';
 import {
   configUpTo,

@@ -1,5 +1,5 @@
 import { assert } from '../../lib/assert.ts';
-import type { TurnState } from '../../replication/store-medium.ts';
+import type { TurnState } from '../../replication/store/store-medium.ts';
 
 /** A host reports an error only by its message, so these messages serve as the codes of the injected errors. */
 export const injectedFailures = {

@@ -1,8 +1,8 @@
-import type { DiscardedEntry } from '../../replication/discarded.ts';
+import type { DiscardedEntry } from '../../replication/log/discarded.ts';
 import type { DiskId } from '../../replication/node-id.ts';
-import { localEpochsOf, noEpochs, type KeptEpochs } from '../../replication/local-core.ts';
-import { comparePositions, type Epoch } from '../../replication/position.ts';
-import type { Local } from '../../replication/store.ts';
+import { localEpochsOf, noEpochs, type KeptEpochs } from '../../replication/store/local-core.ts';
+import { comparePositions, type Epoch } from '../../replication/log/position.ts';
+import type { Local } from '../../replication/store/store.ts';
 import type { Journal } from './memory-journal.ts';
 import type { Copied } from './memory-tables.ts';
 

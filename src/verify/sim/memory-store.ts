@@ -1,9 +1,9 @@
 import { assert } from '../../lib/assert.ts';
 import type { DiskId } from '../../replication/node-id.ts';
-import type { Epoch } from '../../replication/position.ts';
-import type { TurnLog } from '../../replication/log-core.ts';
-import { newTurn, type TurnState } from '../../replication/store-medium.ts';
-import type { HostStore } from '../../replication/store.ts';
+import type { Epoch } from '../../replication/log/position.ts';
+import type { TurnLog } from '../../replication/store/log-core.ts';
+import { newTurn, type TurnState } from '../../replication/store/store-medium.ts';
+import type { HostStore } from '../../replication/store/store.ts';
 import { memoryData, type DataCopy, type SimulatedLogKind } from './memory-data.ts';
 import { journalOf, type Journal, injectedFailures } from './memory-journal.ts';
 import { memoryNode, type NodeCopy } from './memory-node.ts';

@@ -1,13 +1,13 @@
 import { assert } from '../../lib/assert.ts';
 import { addHash, subtractHash } from '../../lib/hash.ts';
 import { compareText } from '../../lib/text.ts';
-import { zeroChain, type Entry, type Sealed } from '../../replication/entry.ts';
-import { dedupeWindow } from '../../replication/limits.ts';
-import { zeroPosition } from '../../replication/position.ts';
-import type { Pair } from '../../replication/read-answer.ts';
-import type { Result } from '../../replication/request.ts';
-import { asKeyChange, growth, keyChange } from '../../replication/rows.ts';
-import type { DedupeTable, Head, KvTable, LogTable } from '../../replication/store-medium.ts';
+import { zeroChain, type Entry, type Sealed } from '../../replication/log/entry.ts';
+import { dedupeWindow } from '../../replication/requests/limits.ts';
+import { zeroPosition } from '../../replication/log/position.ts';
+import type { Pair } from '../../replication/store/read-answer.ts';
+import type { Result } from '../../replication/requests/request.ts';
+import { asKeyChange, growth, keyChange } from '../../replication/store/rows.ts';
+import type { DedupeTable, Head, KvTable, LogTable } from '../../replication/store/store-medium.ts';
 import { cachedPairHash } from './memo.ts';
 import type { Journal } from './memory-journal.ts';
 

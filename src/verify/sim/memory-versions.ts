@@ -1,14 +1,14 @@
 import { addHash } from '../../lib/hash.ts';
 import { compareText } from '../../lib/text.ts';
-import type { RowHashes, VersionTable } from '../../replication/store-medium.ts';
-import { emptyPartition } from '../../replication/versions-core.ts';
+import type { RowHashes, VersionTable } from '../../replication/store/store-medium.ts';
+import { emptyPartition } from '../../replication/store/versions-core.ts';
 import type {
   HashRange,
   HintRow,
   HintTable,
   VersionPartition,
   VersionRow,
-} from '../../replication/versions.ts';
+} from '../../replication/store/versions.ts';
 import type { Journal } from './memory-journal.ts';
 import type { Copied } from './memory-tables.ts';
 

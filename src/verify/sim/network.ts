@@ -1,7 +1,7 @@
 import type { Rng } from '../../lib/rng.ts';
 import type { Flow } from '../../faults/fault.ts';
 import type { Judgement } from '../../faults/faults.ts';
-import type { Lane } from '../../replication/message-class.ts';
+import type { Lane } from '../../replication/messages/message-class.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 import { BadLinks } from './bad-links.ts';

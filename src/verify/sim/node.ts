@@ -2,10 +2,10 @@ import { sameConditions, type NodeConditions } from '../../faults/conditions.ts'
 import type { ConditionHits } from '../../faults/machine.ts';
 import { assert } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
-import type { Lane } from '../../replication/message-class.ts';
+import type { Lane } from '../../replication/messages/message-class.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Effect, Input, OperatorCommand, Replica, ReplicaStatus } from '../../replication/protocol.ts';
-import type { Request, RequestId } from '../../replication/request.ts';
+import type { Request, RequestId } from '../../replication/requests/request.ts';
 import { TurnHost, type Clock } from '../../replication/turn.ts';
 import type { MemoryStore } from './memory-store.ts';
 import { SimDisk } from './disk.ts';

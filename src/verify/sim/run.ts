@@ -1,6 +1,6 @@
 import { InvariantError } from '../../lib/assert.ts';
 import { formatHash } from '../../lib/hash.ts';
-import type { Outcome } from '../../replication/request.ts';
+import type { Outcome } from '../../replication/requests/request.ts';
 import { Chaos } from './chaos.ts';
 import { Clients } from './clients.ts';
 import { HostRules } from './host-rules.ts';

@@ -2,7 +2,7 @@ import { InvariantError } from '../../lib/assert.ts';
 import type { FaultParams } from '../../faults/fault.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions, OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
-import type { Outcome, Request } from '../../replication/request.ts';
+import type { Outcome, Request } from '../../replication/requests/request.ts';
 import { Dialogue } from './dialogue.ts';
 import { HostRules } from './host-rules.ts';
 import { createMemoryStore } from './memory-store.ts';

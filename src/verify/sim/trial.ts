@@ -2,7 +2,7 @@ import type { Rng } from '../../lib/rng.ts';
 import type { RunnableMode } from '../../replication/mode.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ReplicaStatus } from '../../replication/protocol.ts';
-import type { Outcome, Request } from '../../replication/request.ts';
+import type { Outcome, Request } from '../../replication/requests/request.ts';
 import type { Operator } from './operator.ts';
 import type { SimOptions } from './options.ts';
 import type { SimWords } from './words.ts';

@@ -1,8 +1,8 @@
 import type { Rng } from '../../lib/rng.ts';
-import type { Accepted } from '../../replication/accepted.ts';
+import type { Accepted } from '../../replication/requests/accepted.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Effect, Input, Replica, ReplicaStatus } from '../../replication/protocol.ts';
-import type { Outcome, RequestId } from '../../replication/request.ts';
+import type { Outcome, RequestId } from '../../replication/requests/request.ts';
 import type { MemoryStore } from './memory-store.ts';
 import type { Sender } from './connection.ts';
 import type { SimNode } from './node.ts';

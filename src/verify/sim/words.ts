@@ -1,6 +1,6 @@
 import type { Effect, Input, Message, OperatorCommand } from '../../replication/protocol.ts';
 import type { TraceEvent } from '../../replication/events/event.ts';
-import type { Op, Outcome } from '../../replication/request.ts';
+import type { Op, Outcome } from '../../replication/requests/request.ts';
 
 /**
  * Messages and events in words, for scenarios and for the last lines before a failure. A mode overrides what it can say

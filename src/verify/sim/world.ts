@@ -8,7 +8,7 @@ import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { simulatedLogKindOf, type SimulatedLogKind } from './memory-data.ts';
 import type { RunnableMode } from '../../replication/mode.ts';
 import type { Effect, OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
-import type { Outcome, RequestId } from '../../replication/request.ts';
+import type { Outcome, RequestId } from '../../replication/requests/request.ts';
 import type { Sender } from './connection.ts';
 import { Network } from './network.ts';
 import type { CommitFailure, MemoryStore } from './memory-store.ts';

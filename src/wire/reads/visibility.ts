@@ -1,5 +1,5 @@
 /** Each protocol has its own way to say which transactions a server has. */
-import { parseGtidSet, type GtidSet } from '../../lib/gtid-set.ts';
+import { parseGtidSet, type GtidSet } from '../../replication/log/gtid-set.ts';
 
 /** The transactions that a server had at one moment. */
 export type ReplayPoint = PgSnapshot | { readonly gtids: GtidSet };

@@ -7,8 +7,8 @@ import { effectText, hitText } from '../../../src/app/commands/shared/fault-text
 import { plain } from '../../../src/lib/style.ts';
 import { table } from '../../../src/app/commands/shared/table.ts';
 import type { ClusterDiff } from '../../../src/cluster/client/diff-cluster.ts';
-import type { EntryBody, Entry } from '../../../src/replication/entry.ts';
-import { keyChange } from '../../../src/replication/rows.ts';
+import type { EntryBody, Entry } from '../../../src/replication/log/entry.ts';
+import { keyChange } from '../../../src/replication/store/rows.ts';
 
 const position = (index: number) => ({ epoch: { number: 1, disk: 1 }, index });
 const entry = (body: EntryBody, over: Partial<Entry> = {}): Entry => ({

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { buildTimeline } from '../../../src/app/report/timeline.ts';
 import type { RecordedMessage, Recording } from '../../../src/cluster/recording/recording.ts';
 import { leaderlessNotes } from '../../../src/replication/leaderless/message-notes.ts';
-import { parseEpoch } from '../../../src/replication/position.ts';
+import { parseEpoch } from '../../../src/replication/log/position.ts';
 import { checkHistory } from '../../../src/verify/checkers/check-report.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { compareVersions } from '../../../src/modes/leaderless/client/compare-versions.ts';
-import { noRepairCounts } from '../../../src/replication/repair-counts.ts';
+import { noRepairCounts } from '../../../src/replication/status/repair-counts.ts';
 import { buildSnapshot } from '../../../src/cluster/supervisor/status/snapshot.ts';
 import { plainPainter } from '../../../src/app/tui/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';

@@ -7,8 +7,8 @@ import { listTableCells } from '../../../src/app/observe/table-rows.ts';
 import { lineText } from '../../../src/app/tui/line.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
 import { observationOf, operationsOf } from '../observe/seen.ts';
-import { dotOfPosition } from '../../../src/replication/version-vector.ts';
-import { parsePosition } from '../../../src/replication/position.ts';
+import { dotOfPosition } from '../../../src/replication/causality/version-vector.ts';
+import { parsePosition } from '../../../src/replication/log/position.ts';
 import { behind, halved, healthy, noLeader, twoLeaders } from './story.ts';
 
 const draw = (seen: Observation, columns = 80, rows = 19, more = {}) =>

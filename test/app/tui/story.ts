@@ -2,7 +2,7 @@ import type { ClusterEvent } from '../../../src/model/event.ts';
 import type { NodeObservation } from '../../../src/cluster/supervisor/status/snapshot.ts';
 import type { FaultView, LinkView, Snapshot } from '../../../src/model/snapshot.ts';
 import { linksOf } from '../../../src/model/link-endpoint.ts';
-import { parsePosition } from '../../../src/replication/position.ts';
+import { parsePosition } from '../../../src/replication/log/position.ts';
 import type { ViewName } from '../../../src/app/commands/status/watch.ts';
 import { plainPainter, type Painter } from '../../../src/app/tui/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';

@@ -6,8 +6,8 @@ import { LiveMotion } from '../../../src/app/tui/live-motion.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
 import { connectivityOf } from '../../../src/faults/connectivity.ts';
 import { observationOf } from '../observe/seen.ts';
-import { parsePosition } from '../../../src/replication/position.ts';
-import { positionView } from '../../../src/replication/position-view.ts';
+import { parsePosition } from '../../../src/replication/log/position.ts';
+import { positionView } from '../../../src/replication/log/position-view.ts';
 import { createLeaderPicture } from '../../../src/replication/single-leader/observer/picture.ts';
 import { healthy } from './story.ts';
 

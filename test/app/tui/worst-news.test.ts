@@ -7,7 +7,7 @@ import { listLossNotes } from '../../../src/replication/single-leader/observer/l
 import { ServerObserver } from '../../../src/replication/single-leader/servers/observer.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import { at, node, ofSecond, sample, silent } from '../../cluster/client/sample.ts';
-import type { HealthNote } from '../../../src/replication/observer.ts';
+import type { HealthNote } from '../../../src/replication/status/observer.ts';
 import { addTopics } from '../../../src/cluster/recording/old-findings.ts';
 import { halved, noLeader, twoLeaders } from './story.ts';
 

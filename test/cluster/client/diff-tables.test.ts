@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { diffTables } from '../../../src/cluster/client/diff-tables.ts';
-import type { Row } from '../../../src/replication/entry.ts';
+import type { Row } from '../../../src/replication/log/entry.ts';
 
 function oneTable(key: readonly string[], rows: readonly Row[]) {
   return { tables: [{ name: 't', columns: Object.keys(rows[0]!), key, rows }], objects: [] };

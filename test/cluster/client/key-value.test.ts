@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { KeyValueClient } from '../../../src/cluster/client/key-value.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Outcome } from '../../../src/replication/request.ts';
+import type { Outcome } from '../../../src/replication/requests/request.ts';
 import { lonelyLeader, okOf, scriptedNode } from '../../node/process/scripted-node.ts';
 import { until } from '../../support/until.ts';
 import { clusterAt } from './cluster-at.ts';

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { Session } from '../../../src/cluster/client/session.ts';
-import type { NodeState } from '../../../src/replication/observer.ts';
+import type { NodeState } from '../../../src/replication/status/observer.ts';
 import { okOf, scriptedNode } from '../../node/process/scripted-node.ts';
 import { kindOf } from '../../support/kinds.ts';
 import { clusterAt } from './cluster-at.ts';

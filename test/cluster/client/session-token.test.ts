@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { afterAnswer, type SeenPositions } from '../../../src/cluster/client/session/token.ts';
-import { parsePosition, type Position } from '../../../src/replication/position.ts';
+import { parsePosition, type Position } from '../../../src/replication/log/position.ts';
 
 const at = (text: string): Position => parsePosition(text)!;
 const seen = (...wrote: readonly string[]): SeenPositions => ({ wrote: { '0': wrote.map(at) }, read: {} });

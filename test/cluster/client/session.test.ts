@@ -5,8 +5,8 @@ import type { Guarantee } from '../../../src/cluster/client/session/guarantees.t
 import { parseReadPolicy } from '../../../src/cluster/client/session/read-policy.ts';
 import { tokenOf, type SeenPositions } from '../../../src/cluster/client/session/token.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { formatPosition, parsePosition, type Position } from '../../../src/replication/position.ts';
-import type { Outcome, Request } from '../../../src/replication/request.ts';
+import { formatPosition, parsePosition, type Position } from '../../../src/replication/log/position.ts';
+import type { Outcome, Request } from '../../../src/replication/requests/request.ts';
 import { okOf, scriptedNode, type Asked } from '../../node/process/scripted-node.ts';
 import { clusterAt } from './cluster-at.ts';
 

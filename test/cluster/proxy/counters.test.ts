@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { linkName, linksOf } from '../../../src/model/link-endpoint.ts';
 import { createRng } from '../../../src/lib/rng.ts';
-import { messageClasses, type MessageClass } from '../../../src/replication/message-class.ts';
+import { messageClasses, type MessageClass } from '../../../src/replication/messages/message-class.ts';
 import { FrameScanner } from '../../../src/cluster/proxy/frame-scanner.ts';
 import { until } from '../../support/until.ts';
 import { faultsOf, frame, startNet } from './support.ts';

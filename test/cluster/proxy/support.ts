@@ -6,7 +6,7 @@ import type { ActiveFault, FaultKindName } from '../../../src/faults/fault.ts';
 import { parseFault } from '../../../src/faults/faults.ts';
 import { frameHeaderBytes, frameVersion } from '../../../src/node/process/frame.ts';
 import type { NodeId } from '../../../src/replication/node-id.ts';
-import { messageClasses, type MessageClass } from '../../../src/replication/message-class.ts';
+import { messageClasses, type MessageClass } from '../../../src/replication/messages/message-class.ts';
 import { type Proxy, startProxy } from '../../../src/cluster/proxy/host.ts';
 import { until } from '../../support/until.ts';
 

@@ -5,7 +5,7 @@ import { maxWaiting, TrafficFollower } from '../../../src/cluster/recording/foll
 import { findAnswerMs } from '../../../src/cluster/recording/traffic.ts';
 import { createAxisClock, readMachineMs } from '../../../src/node/process/recording/axis.ts';
 import { MessageRecorder } from '../../../src/node/process/recording/message-recorder.ts';
-import type { MessageNotes } from '../../../src/replication/message-notes.ts';
+import type { MessageNotes } from '../../../src/replication/messages/message-notes.ts';
 import { tempDir } from '../../support/until.ts';
 
 const notes: MessageNotes = {

@@ -3,7 +3,7 @@ import { createAbsenceCheck, listNewIncarnations } from '../../../src/cluster/re
 import { OperationLinker } from '../../../src/cluster/recording/link-operations.ts';
 import type { RecordedHistory } from '../../../src/cluster/recording/recording.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
-import type { MessageNote } from '../../../src/replication/message-notes.ts';
+import type { MessageNote } from '../../../src/replication/messages/message-notes.ts';
 import { singleLeaderNotes } from '../../../src/replication/single-leader/message-notes.ts';
 
 /** `10 started n1` is an event at 10 ms. */

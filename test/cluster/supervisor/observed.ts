@@ -4,7 +4,7 @@ import type { NodeObservation, Observations } from '../../../src/cluster/supervi
 import { seenNode } from '../../../src/cluster/supervisor/status/status.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import { findMode } from '../../../src/replication/modes.ts';
-import type { ProbeAnswer } from '../../../src/replication/observer.ts';
+import type { ProbeAnswer } from '../../../src/replication/status/observer.ts';
 import type { ModeOptions, ReplicaStatus } from '../../../src/replication/protocol.ts';
 
 function reportOf(id: NodeId, replicas: readonly ReplicaStatus[]): NodeReport {

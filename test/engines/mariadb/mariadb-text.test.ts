@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { containsGtid, cutGtidState, formatGtids, parseGtids } from '../../../src/engines/mariadb/gtid.ts';
 import { splitMysqlStatements } from '../../../src/engines/mysql-family/sql-text.ts';
-import type { ColumnValue } from '../../../src/replication/entry.ts';
+import type { ColumnValue } from '../../../src/replication/log/entry.ts';
 
 function split(sql: string, ...params: readonly ColumnValue[]): readonly string[] | string {
   const statements = splitMysqlStatements(sql, params);

@@ -6,7 +6,12 @@ import {
   findLogEnd,
   listAncestors,
 } from '../../../src/engines/mysql/lineage.ts';
-import { countGtids, formatGtidSet, parseGtidSet, subtractGtids } from '../../../src/lib/gtid-set.ts';
+import {
+  countGtids,
+  formatGtidSet,
+  parseGtidSet,
+  subtractGtids,
+} from '../../../src/replication/log/gtid-set.ts';
 
 const [a, b, c] = [1, 2, 3].map((node) => `0000000${node}-aaaa-aaaa-aaaa-${String(node).repeat(12)}`) as [
   string,

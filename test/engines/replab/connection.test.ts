@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { openReplabConnection, type ReplabConnection } from '../../../src/engines/replab/connection.ts';
 import type { ClientOp, RequestParts } from '../../../src/cluster/client/node-connection.ts';
-import { formatPosition, parsePosition } from '../../../src/replication/position.ts';
-import type { Outcome, Result } from '../../../src/replication/request.ts';
+import { formatPosition, parsePosition } from '../../../src/replication/log/position.ts';
+import type { Outcome, Result } from '../../../src/replication/requests/request.ts';
 import { lonelyLeader, okOf, scriptedNode } from '../../node/process/scripted-node.ts';
 
 const withinMs = 3000;

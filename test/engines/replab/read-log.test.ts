@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { followLog, type EntryItem } from '../../../src/engines/replab/read-log.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
-import type { Entry } from '../../../src/replication/entry.ts';
+import type { Entry } from '../../../src/replication/log/entry.ts';
 
 function entry(index: number, chain: number): Entry {
   return { at: { epoch: { number: 1, disk: 1 }, index }, chain, wall: 0, body: { kind: 'epochStart' } };

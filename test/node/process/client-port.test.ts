@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
-import type { Outcome } from '../../../src/replication/request.ts';
+import type { Outcome } from '../../../src/replication/requests/request.ts';
 import { until } from '../../support/until.ts';
 import { respClient } from './resp-client.ts';
 import { okOf, scriptedNode, type Asked } from './scripted-node.ts';

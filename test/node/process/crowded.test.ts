@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { clientMemory, ClientMemory } from '../../../src/node/process/client-memory.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
-import { maxValueBytes } from '../../../src/replication/limits.ts';
-import type { Outcome } from '../../../src/replication/request.ts';
+import { maxValueBytes } from '../../../src/replication/requests/limits.ts';
+import type { Outcome } from '../../../src/replication/requests/request.ts';
 import { until } from '../../support/until.ts';
 import { respClient, type RespClient } from './resp-client.ts';
 import { okOf, scriptedNode, type Asked } from './scripted-node.ts';

@@ -6,9 +6,9 @@ import {
   maxMessageBytes,
   readFrameHeader,
 } from '../../../src/node/process/frame.ts';
-import { BodyText } from '../../../src/replication/entry-caches.ts';
-import { seal, type Entry } from '../../../src/replication/entry.ts';
-import { messageClasses, type MessageClass } from '../../../src/replication/message-class.ts';
+import { BodyText } from '../../../src/replication/log/entry-caches.ts';
+import { seal, type Entry } from '../../../src/replication/log/entry.ts';
+import { messageClasses, type MessageClass } from '../../../src/replication/messages/message-class.ts';
 import type { Message } from '../../../src/replication/protocol.ts';
 import { fc } from '../../support/property.ts';
 

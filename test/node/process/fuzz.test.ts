@@ -6,7 +6,7 @@ import { RespParser, respBounds } from '../../../src/wire/resp/command-parser.ts
 import { ByteFeed } from '../../../src/node/process/byte-feed.ts';
 import { RespReplyDecoder } from '../../../src/node/process/resp-reply.ts';
 import { encodeCommand, encodeReply } from '../../../src/node/process/resp-writer.ts';
-import { messageClasses, type MessageClass } from '../../../src/replication/message-class.ts';
+import { messageClasses, type MessageClass } from '../../../src/replication/messages/message-class.ts';
 import type { Message } from '../../../src/replication/protocol.ts';
 import { FrameScanner } from '../../../src/cluster/proxy/frame-scanner.ts';
 import { until } from '../../support/until.ts';

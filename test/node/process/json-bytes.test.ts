@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { JsonBytes } from '../../../src/node/process/recording/json-bytes.ts';
-import { shortenForNote } from '../../../src/replication/message-notes.ts';
+import { shortenForNote } from '../../../src/replication/messages/message-notes.ts';
 import { fc } from '../../support/property.ts';
 
 const plain = fc.oneof(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MessageQueue } from '../../../src/node/process/message-queue.ts';
-import { messageClasses, type MessageClass } from '../../../src/replication/message-class.ts';
+import { messageClasses, type MessageClass } from '../../../src/replication/messages/message-class.ts';
 import { fc } from '../../support/property.ts';
 
 interface Numbered {

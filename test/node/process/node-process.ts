@@ -8,7 +8,7 @@ import { normalConditions } from '../../../src/faults/conditions.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import type { ModeOptions, OperatorCommand } from '../../../src/replication/protocol.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
-import type { Outcome } from '../../../src/replication/request.ts';
+import type { Outcome } from '../../../src/replication/requests/request.ts';
 import { tempDir, until } from '../../support/until.ts';
 import type { TraceEvent } from '../../../src/replication/events/event.ts';
 import { forwarder, type Forwarder } from './forwarder.ts';

@@ -3,7 +3,7 @@ import { conditionsOf } from '../../../src/faults/faults.ts';
 import { Machine } from '../../../src/node/process/machine.ts';
 import { RunningNode } from '../../../src/node/process/node.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
-import type { Outcome } from '../../../src/replication/request.ts';
+import type { Outcome } from '../../../src/replication/requests/request.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { faultsOf } from '../../cluster/proxy/support.ts';
 import { until } from '../../support/until.ts';

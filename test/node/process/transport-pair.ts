@@ -6,7 +6,7 @@ import { Counters } from '../../../src/node/process/counters.ts';
 import { encodeFrames } from '../../../src/node/process/frame-codec.ts';
 import { transportProtocol, type Hello } from '../../../src/node/process/hello.ts';
 import { Transport } from '../../../src/node/process/transport.ts';
-import type { Lane, MessageClass } from '../../../src/replication/message-class.ts';
+import type { Lane, MessageClass } from '../../../src/replication/messages/message-class.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import type { Message, MessageInput } from '../../../src/replication/protocol.ts';
 import { forwarder, type Forwarder } from './forwarder.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { seal, type RowChange } from '../../../src/replication/entry.ts';
+import { seal, type RowChange } from '../../../src/replication/log/entry.ts';
 import { contents, epoch1, follow, get, leaderLog, put, turn, write, type MakeSubject } from './kit.ts';
 
 /** Applying what another wrote. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { chainOf, entryBytes } from '../../../src/replication/entry.ts';
-import { zeroPosition } from '../../../src/replication/position.ts';
+import { chainOf, entryBytes } from '../../../src/replication/log/entry.ts';
+import { zeroPosition } from '../../../src/replication/log/position.ts';
 import {
   append,
   at,

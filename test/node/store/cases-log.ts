@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { chainOf, entryBytes, type Entry } from '../../../src/replication/entry.ts';
-import { zeroPosition } from '../../../src/replication/position.ts';
-import { changesOf, keyChange } from '../../../src/replication/rows.ts';
+import { chainOf, entryBytes, type Entry } from '../../../src/replication/log/entry.ts';
+import { zeroPosition } from '../../../src/replication/log/position.ts';
+import { changesOf, keyChange } from '../../../src/replication/store/rows.ts';
 import {
   append,
   at,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { dedupeWindow } from '../../../src/replication/limits.ts';
-import { zeroPosition } from '../../../src/replication/position.ts';
-import type { IdentifiedWrite, RowChange } from '../../../src/replication/entry.ts';
-import type { WriteOp } from '../../../src/replication/request.ts';
+import { dedupeWindow } from '../../../src/replication/requests/limits.ts';
+import { zeroPosition } from '../../../src/replication/log/position.ts';
+import type { IdentifiedWrite, RowChange } from '../../../src/replication/log/entry.ts';
+import type { WriteOp } from '../../../src/replication/requests/request.ts';
 import {
   append,
   at,

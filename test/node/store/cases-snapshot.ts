@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { compareText } from '../../../src/lib/text.ts';
-import { zeroPosition } from '../../../src/replication/position.ts';
-import type { SnapshotChunk, SnapshotReader } from '../../../src/replication/snapshots.ts';
-import type { HostStore } from '../../../src/replication/store.ts';
+import { zeroPosition } from '../../../src/replication/log/position.ts';
+import type { SnapshotChunk, SnapshotReader } from '../../../src/replication/store/snapshots.ts';
+import type { HostStore } from '../../../src/replication/store/store.ts';
 import {
   append,
   at,

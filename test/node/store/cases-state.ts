@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { maxKeyBytes, maxPageChars, maxValueBytes } from '../../../src/replication/limits.ts';
-import type { StateReadOp, Result, WriteOp } from '../../../src/replication/request.ts';
+import { maxKeyBytes, maxPageChars, maxValueBytes } from '../../../src/replication/requests/limits.ts';
+import type { StateReadOp, Result, WriteOp } from '../../../src/replication/requests/request.ts';
 import { contents, digestOf, get, put, turn, write, type MakeSubject } from './kit.ts';
 
 /** Tens of megabytes are hashed and written, on a machine that may be busy. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { zeroEpoch, zeroPosition } from '../../../src/replication/position.ts';
+import { zeroEpoch, zeroPosition } from '../../../src/replication/log/position.ts';
 import {
   append,
   epochOf,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { addHash, hash48 } from '../../../src/lib/hash.ts';
 import { partitionOf } from '../../../src/replication/leaderless/ring.ts';
-import type { HostStore } from '../../../src/replication/store.ts';
-import type { HintRow, VersionRow } from '../../../src/replication/versions.ts';
+import type { HostStore } from '../../../src/replication/store/store.ts';
+import type { HintRow, VersionRow } from '../../../src/replication/store/versions.ts';
 import { allVersions, observe, put, turn, write, type MakeSubject, countLive } from './kit.ts';
 
 function version(key: string, text: string, live = true): VersionRow {

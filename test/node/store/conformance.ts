@@ -9,7 +9,7 @@ import { turnCases } from './cases-turn.ts';
 import { versionCases } from './cases-versions.ts';
 import type { MakeSubject } from './kit.ts';
 
-/** The promises of `replication/store.ts`, case by case. Every store runs this suite. */
+/** The promises of `replication/store/store.ts`, case by case. Every store runs this suite. */
 export function conformance(name: string, make: MakeSubject): void {
   describe(`${name}: state`, () => stateCases(make));
   describe(`${name}: apply`, () => applyCases(make));

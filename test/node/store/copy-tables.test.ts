@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import type { HostStore } from '../../../src/replication/store.ts';
+import type { HostStore } from '../../../src/replication/store/store.ts';
 import { fillSender, receiveSnapshot } from './cases-snapshot.ts';
 import { at, contents, memorySubject, turn } from './kit.ts';
 import { sqliteSubject } from './sqlite-subject.ts';

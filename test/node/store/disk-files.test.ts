@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } fro
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { diskOf } from '../../../src/replication/node-id.ts';
-import type { Position } from '../../../src/replication/position.ts';
+import type { Position } from '../../../src/replication/log/position.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../../src/node/store/disk-files.ts';
 import { openStore, type SqliteStore } from '../../../src/node/store/shard-store.ts';
 import { bytesOfFrames, readWal } from '../../../src/node/store/wal-file.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createRng } from '../../../src/lib/rng.ts';
-import type { Epoch, Position } from '../../../src/replication/position.ts';
+import type { Epoch, Position } from '../../../src/replication/log/position.ts';
 import { openStore } from '../../../src/node/store/shard-store.ts';
 import { tempDir } from '../../support/until.ts';
 import { bundle, start } from './child.ts';

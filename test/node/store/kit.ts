@@ -1,11 +1,11 @@
 import { diskOf } from '../../../src/replication/node-id.ts';
-import type { EntryBody, Entry, IdentifiedWrite } from '../../../src/replication/entry.ts';
+import type { EntryBody, Entry, IdentifiedWrite } from '../../../src/replication/log/entry.ts';
 import { addHash, type Hash48 } from '../../../src/lib/hash.ts';
-import { zeroPosition, type Epoch, type Position } from '../../../src/replication/position.ts';
-import type { Result, WriteOp } from '../../../src/replication/request.ts';
-import { rowHash } from '../../../src/replication/rows.ts';
-import type { HostStore } from '../../../src/replication/store.ts';
-import type { VersionRow } from '../../../src/replication/versions.ts';
+import { zeroPosition, type Epoch, type Position } from '../../../src/replication/log/position.ts';
+import type { Result, WriteOp } from '../../../src/replication/requests/request.ts';
+import { rowHash } from '../../../src/replication/store/rows.ts';
+import type { HostStore } from '../../../src/replication/store/store.ts';
+import type { VersionRow } from '../../../src/replication/store/versions.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 
 /** One implementation under test: a store on a disk that outlives it. */

@@ -1,6 +1,6 @@
 import { fc } from '../../support/property.ts';
-import type { WriteOp } from '../../../src/replication/request.ts';
-import type { VersionRow } from '../../../src/replication/versions.ts';
+import type { WriteOp } from '../../../src/replication/requests/request.ts';
+import type { VersionRow } from '../../../src/replication/store/versions.ts';
 
 /** One thing done in a turn. Places are fractions: of the log as it is when the action runs. */
 export type StoreAction =

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { dedupeWindow } from '../../../src/replication/limits.ts';
+import { dedupeWindow } from '../../../src/replication/requests/limits.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { openStore } from '../../../src/node/store/shard-store.ts';
 import { StoreError } from '../../../src/node/store/store-error.ts';

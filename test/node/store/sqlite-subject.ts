@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { HostStore } from '../../../src/replication/store.ts';
+import type { HostStore } from '../../../src/replication/store/store.ts';
 import { openDisk, openStore, type SqliteStore } from '../../../src/node/store/shard-store.ts';
 import { epochOf, disk, leaderLog, put, turn, wholeLog, write, type Subject } from './kit.ts';
 

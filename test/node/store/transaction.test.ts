@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { newTurn } from '../../../src/replication/store-medium.ts';
+import { newTurn } from '../../../src/replication/store/store-medium.ts';
 import { soundDisk } from '../../../src/node/store/disk.ts';
 import { kvSchema } from '../../../src/node/store/kv-rows.ts';
 import { transactionOf } from '../../../src/node/store/transaction.ts';

@@ -1,10 +1,10 @@
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
-import { formatPosition } from '../../../src/replication/position.ts';
+import { formatPosition } from '../../../src/replication/log/position.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import type { Effect, Input, Replica } from '../../../src/replication/protocol.ts';
-import type { Outcome, RequestId } from '../../../src/replication/request.ts';
-import { isWrite } from '../../../src/replication/request.ts';
-import type { HostStore } from '../../../src/replication/store.ts';
+import type { Outcome, RequestId } from '../../../src/replication/requests/request.ts';
+import { isWrite } from '../../../src/replication/requests/request.ts';
+import type { HostStore } from '../../../src/replication/store/store.ts';
 import { TurnHost } from '../../../src/replication/turn.ts';
 import { append, epoch1 } from './kit.ts';
 

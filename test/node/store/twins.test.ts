@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Entry, IdentifiedWrite, RowChange } from '../../../src/replication/entry.ts';
-import { zeroPosition, type Epoch, type Position } from '../../../src/replication/position.ts';
-import type { HostStore } from '../../../src/replication/store.ts';
+import type { Entry, IdentifiedWrite, RowChange } from '../../../src/replication/log/entry.ts';
+import { zeroPosition, type Epoch, type Position } from '../../../src/replication/log/position.ts';
+import type { HostStore } from '../../../src/replication/store/store.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { openStore } from '../../../src/node/store/shard-store.ts';
 import {

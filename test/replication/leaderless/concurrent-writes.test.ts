@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { formatContext } from '../../../src/replication/context.ts';
+import { formatContext } from '../../../src/replication/causality/context.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { Pump } from './pump.ts';
 import { contextIn, del, get, put, siblings } from './requests.ts';

@@ -7,7 +7,7 @@ import type { LeaderlessMessage } from '../../../src/replication/leaderless/mess
 import type { LeaderlessStatus, RepairRound } from '../../../src/replication/leaderless/status.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import type { Effect, Input, ModeOptions } from '../../../src/replication/protocol.ts';
-import type { Outcome, Request } from '../../../src/replication/request.ts';
+import type { Outcome, Request } from '../../../src/replication/requests/request.ts';
 import { TurnHost } from '../../../src/replication/turn.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { runnableModes } from '../../../src/replication/replicas.ts';

@@ -1,4 +1,4 @@
-import type { Outcome } from '../../../src/replication/request.ts';
+import type { Outcome } from '../../../src/replication/requests/request.ts';
 
 export const put = (key: string, value: string) => ({ op: { kind: 'put', key, value } }) as const;
 export const get = (key: string) => ({ op: { kind: 'get', key } }) as const;

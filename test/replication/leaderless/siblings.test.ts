@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { formatContext, parseContext } from '../../../src/replication/context.ts';
+import { formatContext, parseContext } from '../../../src/replication/causality/context.ts';
 import {
   joinVersions,
   noVersions,
@@ -9,7 +9,7 @@ import {
   type Sibling,
   type VersionRule,
 } from '../../../src/replication/leaderless/siblings.ts';
-import { covers } from '../../../src/replication/version-vector.ts';
+import { covers } from '../../../src/replication/causality/version-vector.ts';
 import { fc } from '../../support/property.ts';
 
 const versionOf = (actor: number, counter: number, wall = counter): Sibling => ({

@@ -4,7 +4,7 @@ import { parseRegions, type Dealt, type LatencyMatrix } from '../../../src/model
 import type { ChangeTraffic, MultiLeaderStatus } from '../../../src/replication/multi-leader/status.ts';
 import type { NodeId } from '../../../src/replication/node-id.ts';
 import type { ModeOptions } from '../../../src/replication/protocol.ts';
-import type { Request, Op, Outcome } from '../../../src/replication/request.ts';
+import type { Request, Op, Outcome } from '../../../src/replication/requests/request.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { RegionOperator } from '../../../src/verify/sim/multi-leader/operator.ts';
 import { multiLeaderTrial } from '../../../src/verify/sim/multi-leader/trial.ts';

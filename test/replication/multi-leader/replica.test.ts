@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { FaultParams } from '../../../src/faults/fault.ts';
 import { parseFault } from '../../../src/faults/faults.ts';
-import { actorOf } from '../../../src/replication/actor.ts';
-import { formatContext } from '../../../src/replication/context.ts';
+import { actorOf } from '../../../src/replication/causality/actor.ts';
+import { formatContext } from '../../../src/replication/causality/context.ts';
 import type { ConflictRecord } from '../../../src/replication/multi-leader/data/conflicts.ts';
 import { rowNames, scanRows } from '../../../src/replication/multi-leader/data/rows.ts';
-import { maxVersionBytes } from '../../../src/replication/limits.ts';
+import { maxVersionBytes } from '../../../src/replication/requests/limits.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import { QuietWorld } from './quiet-world.ts';
 

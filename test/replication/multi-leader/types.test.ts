@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { OkAnswer } from '../../../src/cluster/client/node-connection.ts';
 import type { FaultParams } from '../../../src/faults/fault.ts';
 import { parseFault } from '../../../src/faults/faults.ts';
-import { nodeOfActor } from '../../../src/replication/actor.ts';
-import { editVerbs, formatEdit, parseEdit } from '../../../src/replication/edit.ts';
+import { nodeOfActor } from '../../../src/replication/causality/actor.ts';
+import { editVerbs, formatEdit, parseEdit } from '../../../src/replication/requests/edit.ts';
 import {
   changesIn,
   isDeliverable,
@@ -19,8 +19,8 @@ import {
   type KeyAtReplica,
 } from '../../../src/replication/multi-leader/data/stored-key.ts';
 import type { NodeId } from '../../../src/replication/node-id.ts';
-import type { WriteOp } from '../../../src/replication/request.ts';
-import { covers, joinClocks, withDot } from '../../../src/replication/version-vector.ts';
+import type { WriteOp } from '../../../src/replication/requests/request.ts';
+import { covers, joinClocks, withDot } from '../../../src/replication/causality/version-vector.ts';
 import { fc } from '../../support/property.ts';
 import { QuietWorld } from './quiet-world.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createRng } from '../../../src/lib/rng.ts';
-import { seal } from '../../../src/replication/entry.ts';
-import { zeroPosition, type Epoch } from '../../../src/replication/position.ts';
+import { seal } from '../../../src/replication/log/entry.ts';
+import { zeroPosition, type Epoch } from '../../../src/replication/log/position.ts';
 import type { Effect, Input } from '../../../src/replication/protocol.ts';
 import type { SingleLeaderMessage } from '../../../src/replication/single-leader/message.ts';
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { checkOptions } from '../../../src/replication/check-options.ts';
-import { readLogFormat } from '../../../src/replication/log-kinds.ts';
+import { checkOptions } from '../../../src/replication/options/check-options.ts';
+import { readLogFormat } from '../../../src/replication/log/log-kinds.ts';
 import type { ModeOptions } from '../../../src/replication/protocol.ts';
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { diskOf } from '../../../src/replication/node-id.ts';
-import { epochView } from '../../../src/replication/position-view.ts';
+import { epochView } from '../../../src/replication/log/position-view.ts';
 import { lossLines } from '../../../src/replication/single-leader/observer/loss-lines.ts';
 import type { LostView } from '../../../src/replication/single-leader/observer/view.ts';
 import { epochOf } from './statuses.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
-import type { ClusterReport, SeenNode, ShardReport } from '../../../src/replication/observer.ts';
+import type { ClusterReport, SeenNode, ShardReport } from '../../../src/replication/status/observer.ts';
 import {
   unknownLag,
   type LogReplicaReport,

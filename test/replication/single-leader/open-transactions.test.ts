@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Request } from '../../../src/replication/request.ts';
+import type { Request } from '../../../src/replication/requests/request.ts';
 import { TwoReplicas } from './two-replicas.ts';
 
 const put = { op: { kind: 'put', key: 'x', value: '1' } } as const;

@@ -1,5 +1,5 @@
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
-import type { ClusterReport, SeenNode } from '../../../src/replication/observer.ts';
+import type { ClusterReport, SeenNode } from '../../../src/replication/status/observer.ts';
 import { SingleLeaderObserver } from '../../../src/replication/single-leader/observer/observer.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 

@@ -4,7 +4,7 @@ import {
   type Epoch,
   type EpochStart,
   type Position,
-} from '../../../src/replication/position.ts';
+} from '../../../src/replication/log/position.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 
 /** `epochOf(2, 'n3')` is 2@n3. */

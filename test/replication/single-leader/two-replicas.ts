@@ -1,11 +1,11 @@
 import { createRng } from '../../../src/lib/rng.ts';
-import type { EntryBody } from '../../../src/replication/entry.ts';
+import type { EntryBody } from '../../../src/replication/log/entry.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import type { Effect, Input, ModeOptions, OperatorCommand } from '../../../src/replication/protocol.ts';
-import type { Outcome, Request } from '../../../src/replication/request.ts';
+import type { Outcome, Request } from '../../../src/replication/requests/request.ts';
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
-import type { HostStore, State } from '../../../src/replication/store.ts';
+import type { HostStore, State } from '../../../src/replication/store/store.ts';
 import { TurnHost } from '../../../src/replication/turn.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { runnableModes } from '../../../src/replication/replicas.ts';

@@ -6,7 +6,11 @@ import {
   writeVersion,
   type KeyVersions,
 } from '../../../src/replication/leaderless/siblings.ts';
-import { includesClock, joinClocks, type VersionVector } from '../../../src/replication/version-vector.ts';
+import {
+  includesClock,
+  joinClocks,
+  type VersionVector,
+} from '../../../src/replication/causality/version-vector.ts';
 import type { History, Operation } from '../../../src/verify/history/operation.ts';
 import { registerValue, type Value } from '../../../src/verify/history/value.ts';
 

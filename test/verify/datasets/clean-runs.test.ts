@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CommitList } from '../../../src/model/commit.ts';
 import type { DataKey, DataTable, Dataset } from '../../../src/model/dataset.ts';
-import type { ColumnValue } from '../../../src/replication/entry.ts';
+import type { ColumnValue } from '../../../src/replication/log/entry.ts';
 import { CleanRuns, describeLeftOut } from '../../../src/verify/datasets/clean-runs.ts';
 import { fc } from '../../support/property.ts';
 

@@ -8,7 +8,7 @@ import {
 import type { ExpectationVerdict } from '../../../cluster/client/expectation/judge.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import type { ModeFields } from '../../../replication/observer.ts';
+import type { ModeFields } from '../../../replication/status/observer.ts';
 
 /**
  * The result of an expectation. This file is separate from the command, so that the command can be declared without

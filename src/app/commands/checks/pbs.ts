@@ -9,7 +9,7 @@ import {
   type PbsPreset,
   type QuorumSizes,
 } from '../../../model/pbs.ts';
-import { isRegional, levelOf } from '../../../replication/levels.ts';
+import { isRegional, levelOf } from '../../../replication/requests/levels.ts';
 import { defineCommand } from '../command.ts';
 import { flag, integerOr, oneOf, text } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';

@@ -16,7 +16,7 @@ import {
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { launchCluster, type Launched } from '../../../cluster/supervisor/start/launch.ts';
-import { renewKeptOptions } from '../../../replication/check-options.ts';
+import { renewKeptOptions } from '../../../replication/options/check-options.ts';
 import type { Context } from '../command.ts';
 import { checkGivenOptions, pickModeOptions } from '../shared/mode-options.ts';
 import { findEngineOf } from '../shared/engine-names.ts';

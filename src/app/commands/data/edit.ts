@@ -1,6 +1,6 @@
 import { valueIn } from '../../../cluster/client/node-connection.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
+import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/requests/edit.ts';
 import { defineCommand } from '../command.ts';
 import { keyCheck, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { mayBeEmpty, several, requiredChoice } from '../params.ts';

@@ -1,7 +1,7 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
-import { maxKeyBytes, maxValueBytes } from '../../../replication/limits.ts';
+import { maxKeyBytes, maxValueBytes } from '../../../replication/requests/limits.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { warnOfHints } from '../shared/holders.ts';

@@ -4,7 +4,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import { nodeList } from '../../../replication/node-id.ts';
-import { addRepairCounts, noRepairCounts } from '../../../replication/repair-counts.ts';
+import { addRepairCounts, noRepairCounts } from '../../../replication/status/repair-counts.ts';
 import { defineCommand } from '../command.ts';
 import { severalNodes } from '../params.ts';
 import { table } from '../shared/table.ts';

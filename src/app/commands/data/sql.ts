@@ -8,7 +8,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/state/unseen-clients.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
-import { maxHoldMs } from '../../../replication/limits.ts';
+import { maxHoldMs } from '../../../replication/requests/limits.ts';
 import { changesSchema, onlyReads, skimStatements, abridgeSql } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';

@@ -22,7 +22,7 @@ import { identitiesIn } from '../../../cluster/state/state-dir.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { hasControls } from '../../../lib/controls.ts';
 import { count } from '../../../lib/text.ts';
-import { namedVersions } from '../../../replication/context.ts';
+import { namedVersions } from '../../../replication/causality/context.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { identityWords } from '../shared/completes.ts';
 import { readText } from '../../../cluster/user-files/input.ts';

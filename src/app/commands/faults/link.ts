@@ -1,4 +1,4 @@
-import { lanes, builtInClasses } from '../../../replication/message-class.ts';
+import { lanes, builtInClasses } from '../../../replication/messages/message-class.ts';
 import { fixed, listOf } from '../shared/completes.ts';
 import { faultCommand } from './fault-command.ts';
 import { withCompletion, flag, required, text } from '../params.ts';

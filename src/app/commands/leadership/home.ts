@@ -17,7 +17,11 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { findHome, listHomesUnder, movingHome, parseHomes } from '../../../replication/multi-leader/homes.ts';
 import { joinList } from '../../../replication/multi-leader/list-setting.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
-import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
+import {
+  countLacking,
+  joinClocks,
+  type VersionVector,
+} from '../../../replication/causality/version-vector.ts';
 import { defineCommand, type Context, type DocumentResult, forCleanup } from '../command.ts';
 import { withCompletion, flag, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';

@@ -3,7 +3,7 @@ import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes, selectorForms } from '../../../cluster/client/selectors.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
-import type { NodeState } from '../../../replication/observer.ts';
+import type { NodeState } from '../../../replication/status/observer.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { Methods, NodeAction } from '../../../cluster/control/message.ts';
 import type { NodeId } from '../../../replication/node-id.ts';

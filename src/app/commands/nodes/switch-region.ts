@@ -4,7 +4,11 @@ import type { MeshNodeView } from '../../../modes/multi-leader/servers/view.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
-import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
+import {
+  countLacking,
+  joinClocks,
+  type VersionVector,
+} from '../../../replication/causality/version-vector.ts';
 import type { Context, DocumentResult } from '../command.ts';
 import { withCompletion, required } from '../params.ts';
 import { changeList } from '../shared/change-list.ts';

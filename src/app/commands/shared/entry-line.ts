@@ -7,10 +7,10 @@ import {
   type EntryBody,
   type Row,
   type RowChange,
-} from '../../../replication/entry.ts';
-import { formatEpoch, formatPosition } from '../../../replication/position.ts';
+} from '../../../replication/log/entry.ts';
+import { formatEpoch, formatPosition } from '../../../replication/log/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import type { KeyWriteOp } from '../../../replication/request.ts';
+import type { KeyWriteOp } from '../../../replication/requests/request.ts';
 import { describeConfig } from '../../../replication/single-leader/observer/wording.ts';
 import { quoted } from './quoted.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';

@@ -1,7 +1,7 @@
 import type { OkAnswer } from '../../../cluster/client/node-connection.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { compareNodes, nodeList, type NodeId } from '../../../replication/node-id.ts';
-import type { StandIn } from '../../../replication/request.ts';
+import type { StandIn } from '../../../replication/requests/request.ts';
 
 type Answer = Pick<OkAnswer, 'holders' | 'standIns'>;
 

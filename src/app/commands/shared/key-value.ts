@@ -10,8 +10,8 @@ import { Session } from '../../../cluster/client/session.ts';
 import { keptGuarantees } from '../../../cluster/client/session/guarantees.ts';
 import type { Lost, SessionWrite } from '../../../cluster/client/session/contract.ts';
 import type { HeldIdentity, IdentityRecord } from '../../../cluster/client/session/identity.ts';
-import { samePosition, zeroPosition, type Position } from '../../../replication/position.ts';
-import { type PositionView, positionView } from '../../../replication/position-view.ts';
+import { samePosition, zeroPosition, type Position } from '../../../replication/log/position.ts';
+import { type PositionView, positionView } from '../../../replication/log/position-view.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { explained } from '../../../modes/explain.ts';
 import { shardOfOp, siblingsIn } from '../../../cluster/client/node-connection.ts';
@@ -19,8 +19,8 @@ import { endpointIn, shardFor, snapshotFor } from '../../../cluster/client/clust
 import { ReplabError, toReplabError, hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import { regionOf } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { WriteOp } from '../../../replication/request.ts';
-import { formatShardPosition } from '../../../replication/token.ts';
+import type { WriteOp } from '../../../replication/requests/request.ts';
+import { formatShardPosition } from '../../../replication/log/token.ts';
 import { count } from '../../../lib/text.ts';
 import type { Context, CommandWords } from '../command.ts';
 import {

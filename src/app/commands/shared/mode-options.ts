@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { assert } from '../../../lib/assert.ts';
 import { replicationModes, type ModeName } from '../../../replication/modes.ts';
 import type { ModeDescriptor, OptionSpec } from '../../../replication/mode.ts';
-import { checkOptions, defaultOf } from '../../../replication/check-options.ts';
+import { checkOptions, defaultOf } from '../../../replication/options/check-options.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';

@@ -1,5 +1,5 @@
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
-import type { PositionView } from '../../../replication/position-view.ts';
+import type { PositionView } from '../../../replication/log/position-view.ts';
 
 /** Spells out the position of one of the first writes, where a reader meets the notation. Null for later ones. */
 export function explainPosition(

@@ -1,8 +1,8 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { levelForm, levelOf, levelsText, levelWords } from '../../../replication/levels.ts';
+import { levelForm, levelOf, levelsText, levelWords } from '../../../replication/requests/levels.ts';
 import { replicationModes } from '../../../replication/modes.ts';
-import type { Accepted } from '../../../replication/accepted.ts';
+import type { Accepted } from '../../../replication/requests/accepted.ts';
 import type { Option } from '../command.ts';
 import { nodeWords, ofPlaceholder } from './completes.ts';
 import { withCompletion, flag, text, UsageError } from '../params.ts';

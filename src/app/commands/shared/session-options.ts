@@ -8,8 +8,8 @@ import { badToken, parseToken, type SessionToken } from '../../../cluster/client
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { checkJsonDepth } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
-import { parseShards } from '../../../replication/token.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import { parseShards } from '../../../replication/log/token.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { files, identityWords, listOf } from './completes.ts';
 import type { Context, ValuesOf } from '../command.ts';

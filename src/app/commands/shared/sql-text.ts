@@ -1,4 +1,4 @@
-import type { ColumnValue } from '../../../replication/entry.ts';
+import type { ColumnValue } from '../../../replication/log/entry.ts';
 import type { StatementResult } from '../../../replication/sql/tables.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from './table.ts';

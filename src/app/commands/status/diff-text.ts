@@ -5,13 +5,13 @@ import type {
   NodeResult,
   TableDiff,
 } from '../../../cluster/client/diff-cluster.ts';
-import { positionView } from '../../../replication/position-view.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import { positionView } from '../../../replication/log/position-view.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
 import { count } from '../../../lib/text.ts';
 import { quoted } from '../shared/quoted.ts';
 import type { Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../shared/table.ts';
-import type { Row } from '../../../replication/entry.ts';
+import type { Row } from '../../../replication/log/entry.ts';
 import { formatLiteral } from '../shared/sql-text.ts';
 import { shortenToCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';

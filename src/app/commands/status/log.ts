@@ -3,7 +3,7 @@ import { selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
 import { withLeaders, unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
-import { readLogFormat } from '../../../replication/log-kinds.ts';
+import { readLogFormat } from '../../../replication/log/log-kinds.ts';
 import { type CommandResult, defineCommand, type ValuesOf } from '../command.ts';
 import { flag, integer, optionalNode } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';

@@ -4,7 +4,7 @@
  * is known, and the others are `reached`.
  */
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { CarriedWrite } from '../../../replication/message-notes.ts';
+import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import { listPossibleWrites, listTexts } from '../anomalies.ts';
 import { identifyCopy, type Observation, type SeenCopy, type SeenKey } from '../observation.ts';
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';

@@ -12,9 +12,9 @@ import {
 } from '../../../cluster/recording/traffic.ts';
 import { shardCount } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { CarriedWrite } from '../../../replication/message-notes.ts';
+import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
-import { parsePosition } from '../../../replication/position.ts';
+import { parsePosition } from '../../../replication/log/position.ts';
 import { shardOf } from '../../../replication/shard.ts';
 import { findSeenPosition, findWritten, isAcknowledgedWrite, listKeysOf } from '../anomalies.ts';
 import type { Observation, SeenOperation } from '../observation.ts';

@@ -1,7 +1,7 @@
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { messageClasses, type MessageClass } from '../../../replication/message-class.ts';
+import { messageClasses, type MessageClass } from '../../../replication/messages/message-class.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ClusterPhase } from './phases.ts';
 

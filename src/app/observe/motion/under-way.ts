@@ -3,7 +3,7 @@ import type { Connectivity } from '../../../faults/connectivity.ts';
 import { isFor } from '../../../faults/shape.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { Snapshot, FaultView } from '../../../model/snapshot.ts';
-import { shortenForNote, type CarriedWrite } from '../../../replication/message-notes.ts';
+import { shortenForNote, type CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardOf } from '../../../replication/shard.ts';
 import { findSeenPosition, findWritten, isAcknowledgedWrite } from '../anomalies.ts';

@@ -3,7 +3,7 @@ import { AddressRoutes } from '../../../cluster/supervisor/addresses/address-rou
 import { parseAddressBehaviour } from '../../../model/address.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
-import type { WriteObstacle } from '../../../replication/mode-page.ts';
+import type { WriteObstacle } from '../../../replication/status/mode-page.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { TimeRange } from '../../page/page-data.ts';
 import { isNamed } from '../../../replication/events/event.ts';

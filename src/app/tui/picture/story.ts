@@ -3,7 +3,7 @@ import { connectivityOf, type Connectivity } from '../../../faults/connectivity.
 import { wholeUnits } from '../../../lib/duration.ts';
 import { ofShard } from '../../../model/shard-view.ts';
 import type { FaultView, NodeView, ShardHealth, Snapshot } from '../../../model/snapshot.ts';
-import type { ReplicaSketch } from '../../../replication/mode-picture.ts';
+import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { judgeState, type ShownState } from '../../commands/shared/replica-state.ts';
 import { findWritten, isAcknowledgedWrite, listPossibleWrites } from '../../observe/anomalies.ts';

@@ -1,8 +1,8 @@
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import { beginSentence, count, joinWithAnd } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { MessageClass } from '../../../replication/message-class.ts';
-import type { CarriedWrite } from '../../../replication/message-notes.ts';
+import type { MessageClass } from '../../../replication/messages/message-class.ts';
+import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { findWritten, listTexts } from '../../observe/anomalies.ts';
 import type { Happening } from '../../observe/motion/happenings.ts';

@@ -7,9 +7,9 @@ import {
   type SeenOperation,
   type Observation,
 } from '../../observe/observation.ts';
-import { dotOfPosition, type Dot } from '../../../replication/version-vector.ts';
-import { diskOfActor, formatActor } from '../../../replication/actor.ts';
-import { parsePosition } from '../../../replication/position.ts';
+import { dotOfPosition, type Dot } from '../../../replication/causality/version-vector.ts';
+import { diskOfActor, formatActor } from '../../../replication/causality/actor.ts';
+import { parsePosition } from '../../../replication/log/position.ts';
 
 /** For each node, a word for each of its values: the timestamp, or else the version. */
 export function labelVersions(

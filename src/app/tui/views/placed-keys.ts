@@ -1,6 +1,6 @@
 import type { PlacedKey } from '../../../cluster/client/diff-cluster.ts';
 import { someOf } from '../../../lib/text.ts';
-import { nameVersion } from '../../../replication/request.ts';
+import { nameVersion } from '../../../replication/requests/request.ts';
 import { safe, type Line, type Span, widthOf } from '../line.ts';
 import type { Scene } from '../scene.ts';
 import { tableLines, type Column } from '../table.ts';

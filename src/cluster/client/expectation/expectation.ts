@@ -5,7 +5,7 @@ import { checkPaths } from './check-paths.ts';
 import { type ExpectationVerdict, judgeExpression } from './judge.ts';
 import { type ValueShape, scalar, unknownShape } from '../../../lib/shape.ts';
 import { outcomeNames } from '../../control/errors/exit-codes.ts';
-import type { ModeFields } from '../../../replication/observer.ts';
+import type { ModeFields } from '../../../replication/status/observer.ts';
 
 /** A checked expression. */
 export interface Expectation {

@@ -1,6 +1,6 @@
 import { type EngineAccess, type ClientUrl, scanPrefix } from '../engine-access.ts';
 import { DriverConnection, findOptionsInForce } from './driver-connection.ts';
-import type { Epoch } from '../../../replication/position.ts';
+import type { Epoch } from '../../../replication/log/position.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';

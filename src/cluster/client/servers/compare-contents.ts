@@ -1,6 +1,6 @@
 import { dropCommon } from '../../../lib/paged.ts';
 import { compareText } from '../../../lib/text.ts';
-import type { Row } from '../../../replication/entry.ts';
+import type { Row } from '../../../replication/log/entry.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
 import type { EngineContents, UnreadPart } from '../../servers/driver.ts';
 import { pickColumns } from '../../servers/drivers/page-packer.ts';

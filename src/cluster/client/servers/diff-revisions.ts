@@ -1,13 +1,13 @@
 import { compareText } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { toVersion } from '../../../replication/request.ts';
+import { toVersion } from '../../../replication/requests/request.ts';
 import {
   identifyRevisions,
   listLiveIds,
   listRevisionValues,
   shortenRevision,
   type Revision,
-} from '../../../replication/revisions.ts';
+} from '../../../replication/causality/revisions.ts';
 import {
   maxEqualKeys,
   sampleKeys,

@@ -1,6 +1,6 @@
 import { assert } from '../../../lib/assert.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { Driver, EngineContents } from '../../servers/driver.ts';
 import {

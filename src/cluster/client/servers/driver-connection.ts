@@ -1,6 +1,6 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import type { Outcome } from '../../../replication/request.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { Driver, DriverOutcome } from '../../servers/driver.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
@@ -9,8 +9,8 @@ import type { ClientOp, Exchange, RequestParts, NodeConnection } from '../node-c
 import { openDriverAt } from './drivers.ts';
 import { quoteServerError } from '../../servers/drivers/server-error.ts';
 import { guardAttached } from '../../servers/attached/guard.ts';
-import type { LogPoint } from '../../../replication/log-point.ts';
-import { zeroPosition, type Position } from '../../../replication/position.ts';
+import type { LogPoint } from '../../../replication/log/log-point.ts';
+import { zeroPosition, type Position } from '../../../replication/log/position.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { pollUntil } from '../../os/poll.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';

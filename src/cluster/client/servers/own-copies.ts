@@ -7,7 +7,7 @@ import {
   listRevisionValues,
   mayHaveAncestors,
   type Revision,
-} from '../../../replication/revisions.ts';
+} from '../../../replication/causality/revisions.ts';
 import { registerValue, type FinalPage } from '../../../verify/history/value.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { CopyPart, OwnCopyReader } from '../../servers/driver.ts';

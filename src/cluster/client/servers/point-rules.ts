@@ -1,7 +1,7 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { LogPoint } from '../../../replication/log-point.ts';
-import type { Position } from '../../../replication/position.ts';
-import type { Outcome } from '../../../replication/request.ts';
+import type { LogPoint } from '../../../replication/log/log-point.ts';
+import type { Position } from '../../../replication/log/position.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 
 /** Turns the points in a real engine's log into positions, and compares them. */

@@ -1,4 +1,4 @@
-import { coversContext, joinContexts, namedVersions } from '../../../replication/context.ts';
+import { coversContext, joinContexts, namedVersions } from '../../../replication/causality/context.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { Answered, ReadOptions } from '../key-value.ts';
 import { keysOf, type ClientOp, type RequestParts } from '../node-connection.ts';

@@ -1,14 +1,14 @@
 import * as v from 'valibot';
 import { isNewerFormat } from '../../../lib/format-version.ts';
-import { joinContexts, namedVersions } from '../../../replication/context.ts';
+import { joinContexts, namedVersions } from '../../../replication/causality/context.ts';
 import {
   formatPosition,
   parsePosition,
   sameEpoch,
   samePosition,
   type Position,
-} from '../../../replication/position.ts';
-import { furthest, isShardName, withSeen, type ShardPositions } from '../../../replication/token.ts';
+} from '../../../replication/log/position.ts';
+import { furthest, isShardName, withSeen, type ShardPositions } from '../../../replication/log/token.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { Guarantee } from './guarantees.ts';

@@ -1,4 +1,4 @@
-import type { RefusedCode, UnknownCode } from '../../../replication/request.ts';
+import type { RefusedCode, UnknownCode } from '../../../replication/requests/request.ts';
 import { changeErrors } from './change-errors.ts';
 import { clusterErrors } from './cluster-errors.ts';
 import type { ErrorRow } from './error-row.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { InvariantError, unreachable } from '../../../lib/assert.ts';
-import { formatPosition } from '../../../replication/position.ts';
-import type { Outcome } from '../../../replication/request.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import { errorTable, refusedCodes, unknownCodes, type ErrorCode, type FactsOf } from './error-table.ts';
 import { outcomeOf, type ExitCode } from './exit-codes.ts';
 import type { Facts } from '../message.ts';

@@ -1,4 +1,4 @@
-import { isWrite, namedKeys, type Op } from '../../../replication/request.ts';
+import { isWrite, namedKeys, type Op } from '../../../replication/requests/request.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { ownKeyPrefix } from './attachment.ts';
 import type { Attachment } from '../../state/attachment.ts';

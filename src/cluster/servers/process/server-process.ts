@@ -2,9 +2,9 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, fstatSync, openSync, readdirSync } from 'node:fs';
 import type { NodeInit } from '../../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
-import { zeroPosition } from '../../../replication/position.ts';
+import { zeroPosition } from '../../../replication/log/position.ts';
 import type { OperatorCommand, ReplicaStatus } from '../../../replication/protocol.ts';
-import type { Outcome } from '../../../replication/request.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { startPause } from '../../os/growing-pause.ts';
 import {

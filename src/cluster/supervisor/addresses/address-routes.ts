@@ -1,6 +1,6 @@
 import type { AddressBehaviour } from '../../../model/address.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { NodeState, ShardReport } from '../../../replication/observer.ts';
+import type { NodeState, ShardReport } from '../../../replication/status/observer.ts';
 import type { EntranceRoute } from '../../proxy/message.ts';
 
 /** The state of one shard after a round of probes. */

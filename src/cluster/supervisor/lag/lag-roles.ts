@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { ReplicaReport, ShardReport } from '../../../replication/observer.ts';
+import type { ReplicaReport, ShardReport } from '../../../replication/status/observer.ts';
 
 /** The facts about a node that decide whether it lags now. */
 export interface LagRole {

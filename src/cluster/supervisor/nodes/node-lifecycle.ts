@@ -1,4 +1,4 @@
-import type { NodeState } from '../../../replication/observer.ts';
+import type { NodeState } from '../../../replication/status/observer.ts';
 import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../../servers/node-runner.ts';
 import { diskName, type NodeId } from '../../../replication/node-id.ts';
 import type { EventFields, EventName, Exact } from '../../../replication/events/event.ts';

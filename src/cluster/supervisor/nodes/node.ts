@@ -1,4 +1,4 @@
-import type { NodeState } from '../../../replication/observer.ts';
+import type { NodeState } from '../../../replication/status/observer.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { LostUnsynced, NodeProcess, NodeReady } from '../../servers/node-runner.ts';
 import type { ProcessIdentity } from '../../os/process-identity.ts';

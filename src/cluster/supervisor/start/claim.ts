@@ -29,7 +29,7 @@ import {
 } from '../../state/state-dir.ts';
 import { assert } from '../../../lib/assert.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { renewKeptOptions } from '../../../replication/check-options.ts';
+import { renewKeptOptions } from '../../../replication/options/check-options.ts';
 import { diskOf } from '../../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from '../nodes/node-disk.ts';
 import { openRecordFile, type RecordFile } from '../record-file.ts';

@@ -6,7 +6,7 @@ import {
   completeOptions,
   defaultOf,
   type OptionsMistake,
-} from '../../../replication/check-options.ts';
+} from '../../../replication/options/check-options.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
 import { isNodeName } from '../../../replication/node-id.ts';
 import { maxShards } from '../../../replication/shard.ts';

@@ -17,7 +17,7 @@ import type {
   ShardReport,
   ReportedFinding,
   HealthNote,
-} from '../../../replication/observer.ts';
+} from '../../../replication/status/observer.ts';
 import { formatFault } from '../../../faults/faults.ts';
 import { encodeAdvice } from '../../../lib/advice.ts';
 import { labelLag } from '../../../faults/lag.ts';

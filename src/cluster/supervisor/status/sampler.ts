@@ -1,7 +1,7 @@
 import type { ProbeReport } from '../../servers/node-runner.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { ProbeAnswer } from '../../../replication/observer.ts';
+import type { ProbeAnswer } from '../../../replication/status/observer.ts';
 import type { ReplicaStatus } from '../../../replication/protocol.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { ManagedNode } from '../nodes/node.ts';

@@ -1,7 +1,7 @@
 import type { NodeView, ReplicaView, Snapshot } from '../../../model/snapshot.ts';
 import type { ProbeReport } from '../../servers/node-runner.ts';
 import { compareNodes } from '../../../replication/node-id.ts';
-import type { ClusterReport, ModeFields, ShardReport } from '../../../replication/observer.ts';
+import type { ClusterReport, ModeFields, ShardReport } from '../../../replication/status/observer.ts';
 import { judgeHealth, worstContents } from './health.ts';
 import { formatServerAddress } from '../../servers/attached/attachment.ts';
 

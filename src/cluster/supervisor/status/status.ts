@@ -2,7 +2,7 @@ import { clientAt, clientEndpoint, linkName } from '../../../model/link-endpoint
 import { regionNames, regionOf } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ProbeReport } from '../../servers/node-runner.ts';
-import type { ClusterReport, SeenNode } from '../../../replication/observer.ts';
+import type { ClusterReport, SeenNode } from '../../../replication/status/observer.ts';
 import type { ProxyCounters } from '../../proxy/message.ts';
 import type { ManagedNode } from '../nodes/node.ts';
 import type { Round } from './sampler.ts';

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
-import type { LogPoint } from '../../../replication/log-point.ts';
+import type { LogPoint } from '../../../replication/log/log-point.ts';
 import type { ServerView } from '../../../cluster/servers/server.ts';
 import type { PgConnection, PgLine } from '../connection.ts';
 import { unflushedColumn, withoutRoleLimits } from '../session-settings.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogPoint } from '../../../replication/log-point.ts';
+import type { LogPoint } from '../../../replication/log/log-point.ts';
 import type { PgConnection } from '../connection.ts';
 import { locatePgFiles, writePgFile } from '../data-dir.ts';
 import { namePgBranch, parseLsn, readPgFacts, readTimeline } from '../wal-point.ts';

@@ -5,7 +5,7 @@ import type { Guarantee } from '../../../cluster/client/session/guarantees.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
 import { versionRules } from '../../../replication/leaderless/version-rules.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
-import type { WriteOp } from '../../../replication/request.ts';
+import type { WriteOp } from '../../../replication/requests/request.ts';
 import type { Answered } from '../../../cluster/client/key-value.ts';
 import { readPlacement, readReplicaReport } from './view.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';

@@ -8,8 +8,8 @@ import {
   type VersionRule,
 } from '../../../replication/leaderless/siblings.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { formatPosition } from '../../../replication/position.ts';
-import { covers, positionOfDot } from '../../../replication/version-vector.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
+import { covers, positionOfDot } from '../../../replication/causality/version-vector.ts';
 import {
   maxEqualKeys,
   sampleKeys,

@@ -8,7 +8,7 @@ import {
   type KeyVersions,
   type VersionRule,
 } from '../../../replication/leaderless/siblings.ts';
-import type { VersionVector } from '../../../replication/version-vector.ts';
+import type { VersionVector } from '../../../replication/causality/version-vector.ts';
 import { tryReading, type VersionPage } from '../../../engines/replab/node-reader.ts';
 
 const pageKeys = 1000;

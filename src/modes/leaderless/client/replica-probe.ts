@@ -1,7 +1,7 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { parseContext } from '../../../replication/context.ts';
+import { parseContext } from '../../../replication/causality/context.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
-import { covers, dotOfPosition, type Dot } from '../../../replication/version-vector.ts';
+import { covers, dotOfPosition, type Dot } from '../../../replication/causality/version-vector.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
 import { readPlacement } from './view.ts';
 import { openReplabConnection } from '../../../engines/replab/connection.ts';

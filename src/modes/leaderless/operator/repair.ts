@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { count } from '../../../lib/text.ts';
 import type { RepairRound } from '../../../replication/leaderless/status.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
-import { addRepairCounts, noRepairCounts } from '../../../replication/repair-counts.ts';
+import { addRepairCounts, noRepairCounts } from '../../../replication/status/repair-counts.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { orderReplica, readConfiguration } from '../../../cluster/supervisor/configuration.ts';

@@ -3,7 +3,7 @@ import type { ClusterOperator, OperatorDependencies } from '../../../cluster/sup
 import { firstLayout } from '../../../replication/layout.ts';
 import { Ring } from '../../../replication/leaderless/ring.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
-import { versionPartitions } from '../../../replication/versions-core.ts';
+import { versionPartitions } from '../../../replication/store/versions-core.ts';
 import { replacePartitions } from '../../../node/store/deal-partitions.ts';
 
 /** If the nodes are no longer those of the baseline, each gets the partitions whose home it is now. */

@@ -1,7 +1,11 @@
 import { count } from '../../../lib/text.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
-import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
+import {
+  countLacking,
+  joinClocks,
+  type VersionVector,
+} from '../../../replication/causality/version-vector.ts';
 import { isDown } from '../../../cluster/client/cluster-view.ts';
 import {
   chosen,

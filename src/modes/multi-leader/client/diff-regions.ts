@@ -14,7 +14,7 @@ import {
   formatDot,
   includesClock,
   joinClocks,
-} from '../../../replication/version-vector.ts';
+} from '../../../replication/causality/version-vector.ts';
 import {
   sampleKeys,
   type ClusterDiff,

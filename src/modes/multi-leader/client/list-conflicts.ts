@@ -1,4 +1,4 @@
-import { nodeOfActor } from '../../../replication/actor.ts';
+import { nodeOfActor } from '../../../replication/causality/actor.ts';
 import {
   compareStamps,
   isCollectionType,
@@ -20,7 +20,7 @@ import { collectionTypes } from '../../../replication/multi-leader/data/types.ts
 import { showKey, versionsOfType, viewKey } from '../../../replication/multi-leader/data/views.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import { type NodeId, nodeList } from '../../../replication/node-id.ts';
-import { formatDot, sameDot } from '../../../replication/version-vector.ts';
+import { formatDot, sameDot } from '../../../replication/causality/version-vector.ts';
 import type {
   ListedConflict,
   VersionConflicts,

@@ -4,7 +4,7 @@ import type { ConflictRecord } from '../../../replication/multi-leader/data/conf
 import { parseTotals, rowNames, type RegionTotals } from '../../../replication/multi-leader/data/rows.ts';
 import { parseStoredKey, type StoredKey } from '../../../replication/multi-leader/data/stored-key.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { Pair } from '../../../replication/read-answer.ts';
+import type { Pair } from '../../../replication/store/read-answer.ts';
 import { tryReading, type NodeReader } from '../../../engines/replab/node-reader.ts';
 
 const pageRows = 1000;

@@ -1,6 +1,6 @@
 import { defaultEngine } from '../../../model/spec.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { parseActor } from '../../../replication/actor.ts';
+import { parseActor } from '../../../replication/causality/actor.ts';
 import { firstLayout } from '../../../replication/layout.ts';
 import type {
   RegionReplicaReport,
@@ -11,7 +11,7 @@ import type { RegionView } from '../../../replication/multi-leader/observer/regi
 import { multiLeaderSettings, type MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import type { VersionVector } from '../../../replication/version-vector.ts';
+import type { VersionVector } from '../../../replication/causality/version-vector.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';

@@ -3,7 +3,7 @@ import { HandlerProcess } from '../../../node/process/multi-leader/handler-proce
 import { handlerPathIn } from '../../../replication/multi-leader/settings.ts';
 import { RegionMap } from '../../../replication/multi-leader/topology.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { formatEpoch } from '../../../replication/position.ts';
+import { formatEpoch } from '../../../replication/log/position.ts';
 import { currentLeader, successorOf } from '../../../replication/single-leader/operator/promotion.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';

@@ -1,4 +1,4 @@
-import { checkOptions } from '../../../replication/check-options.ts';
+import { checkOptions } from '../../../replication/options/check-options.ts';
 import { readPositions } from '../../../replication/multi-leader/servers/round.ts';
 import type { MeshStatus } from '../../../replication/multi-leader/servers/status.ts';
 import type { NodeId } from '../../../replication/node-id.ts';

@@ -11,7 +11,7 @@ import { diffRevisions } from '../../../cluster/client/servers/diff-revisions.ts
 import { readOwnCopies, toFinalPage, type CopiedKey } from '../../../cluster/client/servers/own-copies.ts';
 import { compareText } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { identifyRevisions, listRevisionValues } from '../../../replication/revisions.ts';
+import { identifyRevisions, listRevisionValues } from '../../../replication/causality/revisions.ts';
 import type { FinalPage } from '../../../verify/history/value.ts';
 import type { MeshSnapshot } from './view.ts';
 

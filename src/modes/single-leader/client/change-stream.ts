@@ -1,8 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Hash48 } from '../../../lib/hash.ts';
 import { ofShard } from '../../../model/shard-view.ts';
-import { chainOf, isWriteEntry, type Entry, type Row, type RowChange } from '../../../replication/entry.ts';
-import { logKinds, readLogFormat } from '../../../replication/log-kinds.ts';
+import {
+  chainOf,
+  isWriteEntry,
+  type Entry,
+  type Row,
+  type RowChange,
+} from '../../../replication/log/entry.ts';
+import { logKinds, readLogFormat } from '../../../replication/log/log-kinds.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import {
   compareEpochs,
@@ -14,9 +20,9 @@ import {
   samePosition,
   type Epoch,
   type Position,
-} from '../../../replication/position.ts';
-import { changesOf } from '../../../replication/rows.ts';
-import type { LogHistory } from '../../../replication/survival.ts';
+} from '../../../replication/log/position.ts';
+import { changesOf } from '../../../replication/store/rows.ts';
+import type { LogHistory } from '../../../replication/log/survival.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { catchTrimmed, openNodeReader, type NodeReader } from '../../../engines/replab/node-reader.ts';

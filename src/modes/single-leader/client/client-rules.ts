@@ -4,7 +4,7 @@ import { canElect, errorsDuringElection } from './elections.ts';
 import { listLost, lossesSince } from './losses.ts';
 import { ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { comparePositions, parsePosition, compareEpochs } from '../../../replication/position.ts';
+import { comparePositions, parsePosition, compareEpochs } from '../../../replication/log/position.ts';
 import type { Answered } from '../../../cluster/client/key-value.ts';
 import { withLeaders } from './view.ts';
 import { chooseLog } from './choose-log.ts';

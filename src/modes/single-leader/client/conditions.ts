@@ -1,7 +1,7 @@
 import { count, someOf } from '../../../lib/text.ts';
 import { type SingleLeaderNode, type SingleLeaderSnapshot, withLeaders } from './view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { PositionView } from '../../../replication/position-view.ts';
+import type { PositionView } from '../../../replication/log/position-view.ts';
 import { whyNotServing } from '../../../replication/single-leader/observer/leadership-findings.ts';
 import { describeJoin } from '../../../replication/single-leader/observer/join-view.ts';
 import {

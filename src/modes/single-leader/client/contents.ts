@@ -1,6 +1,6 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { compareText } from '../../../lib/text.ts';
-import { comparePositions, samePosition } from '../../../replication/position.ts';
+import { comparePositions, samePosition } from '../../../replication/log/position.ts';
 import type { LogContents } from './diff-contents.ts';
 import { hidesKeyChanges, keyChanges } from './key-writes.ts';
 import {

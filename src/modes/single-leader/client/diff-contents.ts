@@ -1,6 +1,6 @@
 import { compareText } from '../../../lib/text.ts';
-import type { Entry } from '../../../replication/entry.ts';
-import { formatPosition, type Position } from '../../../replication/position.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
+import { formatPosition, type Position } from '../../../replication/log/position.ts';
 import type { KeyDiff, NodeDiff } from '../../../cluster/client/diff-cluster.ts';
 import { hidesKeyChanges, keyChanges } from './key-writes.ts';
 

@@ -1,6 +1,6 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { type Entry, isWriteEntry, type Row } from '../../../replication/entry.ts';
+import { type Entry, isWriteEntry, type Row } from '../../../replication/log/entry.ts';
 import {
   comparePositions,
   formatPosition,
@@ -8,7 +8,7 @@ import {
   sameEpoch,
   samePosition,
   type Position,
-} from '../../../replication/position.ts';
+} from '../../../replication/log/position.ts';
 import { readContents } from './contents.ts';
 import {
   type ClusterDiff,
@@ -25,7 +25,7 @@ import {
   readEntries,
   type NodeReader,
 } from '../../../engines/replab/node-reader.ts';
-import { writesKeys } from '../../../replication/rows.ts';
+import { writesKeys } from '../../../replication/store/rows.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
 

@@ -1,6 +1,6 @@
-import type { EntryBody, Row, Entry } from '../../../replication/entry.ts';
-import type { KeyWriteOp } from '../../../replication/request.ts';
-import { changesOf, writesKeys, asKeyChange, type KeyChange } from '../../../replication/rows.ts';
+import type { EntryBody, Row, Entry } from '../../../replication/log/entry.ts';
+import type { KeyWriteOp } from '../../../replication/requests/request.ts';
+import { changesOf, writesKeys, asKeyChange, type KeyChange } from '../../../replication/store/rows.ts';
 
 /** The write of one key, as far as an entry shows it. */
 export interface KeyWrite {

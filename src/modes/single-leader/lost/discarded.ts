@@ -2,7 +2,7 @@ import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { shardCount } from '../../../model/shard-view.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { DiscardedEntry } from '../../../replication/discarded.ts';
+import type { DiscardedEntry } from '../../../replication/log/discarded.ts';
 import { nodeOfDisk, parseDisk, type DiskId, type NodeId } from '../../../replication/node-id.ts';
 import {
   comparePositions,
@@ -10,9 +10,9 @@ import {
   parsePosition,
   sameEpoch,
   type Position,
-} from '../../../replication/position.ts';
+} from '../../../replication/log/position.ts';
 import { judgeAcknowledged } from '../../../replication/single-leader/observer/losses.ts';
-import { parseShards, withSeen } from '../../../replication/token.ts';
+import { parseShards, withSeen } from '../../../replication/log/token.ts';
 
 /** An entry as one disk has it. */
 export interface EntryCopy extends DiscardedEntry {

@@ -2,13 +2,13 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import type { ClusterEvent } from '../../../model/event.ts';
 import type { LostChange, LostReport } from '../../../model/lost-report.ts';
 import { type SingleLeaderSnapshot, withLeaders } from '../client/view.ts';
-import { isWriteEntry } from '../../../replication/entry.ts';
+import { isWriteEntry } from '../../../replication/log/entry.ts';
 import {
   comparePositions,
   formatPosition,
   parsePosition,
   type Position,
-} from '../../../replication/position.ts';
+} from '../../../replication/log/position.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { joinCopies, type GivenUp } from './discarded.ts';
 import { readKeyWrites } from '../client/key-writes.ts';

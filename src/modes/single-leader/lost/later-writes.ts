@@ -1,6 +1,6 @@
 import { hash48 } from '../../../lib/hash.ts';
 import type { LostChange } from '../../../model/lost-report.ts';
-import type { Entry } from '../../../replication/entry.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
 import {
   compareEpochs,
   comparePositions,
@@ -11,7 +11,7 @@ import {
   type Epoch,
   type EpochStart,
   type Position,
-} from '../../../replication/position.ts';
+} from '../../../replication/log/position.ts';
 import { readKeyWrites } from '../client/key-writes.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { isNamed } from '../../../replication/events/event.ts';

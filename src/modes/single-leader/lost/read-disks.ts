@@ -9,11 +9,11 @@ import {
   epochAt,
   zeroPosition,
   type Position,
-} from '../../../replication/position.ts';
+} from '../../../replication/log/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { copiesNeededBy } from '../../../replication/single-leader/observer/losses.ts';
 import { readMembership } from '../../../replication/single-leader/membership.ts';
-import type { LogHistory } from '../../../replication/survival.ts';
+import type { LogHistory } from '../../../replication/log/survival.ts';
 import { askDiscarded, type EntryCopy } from './discarded.ts';
 import type { SurvivingLog } from './later-writes.ts';
 import { messageOf } from '../../../lib/text.ts';

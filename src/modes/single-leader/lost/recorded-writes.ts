@@ -2,8 +2,8 @@ import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { manualHistory, paths, historiesOf } from '../../../cluster/state/state-dir.ts';
-import type { Position } from '../../../replication/position.ts';
-import { parseShards } from '../../../replication/token.ts';
+import type { Position } from '../../../replication/log/position.ts';
+import { parseShards } from '../../../replication/log/token.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
 /** A write for which one of replab's own clients has recorded `ok`. */

@@ -16,7 +16,7 @@ import {
   judgeWriteByPoint,
   type WriteOutcome,
 } from '../../../replication/single-leader/servers/write-outcome.ts';
-import type { LogPoint } from '../../../replication/log-point.ts';
+import type { LogPoint } from '../../../replication/log/log-point.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';
 import { askServer } from '../../../cluster/client/servers/drivers.ts';

@@ -1,9 +1,9 @@
 import { errorOfOutcome, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { formatPosition, parseEpoch } from '../../../replication/position.ts';
+import { formatPosition, parseEpoch } from '../../../replication/log/position.ts';
 import { newestLeader } from '../../../replication/single-leader/operator/promotion.ts';
 import type { OperatorCommand } from '../../../replication/protocol.ts';
-import type { Outcome } from '../../../replication/request.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import { firstNodeOf, shardsOf } from '../../../replication/shard.ts';
 import type {
   ClusterOperator,

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { longestRoundTripMs } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { compareEpochs, parseEpoch, zeroEpoch, type Epoch } from '../../../replication/position.ts';
+import { compareEpochs, parseEpoch, zeroEpoch, type Epoch } from '../../../replication/log/position.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { newestLeader } from '../../../replication/single-leader/operator/promotion.ts';
 import {

@@ -10,7 +10,7 @@ import {
   switchoverSteps,
   type ReplacementPlan,
 } from '../../../replication/single-leader/operator/failover-steps.ts';
-import { formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
+import { formatEpoch, formatPosition, type Epoch } from '../../../replication/log/position.ts';
 import type {
   Promoted,
   PromotionSteps,
@@ -24,7 +24,7 @@ import {
   successorOf,
   type AnsweredNode,
 } from '../../../replication/single-leader/operator/promotion.ts';
-import type { Outcome } from '../../../replication/request.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import { firstNodeOf, shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../../../cluster/supervisor/operator.ts';
 import { logsOf } from './logs.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
 import { formatDistance } from '../../../replication/single-leader/servers/fields.ts';
 import {
   judgeServer,

@@ -1,7 +1,7 @@
 import { hasSingleLeader } from '../client/view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { zeroEpoch, zeroPosition, type Position } from '../../../replication/position.ts';
-import type { Outcome } from '../../../replication/request.ts';
+import { zeroEpoch, zeroPosition, type Position } from '../../../replication/log/position.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import {
   findCommonOffset,
   findPoint,
@@ -9,7 +9,7 @@ import {
   judgeContainment,
   type Lineage,
 } from '../../../replication/single-leader/servers/lineage.ts';
-import type { LogPoint } from '../../../replication/log-point.ts';
+import type { LogPoint } from '../../../replication/log/log-point.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 

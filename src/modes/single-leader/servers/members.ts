@@ -1,4 +1,4 @@
-import { checkOptions } from '../../../replication/check-options.ts';
+import { checkOptions } from '../../../replication/options/check-options.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { pollUntil, within } from '../../../cluster/os/poll.ts';
 import type {

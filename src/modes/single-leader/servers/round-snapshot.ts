@@ -1,6 +1,6 @@
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { formatEpoch } from '../../../replication/position.ts';
+import { formatEpoch } from '../../../replication/log/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { Lineage } from '../../../replication/single-leader/servers/lineage.ts';
 import { positionOfServer, type AnsweredServer } from '../../../replication/single-leader/servers/servers.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { compareEpochs, type Epoch } from '../../../replication/position.ts';
+import { compareEpochs, type Epoch } from '../../../replication/log/position.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { LoggedTransaction } from '../client/change-stream.ts';
 import { changedDocuments } from './documents.ts';

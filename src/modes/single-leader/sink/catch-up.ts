@@ -1,8 +1,8 @@
 import { ofShard } from '../../../model/shard-view.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
-import { readLogFormat } from '../../../replication/log-kinds.ts';
+import { readLogFormat } from '../../../replication/log/log-kinds.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { LogHistory } from '../../../replication/survival.ts';
+import type { LogHistory } from '../../../replication/log/survival.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../cluster/state/state-dir.ts';
 import { inspectRows } from '../../../node/store/inspect-disk.ts';

@@ -1,4 +1,4 @@
-import type { ColumnValue, Row } from '../../../replication/entry.ts';
+import type { ColumnValue, Row } from '../../../replication/log/entry.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { DecodedChange } from '../client/change-stream.ts';
 import { ownPrefix, type StoreTransaction } from './store-transaction.ts';

@@ -10,8 +10,8 @@ import {
   zeroPosition,
   type Epoch,
   type Position,
-} from '../../../replication/position.ts';
-import type { LogHistory } from '../../../replication/survival.ts';
+} from '../../../replication/log/position.ts';
+import type { LogHistory } from '../../../replication/log/survival.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ownPrefix, type StoreTransaction } from './store-transaction.ts';
 

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { Row } from '../../../replication/entry.ts';
+import type { Row } from '../../../replication/log/entry.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { explainUnreadable } from '../../../cluster/user-files/read.ts';
 import { importUserModule } from './import-module.ts';

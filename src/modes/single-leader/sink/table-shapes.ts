@@ -1,5 +1,5 @@
 import { DatabaseSync } from 'node:sqlite';
-import type { ColumnValue, Row } from '../../../replication/entry.ts';
+import type { ColumnValue, Row } from '../../../replication/log/entry.ts';
 import { isKeyword, tokenizeSql } from '../../../replication/sql/sql-tokens.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { TableShape } from '../../../replication/sql/tables.ts';

@@ -2,7 +2,7 @@ import { statSync, readFileSync } from 'node:fs';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { formatLimit, inputLimits } from '../../../lib/input-limits.ts';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
-import { maxVersionBytes } from '../../../replication/limits.ts';
+import { maxVersionBytes } from '../../../replication/requests/limits.ts';
 import type { HandlerAnswer, HandlerVersion } from '../../../replication/multi-leader/data/tools.ts';
 import { BlockingProcess } from '../../store/blocking-process.ts';
 import { handlerScript } from './handler-script.ts';

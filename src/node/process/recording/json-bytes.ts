@@ -1,4 +1,4 @@
-import { maxNoteCharacters, shortenForNote } from '../../../replication/message-notes.ts';
+import { maxNoteCharacters, shortenForNote } from '../../../replication/messages/message-notes.ts';
 
 const [quote, comma, zero, opening, backslash, closing] = [0x22, 0x2c, 0x30, 0x5b, 0x5c, 0x5d];
 const ellipsis = Buffer.from('…');

@@ -1,9 +1,9 @@
-import { messageClasses, type Lane, type MessageClass } from '../../../replication/message-class.ts';
-import type { MessageNotes } from '../../../replication/message-notes.ts';
+import { messageClasses, type Lane, type MessageClass } from '../../../replication/messages/message-class.ts';
+import type { MessageNotes } from '../../../replication/messages/message-notes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Message } from '../../../replication/protocol.ts';
 import { TokenBucket } from '../../../lib/token-bucket.ts';
-import { isWrite, type Outcome, type Request } from '../../../replication/request.ts';
+import { isWrite, type Outcome, type Request } from '../../../replication/requests/request.ts';
 import { BatchJournal } from './batch-journal.ts';
 import type { RecordingTarget } from './journal.ts';
 import type { NodeJournalRecord } from './records.ts';

@@ -1,6 +1,6 @@
 import type { ActiveFault } from '../../../faults/fault.ts';
-import type { Lane, MessageClass } from '../../../replication/message-class.ts';
-import type { MessageNote } from '../../../replication/message-notes.ts';
+import type { Lane, MessageClass } from '../../../replication/messages/message-class.ts';
+import type { MessageNote } from '../../../replication/messages/message-notes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 
 /**

@@ -1,11 +1,11 @@
-import type { Entry } from '../../../replication/entry.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { Position } from '../../../replication/position.ts';
+import type { Position } from '../../../replication/log/position.ts';
 import type { ReplicaFacts } from '../../../replication/mode.ts';
 import type { ReplicaStatus } from '../../../replication/protocol.ts';
-import type { Op, Outcome, Request } from '../../../replication/request.ts';
-import type { Checkpoint, Log } from '../../../replication/store.ts';
-import type { ShardEpochs, ShardPositions } from '../../../replication/token.ts';
+import type { Op, Outcome, Request } from '../../../replication/requests/request.ts';
+import type { Checkpoint, Log } from '../../../replication/store/store.ts';
+import type { ShardEpochs, ShardPositions } from '../../../replication/log/token.ts';
 import { error, type Reply, type RespValue, type RespVersion } from '../resp-value.ts';
 import type { ClientPorts } from '../resp-outcome.ts';
 import { replyOf } from './result.ts';

@@ -1,6 +1,6 @@
 import { unreachable } from '../../../lib/assert.ts';
-import { formatPosition } from '../../../replication/position.ts';
-import type { Result, Version } from '../../../replication/request.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
+import type { Result, Version } from '../../../replication/requests/request.ts';
 import { array, ok, respBulk, respInteger, respNull, type RespValue } from '../resp-value.ts';
 
 /** A result as a reply. `src/node/process/README.md` lists the forms. */

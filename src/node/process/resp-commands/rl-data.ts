@@ -1,7 +1,7 @@
-import { editForms, parseEdit } from '../../../replication/edit.ts';
+import { editForms, parseEdit } from '../../../replication/requests/edit.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
-import { formatPosition } from '../../../replication/position.ts';
-import type { ReadOp, WriteOp } from '../../../replication/request.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
+import type { ReadOp, WriteOp } from '../../../replication/requests/request.ts';
 import { formatHolders } from '../resp-outcome.ts';
 import { array, respBulk, error, respInteger, type RespValue } from '../resp-value.ts';
 import {

@@ -1,7 +1,7 @@
-import { showEntry } from '../../../replication/entry.ts';
-import { compareEpochs, epochAt, formatPosition } from '../../../replication/position.ts';
+import { showEntry } from '../../../replication/log/entry.ts';
+import { compareEpochs, epochAt, formatPosition } from '../../../replication/log/position.ts';
 import { shardOf } from '../../../replication/shard.ts';
-import { parseShardEpochs, parseShards, type ShardEpochs } from '../../../replication/token.ts';
+import { parseShardEpochs, parseShards, type ShardEpochs } from '../../../replication/log/token.ts';
 import {
   noSuchShard,
   parseCount,

@@ -1,4 +1,4 @@
-import { maxHoldMs } from '../../../replication/limits.ts';
+import { maxHoldMs } from '../../../replication/requests/limits.ts';
 import { isColumnValue } from '../../../replication/sql/values.ts';
 import type { SqlText } from '../../../replication/sql/tables.ts';
 import { error, type RespValue } from '../resp-value.ts';

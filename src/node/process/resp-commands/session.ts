@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { isWrite, type Request } from '../../../replication/request.ts';
+import { isWrite, type Request } from '../../../replication/requests/request.ts';
 import type { Ask, ConnectionSession } from './command.ts';
 
 export function newSession(id: number, socket: Socket): ConnectionSession {

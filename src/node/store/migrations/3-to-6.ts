@@ -4,8 +4,8 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { hash48 } from '../../../lib/hash.ts';
-import { sealTexts, zeroChain } from '../../../replication/entry.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import { sealTexts, zeroChain } from '../../../replication/log/entry.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
 import type { MigrationStep } from './step.ts';
 
 /** Schema 3 has no times. The time is part of an entry's hash, so all replicas must get the same one. */

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
-import type { EntryBody } from '../../../replication/entry.ts';
-import { maxEntryBytes } from '../../../replication/limits.ts';
-import { growth } from '../../../replication/rows.ts';
+import type { EntryBody } from '../../../replication/log/entry.ts';
+import { maxEntryBytes } from '../../../replication/requests/limits.ts';
+import { growth } from '../../../replication/store/rows.ts';
 import type {
   OrRefused,
   SqlReadOp,
@@ -10,7 +10,7 @@ import type {
   SqlWriteOp,
   TableItem,
 } from '../../../replication/sql/tables.ts';
-import type { KvTable } from '../../../replication/store-medium.ts';
+import type { KvTable } from '../../../replication/store/store-medium.ts';
 import { kvStatements, type KvStatements } from '../kv-rows.ts';
 import { refuseSqlError } from '../sql/refusal.ts';
 import { parseRequest } from '../sql/request-rules.ts';

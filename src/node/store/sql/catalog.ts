@@ -1,7 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { formatHash, hash48 } from '../../../lib/hash.ts';
-import type { ColumnValue, Row } from '../../../replication/entry.ts';
-import type { Publication } from '../../../replication/log-kinds.ts';
+import type { ColumnValue, Row } from '../../../replication/log/entry.ts';
+import type { Publication } from '../../../replication/log/log-kinds.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { TableShape } from '../../../replication/sql/tables.ts';
 import { bindValue, columnValueOf, iterateValues, rowOfValues } from './column-values.ts';

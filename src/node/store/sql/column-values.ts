@@ -1,5 +1,5 @@
 import type { SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite';
-import type { ColumnValue, Row } from '../../../replication/entry.ts';
+import type { ColumnValue, Row } from '../../../replication/log/entry.ts';
 import { scalarValueOf } from '../../../replication/sql/values.ts';
 import { SqlRefusal } from './refusal.ts';
 

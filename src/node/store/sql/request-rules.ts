@@ -1,5 +1,5 @@
 /** The limits that the text of a request and the schema show. `authorizer.ts` has those that only SQLite can see. */
-import type { ColumnValue } from '../../../replication/entry.ts';
+import type { ColumnValue } from '../../../replication/log/entry.ts';
 import { isKeyword, tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
 import {
   changesSchema,

@@ -1,8 +1,8 @@
 import { DatabaseSync } from 'node:sqlite';
 import { rmSync, statSync } from 'node:fs';
 import { addHash, hash48, type Hash48 } from '../../../lib/hash.ts';
-import type { EntryBody, ReplacedValues, RowChange } from '../../../replication/entry.ts';
-import { logKinds } from '../../../replication/log-kinds.ts';
+import type { EntryBody, ReplacedValues, RowChange } from '../../../replication/log/entry.ts';
+import { logKinds } from '../../../replication/log/log-kinds.ts';
 import { changesSchema, splitStatements } from '../../../replication/sql/statements.ts';
 import type {
   OrRefused,
@@ -14,7 +14,7 @@ import type {
   TableItem,
 } from '../../../replication/sql/tables.ts';
 import { hashDefinitions } from '../../../replication/sql/table-definitions.ts';
-import type { Head } from '../../../replication/store-medium.ts';
+import type { Head } from '../../../replication/store/store-medium.ts';
 import type { TableStore } from '../table-store.ts';
 import type { Transaction } from '../transaction.ts';
 import { readCatalog, readSequences, writeSequences, type Catalog } from './catalog.ts';

@@ -1,6 +1,6 @@
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
-import type { ColumnValue, Row, RowChange } from '../../../replication/entry.ts';
-import { describeMisfit } from '../../../replication/rows.ts';
+import type { ColumnValue, Row, RowChange } from '../../../replication/log/entry.ts';
+import { describeMisfit } from '../../../replication/store/rows.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { ReplicatedTable } from './catalog.ts';
 import { bindValue, iterateValues, rowOfValues } from './column-values.ts';

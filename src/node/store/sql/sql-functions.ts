@@ -1,7 +1,7 @@
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import { createRng, type Rng } from '../../../lib/rng.ts';
-import type { ReplacedValues } from '../../../replication/entry.ts';
-import { maxValueBytes } from '../../../replication/limits.ts';
+import type { ReplacedValues } from '../../../replication/log/entry.ts';
+import { maxValueBytes } from '../../../replication/requests/limits.ts';
 import { SqlRefusal } from './refusal.ts';
 
 export type RequestValues = Pick<ReplacedValues, 'wall' | 'seed'>;

@@ -1,5 +1,5 @@
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
-import type { ColumnValue, Row, RowChange } from '../../../replication/entry.ts';
+import type { ColumnValue, Row, RowChange } from '../../../replication/log/entry.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { ReplicatedTable } from './catalog.ts';
 import { columnValueOf, iterateValues, rowOfValues } from './column-values.ts';

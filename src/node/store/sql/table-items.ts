@@ -1,6 +1,6 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
-import type { ColumnValue } from '../../../replication/entry.ts';
-import type { Publication } from '../../../replication/log-kinds.ts';
+import type { ColumnValue } from '../../../replication/log/entry.ts';
+import type { Publication } from '../../../replication/log/log-kinds.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { TableItem } from '../../../replication/sql/tables.ts';
 import {

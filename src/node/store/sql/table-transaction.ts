@@ -1,8 +1,8 @@
 import { addHash, hash48, subtractHash, type Hash48 } from '../../../lib/hash.ts';
-import type { RowChange } from '../../../replication/entry.ts';
-import { maxEntryBytes } from '../../../replication/limits.ts';
-import { dropOldValues, type LogFormat } from '../../../replication/log-kinds.ts';
-import { digestAfter, rowHash } from '../../../replication/rows.ts';
+import type { RowChange } from '../../../replication/log/entry.ts';
+import { maxEntryBytes } from '../../../replication/requests/limits.ts';
+import { dropOldValues, type LogFormat } from '../../../replication/log/log-kinds.ts';
+import { digestAfter, rowHash } from '../../../replication/store/rows.ts';
 import { changesSchema, quoteName } from '../../../replication/sql/statements.ts';
 import type { StatementResult } from '../../../replication/sql/tables.ts';
 import {

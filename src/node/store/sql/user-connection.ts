@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { constants, type DatabaseSync } from 'node:sqlite';
-import type { ColumnValue } from '../../../replication/entry.ts';
-import { maxResult, maxValueBytes } from '../../../replication/limits.ts';
-import type { LogFormat } from '../../../replication/log-kinds.ts';
+import type { ColumnValue } from '../../../replication/log/entry.ts';
+import { maxResult, maxValueBytes } from '../../../replication/requests/limits.ts';
+import type { LogFormat } from '../../../replication/log/log-kinds.ts';
 import { findCostlyNames, type CostlyNames } from '../../../replication/sql/cost.ts';
 import { isKeyword, tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
 import { changesSchema, replacesRows, writesRows } from '../../../replication/sql/statements.ts';

@@ -1,4 +1,4 @@
-import { logKinds, type LogFormat } from '../../../replication/log-kinds.ts';
+import { logKinds, type LogFormat } from '../../../replication/log/log-kinds.ts';
 import { isKeyword } from '../../../replication/sql/sql-tokens.ts';
 import { changesSchema, writesRows, type SqlStatement } from '../../../replication/sql/statements.ts';
 import type { UserConnection } from './user-connection.ts';

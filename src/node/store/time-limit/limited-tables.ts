@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import type { EntryBody } from '../../../replication/entry.ts';
+import type { EntryBody } from '../../../replication/log/entry.ts';
 import { mayRunLong } from '../../../replication/sql/cost.ts';
 import type { Refused, SqlReadOp, SqlTables, SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { drawValues, type SqlSetting } from '../sql/user-connection.ts';
@@ -7,7 +7,7 @@ import type { RequestValues } from '../sql/sql-functions.ts';
 import type { TableStore } from '../table-store.ts';
 import type { TrialOutcome, SqlTrial } from './trial.ts';
 import { exactDuration } from '../../../lib/duration.ts';
-import { maxSqlMemoryBytes } from '../../../replication/limits.ts';
+import { maxSqlMemoryBytes } from '../../../replication/requests/limits.ts';
 import { BlockingProcess } from '../blocking-process.ts';
 
 /** The process keeps the time limit itself. This is for one that does not run at all. */

@@ -1,6 +1,6 @@
 /** The process that runs the trials of one node. It kills itself at a limit, and when the node has gone. */
 import { Worker } from 'node:worker_threads';
-import { maxSqlMemoryBytes } from '../../../replication/limits.ts';
+import { maxSqlMemoryBytes } from '../../../replication/requests/limits.ts';
 import { runTrial, type SqlTrial, type TrialOutcome } from './trial.ts';
 
 /** A thread of its own, because SQLite blocks the main one. `deadline` is 0 between trials. */

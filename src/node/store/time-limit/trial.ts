@@ -1,5 +1,5 @@
 import { DatabaseSync } from 'node:sqlite';
-import { logKinds, type LogFormat } from '../../../replication/log-kinds.ts';
+import { logKinds, type LogFormat } from '../../../replication/log/log-kinds.ts';
 import type { SqlTables, SqlText } from '../../../replication/sql/tables.ts';
 import { refuseSqlError } from '../sql/refusal.ts';
 import { parseRequest } from '../sql/request-rules.ts';

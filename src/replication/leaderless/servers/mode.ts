@@ -1,11 +1,11 @@
 import { scalar } from '../../../lib/shape.ts';
-import { levelOf, isRegional } from '../../levels.ts';
+import { levelOf, isRegional } from '../../requests/levels.ts';
 import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
-import { createGauge } from '../../mode-page.ts';
+import { createGauge } from '../../status/mode-page.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { ModeFields } from '../../observer.ts';
+import type { ModeFields } from '../../status/observer.ts';
 import type { ModeOptions } from '../../protocol.ts';
-import { wordOption } from '../../shared-options.ts';
+import { wordOption } from '../../options/shared-options.ts';
 import { leaderlessFields } from '../fields.ts';
 import { leaderless } from '../mode.ts';
 import { findOptionsMistake, leaderlessSettings } from '../settings.ts';

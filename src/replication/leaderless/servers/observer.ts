@@ -1,5 +1,5 @@
 import { encodeAdvice } from '../../../lib/advice.ts';
-import { describeSiblings } from '../../revisions.ts';
+import { describeSiblings } from '../../causality/revisions.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import {
@@ -12,7 +12,7 @@ import {
   type ReplicaReport,
   type ReportedFinding,
   type SeenNode,
-} from '../../observer.ts';
+} from '../../status/observer.ts';
 import { findUnheard, fingerprintReplicas, judgeAgreement, listSuspected } from '../agreement.ts';
 import { leaderlessSettings, quorumsOverlap, type LeaderlessSettings } from '../settings.ts';
 import type { QuorumStatus } from './status.ts';

@@ -1,7 +1,7 @@
-import type { ActorId } from '../../actor.ts';
-import type { editVerbs, ValueEdit } from '../../edit.ts';
-import type { Entry, EntryBody, RowChange } from '../../entry.ts';
-import { counterIn, includesClock, type Dot, type VersionVector } from '../../version-vector.ts';
+import type { ActorId } from '../../causality/actor.ts';
+import type { editVerbs, ValueEdit } from '../../requests/edit.ts';
+import type { Entry, EntryBody, RowChange } from '../../log/entry.ts';
+import { counterIn, includesClock, type Dot, type VersionVector } from '../../causality/version-vector.ts';
 import type { CounterReset } from './resets.ts';
 
 export type CollectionType = (typeof editVerbs)[ValueEdit['verb']]['type'];

@@ -1,4 +1,4 @@
-import { covers, formatDot, sameDot } from '../../version-vector.ts';
+import { covers, formatDot, sameDot } from '../../causality/version-vector.ts';
 import { compareStamps, contextOfChange, isCollectionType, type Change, type KeyVersion } from './change.ts';
 import { rowOfPolicy, type ConflictRules } from './policies.ts';
 import { hasVersion, isNewTo, type StoredKey, type KeyAtReplica } from './stored-key.ts';

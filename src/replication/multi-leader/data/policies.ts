@@ -1,5 +1,5 @@
 import { compareText } from '../../../lib/text.ts';
-import type { ActorId } from '../../actor.ts';
+import type { ActorId } from '../../causality/actor.ts';
 import { compareDots, type KeyVersion } from './change.ts';
 
 export interface ConflictRules {

@@ -1,5 +1,5 @@
-import type { ActorId } from '../../actor.ts';
-import { covers, type Dot, type VersionVector } from '../../version-vector.ts';
+import type { ActorId } from '../../causality/actor.ts';
+import { covers, type Dot, type VersionVector } from '../../causality/version-vector.ts';
 import { compareDots } from './change.ts';
 import type { StoredKey } from './stored-key.ts';
 

@@ -1,11 +1,11 @@
 import type { Hash48 } from '../../../lib/hash.ts';
-import type { Entry } from '../../entry.ts';
-import { epochAt } from '../../position.ts';
-import type { Pair } from '../../read-answer.ts';
-import type { Result } from '../../request.ts';
-import { asKeyChange, changesOf } from '../../rows.ts';
-import type { Log, State, Store } from '../../store.ts';
-import type { VersionVector } from '../../version-vector.ts';
+import type { Entry } from '../../log/entry.ts';
+import { epochAt } from '../../log/position.ts';
+import type { Pair } from '../../store/read-answer.ts';
+import type { Result } from '../../requests/request.ts';
+import { asKeyChange, changesOf } from '../../store/rows.ts';
+import type { Log, State, Store } from '../../store/store.ts';
+import type { VersionVector } from '../../causality/version-vector.ts';
 import { parseStoredKey, type StoredKey } from './stored-key.ts';
 
 /**

@@ -5,7 +5,7 @@ import {
   sameDot,
   type Dot,
   type VersionVector,
-} from '../../version-vector.ts';
+} from '../../causality/version-vector.ts';
 import { compareStamps, contextOfChange, type Change, type KeyPart, type KeyVersion } from './change.ts';
 import { pickWinner, rowOfPolicy, type ConflictRules } from './policies.ts';
 import { joinResets, type CounterReset } from './resets.ts';

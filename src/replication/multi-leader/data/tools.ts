@@ -1,4 +1,4 @@
-import type { TextEdit } from '../../edit.ts';
+import type { TextEdit } from '../../requests/edit.ts';
 import type { NodeId } from '../../node-id.ts';
 
 /** One of the versions that a conflict handler gets. */

@@ -1,12 +1,12 @@
 import { objectShape, scalar } from '../../../lib/shape.ts';
 import { someOf } from '../../../lib/text.ts';
-import type { ModeFields, ReplicaField } from '../../observer.ts';
+import type { ModeFields, ReplicaField } from '../../status/observer.ts';
 import { multiLeaderOptions } from '../options.ts';
 import { policyIn } from '../settings.ts';
 import { noTraffic } from '../status.ts';
 import type { RegionReplicaReport } from './observer.ts';
-import { createGauge } from '../../mode-page.ts';
-import { noteIf } from '../../mode-picture.ts';
+import { createGauge } from '../../status/mode-page.ts';
+import { noteIf } from '../../status/mode-picture.ts';
 
 const trafficNames = Object.keys(noTraffic);
 const trafficShape = objectShape(Object.fromEntries(trafficNames.map((name) => [name, scalar('number')])));

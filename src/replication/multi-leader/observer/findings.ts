@@ -1,6 +1,6 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { ReportedFinding } from '../../observer.ts';
+import type { ReportedFinding } from '../../status/observer.ts';
 import { successorOf } from '../../single-leader/operator/promotion.ts';
 import { rowOfPolicy } from '../data/policies.ts';
 import { movingHome } from '../homes.ts';
@@ -11,7 +11,7 @@ import {
   type RegionNode,
   type RegionRound,
 } from './regions.ts';
-import { countLacking } from '../../version-vector.ts';
+import { countLacking } from '../../causality/version-vector.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 
 function caution(node: NodeId | null, text: string, next: EncodedAdvice | null = null): ReportedFinding {

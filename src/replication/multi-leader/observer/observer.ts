@@ -1,6 +1,6 @@
 import { formatHash, hash48 } from '../../../lib/hash.ts';
 import { count } from '../../../lib/text.ts';
-import { formatActor } from '../../actor.ts';
+import { formatActor } from '../../causality/actor.ts';
 import { firstLayout } from '../../layout.ts';
 import {
   type ClusterReport,
@@ -13,10 +13,10 @@ import {
   type ShardReport,
   differAt,
   noDifference,
-} from '../../observer.ts';
+} from '../../status/observer.ts';
 import type { DiskId } from '../../node-id.ts';
 import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
-import { countLacking, joinClocks, type VersionVector } from '../../version-vector.ts';
+import { countLacking, joinClocks, type VersionVector } from '../../causality/version-vector.ts';
 import { rowOfPolicy } from '../data/policies.ts';
 import { multiLeaderSettings } from '../settings.ts';
 import { noTraffic, type ChangeTraffic, type MultiLeaderStatus } from '../status.ts';

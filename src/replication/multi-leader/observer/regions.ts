@@ -7,11 +7,11 @@ import {
   joinClocks,
   meetClocks,
   type VersionVector,
-} from '../../version-vector.ts';
+} from '../../causality/version-vector.ts';
 import type { MultiLeaderSettings } from '../settings.ts';
 import type { MultiLeaderStatus } from '../status.ts';
 import { findReached } from '../topology.ts';
-import { type NodeDifference, differAt } from '../../observer.ts';
+import { type NodeDifference, differAt } from '../../status/observer.ts';
 
 export interface RegionNode {
   readonly id: NodeId;

@@ -6,7 +6,7 @@ import {
   type Outcome,
   type ReadOp,
   type RequestId,
-} from '../../request.ts';
+} from '../../requests/request.ts';
 import { findHome, movingHome } from '../homes.ts';
 import type { MultiLeaderCore } from './core.ts';
 import { Detection, type Inquiry } from './detection.ts';

@@ -1,11 +1,11 @@
-import type { ActorId } from '../../actor.ts';
+import type { ActorId } from '../../causality/actor.ts';
 import { firstLayout, type Configuration } from '../../layout.ts';
 import type { NodeId } from '../../node-id.ts';
-import { Outbox } from '../../outbox.ts';
+import { Outbox } from '../../messages/outbox.ts';
 import type { Boot } from '../../protocol.ts';
 import type { EmitEvent, EventName } from '../../events/event.ts';
 import { SingleLeaderReplica } from '../../single-leader/replica/replica.ts';
-import type { Store } from '../../store.ts';
+import type { Store } from '../../store/store.ts';
 import type { Change } from '../data/change.ts';
 import type { ConflictTools } from '../data/tools.ts';
 import type { MultiLeaderMessage, StreamSequence } from '../message.ts';

@@ -1,5 +1,5 @@
-import type { ActorId } from '../../actor.ts';
-import { counterIn, covers } from '../../version-vector.ts';
+import type { ActorId } from '../../causality/actor.ts';
+import { counterIn, covers } from '../../causality/version-vector.ts';
 import { isDeliverable, type Change } from '../data/change.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { Ledger } from './ledger.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
-import { covers, counterIn } from '../../version-vector.ts';
+import { covers, counterIn } from '../../causality/version-vector.ts';
 import type { Prepare, Prepared } from '../message.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { LeaderExchange } from './exchange.ts';

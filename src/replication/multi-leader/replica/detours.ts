@@ -1,6 +1,6 @@
-import { formatActor, type ActorId } from '../../actor.ts';
+import { formatActor, type ActorId } from '../../causality/actor.ts';
 import type { NodeId } from '../../node-id.ts';
-import { counterIn, joinClocks } from '../../version-vector.ts';
+import { counterIn, joinClocks } from '../../causality/version-vector.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { Delivery } from './delivery.ts';
 import type { Ledger } from './ledger.ts';

@@ -1,8 +1,8 @@
-import type { Entry } from '../../entry.ts';
+import type { Entry } from '../../log/entry.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { Epoch } from '../../position.ts';
+import type { Epoch } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
-import { formatDot, includesClock, joinClocks } from '../../version-vector.ts';
+import { formatDot, includesClock, joinClocks } from '../../causality/version-vector.ts';
 import type { Change } from '../data/change.ts';
 import type { ChangeBatch, Have, StatePart, StreamProbe } from '../message.ts';
 import type { MultiLeaderCore } from './core.ts';

@@ -1,10 +1,10 @@
 import { cutEventKey } from '../../events/conflict-event.ts';
 import { addHash, hash48, subtractHash } from '../../../lib/hash.ts';
-import { actorOf, formatActor, type ActorId, nodeOfActor } from '../../actor.ts';
-import type { IdentifiedWrite } from '../../entry.ts';
-import type { Epoch } from '../../position.ts';
-import { pageOf } from '../../read-answer.ts';
-import type { Result } from '../../request.ts';
+import { actorOf, formatActor, type ActorId, nodeOfActor } from '../../causality/actor.ts';
+import type { IdentifiedWrite } from '../../log/entry.ts';
+import type { Epoch } from '../../log/position.ts';
+import { pageOf } from '../../store/read-answer.ts';
+import type { Result } from '../../requests/request.ts';
 import {
   counterIn,
   formatDot,
@@ -12,7 +12,7 @@ import {
   sameDot,
   withDot,
   type VersionVector,
-} from '../../version-vector.ts';
+} from '../../causality/version-vector.ts';
 import type { Change, KeyVersion } from '../data/change.ts';
 import { findRivals, keptConflicts, recordConflict, findMergeRivals } from '../data/conflicts.ts';
 import { rowOfPolicy } from '../data/policies.ts';

@@ -1,6 +1,6 @@
-import type { IdentifiedWrite } from '../../entry.ts';
-import type { Epoch } from '../../position.ts';
-import type { Assignment } from '../../write-plan.ts';
+import type { IdentifiedWrite } from '../../log/entry.ts';
+import type { Epoch } from '../../log/position.ts';
+import type { Assignment } from '../../store/write-plan.ts';
 import { bodyWithChanges, changeBytes, type Change } from '../data/change.ts';
 import { readRow, rowNames, type RegionTotals } from '../data/rows.ts';
 import type { MultiLeaderCore } from './core.ts';

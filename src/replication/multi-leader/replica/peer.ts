@@ -1,6 +1,6 @@
-import type { ActorId } from '../../actor.ts';
+import type { ActorId } from '../../causality/actor.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { VersionVector } from '../../version-vector.ts';
+import type { VersionVector } from '../../causality/version-vector.ts';
 import type { ChangeBatch, Have, StatePart, StreamProbe, StreamWish } from '../message.ts';
 import type { MultiLeaderCore } from './core.ts';
 import { ChangeSender } from './sender.ts';

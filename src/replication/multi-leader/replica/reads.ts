@@ -1,9 +1,9 @@
 import { assert } from '../../../lib/assert.ts';
-import { formatContext } from '../../context.ts';
-import { zeroPosition } from '../../position.ts';
-import { answerRead } from '../../read-answer.ts';
-import { readsState, type Outcome, type ReadOp, type Result } from '../../request.ts';
-import { positionOfDot } from '../../version-vector.ts';
+import { formatContext } from '../../causality/context.ts';
+import { zeroPosition } from '../../log/position.ts';
+import { answerRead } from '../../store/read-answer.ts';
+import { readsState, type Outcome, type ReadOp, type Result } from '../../requests/request.ts';
+import { positionOfDot } from '../../causality/version-vector.ts';
 import { rowOfPolicy } from '../data/policies.ts';
 import { readStoredKey, readTotals, rowNames, scanRows } from '../data/rows.ts';
 import { contextOfKey, parseStoredKey, type StoredKey } from '../data/stored-key.ts';

@@ -1,4 +1,4 @@
-import type { Outcome, RefusedCode } from '../../request.ts';
+import type { Outcome, RefusedCode } from '../../requests/request.ts';
 
 export type Refusal = Extract<Outcome, { readonly type: 'refused' }>;
 

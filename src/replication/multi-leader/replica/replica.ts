@@ -1,10 +1,10 @@
 import type { Configuration } from '../../layout.ts';
 import { compareNodes } from '../../node-id.ts';
-import { zeroPosition } from '../../position.ts';
+import { zeroPosition } from '../../log/position.ts';
 import type { Boot, Effect, Input, MessageInput, Replica } from '../../protocol.ts';
 import type { EventName } from '../../events/event.ts';
-import type { RequestId } from '../../request.ts';
-import type { VersionVector } from '../../version-vector.ts';
+import type { RequestId } from '../../requests/request.ts';
+import type { VersionVector } from '../../causality/version-vector.ts';
 import { haveAtIndex, readTotals } from '../data/rows.ts';
 import { isForLeader, type MultiLeaderMessage } from '../message.ts';
 import type { MultiLeaderStatus } from '../status.ts';

@@ -1,4 +1,4 @@
-import { covers, formatDot, joinClocks, sameDot, withDot, type Dot } from '../../version-vector.ts';
+import { covers, formatDot, joinClocks, sameDot, withDot, type Dot } from '../../causality/version-vector.ts';
 import { changeBytes, changesIn, isDeliverable, type Change } from '../data/change.ts';
 import { readTotals } from '../data/rows.ts';
 import type { MultiLeaderStatus } from '../status.ts';

@@ -1,6 +1,6 @@
-import type { Entry } from '../../entry.ts';
-import type { Pair } from '../../read-answer.ts';
-import type { State } from '../../store.ts';
+import type { Entry } from '../../log/entry.ts';
+import type { Pair } from '../../store/read-answer.ts';
+import type { State } from '../../store/store.ts';
 import {
   countLacking,
   covers,
@@ -9,7 +9,7 @@ import {
   withDot,
   type Dot,
   type VersionVector,
-} from '../../version-vector.ts';
+} from '../../causality/version-vector.ts';
 import { changeBytes, changesIn, type Change } from '../data/change.ts';
 import { haveAround, haveAtIndex, readAfter, readTotals, rowNames, scanRows } from '../data/rows.ts';
 import type { StatePart, StreamSequence, StreamWish } from '../message.ts';

@@ -1,10 +1,10 @@
 import { unreachable } from '../../../lib/assert.ts';
 import { hash48 } from '../../../lib/hash.ts';
 import { addInt64 } from '../../../lib/int64.ts';
-import { formatActor } from '../../actor.ts';
-import { editVerbs, type ValueEdit } from '../../edit.ts';
-import type { Result } from '../../request.ts';
-import { formatDot, type Dot } from '../../version-vector.ts';
+import { formatActor } from '../../causality/actor.ts';
+import { editVerbs, type ValueEdit } from '../../requests/edit.ts';
+import type { Result } from '../../requests/request.ts';
+import { formatDot, type Dot } from '../../causality/version-vector.ts';
 import type { KeyPart, KeyVersion } from '../data/change.ts';
 import { findResetSum } from '../data/resets.ts';
 import type { StoredKey } from '../data/stored-key.ts';

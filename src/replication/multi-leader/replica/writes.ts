@@ -1,12 +1,12 @@
 import { assert } from '../../../lib/assert.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { exceedsJsonBytes, utf8Bytes } from '../../../lib/text.ts';
-import { nodeOfActor } from '../../actor.ts';
-import { formatContext, parseContext } from '../../context.ts';
-import type { IdentifiedWrite } from '../../entry.ts';
-import { maxKeyBytes, maxSiblings, maxVersionBytes } from '../../limits.ts';
-import { zeroPosition } from '../../position.ts';
-import type { Request, Outcome, Result, WriteOp } from '../../request.ts';
+import { nodeOfActor } from '../../causality/actor.ts';
+import { formatContext, parseContext } from '../../causality/context.ts';
+import type { IdentifiedWrite } from '../../log/entry.ts';
+import { maxKeyBytes, maxSiblings, maxVersionBytes } from '../../requests/limits.ts';
+import { zeroPosition } from '../../log/position.ts';
+import type { Request, Outcome, Result, WriteOp } from '../../requests/request.ts';
 import {
   covers,
   meetClocks,
@@ -14,7 +14,7 @@ import {
   sameDot,
   includesClock,
   type VersionVector,
-} from '../../version-vector.ts';
+} from '../../causality/version-vector.ts';
 import type { Change, KeyVersion } from '../data/change.ts';
 import { pickWinner, rowOfPolicy } from '../data/policies.ts';
 import { listResets } from '../data/resets.ts';

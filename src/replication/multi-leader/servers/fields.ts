@@ -1,12 +1,12 @@
 import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { pluralOf, someOf } from '../../../lib/text.ts';
-import type { ModeFields, ReplicaField } from '../../observer.ts';
+import type { ModeFields, ReplicaField } from '../../status/observer.ts';
 import { multiLeaderFields } from '../observer/fields.ts';
 import type { MeshSource } from './status.ts';
 import { listOfflineNodes } from './topology.ts';
-import { createGauge } from '../../mode-page.ts';
-import { noteIf } from '../../mode-picture.ts';
+import { createGauge } from '../../status/mode-page.ts';
+import { noteIf } from '../../status/mode-picture.ts';
 
 const text = scalar('string');
 const numbers: ValueShape = { kind: 'record', of: scalar('number') };

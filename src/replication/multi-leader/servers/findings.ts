@@ -1,6 +1,6 @@
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { ReportedFinding } from '../../observer.ts';
+import type { ReportedFinding } from '../../status/observer.ts';
 import { findBrokenPaths } from '../observer/findings.ts';
 import { compareMesh, type MeshNode, type MeshRound } from './round.ts';
 import { encodeAdvice } from '../../../lib/advice.ts';

@@ -1,5 +1,5 @@
 import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
-import type { Op } from '../../request.ts';
+import type { Op } from '../../requests/request.ts';
 import { multiLeader } from '../mode.ts';
 import { listMeshFields, listRevisionMeshFields } from './fields.ts';
 import { MeshObserver } from './observer.ts';

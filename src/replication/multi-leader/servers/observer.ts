@@ -9,8 +9,8 @@ import type {
   ReplicaReport,
   SeenNode,
   ShardReport,
-} from '../../observer.ts';
-import { describeSiblings } from '../../revisions.ts';
+} from '../../status/observer.ts';
+import { describeSiblings } from '../../causality/revisions.ts';
 import { findMeshMissing, listMeshFindings } from './findings.ts';
 import { RevisionProgress, type RevisionBacklog } from './revision-progress.ts';
 import {

@@ -1,6 +1,6 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import { type Agreement, type NodeDifference, differAt } from '../../observer.ts';
+import { type Agreement, type NodeDifference, differAt } from '../../status/observer.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import type { RegionView } from '../observer/regions.ts';
 import { findReached } from '../topology.ts';

@@ -1,5 +1,5 @@
 import type { SeenEvent } from '../../events/event.ts';
-import { epochAt, formatEpoch, parsePosition, type Epoch, type Position } from '../../position.ts';
+import { epochAt, formatEpoch, parsePosition, type Epoch, type Position } from '../../log/position.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 
 /** The facts about the entries of one epoch that must outlast the processes and logs that knew them. */

@@ -1,6 +1,6 @@
 import { diskName, nodeOfDisk, type NodeId } from '../../node-id.ts';
 import type { SeenEvent } from '../../events/event.ts';
-import { parseEpoch } from '../../position.ts';
+import { parseEpoch } from '../../log/position.ts';
 import type { FailoversView, FailoverView } from './view.ts';
 
 /** Every snapshot has the list, so it must not grow for ever. */

@@ -1,7 +1,7 @@
 import { formatDuration, shortDuration } from '../../../lib/duration.ts';
 import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { count } from '../../../lib/text.ts';
-import type { Cell, ModeFields, ShownReplica, ReplicaField, ScreenColumn } from '../../observer.ts';
+import type { Cell, ModeFields, ShownReplica, ReplicaField, ScreenColumn } from '../../status/observer.ts';
 import { failoverKinds, isAutomatic } from '../failover-options.ts';
 import { formatCopied, memberStates } from './join-view.ts';
 import { unknownLag, type LogReplicaReport } from './replica-view.ts';

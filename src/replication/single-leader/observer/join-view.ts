@@ -1,7 +1,7 @@
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import { nodeOfDisk } from '../../node-id.ts';
-import { formatPosition } from '../../position.ts';
+import { formatPosition } from '../../log/position.ts';
 import { countsDisk, fullMembersOf } from '../membership.ts';
 import type { CopyStatus, SingleLeaderStatus } from '../status.ts';
 

@@ -1,4 +1,4 @@
-import { containsAt, forkOf, sameEpoch, type EpochStart, type Position } from '../../position.ts';
+import { containsAt, forkOf, sameEpoch, type EpochStart, type Position } from '../../log/position.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 import type { LagView } from './view.ts';
 

@@ -1,7 +1,7 @@
 import { count, someOf } from '../../../lib/text.ts';
 import { diskOf } from '../../node-id.ts';
-import type { ReportedFinding, SeenNode, HealthFinding } from '../../observer.ts';
-import { compareEpochs, formatEpoch } from '../../position.ts';
+import type { ReportedFinding, SeenNode, HealthFinding } from '../../status/observer.ts';
+import { compareEpochs, formatEpoch } from '../../log/position.ts';
 import { findElectorate } from '../operator/electorate.ts';
 import { isAutomatic } from '../failover-options.ts';
 import { lagOf } from './lag.ts';

@@ -1,6 +1,6 @@
 import { count } from '../../../lib/text.ts';
 import { diskName, type DiskId, type NodeId } from '../../node-id.ts';
-import type { NodeState, HealthNote } from '../../observer.ts';
+import type { NodeState, HealthNote } from '../../status/observer.ts';
 import type { LeaderView, LostView } from './view.ts';
 
 /** The facts about a cluster that the texts about lost writes need. */

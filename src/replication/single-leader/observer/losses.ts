@@ -1,4 +1,4 @@
-import type { DiscardedRun } from '../../discarded.ts';
+import type { DiscardedRun } from '../../log/discarded.ts';
 import { diskName, nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import {
   compareEpochs,
@@ -12,7 +12,7 @@ import {
   type Epoch,
   type Position,
   lastIndexOfEpoch,
-} from '../../position.ts';
+} from '../../log/position.ts';
 import { minCopies } from '../ack-rule.ts';
 import { fullMembersOf } from '../membership.ts';
 import { readSettings, singleLeaderOptions } from '../settings.ts';
@@ -20,8 +20,8 @@ import type { SingleLeaderStatus } from '../status.ts';
 import { currentLeader, newestLeader } from '../operator/promotion.ts';
 import type { EntryLedger, EpochFacts } from './entry-ledger.ts';
 import type { LostView } from './view.ts';
-import { survivalOf, type LogHistory } from '../../survival.ts';
-import { formatShardPosition } from '../../token.ts';
+import { survivalOf, type LogHistory } from '../../log/survival.ts';
+import { formatShardPosition } from '../../log/token.ts';
 
 /** The last report of a disk. It is old if the node does not answer, or if the disk was replaced. */
 export interface DiskReport {

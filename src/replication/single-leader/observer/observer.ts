@@ -5,10 +5,10 @@ import type {
   Observer,
   SeenNode,
   ShardReport,
-} from '../../observer.ts';
+} from '../../status/observer.ts';
 import type { SeenEvent } from '../../events/event.ts';
 import type { DiskId, NodeId } from '../../node-id.ts';
-import { containsAt, formatEpoch, type Position } from '../../position.ts';
+import { containsAt, formatEpoch, type Position } from '../../log/position.ts';
 import { shardsOf } from '../../shard.ts';
 import { findElectorate } from '../operator/electorate.ts';
 import { recordEvent, enterStatus, type EntryLedger } from './entry-ledger.ts';

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../node-id.ts';
-import type { ReportedFinding, SeenNode } from '../../observer.ts';
-import { compareEpochs, formatEpoch, type Epoch } from '../../position.ts';
+import type { ReportedFinding, SeenNode } from '../../status/observer.ts';
+import { compareEpochs, formatEpoch, type Epoch } from '../../log/position.ts';
 import { furthestOf, newestLeader, type AnsweredNode } from '../operator/promotion.ts';
 import { encodeAdvice } from '../../../lib/advice.ts';
 

@@ -1,4 +1,9 @@
-import { createGauge, type LossFinder, type ModePage, type RecordedIncarnation } from '../../mode-page.ts';
+import {
+  createGauge,
+  type LossFinder,
+  type ModePage,
+  type RecordedIncarnation,
+} from '../../status/mode-page.ts';
 import { isNamed, type SeenEvent } from '../../events/event.ts';
 import {
   compareEpochs,
@@ -7,9 +12,9 @@ import {
   parsePosition,
   type EpochStart,
   type Position,
-} from '../../position.ts';
-import { epochView } from '../../position-view.ts';
-import { parseShards } from '../../token.ts';
+} from '../../log/position.ts';
+import { epochView } from '../../log/position-view.ts';
+import { parseShards } from '../../log/token.ts';
 import { findLeaderObstacle } from './write-obstacle.ts';
 
 /** `unit`: the plural of what the log counts, such as `entries`. */

@@ -1,5 +1,5 @@
-import { noteIf, type ModePicture } from '../../mode-picture.ts';
-import { compareEpochs, parsePosition } from '../../position.ts';
+import { noteIf, type ModePicture } from '../../status/mode-picture.ts';
+import { compareEpochs, parsePosition } from '../../log/position.ts';
 import { formatCopied } from './join-view.ts';
 import type { LogReplicaReport } from './replica-view.ts';
 

@@ -8,7 +8,7 @@ import {
   sameEpoch,
   zeroPosition,
   type Position,
-} from '../../position.ts';
+} from '../../log/position.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import { mayLoseWrites } from '../loss-promise.ts';
 import { readSettings } from '../settings.ts';

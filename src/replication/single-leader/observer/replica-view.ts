@@ -1,7 +1,7 @@
 import { formatHash } from '../../../lib/hash.ts';
-import type { ReplicaReport } from '../../observer.ts';
-import { epochView, positionView, type EpochView, type PositionView } from '../../position-view.ts';
-import { formatEpoch, formatPosition } from '../../position.ts';
+import type { ReplicaReport } from '../../status/observer.ts';
+import { epochView, positionView, type EpochView, type PositionView } from '../../log/position-view.ts';
+import { formatEpoch, formatPosition } from '../../log/position.ts';
 import type { NodeId } from '../../node-id.ts';
 import { listJoinTroubles, type JoinView } from './join-view.ts';
 import type { Role, SingleLeaderStatus } from '../status.ts';

@@ -9,9 +9,9 @@ import {
   type ShardReport,
   type NodeDifference,
   type HealthNote,
-} from '../../observer.ts';
+} from '../../status/observer.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
-import { epochView } from '../../position-view.ts';
+import { epochView } from '../../log/position-view.ts';
 import {
   compareEpochs,
   containsAt,
@@ -19,7 +19,7 @@ import {
   formatPosition,
   sameEpoch,
   samePosition,
-} from '../../position.ts';
+} from '../../log/position.ts';
 import { describeJoin, listJoinTroubles, viewJoin, type JoinView } from './join-view.ts';
 import { isCaughtUp, lagOf, type LeaderHistory } from './lag.ts';
 import { furthestOf, lastLeaderOf, type AnsweredNode } from '../operator/promotion.ts';

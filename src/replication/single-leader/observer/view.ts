@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
-import type { EpochView } from '../../position-view.ts';
+import type { EpochView } from '../../log/position-view.ts';
 
 /**
  * Writes since the first `up` or a `reset` that the cluster lacks. Each position counts once. A count is null instead of 0

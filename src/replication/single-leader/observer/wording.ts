@@ -1,7 +1,7 @@
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
-import type { ClusterReport, HealthNote } from '../../observer.ts';
+import type { ClusterReport, HealthNote } from '../../status/observer.ts';
 import { failoverOptions } from '../failover-options.ts';
 import { logOptions } from '../log-options.ts';
 import { singleLeaderOptions } from '../settings.ts';

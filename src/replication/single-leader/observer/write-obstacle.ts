@@ -1,4 +1,4 @@
-import type { WriteObstacle, WriteSituation } from '../../mode-page.ts';
+import type { WriteObstacle, WriteSituation } from '../../status/mode-page.ts';
 import { copiesRequired } from '../ack-rule.ts';
 import { readSettings } from '../settings.ts';
 

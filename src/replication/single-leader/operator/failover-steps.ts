@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
-import { compareEpochs } from '../../position.ts';
+import { compareEpochs } from '../../log/position.ts';
 import { findElectorate, findVoters } from './electorate.ts';
 import {
   findAnswer,

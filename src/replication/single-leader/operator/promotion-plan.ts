@@ -1,7 +1,7 @@
 import type { NodeId } from '../../node-id.ts';
-import type { Epoch, Position } from '../../position.ts';
+import type { Epoch, Position } from '../../log/position.ts';
 import type { ModeOptions, OperatorCommand } from '../../protocol.ts';
-import type { Outcome } from '../../request.ts';
+import type { Outcome } from '../../requests/request.ts';
 import type { Reaches } from './electorate.ts';
 import type { AnsweredNode } from './promotion.ts';
 

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
-import { compareEpochs, containsAt, type Epoch, type Position } from '../../position.ts';
+import { compareEpochs, containsAt, type Epoch, type Position } from '../../log/position.ts';
 import { fullMembersOf } from '../membership.ts';
 import { findElectorate, findVoters } from './electorate.ts';
 import { aheadOf, currentLeader, type AnsweredNode } from './promotion.ts';
@@ -16,7 +16,7 @@ import {
   type PromotionPlan,
   type PromotionSteps,
 } from './promotion-plan.ts';
-import type { Outcome } from '../../request.ts';
+import type { Outcome } from '../../requests/request.ts';
 
 /** The leader holds new writes back only once the node lacks no more than this: as much as one stream has in flight. */
 const near = { entries: 1024, bytes: 1024 * 1024 };

@@ -1,5 +1,5 @@
 import { compareNodes, nodeOfDisk, noDisk, type NodeId } from '../../node-id.ts';
-import { compareEpochs, comparePositions, samePosition } from '../../position.ts';
+import { compareEpochs, comparePositions, samePosition } from '../../log/position.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
-import { compareEpochs, formatEpoch, type Epoch } from '../../position.ts';
+import { compareEpochs, formatEpoch, type Epoch } from '../../log/position.ts';
 import { majorityOf } from '../../quorum.ts';
 import { copiesRequired } from '../ack-rule.ts';
 import { countsDisk, fullMembersOf } from '../membership.ts';

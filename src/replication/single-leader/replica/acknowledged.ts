@@ -1,6 +1,6 @@
-import type { Entry } from '../../entry.ts';
-import { sameEpoch, type Position } from '../../position.ts';
-import { withSeen } from '../../token.ts';
+import type { Entry } from '../../log/entry.ts';
+import { sameEpoch, type Position } from '../../log/position.ts';
+import { withSeen } from '../../log/token.ts';
 
 /**
  * Which writes were acknowledged, as far as this replica knows since it was created. A leader knows it for everything

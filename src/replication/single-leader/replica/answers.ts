@@ -1,4 +1,4 @@
-import { containsAt, formatPosition, type Position } from '../../position.ts';
+import { containsAt, formatPosition, type Position } from '../../log/position.ts';
 import {
   isWrite,
   type CopiesOp,
@@ -8,7 +8,7 @@ import {
   type RequestId,
   type Result,
   type WriteOp,
-} from '../../request.ts';
+} from '../../requests/request.ts';
 import type { Backing } from './backing.ts';
 import type { Core } from './core.ts';
 import type { Peers } from './peers.ts';

@@ -1,4 +1,4 @@
-import { formatEpoch } from '../../position.ts';
+import { formatEpoch } from '../../log/position.ts';
 import type { Core } from './core.ts';
 import { usesLease } from '../failover-options.ts';
 import type { Peers } from './peers.ts';

@@ -1,5 +1,5 @@
 import { compareNodes, nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
-import { compareEpochs, comparePositions, formatEpoch, sameEpoch, type Epoch } from '../../position.ts';
+import { compareEpochs, comparePositions, formatEpoch, sameEpoch, type Epoch } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
 import { majorityOf } from '../../quorum.ts';
 import type { Core } from './core.ts';

@@ -1,10 +1,10 @@
 import { assert } from '../../../lib/assert.ts';
-import { runsOf, type DiscardedEntry, type DiscardedRun } from '../../discarded.ts';
-import type { Entry } from '../../entry.ts';
-import { readLogFormat, type LogFormat } from '../../log-kinds.ts';
+import { runsOf, type DiscardedEntry, type DiscardedRun } from '../../log/discarded.ts';
+import type { Entry } from '../../log/entry.ts';
+import { readLogFormat, type LogFormat } from '../../log/log-kinds.ts';
 import { nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
-import { Outbox } from '../../outbox.ts';
-import { formatPosition, sameEpoch, type Epoch, type Position } from '../../position.ts';
+import { Outbox } from '../../messages/outbox.ts';
+import { formatPosition, sameEpoch, type Epoch, type Position } from '../../log/position.ts';
 import type { Boot } from '../../protocol.ts';
 import {
   readsState,
@@ -13,9 +13,9 @@ import {
   type ReadOp,
   type Request,
   type RequestId,
-} from '../../request.ts';
+} from '../../requests/request.ts';
 import type { Refused } from '../../sql/tables.ts';
-import type { Store } from '../../store.ts';
+import type { Store } from '../../store/store.ts';
 import {
   countsDisk,
   formatMembership,

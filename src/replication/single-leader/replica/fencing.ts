@@ -1,4 +1,4 @@
-import { compareEpochs, formatEpoch, type Epoch } from '../../position.ts';
+import { compareEpochs, formatEpoch, type Epoch } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
 import type { Core } from './core.ts';
 import type { Leader } from './leader.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
-import { isWrite, type Outcome, type Request } from '../../request.ts';
+import { isWrite, type Outcome, type Request } from '../../requests/request.ts';
 import type { Halt } from '../status.ts';
 import type { Core } from './core.ts';
 import { describeHalt } from './halt-reasons.ts';

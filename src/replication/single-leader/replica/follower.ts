@@ -1,9 +1,15 @@
 import { unreachable } from '../../../lib/assert.ts';
-import type { Entry } from '../../entry.ts';
+import type { Entry } from '../../log/entry.ts';
 import type { NodeId } from '../../node-id.ts';
-import { comparePositions, formatPosition, sameEpoch, samePosition, type Position } from '../../position.ts';
+import {
+  comparePositions,
+  formatPosition,
+  sameEpoch,
+  samePosition,
+  type Position,
+} from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
-import type { ReadOp, Request, RequestId } from '../../request.ts';
+import type { ReadOp, Request, RequestId } from '../../requests/request.ts';
 import type { Core } from './core.ts';
 import { findFollowerRefusal } from './follower-refusal.ts';
 import { divergedAt, misfitOf, otherPagesAt } from './halt-reasons.ts';

@@ -1,5 +1,5 @@
-import { formatPosition, type Position } from '../../position.ts';
-import type { Entry } from '../../entry.ts';
+import { formatPosition, type Position } from '../../log/position.ts';
+import type { Entry } from '../../log/entry.ts';
 import type { Halt } from '../status.ts';
 
 export function divergedAt(at: Position): Halt {

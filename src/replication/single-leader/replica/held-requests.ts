@@ -1,5 +1,5 @@
-import { sameEpoch, type Epoch } from '../../position.ts';
-import { isWrite, type Op, type Request, type RequestId } from '../../request.ts';
+import { sameEpoch, type Epoch } from '../../log/position.ts';
+import { isWrite, type Op, type Request, type RequestId } from '../../requests/request.ts';
 import type { Core } from './core.ts';
 import type { Follower } from './follower.ts';
 import { Leader } from './leader.ts';

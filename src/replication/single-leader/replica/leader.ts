@@ -1,9 +1,9 @@
-import { epochAt, formatPosition, type Epoch, type Position } from '../../position.ts';
-import type { Entry } from '../../entry.ts';
+import { epochAt, formatPosition, type Epoch, type Position } from '../../log/position.ts';
+import type { Entry } from '../../log/entry.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { FollowerStatus, Takeover } from '../status.ts';
 import type { MessageInput } from '../../protocol.ts';
-import type { Request, RequestId } from '../../request.ts';
+import type { Request, RequestId } from '../../requests/request.ts';
 import { coveredIndex } from '../ack-rule.ts';
 import { Answers } from './answers.ts';
 import { Backing } from './backing.ts';

@@ -1,4 +1,4 @@
-import type { Request, RequestId } from '../../request.ts';
+import type { Request, RequestId } from '../../requests/request.ts';
 import { abridgeSql } from '../../sql/statements.ts';
 import type { SqlWriteOp } from '../../sql/tables.ts';
 import type { Core } from './core.ts';

@@ -7,9 +7,9 @@ import {
   samePosition,
   type Epoch,
   type Position,
-} from '../../position.ts';
+} from '../../log/position.ts';
 import type { ModeOptions, OperatorCommand } from '../../protocol.ts';
-import type { Outcome, RequestId } from '../../request.ts';
+import type { Outcome, RequestId } from '../../requests/request.ts';
 import type { Candidacy } from './candidacy.ts';
 import type { Core } from './core.ts';
 import { fullMembersOf, withJoining, withVoters, type Membership } from '../membership.ts';

@@ -1,5 +1,5 @@
 import type { DiskId, NodeId } from '../../node-id.ts';
-import { formatEpoch } from '../../position.ts';
+import { formatEpoch } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
 import { majorityOf } from '../../quorum.ts';
 import type { Core } from './core.ts';

@@ -1,5 +1,5 @@
-import type { Position } from '../../position.ts';
-import type { RequestId, Result } from '../../request.ts';
+import type { Position } from '../../log/position.ts';
+import type { RequestId, Result } from '../../requests/request.ts';
 
 /** A write that the leader has made and not yet acknowledged. */
 export interface PendingWrite {

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
-import { formatEpoch } from '../../position.ts';
+import { formatEpoch } from '../../log/position.ts';
 import type { Core } from './core.ts';
 import type { Peer } from './peers.ts';
 import type { Takeover } from '../status.ts';

@@ -1,6 +1,6 @@
-import type { DiscardedEntry } from '../../discarded.ts';
-import { writeKinds, type Entry } from '../../entry.ts';
-import { formatPosition, type Position } from '../../position.ts';
+import type { DiscardedEntry } from '../../log/discarded.ts';
+import { writeKinds, type Entry } from '../../log/entry.ts';
+import { formatPosition, type Position } from '../../log/position.ts';
 import { minCopies } from '../ack-rule.ts';
 import type { Core } from './core.ts';
 import type { FailoverSettings } from '../failover-options.ts';

@@ -1,8 +1,8 @@
 import { unreachable } from '../../../lib/assert.ts';
 import { nodeOfDisk } from '../../node-id.ts';
-import type { Epoch } from '../../position.ts';
+import type { Epoch } from '../../log/position.ts';
 import type { Boot, Effect, Input, MessageInput, OperatorCommand, Replica } from '../../protocol.ts';
-import type { Request, RequestId, Outcome } from '../../request.ts';
+import type { Request, RequestId, Outcome } from '../../requests/request.ts';
 import type { EpochMessage, SingleLeaderMessage } from '../message.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 import { Candidacy } from './candidacy.ts';

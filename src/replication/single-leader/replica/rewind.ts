@@ -1,6 +1,6 @@
-import { showEntry, writersOf, type Entry } from '../../entry.ts';
-import { formatPosition, samePosition, type Position } from '../../position.ts';
-import { keysWritten } from '../../rows.ts';
+import { showEntry, writersOf, type Entry } from '../../log/entry.ts';
+import { formatPosition, samePosition, type Position } from '../../log/position.ts';
+import { keysWritten } from '../../store/rows.ts';
 import type { Core } from './core.ts';
 import type { Rejoin } from './rejoin.ts';
 

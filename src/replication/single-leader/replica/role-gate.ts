@@ -1,5 +1,5 @@
-import { sameEpoch } from '../../position.ts';
-import { isWrite, type Request, type RequestId } from '../../request.ts';
+import { sameEpoch } from '../../log/position.ts';
+import { isWrite, type Request, type RequestId } from '../../requests/request.ts';
 import { isLoneCommit } from '../../sql/statements.ts';
 import type { Core } from './core.ts';
 import { HeldRequests } from './held-requests.ts';

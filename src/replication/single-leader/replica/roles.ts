@@ -5,7 +5,7 @@ import {
   sameEpoch,
   type Epoch,
   type Position,
-} from '../../position.ts';
+} from '../../log/position.ts';
 import type { Core } from './core.ts';
 import { Follower } from './follower.ts';
 import { describeHalt } from './halt-reasons.ts';

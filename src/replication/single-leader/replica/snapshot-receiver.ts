@@ -1,6 +1,6 @@
 import { nodeOfDisk } from '../../node-id.ts';
-import { formatPosition, type Position } from '../../position.ts';
-import type { SnapshotChunk, SnapshotWriter } from '../../snapshots.ts';
+import { formatPosition, type Position } from '../../log/position.ts';
+import type { SnapshotChunk, SnapshotWriter } from '../../store/snapshots.ts';
 import type { Core } from './core.ts';
 import type { SnapshotOffer, SnapshotPart } from '../message.ts';
 import type { Rejoin } from './rejoin.ts';

@@ -1,7 +1,7 @@
 import type { DiskId, NodeId } from '../../node-id.ts';
-import { formatPosition, type Position } from '../../position.ts';
+import { formatPosition, type Position } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
-import type { SnapshotChunk, SnapshotReader } from '../../snapshots.ts';
+import type { SnapshotChunk, SnapshotReader } from '../../store/snapshots.ts';
 import { CopyWindow } from './copy-window.ts';
 import type { Core } from './core.ts';
 import type { SnapshotAck, StreamId } from '../message.ts';

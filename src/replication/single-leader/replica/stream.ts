@@ -1,7 +1,7 @@
 import type { Hash48 } from '../../../lib/hash.ts';
-import { entryBytes, type Entry } from '../../entry.ts';
+import { entryBytes, type Entry } from '../../log/entry.ts';
 import type { DiskId, NodeId } from '../../node-id.ts';
-import { zeroPosition, type Position } from '../../position.ts';
+import { zeroPosition, type Position } from '../../log/position.ts';
 import type { FollowerStatus } from '../status.ts';
 import type { Core } from './core.ts';
 import type { Ack, StreamId, Subscribe } from '../message.ts';

@@ -1,4 +1,4 @@
-import { epochAt, formatPosition, samePosition, type Position } from '../../position.ts';
+import { epochAt, formatPosition, samePosition, type Position } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
 import type { Backing } from './backing.ts';
 import type { Core } from './core.ts';

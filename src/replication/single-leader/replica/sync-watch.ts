@@ -1,4 +1,4 @@
-import { formatPosition, type Position } from '../../position.ts';
+import { formatPosition, type Position } from '../../log/position.ts';
 import type { Core } from './core.ts';
 import { formatSync, type OnSyncLost } from '../settings.ts';
 

@@ -1,6 +1,6 @@
-import { formatPosition, type Position } from '../../position.ts';
-import type { Request, RequestId } from '../../request.ts';
-import { checkToken, type TokenCheck } from '../../token.ts';
+import { formatPosition, type Position } from '../../log/position.ts';
+import type { Request, RequestId } from '../../requests/request.ts';
+import { checkToken, type TokenCheck } from '../../log/token.ts';
 import type { Core } from './core.ts';
 
 interface Waiting {

@@ -1,5 +1,5 @@
 import { exactSize } from '../../../lib/size.ts';
-import { epochAt, formatPosition } from '../../position.ts';
+import { epochAt, formatPosition } from '../../log/position.ts';
 import type { Core } from './core.ts';
 
 const stepBytes = 256 * 1024;

@@ -1,6 +1,6 @@
 import { hash48 } from '../../../lib/hash.ts';
-import { formatPosition } from '../../position.ts';
-import type { WriteOp } from '../../request.ts';
+import { formatPosition } from '../../log/position.ts';
+import type { WriteOp } from '../../requests/request.ts';
 import type { Core } from './core.ts';
 
 /** After this many keys, one event without a key stands for all others. */

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
-import { compareEpochs, comparePositions, formatEpoch, type Position } from '../../position.ts';
+import { compareEpochs, comparePositions, formatEpoch, type Position } from '../../log/position.ts';
 import type { Core } from './core.ts';
 import type { AskVote, Poll } from '../message.ts';
 import type { Roles } from './roles.ts';

@@ -1,4 +1,4 @@
-import { isWrite, namedKeys, type Request, type RequestId } from '../../request.ts';
+import { isWrite, namedKeys, type Request, type RequestId } from '../../requests/request.ts';
 
 interface Locked {
   readonly id: RequestId;

@@ -3,7 +3,7 @@ import { scalar } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count, pluralOf } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
-import type { Cell, ClusterReport, ModeFields, ReplicaField, ShownReplica } from '../../observer.ts';
+import type { Cell, ClusterReport, ModeFields, ReplicaField, ShownReplica } from '../../status/observer.ts';
 import { singleLeaderFields } from '../observer/fields.ts';
 import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';

@@ -1,6 +1,6 @@
-import type { EpochView } from '../../position-view.ts';
-import { sameEpoch, type Containment, type Position } from '../../position.ts';
-import type { LogPoint } from '../../log-point.ts';
+import type { EpochView } from '../../log/position-view.ts';
+import { sameEpoch, type Containment, type Position } from '../../log/position.ts';
+import type { LogPoint } from '../../log/log-point.ts';
 import { noDisk } from '../../node-id.ts';
 
 /** The epoch that the supervisor has given to a branch of a real engine's log. */

@@ -1,5 +1,5 @@
 import type { ModeDescriptor, OptionSpec } from '../../mode.ts';
-import type { Op } from '../../request.ts';
+import type { Op } from '../../requests/request.ts';
 import { singleLeader } from '../mode.ts';
 import { createServerFields } from './fields.ts';
 import { ServerObserver } from './observer.ts';

@@ -1,7 +1,13 @@
 import { noDisk, type DiskId, type NodeId } from '../../node-id.ts';
-import type { ClusterReport, ObservedCluster, Observer, ProbeAnswer, SeenNode } from '../../observer.ts';
+import type {
+  ClusterReport,
+  ObservedCluster,
+  Observer,
+  ProbeAnswer,
+  SeenNode,
+} from '../../status/observer.ts';
 import type { SeenEvent } from '../../events/event.ts';
-import { epochView } from '../../position-view.ts';
+import { epochView } from '../../log/position-view.ts';
 import { FailoverLog } from '../observer/failover-log.ts';
 import type { FailoversView, LostView } from '../observer/view.ts';
 import { KillDoubts, type DumpedKillDoubts } from './kill-doubts.ts';
@@ -9,7 +15,7 @@ import { judgeContainment, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';
 import { endOfServer, listLeading, type AnsweredServer } from './servers.ts';
 import type { ServerStatus } from './status.ts';
-import type { LogPoint } from '../../log-point.ts';
+import type { LogPoint } from '../../log/log-point.ts';
 import { majorityOf } from '../../quorum.ts';
 
 interface Remembered {

@@ -1,7 +1,7 @@
 import type { OptionSpec } from '../../mode.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ModeOptions } from '../../protocol.ts';
-import { wordOption } from '../../shared-options.ts';
+import { wordOption } from '../../options/shared-options.ts';
 import { readSettings, singleLeaderOptions } from '../settings.ts';
 
 /** The options of the built-in nodes with these names, for an engine in which they mean the same. */

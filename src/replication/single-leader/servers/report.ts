@@ -1,4 +1,4 @@
-import { countGtids, formatGtidSet, parseGtidSet, subtractGtids } from '../../../lib/gtid-set.ts';
+import { countGtids, formatGtidSet, parseGtidSet, subtractGtids } from '../../log/gtid-set.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import {
   differAt,
@@ -9,9 +9,9 @@ import {
   type ShardReport,
   type NodeDifference,
   type HealthNote,
-} from '../../observer.ts';
-import { epochView, positionView } from '../../position-view.ts';
-import { zeroPosition } from '../../position.ts';
+} from '../../status/observer.ts';
+import { epochView, positionView } from '../../log/position-view.ts';
+import { zeroPosition } from '../../log/position.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import { describeJoin } from '../observer/join-view.ts';
 import { unknownLag, type LogReplicaReport } from '../observer/replica-view.ts';
@@ -28,7 +28,7 @@ import {
   sortByLog,
   type AnsweredServer,
 } from './servers.ts';
-import type { LogPoint } from '../../log-point.ts';
+import type { LogPoint } from '../../log/log-point.ts';
 import { majorityOf } from '../../quorum.ts';
 import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';

@@ -1,9 +1,9 @@
-import { parseGtidSet, splitGtids, subtractGtids, type GtidSet } from '../../../lib/gtid-set.ts';
+import { parseGtidSet, splitGtids, subtractGtids, type GtidSet } from '../../log/gtid-set.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
-import { zeroEpoch, type Position } from '../../position.ts';
+import { zeroEpoch, type Position } from '../../log/position.ts';
 import { findPosition, judgeContainment, type Lineage } from './lineage.ts';
 import type { ServerStatus } from './status.ts';
-import type { LogPoint } from '../../log-point.ts';
+import type { LogPoint } from '../../log/log-point.ts';
 
 export interface AnsweredServer {
   readonly id: NodeId;

@@ -1,4 +1,4 @@
-import type { LogPoint } from '../../log-point.ts';
+import type { LogPoint } from '../../log/log-point.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 

@@ -1,8 +1,8 @@
 import { findBoundary } from '../../../lib/sorted.ts';
-import type { LogPoint } from '../../log-point.ts';
-import type { LossFinder, RecordedIncarnation } from '../../mode-page.ts';
-import type { EpochView, PositionView } from '../../position-view.ts';
-import { parsePosition, sameEpoch } from '../../position.ts';
+import type { LogPoint } from '../../log/log-point.ts';
+import type { LossFinder, RecordedIncarnation } from '../../status/mode-page.ts';
+import type { EpochView, PositionView } from '../../log/position-view.ts';
+import { parsePosition, sameEpoch } from '../../log/position.ts';
 import { findCommonOffset, findPoint, type Lineage } from './lineage.ts';
 
 export type WriteOutcome = 'kept' | 'lost' | 'unknown';

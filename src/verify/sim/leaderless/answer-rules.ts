@@ -1,7 +1,7 @@
-import { parseContext } from '../../../replication/context.ts';
+import { parseContext } from '../../../replication/causality/context.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
-import { isRegional, levelOf } from '../../../replication/levels.ts';
+import { isRegional, levelOf } from '../../../replication/requests/levels.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import {
   isWrite,
@@ -9,14 +9,14 @@ import {
   type Request,
   type RequestId,
   keyOfOp,
-} from '../../../replication/request.ts';
+} from '../../../replication/requests/request.ts';
 import {
   covers,
   dotOfPosition,
   includesClock,
   joinClocks,
   type VersionVector,
-} from '../../../replication/version-vector.ts';
+} from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
 import type { Turn } from '../turn.ts';

@@ -1,7 +1,13 @@
 import type { Rng } from '../../../lib/rng.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import { nodesOfLayout } from '../../../replication/layout.ts';
-import { isWrite, type Op, type Outcome, type Request, keyOfOp } from '../../../replication/request.ts';
+import {
+  isWrite,
+  type Op,
+  type Outcome,
+  type Request,
+  keyOfOp,
+} from '../../../replication/requests/request.ts';
 import type { WorkloadOptions } from '../clients.ts';
 import type { TrialClient, TrialOperation } from '../trial.ts';
 import { uniqueValues } from '../values.ts';

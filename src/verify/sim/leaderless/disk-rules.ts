@@ -1,4 +1,4 @@
-import { termOfActor } from '../../../replication/actor.ts';
+import { termOfActor } from '../../../replication/causality/actor.ts';
 import { unbundle } from '../../../replication/leaderless/bundles.ts';
 import type { Ring } from '../../../replication/leaderless/ring.ts';
 import {
@@ -8,7 +8,7 @@ import {
   type Sibling,
 } from '../../../replication/leaderless/siblings.ts';
 import type { Effect } from '../../../replication/protocol.ts';
-import { covers, includesClock, type Dot } from '../../../replication/version-vector.ts';
+import { covers, includesClock, type Dot } from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 import type { DiskChanges, KeyUpdate } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';

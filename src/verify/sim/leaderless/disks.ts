@@ -8,8 +8,8 @@ import {
   type KeyVersions,
 } from '../../../replication/leaderless/siblings.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
-import { joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
-import type { HintRow, VersionRow } from '../../../replication/versions.ts';
+import { joinClocks, type VersionVector } from '../../../replication/causality/version-vector.ts';
+import type { HintRow, VersionRow } from '../../../replication/store/versions.ts';
 import type { SimNode } from '../node.ts';
 
 /** More keys than any run has, so that one page contains all of them. */

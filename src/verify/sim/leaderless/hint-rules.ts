@@ -1,7 +1,7 @@
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
 import { parseVersions } from '../../../replication/leaderless/siblings.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
-import { includesClock, joinClocks } from '../../../replication/version-vector.ts';
+import { includesClock, joinClocks } from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 import type { Turn } from '../turn.ts';
 import type { DiskChanges } from './disks.ts';

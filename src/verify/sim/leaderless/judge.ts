@@ -1,4 +1,4 @@
-import { termOfActor } from '../../../replication/actor.ts';
+import { termOfActor } from '../../../replication/causality/actor.ts';
 import { nodesOfLayout } from '../../../replication/layout.ts';
 import { collectsByClock } from '../../../replication/leaderless/settings.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';

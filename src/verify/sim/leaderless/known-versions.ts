@@ -1,6 +1,6 @@
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import type { Sibling } from '../../../replication/leaderless/siblings.ts';
-import { covers, type Dot, type VersionVector } from '../../../replication/version-vector.ts';
+import { covers, type Dot, type VersionVector } from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 import type { GrowingClocks } from './disks.ts';
 import type { TriedWrites } from './tries.ts';

@@ -5,8 +5,8 @@ import {
   type LeaderlessSettings,
 } from '../../../replication/leaderless/settings.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { Outcome } from '../../../replication/request.ts';
-import { includesClock, type VersionVector } from '../../../replication/version-vector.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
+import { includesClock, type VersionVector } from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 import { GrowingClocks } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';

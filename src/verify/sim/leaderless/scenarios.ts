@@ -1,4 +1,4 @@
-import type { Outcome } from '../../../replication/request.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import { type ScenarioCluster, ScenarioRunner } from '../scenario-runner.ts';
 import type { TrialScenario } from '../trial.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';

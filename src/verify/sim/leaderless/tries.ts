@@ -1,7 +1,7 @@
-import { parseContext } from '../../../replication/context.ts';
+import { parseContext } from '../../../replication/causality/context.ts';
 import type { Sibling } from '../../../replication/leaderless/siblings.ts';
-import { isWrite, type Request, keyOfOp } from '../../../replication/request.ts';
-import type { VersionVector } from '../../../replication/version-vector.ts';
+import { isWrite, type Request, keyOfOp } from '../../../replication/requests/request.ts';
+import type { VersionVector } from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 import { tagIn } from '../values.ts';
 

@@ -1,10 +1,10 @@
-import { formatActor } from '../../../replication/actor.ts';
+import { formatActor } from '../../../replication/causality/actor.ts';
 import { isBundle, unbundle } from '../../../replication/leaderless/bundles.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
 import type { KeyVersions } from '../../../replication/leaderless/siblings.ts';
 import type { Message } from '../../../replication/protocol.ts';
-import type { Outcome, Result } from '../../../replication/request.ts';
-import type { VersionVector } from '../../../replication/version-vector.ts';
+import type { Outcome, Result } from '../../../replication/requests/request.ts';
+import type { VersionVector } from '../../../replication/causality/version-vector.ts';
 import { excerpt, operationWords, SimWords } from '../words.ts';
 
 class LeaderlessWords extends SimWords {

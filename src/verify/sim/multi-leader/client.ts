@@ -1,8 +1,8 @@
 import type { Rng } from '../../../lib/rng.ts';
-import { editVerbs, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
+import { editVerbs, parseEdit, type ValueEdit } from '../../../replication/requests/edit.ts';
 import { collectionTypes } from '../../../replication/multi-leader/data/types.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { namedKeys, type Op } from '../../../replication/request.ts';
+import { namedKeys, type Op } from '../../../replication/requests/request.ts';
 import type { SimOptions } from '../options.ts';
 import type { TrialClient, TrialOperation } from '../trial.ts';
 import { uniqueValues } from '../values.ts';

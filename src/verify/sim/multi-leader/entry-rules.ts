@@ -1,4 +1,4 @@
-import type { Entry } from '../../../replication/entry.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
 import { changesIn, contextOfChange, type Change } from '../../../replication/multi-leader/data/change.ts';
 import type { ConflictRecord } from '../../../replication/multi-leader/data/conflicts.ts';
 import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
@@ -10,8 +10,8 @@ import {
   rowNames,
 } from '../../../replication/multi-leader/data/rows.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
-import { formatEpoch, formatPosition, sameEpoch } from '../../../replication/position.ts';
-import { asKeyChange, changesOf } from '../../../replication/rows.ts';
+import { formatEpoch, formatPosition, sameEpoch } from '../../../replication/log/position.ts';
+import { asKeyChange, changesOf } from '../../../replication/store/rows.ts';
 import {
   counterIn,
   formatDot,
@@ -19,7 +19,7 @@ import {
   sameDot,
   withDot,
   type VersionVector,
-} from '../../../replication/version-vector.ts';
+} from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
 import { MadeChanges } from './made-changes.ts';

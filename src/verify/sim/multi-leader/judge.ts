@@ -1,5 +1,5 @@
-import { nodeOfActor } from '../../../replication/actor.ts';
-import { parseContext } from '../../../replication/context.ts';
+import { nodeOfActor } from '../../../replication/causality/actor.ts';
+import { parseContext } from '../../../replication/causality/context.ts';
 import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
 import { readStoredKey } from '../../../replication/multi-leader/data/rows.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
@@ -9,14 +9,14 @@ import { findBacklog } from '../../../replication/multi-leader/observer/regions.
 import type { MultiLeaderStatus } from '../../../replication/multi-leader/status.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { TraceEvent } from '../../../replication/events/event.ts';
-import { isWrite, type Op, type Outcome, type RequestId } from '../../../replication/request.ts';
+import { isWrite, type Op, type Outcome, type RequestId } from '../../../replication/requests/request.ts';
 import {
   countLacking,
   dotOfPosition,
   includesClock,
   withDot,
   type VersionVector,
-} from '../../../replication/version-vector.ts';
+} from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 import type { TrialJudge } from '../trial.ts';
 import type { Turn } from '../turn.ts';

@@ -1,5 +1,10 @@
 import type { Change, KeyVersion } from '../../../replication/multi-leader/data/change.ts';
-import { covers, formatDot, type Dot, type VersionVector } from '../../../replication/version-vector.ts';
+import {
+  covers,
+  formatDot,
+  type Dot,
+  type VersionVector,
+} from '../../../replication/causality/version-vector.ts';
 import { must } from '../must.ts';
 
 interface MadeChange {

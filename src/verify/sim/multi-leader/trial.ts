@@ -6,7 +6,7 @@ import { multiLeader } from '../../../replication/multi-leader/mode.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import type { MultiLeaderStatus } from '../../../replication/multi-leader/status.ts';
 import type { Message } from '../../../replication/protocol.ts';
-import { formatDot } from '../../../replication/version-vector.ts';
+import { formatDot } from '../../../replication/causality/version-vector.ts';
 import { singleLeaderWords } from '../single-leader/words.ts';
 import type { Trial } from '../trial.ts';
 import { SimWords } from '../words.ts';

@@ -1,5 +1,5 @@
 import type { DiskId } from '../../../replication/node-id.ts';
-import { compareEpochs, formatEpoch } from '../../../replication/position.ts';
+import { compareEpochs, formatEpoch } from '../../../replication/log/position.ts';
 import type { Message } from '../../../replication/protocol.ts';
 import { must } from '../must.ts';
 import type { Assumptions } from './assumptions.ts';

@@ -1,7 +1,7 @@
 import type { Rng } from '../../../lib/rng.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { compareEpochs, type Epoch, type Position } from '../../../replication/position.ts';
-import { isWrite, type Op, type Outcome, type Request } from '../../../replication/request.ts';
+import { compareEpochs, type Epoch, type Position } from '../../../replication/log/position.ts';
+import { isWrite, type Op, type Outcome, type Request } from '../../../replication/requests/request.ts';
 import type { WorkloadOptions } from '../clients.ts';
 import type { TrialClient, TrialOperation } from '../trial.ts';
 import { uniqueValues } from '../values.ts';

@@ -1,4 +1,4 @@
-import type { Entry } from '../../../replication/entry.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
 import type { DiskConfig } from './disk-configs.ts';
 import type { Ghost } from './ghost.ts';
 import type { JudgedTurn } from './judged-turn.ts';

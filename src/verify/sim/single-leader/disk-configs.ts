@@ -1,4 +1,4 @@
-import type { Entry } from '../../../replication/entry.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
 import { nodeOfDisk, type DiskId, type NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { readMembership, type Membership } from '../../../replication/single-leader/membership.ts';

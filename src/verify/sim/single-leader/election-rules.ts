@@ -1,5 +1,5 @@
 import { diskName, type DiskId } from '../../../replication/node-id.ts';
-import { compareEpochs, formatEpoch, zeroEpoch, type Epoch } from '../../../replication/position.ts';
+import { compareEpochs, formatEpoch, zeroEpoch, type Epoch } from '../../../replication/log/position.ts';
 import type { SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
 import { must } from '../must.ts';
 import type { JudgedTurn, WrittenEntry } from './judged-turn.ts';

@@ -1,4 +1,4 @@
-import { chainOf, type Entry } from '../../../replication/entry.ts';
+import { chainOf, type Entry } from '../../../replication/log/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import {
   compareEpochs,
@@ -9,7 +9,7 @@ import {
   samePosition,
   type Epoch,
   type Position,
-} from '../../../replication/position.ts';
+} from '../../../replication/log/position.ts';
 import { Mirror, type KnownEntry } from './mirror.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';

@@ -1,4 +1,4 @@
-import { formatPosition, samePosition } from '../../../replication/position.ts';
+import { formatPosition, samePosition } from '../../../replication/log/position.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import { simulatedLogKindOf } from '../memory-data.ts';
 import { must } from '../must.ts';

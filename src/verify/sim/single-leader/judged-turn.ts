@@ -1,6 +1,6 @@
-import { isWriteEntry, type Entry } from '../../../replication/entry.ts';
-import { formatEpoch, type Epoch } from '../../../replication/position.ts';
-import { isWrite, type Request, type RequestId } from '../../../replication/request.ts';
+import { isWriteEntry, type Entry } from '../../../replication/log/entry.ts';
+import { formatEpoch, type Epoch } from '../../../replication/log/position.ts';
+import { isWrite, type Request, type RequestId } from '../../../replication/requests/request.ts';
 import type { SingleLeaderSettings } from '../../../replication/single-leader/settings.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import type { Turn } from '../turn.ts';

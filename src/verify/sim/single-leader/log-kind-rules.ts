@@ -1,5 +1,5 @@
-import { isWriteEntry, type BodyKind, type Entry } from '../../../replication/entry.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import { isWriteEntry, type BodyKind, type Entry } from '../../../replication/log/entry.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
 import type { SimulatedLogKind } from '../memory-data.ts';
 import { must } from '../must.ts';
 import type { Ghost } from './ghost.ts';

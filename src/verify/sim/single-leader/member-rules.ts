@@ -1,5 +1,5 @@
-import type { Entry } from '../../../replication/entry.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
+import { formatPosition } from '../../../replication/log/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { must } from '../must.ts';
 import type { Ghost } from './ghost.ts';

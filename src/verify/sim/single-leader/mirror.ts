@@ -1,4 +1,4 @@
-import { zeroChain, type Entry, isWriteEntry, type RowChange } from '../../../replication/entry.ts';
+import { zeroChain, type Entry, isWriteEntry, type RowChange } from '../../../replication/log/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import {
   compareEpochs,
@@ -8,11 +8,11 @@ import {
   zeroPosition,
   type Epoch,
   type Position,
-} from '../../../replication/position.ts';
-import type { KeyChange } from '../../../replication/rows.ts';
+} from '../../../replication/log/position.ts';
+import type { KeyChange } from '../../../replication/store/rows.ts';
 import type { MemoryStore } from '../memory-store.ts';
 import { must } from '../must.ts';
-import type { KeyWriteOp } from '../../../replication/request.ts';
+import type { KeyWriteOp } from '../../../replication/requests/request.ts';
 
 type Values = ReadonlyMap<string, string>;
 

@@ -1,7 +1,12 @@
 import { unreachable } from '../../../lib/assert.ts';
 import type { Rng } from '../../../lib/rng.ts';
 import { diskName, type NodeId, isNodeId } from '../../../replication/node-id.ts';
-import { formatEpoch, type Epoch, compareEpochs, comparePositions } from '../../../replication/position.ts';
+import {
+  formatEpoch,
+  type Epoch,
+  compareEpochs,
+  comparePositions,
+} from '../../../replication/log/position.ts';
 import type {
   PromotionPlan,
   PromotionStep,
@@ -27,7 +32,7 @@ import type { SingleLeaderJudge } from './judge.ts';
 import { Resizer } from './resizer.ts';
 import { drawFailoverSettings, drawSettings } from './settings.ts';
 import type { OperatorCommand, ModeOptions } from '../../../replication/protocol.ts';
-import type { Outcome } from '../../../replication/request.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
 import type { SimNode } from '../node.ts';
 import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
 import { readDiskConfig } from './disk-configs.ts';

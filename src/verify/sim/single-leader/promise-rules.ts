@@ -1,5 +1,5 @@
-import type { Entry } from '../../../replication/entry.ts';
-import { compareEpochs, formatPosition, sameEpoch, type Epoch } from '../../../replication/position.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
+import { compareEpochs, formatPosition, sameEpoch, type Epoch } from '../../../replication/log/position.ts';
 import { must } from '../must.ts';
 import type { Assumptions } from './assumptions.ts';
 import { isCovered } from './covered.ts';

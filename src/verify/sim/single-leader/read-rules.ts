@@ -1,5 +1,10 @@
-import { compareEpochs, formatEpoch, formatPosition, type Position } from '../../../replication/position.ts';
-import type { Op, Outcome } from '../../../replication/request.ts';
+import {
+  compareEpochs,
+  formatEpoch,
+  formatPosition,
+  type Position,
+} from '../../../replication/log/position.ts';
+import type { Op, Outcome } from '../../../replication/requests/request.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import type { Ghost } from './ghost.ts';
 import type { Mirror } from './mirror.ts';

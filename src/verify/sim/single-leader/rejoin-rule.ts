@@ -1,6 +1,6 @@
-import { isWriteEntry } from '../../../replication/entry.ts';
+import { isWriteEntry } from '../../../replication/log/entry.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
+import { formatEpoch, formatPosition, type Epoch } from '../../../replication/log/position.ts';
 import type { SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
 import { must } from '../must.ts';
 import type { JudgedTurn } from './judged-turn.ts';

@@ -1,6 +1,6 @@
-import type { Entry } from '../../../replication/entry.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
-import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
+import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/log/position.ts';
 import type { Effect, Input } from '../../../replication/protocol.ts';
 import {
   isWrite,
@@ -10,8 +10,8 @@ import {
   type Request,
   type RequestId,
   type WriteOp,
-} from '../../../replication/request.ts';
-import type { KeyChange } from '../../../replication/rows.ts';
+} from '../../../replication/requests/request.ts';
+import type { KeyChange } from '../../../replication/store/rows.ts';
 import { formatSync } from '../../../replication/single-leader/settings.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';

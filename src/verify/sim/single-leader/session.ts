@@ -1,7 +1,7 @@
 import type { Rng } from '../../../lib/rng.ts';
-import type { Position } from '../../../replication/position.ts';
-import { isWrite, type Op, type Outcome, type Request } from '../../../replication/request.ts';
-import { withSeen } from '../../../replication/token.ts';
+import type { Position } from '../../../replication/log/position.ts';
+import { isWrite, type Op, type Outcome, type Request } from '../../../replication/requests/request.ts';
+import { withSeen } from '../../../replication/log/token.ts';
 
 const longestWaitMs = 600;
 

@@ -6,14 +6,14 @@ import {
   samePosition,
   type EpochStart,
   type Position,
-} from '../../../replication/position.ts';
+} from '../../../replication/log/position.ts';
 import type { FollowerStatus, SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import type { Ghost } from './ghost.ts';
 import { cachedPairHash } from '../memo.ts';
 import type { Mirror } from './mirror.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
-import { dedupeWindow } from '../../../replication/limits.ts';
+import { dedupeWindow } from '../../../replication/requests/limits.ts';
 
 /** The limits of a follower's window. They are defined here again, so that a wrong limit in the replica is found. */
 const windowBytes = 1024 * 1024;

@@ -1,6 +1,6 @@
-import { entryBytes, type Entry } from '../../../replication/entry.ts';
+import { entryBytes, type Entry } from '../../../replication/log/entry.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { formatPosition, samePosition, type Position } from '../../../replication/position.ts';
+import { formatPosition, samePosition, type Position } from '../../../replication/log/position.ts';
 import type { Effect, Input } from '../../../replication/protocol.ts';
 import type { SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
 import { must } from '../must.ts';

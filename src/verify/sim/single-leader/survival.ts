@@ -1,6 +1,6 @@
-import type { Entry } from '../../../replication/entry.ts';
+import type { Entry } from '../../../replication/log/entry.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
+import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/log/position.ts';
 import type { Ghost } from './ghost.ts';
 import type { Mirror } from './mirror.ts';
 import { must } from '../must.ts';

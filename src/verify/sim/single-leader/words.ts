@@ -1,9 +1,14 @@
-import type { Entry, Row, RowChange } from '../../../replication/entry.ts';
-import { formatEpoch, formatPosition, zeroPosition, type Position } from '../../../replication/position.ts';
+import type { Entry, Row, RowChange } from '../../../replication/log/entry.ts';
+import {
+  formatEpoch,
+  formatPosition,
+  zeroPosition,
+  type Position,
+} from '../../../replication/log/position.ts';
 import type { Message, OperatorCommand } from '../../../replication/protocol.ts';
 import type { TraceEvent } from '../../../replication/events/event.ts';
-import type { Outcome } from '../../../replication/request.ts';
-import { changesOf, type KeyValue } from '../../../replication/rows.ts';
+import type { Outcome } from '../../../replication/requests/request.ts';
+import { changesOf, type KeyValue } from '../../../replication/store/rows.ts';
 import type { Append, Reject, SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
 import { excerpt, operationWords, SimWords } from '../words.ts';
 import type { AnyFields } from '../../../replication/events/field-types.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkWord, valueOfBytes } from '../../../../src/app/commands/data/values.ts';
-import { maxKeyBytes, maxValueBytes } from '../../../../src/replication/limits.ts';
+import { maxKeyBytes, maxValueBytes } from '../../../../src/replication/requests/limits.ts';
 
 describe('(e) 7: values are text', () => {
   test('bytes of a file or standard input, as they are', () => {

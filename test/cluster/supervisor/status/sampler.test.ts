@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Sampler } from '../../../../src/cluster/supervisor/status/sampler.ts';
-import type { Observer } from '../../../../src/replication/observer.ts';
+import type { Observer } from '../../../../src/replication/status/observer.ts';
 import { singleLeader } from '../../../../src/replication/single-leader/mode.ts';
 import { NodeHits } from '../../../../src/cluster/supervisor/nodes/node-hits.ts';
 

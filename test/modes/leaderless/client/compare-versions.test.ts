@@ -6,8 +6,8 @@ import {
   type KeyVersions,
 } from '../../../../src/replication/leaderless/siblings.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
-import { formatPosition } from '../../../../src/replication/position.ts';
-import type { VersionVector } from '../../../../src/replication/version-vector.ts';
+import { formatPosition } from '../../../../src/replication/log/position.ts';
+import type { VersionVector } from '../../../../src/replication/causality/version-vector.ts';
 import { placeOn } from '../../../replication/leaderless/placed.ts';
 
 /** A write that n1 made. */

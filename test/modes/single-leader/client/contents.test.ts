@@ -3,7 +3,7 @@ import { readContents } from '../../../../src/modes/single-leader/client/content
 import type { NodeReader } from '../../../../src/engines/replab/node-reader.ts';
 import { createRng } from '../../../../src/lib/rng.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
-import type { Result, WriteOp } from '../../../../src/replication/request.ts';
+import type { Result, WriteOp } from '../../../../src/replication/requests/request.ts';
 import { createMemoryStore, type MemoryStore } from '../../../../src/verify/sim/memory-store.ts';
 
 const epoch = { number: 1, disk: diskOf('n1') };

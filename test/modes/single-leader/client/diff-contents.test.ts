@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { diffContents, type LogContents } from '../../../../src/modes/single-leader/client/diff-contents.ts';
-import type { Entry } from '../../../../src/replication/entry.ts';
-import type { Position } from '../../../../src/replication/position.ts';
+import type { Entry } from '../../../../src/replication/log/entry.ts';
+import type { Position } from '../../../../src/replication/log/position.ts';
 
 function position(index: number): Position {
   return { epoch: { number: 1, disk: 1 }, index };

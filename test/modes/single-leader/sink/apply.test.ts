@@ -3,7 +3,7 @@ import { applyTransactions } from '../../../../src/modes/single-leader/sink/appl
 import { openFolderStore } from '../../../../src/modes/single-leader/sink/folder-store.ts';
 import { loadSinkRule } from '../../../../src/modes/single-leader/sink/rule.ts';
 import type { Hash48 } from '../../../../src/lib/hash.ts';
-import { formatEpoch, parsePosition } from '../../../../src/replication/position.ts';
+import { formatEpoch, parsePosition } from '../../../../src/replication/log/position.ts';
 import { tempDir } from '../../../support/until.ts';
 
 /** Each pair is the position of a transaction, and the end of the log that it is read from. */

@@ -4,7 +4,7 @@ import type { Sink } from '../../../../src/modes/single-leader/sink/apply.ts';
 import { readSinkProgress } from '../../../../src/modes/single-leader/sink/progress.ts';
 import { nameOf, StoreTransaction } from '../../../../src/modes/single-leader/sink/store-transaction.ts';
 import type { StoredText } from '../../../../src/modes/single-leader/sink/store.ts';
-import { parsePosition } from '../../../../src/replication/position.ts';
+import { parsePosition } from '../../../../src/replication/log/position.ts';
 import { shardOf } from '../../../../src/replication/shard.ts';
 
 /** Its rule names each document after the value of its key. The store is in memory, because the tests need many rows. */

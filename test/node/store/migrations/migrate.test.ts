@@ -7,7 +7,7 @@ import { schemaVersion } from '../../../../src/node/store/database.ts';
 import { findOlderFiles, migrateDisk, migrateFile } from '../../../../src/node/store/migrations/migrate.ts';
 import { migrationSteps } from '../../../../src/node/store/migrations/steps.ts';
 import { openStore } from '../../../../src/node/store/shard-store.ts';
-import { defaultLogFormat } from '../../../../src/replication/log-kinds.ts';
+import { defaultLogFormat } from '../../../../src/replication/log/log-kinds.ts';
 import { unpack } from '../../../releases/stored/archive.ts';
 import { root } from '../../../support/root.ts';
 import { tempDir } from '../../../support/until.ts';

@@ -1,7 +1,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { columnValueOf, iterateValues } from '../../../../src/node/store/sql/column-values.ts';
-import { rowHash } from '../../../../src/replication/rows.ts';
+import { rowHash } from '../../../../src/replication/store/rows.ts';
 
 test('each value keeps its type, and has one form', () => {
   const sql = new DatabaseSync(':memory:');

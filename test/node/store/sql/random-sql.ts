@@ -1,5 +1,5 @@
 import type { Rng } from '../../../../src/lib/rng.ts';
-import type { WriteOp } from '../../../../src/replication/request.ts';
+import type { WriteOp } from '../../../../src/replication/requests/request.ts';
 
 const values = [
   ...['1', '2', '3', '1.0', '-0.0', '0.1 + 0.2', '9e999', '92233720368547758', 'null'],

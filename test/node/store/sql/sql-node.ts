@@ -1,12 +1,12 @@
 import { onTestFinished } from 'vitest';
 import { openStore, type SqliteStore } from '../../../../src/node/store/shard-store.ts';
-import type { ColumnValue, Entry } from '../../../../src/replication/entry.ts';
-import { readLogFormat } from '../../../../src/replication/log-kinds.ts';
+import type { ColumnValue, Entry } from '../../../../src/replication/log/entry.ts';
+import { readLogFormat } from '../../../../src/replication/log/log-kinds.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
 import type { ModeOptions } from '../../../../src/replication/protocol.ts';
-import type { WriteOp } from '../../../../src/replication/request.ts';
+import type { WriteOp } from '../../../../src/replication/requests/request.ts';
 import type { SqlResult } from '../../../../src/replication/sql/tables.ts';
-import type { Executed } from '../../../../src/replication/store.ts';
+import type { Executed } from '../../../../src/replication/store/store.ts';
 import { fastDir } from '../sqlite-subject.ts';
 import { append, epoch1, turn } from '../kit.ts';
 

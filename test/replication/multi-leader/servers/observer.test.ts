@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { MeshObserver } from '../../../../src/replication/multi-leader/servers/observer.ts';
 import type { MeshRules } from '../../../../src/replication/multi-leader/servers/round.ts';
 import type { MeshStatus } from '../../../../src/replication/multi-leader/servers/status.ts';
-import type { ShardReport } from '../../../../src/replication/observer.ts';
+import type { ShardReport } from '../../../../src/replication/status/observer.ts';
 
 const members = ['n1', 'n2', 'n3'];
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { SeenEvent } from '../../../../src/replication/events/event.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
-import { epochView } from '../../../../src/replication/position-view.ts';
+import { epochView } from '../../../../src/replication/log/position-view.ts';
 import { judgeContainment, type Lineage } from '../../../../src/replication/single-leader/servers/lineage.ts';
 import { ServerObserver } from '../../../../src/replication/single-leader/servers/observer.ts';
 import type { ServerStatus } from '../../../../src/replication/single-leader/servers/status.ts';

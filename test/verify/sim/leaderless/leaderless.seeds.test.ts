@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { isBundle } from '../../../../src/replication/leaderless/bundles.ts';
 import { LeaderlessReplica } from '../../../../src/replication/leaderless/replica.ts';
 import type { Boot, Input } from '../../../../src/replication/protocol.ts';
-import type { RefusedCode } from '../../../../src/replication/request.ts';
+import type { RefusedCode } from '../../../../src/replication/requests/request.ts';
 import { runnableModes } from '../../../../src/replication/replicas.ts';
 import { runSeed, runSim } from '../../../../src/verify/sim/run.ts';
 import { testSeeds } from '../seeds.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RefusedCode } from '../../../../src/replication/request.ts';
+import type { RefusedCode } from '../../../../src/replication/requests/request.ts';
 import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.ts';
 import { runSim } from '../../../../src/verify/sim/run.ts';
 import { hunt } from '../planted/hunt.ts';

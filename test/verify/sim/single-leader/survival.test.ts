@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { diskOf, type NodeId } from '../../../../src/replication/node-id.ts';
-import type { Entry } from '../../../../src/replication/entry.ts';
-import type { Epoch } from '../../../../src/replication/position.ts';
+import type { Entry } from '../../../../src/replication/log/entry.ts';
+import type { Epoch } from '../../../../src/replication/log/position.ts';
 import { Ghost } from '../../../../src/verify/sim/single-leader/ghost.ts';
 import { createMemoryStore } from '../../../../src/verify/sim/memory-store.ts';
 import type { SimNode } from '../../../../src/verify/sim/node.ts';

@@ -12,7 +12,7 @@ import { type SinkStore } from '../../../../modes/single-leader/sink/store.ts';
 import { withLeaders } from '../../../../modes/single-leader/client/view.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { ofShard } from '../../../../model/shard-view.ts';
-import { positionView } from '../../../../replication/position-view.ts';
+import { positionView } from '../../../../replication/log/position-view.ts';
 import type { CommandResult, Context, StreamItem } from '../../command.ts';
 import { listDocuments, openTarget } from './by-hand.ts';
 import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';

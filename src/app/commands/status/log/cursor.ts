@@ -1,6 +1,6 @@
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import type { Hash48 } from '../../../../lib/hash.ts';
-import { formatPosition, parsePosition, type Position } from '../../../../replication/position.ts';
+import { formatPosition, parsePosition, type Position } from '../../../../replication/log/position.ts';
 import type { Option } from '../../command.ts';
 import { UsageError, parsedOption } from '../../params.ts';
 

@@ -1,10 +1,10 @@
 import type { LogItem } from '../../../../cluster/client/engine-access.ts';
 import { count } from '../../../../lib/text.ts';
 import type { SingleLeaderSnapshot } from '../../../../modes/single-leader/client/view.ts';
-import { isWriteEntry, showEntry, type Entry } from '../../../../replication/entry.ts';
+import { isWriteEntry, showEntry, type Entry } from '../../../../replication/log/entry.ts';
 import { diskName, nodeOfDisk, parseDisk } from '../../../../replication/node-id.ts';
-import { positionView } from '../../../../replication/position-view.ts';
-import { formatPosition, parsePosition } from '../../../../replication/position.ts';
+import { positionView } from '../../../../replication/log/position-view.ts';
+import { formatPosition, parsePosition } from '../../../../replication/log/position.ts';
 import type { UnreadableView } from '../../../../replication/single-leader/observer/view.ts';
 import type { StreamItem } from '../../command.ts';
 import type { Style } from '../../../../lib/style.ts';

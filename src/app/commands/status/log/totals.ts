@@ -1,9 +1,9 @@
 import type { LogItem } from '../../../../cluster/client/engine-access.ts';
 import { count } from '../../../../lib/text.ts';
-import { entryBytes, isWriteEntry, type Entry } from '../../../../replication/entry.ts';
-import { logKinds, type LogKindName } from '../../../../replication/log-kinds.ts';
-import { formatPosition } from '../../../../replication/position.ts';
-import { changesOf } from '../../../../replication/rows.ts';
+import { entryBytes, isWriteEntry, type Entry } from '../../../../replication/log/entry.ts';
+import { logKinds, type LogKindName } from '../../../../replication/log/log-kinds.ts';
+import { formatPosition } from '../../../../replication/log/position.ts';
+import { changesOf } from '../../../../replication/store/rows.ts';
 import type { DocumentResult } from '../../command.ts';
 
 /** The size of an entry, and the number of rows in it. `rows` is null if its kind does not name rows. */

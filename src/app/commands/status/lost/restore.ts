@@ -4,7 +4,7 @@ import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { count, someOf } from '../../../../lib/text.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
-import { formatShardPosition } from '../../../../replication/token.ts';
+import { formatShardPosition } from '../../../../replication/log/token.ts';
 import type { CommandResult, Context } from '../../command.ts';
 import { withUser, type User } from '../../shared/key-value.ts';
 import { quoted } from '../../shared/quoted.ts';

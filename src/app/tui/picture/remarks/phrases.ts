@@ -1,6 +1,6 @@
 import { count } from '../../../../lib/text.ts';
 import { nodeList, type NodeId } from '../../../../replication/node-id.ts';
-import type { HealthFinding } from '../../../../replication/observer.ts';
+import type { HealthFinding } from '../../../../replication/status/observer.ts';
 import { findWritten } from '../../../observe/anomalies.ts';
 import type { SeenOperation } from '../../../observe/observation.ts';
 import type { PictureStory } from '../story.ts';

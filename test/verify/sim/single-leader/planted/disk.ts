@@ -4,8 +4,8 @@ import type { Planted } from '../../planted/planted.ts';
 const tables = 'verify/sim/memory-tables.ts';
 const file = 'verify/sim/memory-node.ts';
 const store = 'verify/sim/memory-store.ts';
-const log = 'replication/log-core.ts';
-const state = 'replication/state-core.ts';
+const log = 'replication/store/log-core.ts';
+const state = 'replication/store/state-core.ts';
 
 /** Bugs of stores: of what both share, and of what a disk may lose. */
 export const disk: readonly Planted[] = [

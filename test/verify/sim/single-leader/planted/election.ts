@@ -3,7 +3,7 @@ import { distant, electing } from './conditions.ts';
 
 const roles = 'replication/single-leader/replica/roles.ts';
 const voter = 'replication/single-leader/replica/voter.ts';
-const localCore = 'replication/local-core.ts';
+const localCore = 'replication/store/local-core.ts';
 const fencing = 'replication/single-leader/replica/fencing.ts';
 const candidate = 'replication/single-leader/replica/candidacy.ts';
 const replica = 'replication/single-leader/replica/replica.ts';

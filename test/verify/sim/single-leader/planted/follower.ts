@@ -43,7 +43,7 @@ export const follower: readonly Planted[] = [
   {
     bug: 'a held append is lost, and the next one taken: a gap is accepted',
     edits: [
-      ['replication/log-rules.ts', "return 'gap';", 'return chained(previous, previousChain, entries);'],
+      ['replication/log/log-rules.ts', "return 'gap';", 'return chained(previous, previousChain, entries);'],
     ],
     caughtBy: ['a log has an entry at every index between its base and its end'],
   },
@@ -94,7 +94,7 @@ export const follower: readonly Planted[] = [
     bug: 'a rewind takes back one entry too many',
     edits: [
       [
-        'replication/position.ts',
+        'replication/log/position.ts',
         'const index = Math.min(lastIndexOfEpoch(mine, i, myLast), lastIndexOfEpoch(theirs, j, theirLast));',
         'const end = Math.min(lastIndexOfEpoch(mine, i, myLast), lastIndexOfEpoch(theirs, j, theirLast));\n    const index = end < theirLast.index && end > mine[i]!.firstIndex ? end - 1 : end;',
       ],

@@ -232,7 +232,7 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'a leader chains entries to the beginning, not to the entry before',
-    edits: [['replication/log-core.ts', 'seal(lastChain, {', 'seal(zeroChain, {']],
+    edits: [['replication/store/log-core.ts', 'seal(lastChain, {', 'seal(zeroChain, {']],
     caughtBy: ['an entry is chained to the one before'],
   },
 ];

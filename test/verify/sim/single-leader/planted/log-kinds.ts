@@ -1,8 +1,8 @@
 import type { Planted } from '../../planted/planted.ts';
 import { only } from './conditions.ts';
 
-const state = 'replication/state-core.ts';
-const kinds = 'replication/log-kinds.ts';
+const state = 'replication/store/state-core.ts';
+const kinds = 'replication/log/log-kinds.ts';
 const messages = 'replication/single-leader/replica/follower.ts';
 
 const whole = 'after the heal the cluster becomes whole and stays so';
@@ -55,7 +55,7 @@ export const logKindBugs: readonly Planted[] = [
   },
   {
     bug: 'every node runs an increment as a put',
-    edits: [['replication/write-plan.ts', "addInt64(get(key) ?? '0', by)", "addInt64('0', by)"]],
+    edits: [['replication/store/write-plan.ts', "addInt64(get(key) ?? '0', by)", "addInt64('0', by)"]],
     log: 'statement',
     caughtBy: [saysIt],
   },

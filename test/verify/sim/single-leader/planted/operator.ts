@@ -101,17 +101,17 @@ export const operator: readonly Planted[] = [
     bug: 'epochs have a number and no disk: two promotions may choose the same',
     edits: [
       [
-        'replication/position.ts',
+        'replication/log/position.ts',
         'return `${epoch.number}@${diskName(epoch.disk)}`;',
         'return String(epoch.number);',
       ],
       [
-        'replication/position.ts',
+        'replication/log/position.ts',
         'return a.number - b.number || a.disk - b.disk;',
         'return a.number - b.number;',
       ],
       [
-        'replication/position.ts',
+        'replication/log/position.ts',
         'return a.number === b.number && a.disk === b.disk;',
         'return a.number === b.number;',
       ],

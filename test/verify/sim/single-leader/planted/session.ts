@@ -1,7 +1,7 @@
 import { sessions } from './conditions.ts';
 import type { Planted } from '../../planted/planted.ts';
 
-const token = 'replication/token.ts';
+const token = 'replication/log/token.ts';
 const replica = 'replication/single-leader/replica/replica.ts';
 
 const served = 'who has seen a position is served only by a log that contains it';

@@ -1,7 +1,7 @@
 import type { Planted } from '../../planted/planted.ts';
 import { distant, only } from './conditions.ts';
 
-const core = 'replication/snapshots-core.ts';
+const core = 'replication/store/snapshots-core.ts';
 const subscriptions = 'replication/single-leader/replica/subscriptions.ts';
 const shortLogs = { modeOptions: { sync: 'none', 'log-keep': '1KB', 'election-timeout': '600ms' } };
 const copying = { ...shortLogs, ...only('wipe', 'kill') };

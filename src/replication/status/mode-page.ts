@@ -1,0 +1,80 @@
+import type { ShownReplica } from './observer.ts';
+import type { SeenEvent } from '../events/event.ts';
+import type { NodeId } from '../node-id.ts';
+import type { ModeOptions } from '../protocol.ts';
+
+/** The facts about a mode that the page of a recorded run needs. */
+export interface ModePage {
+  readonly gauges: readonly Gauge[];
+  /** True if the replica leads. Modes without leaders do not have this function. */
+  isLeading?(replica: ShownReplica): boolean;
+  /** True if two nodes that lead the same shard at the same time are a split brain. */
+  readonly hasOneLead?: true;
+  /** The acknowledged writes that a snapshot calls lost, also those of clients without a history. */
+  countLost?(snapshot: object): number;
+  createLossFinder?(incarnation: RecordedIncarnation): LossFinder;
+  /** Why a running node cannot get a write acknowledged; null if it can. Absent if a write needs no other node. */
+  findWriteObstacle?(situation: WriteSituation): WriteObstacle | null;
+}
+
+export interface WriteSituation {
+  readonly node: NodeId;
+  readonly members: readonly NodeId[];
+  /** The other nodes that have a process, and those of them that can confirm a write of `node`. */
+  readonly alive: readonly NodeId[];
+  readonly reached: readonly NodeId[];
+  /** Those whose heartbeats arrive. A paused lag holds back writes, and does not stop these. */
+  readonly heard: readonly NodeId[];
+  readonly options: ModeOptions;
+  /** The last known fields of the leader; may be empty. */
+  readonly replica: ShownReplica;
+}
+
+export interface WriteObstacle {
+  /** A few words, such as `no majority`. */
+  readonly why: string;
+  /** Writes stop only after this time. */
+  readonly afterMs?: number;
+  /** Writes go on after this time. */
+  readonly forMs?: number;
+}
+
+/** A recording between two resets. */
+export interface RecordedIncarnation {
+  readonly events: readonly SeenEvent[];
+  readonly snapshots: readonly { readonly tMs: number }[];
+  readonly writes: readonly PlacedWrite[];
+}
+
+/** An acknowledged write, with its position as a history has it, and its times on the axis of the recording. */
+export interface PlacedWrite {
+  readonly f: string;
+  readonly at: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** `how` has a few words. `doubtful`: a new leader may lack the write. `unknown`: the recording says nothing about it. */
+export type LossFinder = (
+  write: PlacedWrite,
+) =>
+  | { readonly outcome: 'lost'; readonly how: string }
+  | { readonly outcome: 'kept' | 'doubtful' | 'unknown' };
+
+/** A number of each replica that changes over time. */
+export interface Gauge {
+  readonly title: string;
+  readonly unit: string;
+  /** The path to the number in the fields of a replica, such as `['hints', 'held']`. */
+  readonly path: readonly string[];
+}
+
+export function createGauge(title: string, unit: string, path: readonly string[]): Gauge {
+  return { title, unit, path };
+}
+
+/** Null: not known. */
+export function readGauge({ path }: Gauge, replica: ShownReplica): number | null {
+  const value = path.reduce<unknown>((inner, name) => (inner as ShownReplica | null)?.[name], replica);
+  return typeof value === 'number' ? value : null;
+}

@@ -1,0 +1,65 @@
+import type { Hash48 } from '../../lib/hash.ts';
+import type { Entry, IdentifiedWrite } from '../log/entry.ts';
+import type { Position } from '../log/position.ts';
+import type { Pair } from './read-answer.ts';
+import type { TableItem } from '../sql/tables.ts';
+import type { Head } from './store-medium.ts';
+
+/**
+ * Copies the state and the end of the log from one store to another. No call takes longer if there are more keys;
+ * only the install of the users' tables does.
+ * Readers and writers end with a rollback, a recovery and the process.
+ */
+export interface Snapshots {
+  /**
+   * The store as it is now, with the entries after `base`. Later turns neither wait for the reader nor change what it
+   * reads, but they must not trim or cut those entries.
+   * Null if this turn has already written, because only committed data may leave a store.
+   */
+  take(base: Position): SnapshotReader | null;
+  /** Begins to collect a snapshot beside the store's own data. This ends the previous writer. */
+  receive(header: SnapshotHeader): SnapshotWriter;
+  /** Whether installs or interrupted copies have left data behind. */
+  hasLeftovers(): boolean;
+  /** Deletes a small part of the leftovers. */
+  purgeLeftovers(): void;
+}
+
+export interface SnapshotHeader {
+  /** The head of the receiver after the install. `last` is the position of the snapshot. */
+  readonly head: Readonly<Head>;
+  /** The newest config entry up to the base. */
+  readonly config: Entry | null;
+}
+
+/** An identified write up to the base. Later ones are in the entries. */
+export interface RememberedWrite extends IdentifiedWrite {
+  readonly index: number;
+}
+
+export interface SnapshotChunk {
+  /** Absent if there are none. */
+  readonly items?: readonly TableItem[];
+  readonly pairs: readonly Pair[];
+  readonly writes: readonly RememberedWrite[];
+  readonly entries: readonly Entry[];
+  /** About its size as JSON. */
+  readonly bytes: number;
+  /** Null, except in the last chunk. The head has the hashes of the pairs and of the entries. */
+  readonly end: { readonly writesHash: Hash48 } | null;
+}
+
+export interface SnapshotReader {
+  readonly header: SnapshotHeader;
+  /** The next chunk. It ends with the first row that reaches `bytes`, or earlier: it may be empty. */
+  next(bytes: number): SnapshotChunk;
+  release(): void;
+}
+
+export interface SnapshotWriter {
+  /** Takes each chunk once, in order. `damaged`: the chunks do not match the header, so cancel the copy. */
+  add(chunk: SnapshotChunk): 'more' | 'complete' | 'damaged';
+  /** Replaces state and log by the complete snapshot, as part of this turn. Promises and votes stay. */
+  install(): void;
+  cancel(): void;
+}
