@@ -1,6 +1,6 @@
 import { tryOr } from '../../lib/try-or.ts';
 import { comparePositions, parsePosition } from '../../replication/log/position.ts';
-import { findStaleReads, mayBeMissed, type StaleRead } from '../../verify/checkers/stale-reads.ts';
+import { findStaleReads, mayBeMissed, type StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { isList, printValue, valuesIn, type Value } from '../../verify/history/value.ts';
 import { incarnationOf } from '../../replication/node-id.ts';

@@ -2,7 +2,7 @@ import type { ClientKind } from '../../cluster/client/client-rules.ts';
 import type { ListedConflict } from '../../cluster/client/listed-conflict.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { StaleRead } from '../../verify/checkers/stale-reads.ts';
+import type { StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 import type { Value } from '../../verify/history/value.ts';
 import type { Dot } from '../../replication/causality/version-vector.ts';
 import type { SeenTraffic } from './motion/seen-traffic.ts';

@@ -6,7 +6,7 @@ import type { Operation } from '../../verify/history/operation.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { sayDeed, sayWrite } from './plain-words.ts';
 import { sayGap, sayStaleRead } from './stale-reads.ts';
-import type { StaleRead } from '../../verify/checkers/stale-reads.ts';
+import type { StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 
 /** A contradiction whose operations are named by the lines of their history, in rising order. */
 export interface Witnessed extends Omit<Contradiction, 'operations'> {

@@ -1,8 +1,8 @@
 import type { RecordedHistory } from '../../cluster/recording/recording.ts';
 import { manualHistory } from '../../cluster/state/state-dir.ts';
 import { partsOf } from '../../verify/checkers/parts.ts';
-import { findUnwrittenRead } from '../../verify/checkers/provenance.ts';
-import { findStaleReads, hasApplied } from '../../verify/checkers/stale-reads.ts';
+import { findUnwrittenRead } from '../../verify/checkers/values/provenance.ts';
+import { findStaleReads, hasApplied } from '../../verify/checkers/staleness/stale-reads.ts';
 import { HistoryMistake } from '../../verify/history/mistake.ts';
 import type { History } from '../../verify/history/operation.ts';
 import { readHistory } from '../../verify/history/read-history.ts';

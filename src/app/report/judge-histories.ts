@@ -5,7 +5,7 @@ import type { Operation } from '../../verify/history/operation.ts';
 import { manualHistory } from '../../cluster/state/state-dir.ts';
 import { someOf } from '../../lib/text.ts';
 import { deadline } from '../../verify/checkers/checker.ts';
-import { findStaleReads, type StaleRead } from '../../verify/checkers/stale-reads.ts';
+import { findStaleReads, type StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 import { findStaleReadsOfLoadKeys } from './typed-after-load.ts';
 import { findConflictParts, type ConflictPart } from './conflicts.ts';
 import { removeForeignKeys } from './foreign-keys.ts';

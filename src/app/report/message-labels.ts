@@ -6,7 +6,7 @@ import { shortenForNote, type MessageGist } from '../../replication/messages/mes
 import type { MessageLabel } from '../page/page-data.ts';
 import type { TimedOperation } from './operations.ts';
 import { namePerson, sayKey, sayElapsed, sayValue, sayWrite } from './plain-words.ts';
-import { showsWrite } from '../../verify/checkers/stale-reads.ts';
+import { showsWrite } from '../../verify/checkers/staleness/stale-reads.ts';
 import { copyClasses } from '../../replication/messages/message-class.ts';
 
 /** A message that explains the run. `news` is a sentence about it, for the result. */

@@ -2,7 +2,7 @@ import type { RecordedHistory } from '../../cluster/recording/recording.ts';
 import { findAnswerMs, type NodeAnswer } from '../../cluster/recording/traffic.ts';
 import { compareText } from '../../lib/text.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import { staleNames, type StaleRead } from '../../verify/checkers/stale-reads.ts';
+import { staleNames, type StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 import { labelOf } from '../../verify/checkers/words.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { isClientAction } from '../../verify/history/steps.ts';

@@ -22,7 +22,7 @@ import {
 } from './plain-words.ts';
 import type { Outage, SplitBrain } from './spans.ts';
 import { sayStaleRead } from './stale-reads.ts';
-import { showsWrite, staleNames, type StaleRead } from '../../verify/checkers/stale-reads.ts';
+import { showsWrite, staleNames, type StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 
 /** All that a result can speak of. */
 export interface RunEvidence {

@@ -1,4 +1,4 @@
-import type { StaleRead } from '../../verify/checkers/stale-reads.ts';
+import type { StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 import { precedes, type Operation } from '../../verify/history/operation.ts';
 import { isList } from '../../verify/history/value.ts';
 import { sayDeed, sayKey, sayRead, sayElapsed, sayValue, sayWrite } from './plain-words.ts';

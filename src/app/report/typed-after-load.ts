@@ -7,7 +7,7 @@ import {
   countEntriesAhead,
   mayBeMissed,
   type StaleRead,
-} from '../../verify/checkers/stale-reads.ts';
+} from '../../verify/checkers/staleness/stale-reads.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 
 /** Judges the typed reads of those `keys` that a load has written. */

@@ -1,7 +1,7 @@
 import type { RecordedHistory, Recording } from '../../cluster/recording/recording.ts';
 import type { ModePage, PlacedWrite } from '../../replication/status/mode-page.ts';
 import type { CheckedClaim } from '../../verify/checkers/check-report.ts';
-import { upheavals } from '../../verify/checkers/write-outcomes.ts';
+import { upheavals } from '../../verify/checkers/losses/write-outcomes.ts';
 
 type RecordingPart = Pick<Recording, 'events' | 'snapshots'>;
 

@@ -1,12 +1,12 @@
 import type { Checker, Finding } from '../../verify/checkers/checker.ts';
 import { judgeHistory } from '../../verify/checkers/judge.ts';
-import { logPositionsOf } from '../../verify/checkers/log-positions.ts';
-import { lostWrites } from '../../verify/checkers/lost-writes.ts';
-import { monotonicReads } from '../../verify/checkers/monotonic-reads.ts';
-import { readYourWrites } from '../../verify/checkers/read-your-writes.ts';
-import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness.ts';
+import { logPositionsOf } from '../../verify/checkers/losses/log-positions.ts';
+import { lostWrites } from '../../verify/checkers/losses/lost-writes.ts';
+import { monotonicReads } from '../../verify/checkers/sessions/monotonic-reads.ts';
+import { readYourWrites } from '../../verify/checkers/sessions/read-your-writes.ts';
+import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness/staleness.ts';
 import { subjectOf, type Subject, type SubjectKind } from '../../verify/checkers/subject.ts';
-import { visibilityTimes } from '../../verify/checkers/visibility.ts';
+import { visibilityTimes } from '../../verify/checkers/staleness/visibility.ts';
 import type { History } from '../../verify/history/operation.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
 import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';

@@ -1,7 +1,7 @@
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { endsPromises } from '../../verify/checkers/promises.ts';
+import { endsPromises } from '../../verify/checkers/promises/promises.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';

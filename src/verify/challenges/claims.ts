@@ -3,7 +3,7 @@ import { unknown, violated, type Checker, type Finding, type OutOfTime } from '.
 import { checkers, type ClaimName } from '../checkers/checkers.ts';
 import { judgeHistory } from '../checkers/judge.ts';
 import { describeOperation } from '../checkers/words.ts';
-import { findUnwrittenRead } from '../checkers/provenance.ts';
+import { findUnwrittenRead } from '../checkers/values/provenance.ts';
 import type { Operation } from '../history/operation.ts';
 import { listPossibleSums } from '../workloads/messages/objects.ts';
 import type { ChallengeRun, Demand } from './demand.ts';

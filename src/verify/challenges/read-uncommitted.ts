@@ -1,7 +1,7 @@
 import type { Checker } from '../checkers/checker.ts';
-import { checkIsolation } from '../checkers/isolation.ts';
+import { checkIsolation } from '../checkers/isolation/isolation.ts';
 import { elementsOf, type Subject } from '../checkers/subject.ts';
-import { ww } from '../checkers/txn-graph.ts';
+import { ww } from '../checkers/isolation/txn-graph.ts';
 import type { KeyStep } from '../history/steps.ts';
 import { formatValue, type Value } from '../history/value.ts';
 

@@ -2,7 +2,7 @@
 import { formatDuration } from '../../lib/duration.ts';
 import { count } from '../../lib/text.ts';
 import { unknown, violated, type Finding } from '../checkers/checker.ts';
-import { valuesSeen } from '../checkers/provenance.ts';
+import { valuesSeen } from '../checkers/values/provenance.ts';
 import type { Subject } from '../checkers/subject.ts';
 import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';

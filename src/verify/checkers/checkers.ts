@@ -1,22 +1,22 @@
-import { causalConvergence } from './causal-convergence.ts';
-import { causalMemory } from './causal-memory.ts';
-import { causal } from './causal.ts';
+import { causalConvergence } from './causality/causal-convergence.ts';
+import { causalMemory } from './causality/causal-memory.ts';
+import { causal } from './causality/causal.ts';
 import type { Checker } from './checker.ts';
-import { consistentPrefix } from './consistent-prefix.ts';
-import { convergence } from './convergence.ts';
-import { linearizable } from './linearizable.ts';
-import { lostUpdates } from './lost-updates.ts';
-import { lostWrites } from './lost-writes.ts';
-import { monotonicReads } from './monotonic-reads.ts';
-import { monotonicWrites } from './monotonic-writes.ts';
-import { readCommitted } from './read-committed.ts';
-import { readYourWrites } from './read-your-writes.ts';
-import { sequential } from './sequential.ts';
-import { serializable } from './serializable.ts';
-import { snapshotIsolation } from './snapshot-isolation.ts';
-import { staleness } from './staleness.ts';
-import { strictSerializable } from './strict-serializable.ts';
-import { writesFollowReads } from './writes-follow-reads.ts';
+import { consistentPrefix } from './sessions/consistent-prefix.ts';
+import { convergence } from './staleness/convergence.ts';
+import { linearizable } from './linearizability/linearizable.ts';
+import { lostUpdates } from './losses/lost-updates.ts';
+import { lostWrites } from './losses/lost-writes.ts';
+import { monotonicReads } from './sessions/monotonic-reads.ts';
+import { monotonicWrites } from './sessions/monotonic-writes.ts';
+import { readCommitted } from './isolation/read-committed.ts';
+import { readYourWrites } from './sessions/read-your-writes.ts';
+import { sequential } from './linearizability/sequential.ts';
+import { serializable } from './isolation/serializable.ts';
+import { snapshotIsolation } from './isolation/snapshot-isolation.ts';
+import { staleness } from './staleness/staleness.ts';
+import { strictSerializable } from './isolation/strict-serializable.ts';
+import { writesFollowReads } from './sessions/writes-follow-reads.ts';
 
 /** Every claim that can be checked, by its name, the strong ones first. */
 const table = {

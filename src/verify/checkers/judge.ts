@@ -1,5 +1,5 @@
 import { unknown, type Checker, type Finding, type OutOfTime } from './checker.ts';
-import { smallestWitness } from './smallest.ts';
+import { smallestWitness } from './witness/smallest.ts';
 import type { Subject } from './subject.ts';
 import { nounFor } from './words.ts';
 

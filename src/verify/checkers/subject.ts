@@ -1,7 +1,7 @@
 import { HistoryMistake } from '../history/mistake.ts';
 import type { History, LogRecord, Operation } from '../history/operation.ts';
 import { onlyKey, stepsOf, type KeyStep, type StepKind } from '../history/steps.ts';
-import { Pieces, stringIn } from './pieces.ts';
+import { Pieces, stringIn } from './values/pieces.ts';
 import { isList, isSiblings, printValue, type Value } from '../history/value.ts';
 import { listFinalNodes } from './node-events.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { readYourWrites } from '../../../src/verify/checkers/read-your-writes.ts';
-import { staleness } from '../../../src/verify/checkers/staleness.ts';
+import { readYourWrites } from '../../../src/verify/checkers/sessions/read-your-writes.ts';
+import { staleness } from '../../../src/verify/checkers/staleness/staleness.ts';
 import { subjectOf } from '../../../src/verify/checkers/subject.ts';
 import { createLiveAnomalies } from '../../../src/cluster/load/live-anomalies.ts';
 import { never } from '../../verify/checkers/session-suite.ts';

@@ -1,6 +1,6 @@
 import type { Operation } from '../../../src/verify/history/operation.ts';
 import { precedes } from '../../../src/verify/history/operation.ts';
-import { models, type ModelState } from '../../../src/verify/checkers/models.ts';
+import { models, type ModelState } from '../../../src/verify/checkers/linearizability/models.ts';
 import type { Subject } from '../../../src/verify/checkers/subject.ts';
 
 /**

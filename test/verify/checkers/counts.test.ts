@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { monotonicReads } from '../../../src/verify/checkers/monotonic-reads.ts';
-import { readYourWrites } from '../../../src/verify/checkers/read-your-writes.ts';
-import { staleness } from '../../../src/verify/checkers/staleness.ts';
+import { monotonicReads } from '../../../src/verify/checkers/sessions/monotonic-reads.ts';
+import { readYourWrites } from '../../../src/verify/checkers/sessions/read-your-writes.ts';
+import { staleness } from '../../../src/verify/checkers/staleness/staleness.ts';
 import { subjectOf, type Subject } from '../../../src/verify/checkers/subject.ts';
-import { ValueVersions } from '../../../src/verify/checkers/versions.ts';
-import { visibilityTimes } from '../../../src/verify/checkers/visibility.ts';
+import { ValueVersions } from '../../../src/verify/checkers/values/versions.ts';
+import { visibilityTimes } from '../../../src/verify/checkers/staleness/visibility.ts';
 import type { Operation } from '../../../src/verify/history/operation.ts';
 import { fc } from '../../support/property.ts';
 import { lanes } from './lanes.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { convergence } from '../../../src/verify/checkers/convergence.ts';
-import { staleness } from '../../../src/verify/checkers/staleness.ts';
+import { convergence } from '../../../src/verify/checkers/staleness/convergence.ts';
+import { staleness } from '../../../src/verify/checkers/staleness/staleness.ts';
 import { elementsOf, subjectOf, type Subject } from '../../../src/verify/checkers/subject.ts';
-import { ValueVersions } from '../../../src/verify/checkers/versions.ts';
+import { ValueVersions } from '../../../src/verify/checkers/values/versions.ts';
 import type { Operation } from '../../../src/verify/history/operation.ts';
 import { formatValue } from '../../../src/verify/history/value.ts';
 import { lanes } from './lanes.ts';

@@ -4,7 +4,7 @@ import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots.ts';
 import { readObserverMemory } from '../../../cluster/supervisor/status/observer-file.ts';
 import { hasDoubtfulLeader } from '../../../replication/single-leader/servers/observer.ts';
-import { upheavals } from '../../../verify/checkers/write-outcomes.ts';
+import { upheavals } from '../../../verify/checkers/losses/write-outcomes.ts';
 import type { WriteOutcomes } from '../../../verify/history/operation.ts';
 import { hasSingleLeader } from '../../../modes/single-leader/client/view.ts';
 

@@ -1,5 +1,5 @@
 import type { Checker } from '../../../../src/verify/checkers/checker.ts';
-import { smallestWitness } from '../../../../src/verify/checkers/smallest.ts';
+import { smallestWitness } from '../../../../src/verify/checkers/witness/smallest.ts';
 import { subjectOf, type SubjectKind, type Subject } from '../../../../src/verify/checkers/subject.ts';
 import { labelOf } from '../../../../src/verify/checkers/words.ts';
 import type { History } from '../../../../src/verify/history/operation.ts';

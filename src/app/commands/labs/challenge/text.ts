@@ -8,7 +8,7 @@ import { count } from '../../../../lib/text.ts';
 import type { Challenge } from '../../../../verify/challenges/challenge.ts';
 import type { PlannedFault } from '../../../../verify/challenges/nemesis.ts';
 import type { JudgedDemand } from '../../../../verify/challenges/verdict.ts';
-import { drawLanes } from '../../../../verify/checkers/lanes.ts';
+import { drawLanes } from '../../../../verify/checkers/witness/lanes.ts';
 import type { ChallengeFigures, ChallengeResult } from './result.ts';
 import { fold } from '../../../../lib/fold.ts';
 

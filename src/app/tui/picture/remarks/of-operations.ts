@@ -1,7 +1,7 @@
 import type { ConflictVersion } from '../../../../cluster/client/listed-conflict.ts';
 import { beginSentence, count } from '../../../../lib/text.ts';
 import { shortDuration } from '../../../../lib/duration.ts';
-import { staleNames } from '../../../../verify/checkers/stale-reads.ts';
+import { staleNames } from '../../../../verify/checkers/staleness/stale-reads.ts';
 import { formatTimestamp } from '../../../commands/status/conflict-words.ts';
 import {
   findWritten,

@@ -1,0 +1,212 @@
+import { formatValue } from '../../history/value.ts';
+import { type ChainNode, type Chains, uniqueWriters } from '../values/chains.ts';
+import { unknown, violated, type Finding, type Witness } from '../checker.ts';
+import { Graph } from '../isolation/graph.ts';
+import { countBefore } from '../../../lib/sorted.ts';
+import type { Subject } from '../subject.ts';
+import { entry } from '../walk.ts';
+import { shownBy } from '../values/versions.ts';
+import { describeOperation } from '../words.ts';
+
+/** Explains in a sentence why one operation comes before another. Called only if the sentence is needed. */
+type Because = (from: ChainNode, to: ChainNode) => string;
+
+/** A read, and the write that it saw; null: it saw the initial value. */
+export interface ReadFrom {
+  readonly reader: ChainNode;
+  readonly writer: ChainNode | null;
+}
+
+/**
+ * Pairs a read with the writes that it shows. The last write of each chain is enough, because the earlier ones come
+ * before it.
+ */
+export function readFromAll(reader: ChainNode, shown: readonly ChainNode[]): readonly ReadFrom[] {
+  const last = new Map<number, ChainNode>();
+  for (const writer of shown) {
+    const known = last.get(writer.chain);
+    if (known === undefined || known.index < writer.index) last.set(writer.chain, writer);
+  }
+  return Array.from(last.values(), (writer) => ({ reader, writer }));
+}
+
+/** The most numbers in the order: about 200 MB. */
+const cellsMax = 50_000_000;
+
+/** In a larger graph than this, so many searches of so many nodes look for a shorter cycle than the first one. */
+const triesMax = 200;
+
+const any = 1;
+
+/**
+ * A partial order of operations, to which pairs can be added. It begins with the order of each session, and each read
+ * after its write. For each operation it stores how many operations of each chain come before it, as a vector clock.
+ */
+export class HappensBefore {
+  readonly reads: readonly ReadFrom[];
+  readonly #chains: Chains;
+  readonly #graph: Graph;
+  readonly #because: Because[] = [];
+  /** The pairs that `add` got. They are the last edges of the graph. */
+  readonly #added = new Set<number>();
+  /** By key and chain: the writes, in order. */
+  readonly #writes = new Map<string, Map<number, ChainNode[]>>();
+  #clock: Int32Array | null = null;
+
+  /** Returns a finding if the order would be too large. */
+  static from(chains: Chains, reads: readonly ReadFrom[]): HappensBefore | Finding {
+    if (chains.nodes.length * chains.chains.length > cellsMax) return unknown('there are too many sessions');
+    return new HappensBefore(chains, reads);
+  }
+
+  /** Creates the order for registers, whose values must be unique. */
+  static of(chains: Chains, subject: Subject): HappensBefore | Finding {
+    const writers = uniqueWriters(chains, subject.initial);
+    if (writers === null)
+      return unknown('values are written more than once: reads do not say whose they saw');
+    const initial = formatValue(subject.initial);
+    const reads = chains.nodes.flatMap((reader): readonly ReadFrom[] => {
+      const shown = shownBy(reader.step);
+      if (shown === undefined || reader.operation.outcome !== 'ok') return [];
+      const text = formatValue(shown);
+      return [{ reader, writer: text === initial ? null : writers.get(reader.step.key)!.get(text)! }];
+    });
+    return HappensBefore.from(chains, reads);
+  }
+
+  private constructor(chains: Chains, reads: readonly ReadFrom[]) {
+    this.#chains = chains;
+    this.reads = reads;
+    this.#graph = new Graph(chains.nodes.length);
+    for (const node of chains.nodes) {
+      const before = chains.chains[node.chain]![node.index - 1];
+      const all = before === undefined ? node.after : [before.node, ...node.after];
+      for (const one of all) this.#addEdge(chains.nodes[one]!, node, inSession);
+      if (node.step.kind !== 'read') {
+        const ofKey = entry(this.#writes, node.step.key, () => new Map<number, ChainNode[]>());
+        entry(ofKey, node.chain, () => []).push(node);
+      }
+    }
+    for (const { reader, writer } of reads) if (writer !== null) this.#addEdge(writer, reader, readFrom);
+  }
+
+  /** Adds a pair. False: it was added before. Queries use the pair only after `settle`. */
+  add(from: ChainNode, to: ChainNode, because: Because): boolean {
+    const known = this.#added.size;
+    if (this.#added.add(from.node * this.#graph.size + to.node).size === known) return false;
+    this.#addEdge(from, to, because);
+    return true;
+  }
+
+  /** Takes back all that `add` did. Queries need `settle` first. */
+  removeAdded(): void {
+    this.#because.length -= this.#added.size;
+    this.#graph.keepEdges(this.#because.length);
+    this.#added.clear();
+  }
+
+  /** Computes the order. Returns the contradiction if there is a cycle. */
+  settle(anomaly: string): Finding | null {
+    const { nodes, chains } = this.#chains;
+    const width = chains.length;
+    const clock = this.#clock?.fill(0) ?? new Int32Array(nodes.length * width);
+    this.#clock = clock;
+    const isOrder = this.#graph.walkInOrder((from, to) => {
+      for (let i = 0; i < width; i += 1)
+        clock[to * width + i] = Math.max(clock[to * width + i]!, clock[from * width + i]!);
+      // Later operations count this one too.
+      const { chain, index } = nodes[from]!;
+      clock[to * width + chain] = Math.max(clock[to * width + chain]!, index + 1);
+    });
+    return isOrder ? null : this.#cycle(anomaly);
+  }
+
+  isBefore(a: ChainNode, b: ChainNode): boolean {
+    return this.#clock![b.node * this.#chains.chains.length + a.chain]! > a.index;
+  }
+
+  /** For each chain, the last write of the key that comes before `node`. */
+  writesBefore(key: string, node: ChainNode): readonly ChainNode[] {
+    const last: ChainNode[] = [];
+    for (const writes of this.#writes.get(key)?.values() ?? []) {
+      const count = this.#countBefore(writes, node);
+      if (count > 0) last.push(writes[count - 1]!);
+    }
+    return last;
+  }
+
+  /** For each chain: all its writes of the key, and how many of them come before `node`. */
+  *allWritesBefore(key: string, node: ChainNode): Generator<{ writes: readonly ChainNode[]; count: number }> {
+    for (const writes of this.#writes.get(key)?.values() ?? [])
+      yield { writes, count: this.#countBefore(writes, node) };
+  }
+
+  /** `writes` are of one chain. */
+  #countBefore(writes: readonly ChainNode[], { node }: ChainNode): number {
+    const known = this.#clock![node * this.#chains.chains.length + writes[0]!.chain]!;
+    return countBefore(writes.length, (i) => writes[i]!.index >= known);
+  }
+
+  /** By chain: the number of its operations that come before `node`. */
+  countsBefore({ node }: ChainNode): Int32Array {
+    const width = this.#chains.chains.length;
+    return this.#clock!.subarray(node * width, (node + 1) * width);
+  }
+
+  /** Explains why `from` comes before `to`. */
+  explainOrder(from: ChainNode, to: ChainNode): Pick<Witness, 'why' | 'operations'> {
+    const everywhere = new Int32Array(this.#graph.size);
+    return this.#describePath(
+      this.#graph.path(from.node, to.node, any, everywhere, () => false)!,
+      to,
+    );
+  }
+
+  /** For each chain, the first write of the key that comes after `node`. */
+  *writesAfter(key: string, node: ChainNode): Generator<ChainNode> {
+    for (const writes of (this.#writes.get(key) ?? new Map<number, ChainNode[]>()).values()) {
+      const first = writes[countBefore(writes.length, (i) => this.isBefore(node, writes[i]!))];
+      if (first !== undefined) yield first;
+    }
+  }
+
+  /** For each chain, the first write of the key. */
+  *firstWrites(key: string): Generator<ChainNode> {
+    for (const [first] of (this.#writes.get(key) ?? new Map<number, ChainNode[]>()).values()) {
+      if (first !== undefined) yield first;
+    }
+  }
+
+  #addEdge(from: ChainNode, to: ChainNode, because: Because): void {
+    this.#graph.addEdge(from.node, to.node, any);
+    this.#because.push(because);
+  }
+
+  #cycle(anomaly: string): Finding {
+    const component = this.#graph.components(any);
+    const starts = this.#chains.nodes.filter(({ node }) => component[node]! >= 0).slice(0, triesMax);
+    let path: readonly number[] | null = null;
+    for (const { node } of starts) {
+      let visits: number = path === null ? Infinity : triesMax;
+      const other = this.#graph.path(node, node, any, component, () => (visits -= 1) < 0);
+      if (path === null || (other !== null && other.length < path.length)) path = other!;
+      if (this.#graph.size <= triesMax) break;
+    }
+    const { why, operations } = this.#describePath(path!, this.#chains.nodes[this.#graph.from(path![0]!)]!);
+    return violated(anomaly, [...why, 'so each of them would have to come before itself'], operations);
+  }
+
+  #describePath(path: readonly number[], end: ChainNode): Pick<Witness, 'why' | 'operations'> {
+    const nodes = [...path.map((edge) => this.#chains.nodes[this.#graph.from(edge)]!), end];
+    return {
+      why: path.map((edge, i) => this.#because[edge]!(nodes[i]!, nodes[i + 1]!)),
+      operations: nodes.map(({ operation }) => operation),
+    };
+  }
+}
+
+const inSession: Because = (from, to) =>
+  `${describeOperation(from.operation)} came before ${describeOperation(to.operation)} in its session`;
+
+const readFrom: Because = (from, to) =>
+  `${describeOperation(to.operation)} read what ${describeOperation(from.operation)} wrote`;

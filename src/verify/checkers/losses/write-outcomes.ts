@@ -1,0 +1,91 @@
+/**
+ * Reads cannot show each loss: a later write hides it, or a failover follows the last read. So the verdict of `lost-writes` on a
+ * history of a single leader also takes what the running cluster knows. Without that, such a doubt makes it `unknown`.
+ */
+import type { History, WriteOutcomes } from '../../history/operation.ts';
+import { unknown, type Checker, type Finding } from '../checker.ts';
+import { lostWrites } from './lost-writes.ts';
+import type { Promised } from '../promises/promise.ts';
+import type { Subject } from '../subject.ts';
+import { describeOperation } from '../words.ts';
+
+type Violation = Extract<Finding, { verdict: 'violated' }>;
+
+/** After one of these events, a node may lack what a read has seen. */
+export const upheavals: ReadonlySet<string> = new Set(['promoted', 'started', 'wiped', 'disk-restored']);
+
+/** False only if the history records the events of its cluster, and none of them can lose a write. */
+function mayHaveUpheaval({ happened }: History): boolean {
+  return happened?.some(({ name }) => upheavals.has(name)) ?? true;
+}
+
+/** The same checkers, of which `lost-writes` also takes `outcomes`. */
+export function addWriteOutcomes<One extends Checker>(
+  checkers: readonly One[],
+  history: History,
+  outcomes: WriteOutcomes | undefined,
+): readonly One[] {
+  const check: Checker['check'] = (subject, outOfTime) =>
+    joinOutcomes(lostWrites.check(subject, outOfTime), subject, history, outcomes);
+  return checkers.map((one) => (one.name === lostWrites.name ? { ...one, check } : one));
+}
+
+/** The promises to a load end with it. */
+export function excuseLaterLoss(
+  { name }: Checker,
+  promise: Promised | null,
+  history: History,
+  outcomes: WriteOutcomes | undefined,
+): Promised | null {
+  const isLater = name === lostWrites.name && (outcomes?.lost.length ?? 0) > 0 && !mayHaveUpheaval(history);
+  return isLater && promise !== null
+    ? { state: 'allowed', why: 'the cluster lost writes after the load had ended' }
+    : promise;
+}
+
+function joinOutcomes(
+  finding: Finding,
+  subject: Subject,
+  history: History,
+  outcomes: WriteOutcomes | undefined,
+): Finding {
+  const withFigures = (other: Finding, counts = {}): Finding =>
+    finding.figures === undefined ? other : { ...other, figures: { ...finding.figures, ...counts } };
+  if (outcomes === undefined)
+    return finding.verdict === 'valid' && mayHideLoss(finding, subject, history)
+      ? withFigures(unknown(needsCluster))
+      : finding;
+  const [lostLines, undecidedLines] = [new Set(outcomes.lost), new Set(outcomes.undecided)];
+  const gone = subject.operations.filter(({ line }) => lostLines.has(line));
+  if (gone.length > 0) {
+    const why = `${describeOperation(gone[0]!)} was acknowledged, and the cluster has gone on without it`;
+    const witness = { anomaly: 'lost write', why: [why], operations: [gone[0]!] };
+    const shown: Violation = finding.verdict === 'violated' ? finding : { verdict: 'violated', witness };
+    const lost = [...new Set([...gone, ...(shown.lost ?? [])])].toSorted((a, b) => a.end - b.end);
+    return withFigures({ ...shown, lost }, { lost: lost.length });
+  }
+  if (finding.verdict === 'violated') return mayBeStale(finding, subject) ? unknown(readElsewhere) : finding;
+  if (finding.verdict === 'unknown') return finding;
+  if (outcomes.doubt !== null) return withFigures(unknown(outcomes.doubt));
+  const undecided = subject.operations.filter(({ line }) => undecidedLines.has(line)).length;
+  const reason = `the leader may lack ${undecided} of the acknowledged writes (\`replab lost\` lists them as undecided)`;
+  return undecided > 0 ? withFigures(unknown(reason), { undecided }) : finding;
+}
+
+const needsCluster =
+  'a new leader may lack writes, and the reads cannot show each such loss; check the history while its cluster is up';
+const readElsewhere =
+  'the last read lacks a write, but it may only be stale, because another node took the write; `replab lost` compares with the leader';
+
+function mayHideLoss({ figures }: Finding, { logs, marksFinal }: Subject, history: History): boolean {
+  const { life: incarnation, siblings, dropsWrites } = history.header;
+  const hasOneLeader = incarnation !== undefined && siblings !== true && dropsWrites !== true;
+  const isBlind = logs.length === 0 && (!marksFinal || (figures?.['overwritten'] ?? 0) > 0);
+  return hasOneLeader && isBlind && mayHaveUpheaval(history);
+}
+
+/** A single command reads at any node, and at any time. */
+function mayBeStale({ lost, witness }: Violation, { logs, marksFinal }: Subject): boolean {
+  const read = witness.operations.findLast(({ f }) => f === 'read');
+  return !marksFinal && logs.length === 0 && lost?.every(({ node }) => node !== read?.node) === true;
+}

@@ -1,0 +1,312 @@
+import type { Operation } from '../../history/operation.ts';
+import { formatValue, valuesIn } from '../../history/value.ts';
+import { Ancestry } from '../values/ancestry.ts';
+import { violated, type Checker, type Finding } from '../checker.ts';
+import { copiesIn, findAbsentCopy } from '../values/copies.ts';
+import { Deletions } from '../values/deletions.ts';
+import { isCollection } from '../values/provenance.ts';
+import { SessionReads } from './session-reads.ts';
+import {
+  alike,
+  searchSources,
+  ReadsByEnd,
+  type RegisterRead,
+  type SourceRule,
+} from '../values/source-search.ts';
+import type { Subject } from '../subject.ts';
+import { entry, sessionsOf, walkInTime } from '../walk.ts';
+import { isOlder, valueVersionsOf, type ValueVersions, type ValueVersion } from '../values/versions.ts';
+import { keyIs, describeOperation } from '../words.ts';
+
+export const monotonicReads: Checker = {
+  name: 'monotonic-reads',
+  claim:
+    'A session never reads an older version of a key than it has read before, that is, one whose write had ended before the write of the other began, nor a version that it has seen replaced (siblings: values that did not replace one that it has seen; sets and lists: a version without elements that it has seen).',
+  source: 'Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994',
+  takes: ['register', 'cas-register', 'multi-value-register', 'set', 'list'],
+  transactions: true,
+  minimum: { count: 1, of: 'read of a key that its user had read before' },
+  check(subject, outOfTime) {
+    const versions = valueVersionsOf(subject);
+    const deletions = new Deletions(subject);
+    const ancestry = new Ancestry(subject, versions);
+    let seen = 0;
+    const found: (() => Finding)[] = [];
+    for (const session of sessionsOf(subject.operations)) {
+      const rule = ruleFor(subject, versions, deletions, ancestry);
+      walkInTime(session, rule.read, (operation) => {
+        seen += rule.expected(operation);
+        const one = rule.wentBack(operation);
+        if (one !== null) found.push(one);
+        return null;
+      });
+    }
+    // So far each read had the benefit of all its sources, but one choice of them has to fit all reads.
+    const hasChoice = versions.repeats && (subject.kind === 'register' || subject.kind === 'cas-register');
+    const finding: Finding =
+      found[0]?.() ??
+      (hasChoice ? searchSources(subject, versions, sourceRule(), outOfTime) : { verdict: 'valid', seen });
+    const backwards = { valid: 0, violated: Math.max(1, found.length), unknown: null }[finding.verdict];
+    return { ...finding, figures: { rereads: seen, backwards } };
+  },
+};
+
+interface Rule {
+  read(operation: Operation): void;
+  /** The number of its reads of keys that the session had read before. */
+  expected(operation: Operation): number;
+  /** Only the first violation needs its description. */
+  wentBack(operation: Operation): (() => Finding) | null;
+}
+
+function ruleFor(subject: Subject, versions: ValueVersions, deletions: Deletions, ancestry: Ancestry): Rule {
+  if (isCollection(subject.kind)) return collectionRule(subject);
+  return subject.kind === 'multi-value-register'
+    ? siblingsRule(subject, versions, deletions, ancestry)
+    : registerRule(versions);
+}
+
+interface Read {
+  readonly operation: Operation;
+  readonly version: ValueVersion;
+}
+
+/** The reads of one key in a session. */
+interface Known {
+  /** The read whose version began last. */
+  newest: Read;
+  /** By value: the read of it that ended first. */
+  readonly first: Map<string, Read>;
+  /** The read that began last. `other`: the last read that saw another value. */
+  last: Read;
+  other: Read | null;
+}
+
+function registerRule(versions: ValueVersions): Rule {
+  const known = new Map<string, Known>();
+  const reads = (operation: Operation): readonly Read[] =>
+    versions.shownIn(operation).map((version) => ({ operation, version }));
+  return {
+    read(operation) {
+      for (const read of reads(operation)) recordRead(known, read);
+    },
+    expected: (operation) => reads(operation).filter(({ version }) => known.has(version.key)).length,
+    wentBack(operation) {
+      for (const read of reads(operation)) {
+        const before = known.get(read.version.key);
+        if (before === undefined) continue;
+        const { newest } = before;
+        if (isOlder(read.version, newest.version)) return () => describeOlderRead(newest, read);
+        const first = before.first.get(formatValue(read.version.value));
+        const replaced = isSame(before.last, read) ? before.other : before.last;
+        if (first === undefined || replaced === null || read.version.count !== 1) continue;
+        // A return to a newer version is no violation: the step back before it was reported.
+        if (isOlder(replaced.version, read.version)) continue;
+        if (first.operation.end < replaced.operation.start)
+          return () => describeReturn(first, replaced, read);
+      }
+      return null;
+    },
+  };
+}
+
+/** The same rule for reads whose sources are chosen. */
+function sourceRule(): SourceRule {
+  const known = new SessionReads();
+  /** By session and key. `last`: the read that began last, and the last one of another source. */
+  const recent = new Map<string, ReadsByEnd<RegisterRead & { readonly last: readonly RegisterRead[] }>>();
+  const recentOf = ({ operation, version }: Read) =>
+    entry(recent, JSON.stringify([operation.session, version.key]), () => new ReadsByEnd());
+  return {
+    learn(read, trail) {
+      known.learn(read, trail);
+      const timeline = recentOf(read);
+      const all = [read, ...(timeline.before(Infinity)?.last ?? [])].toSorted(
+        (a, b) => b.operation.start - a.operation.start,
+      );
+      const last = all.filter(({ version }, i) => i === 0 || version !== all[0]!.version).slice(0, 2);
+      timeline.add({ ...read, last }, trail);
+    },
+    limitsOf(read) {
+      const { session, start } = read.operation;
+      const newest = known.newest(session, read.version.key, start);
+      if (newest === undefined) return null;
+      const { last } = recentOf(read).before(start)!;
+      return {
+        floor: newest.version.from,
+        tooOld: () => ({ reads: [[newest, alike.later]], why: () => [explainOlderRead(newest, read)] }),
+        replaced(source) {
+          const other = last.find(({ version }) => version !== source);
+          if (other === undefined || source.count === 0) return null;
+          const first = known.first(session, source, other.operation.start);
+          if (first === undefined) return null;
+          return {
+            reads: [
+              [first, alike.none],
+              [other, isSame(other, read) ? alike.none : alike.later],
+            ],
+            why: () => [`${explainReturn(first, other, read)}, from the same write`],
+          };
+        },
+      };
+    },
+  };
+}
+
+function isSame(a: Read, b: Read): boolean {
+  return formatValue(a.version.value) === formatValue(b.version.value);
+}
+
+/** Records a read. Called in the order in which reads end. */
+function recordRead(known: Map<string, Known>, read: Read): void {
+  const { key, value, from } = read.version;
+  const one = entry(known, key, (): Known => ({ newest: read, first: new Map(), last: read, other: null }));
+  if (from > one.newest.version.from) one.newest = read;
+  entry(one.first, formatValue(value), () => read);
+  const isLast = read.operation.start >= one.last.operation.start;
+  if (!isSame(read, one.last)) {
+    if (isLast) one.other = one.last;
+    else if (one.other === null || one.other.operation.start < read.operation.start) one.other = read;
+  }
+  if (isLast) one.last = read;
+}
+
+function explainOlderRead(before: Read, read: Read): string {
+  const { key, value } = read.version;
+  return `${describeOperation(read.operation)} saw ${keyIs(key, value)}, which is older than what ${describeOperation(before.operation)} of the same session had seen before`;
+}
+
+function describeOlderRead(before: Read, read: Read): Finding {
+  return violated(
+    null,
+    [explainOlderRead(before, read)],
+    [before.operation, read.operation, ...before.version.writers, ...read.version.writers],
+  );
+}
+
+function describeMissingSibling(before: Read, read: Read): Finding {
+  const { key, value } = read.version;
+  return violated(
+    null,
+    [
+      `${describeOperation(read.operation)} saw ${keyIs(key, value)}, which did not replace ${keyIs(key, before.version.value)}, and ${describeOperation(before.operation)} of the same session had seen that before`,
+    ],
+    [before.operation, read.operation, ...before.version.writers, ...read.version.writers],
+  );
+}
+
+function explainReturn(first: Read, replaced: Read, read: Read): string {
+  const { key, value } = read.version;
+  return `the session saw ${keyIs(key, value)} (${describeOperation(first.operation)}), then another value (${describeOperation(replaced.operation)}), then ${keyIs(key, value)} again (${describeOperation(read.operation)})`;
+}
+
+function describeReturn(first: Read, replaced: Read, read: Read): Finding {
+  return violated(
+    null,
+    [`${explainReturn(first, replaced, read)}, and it was written once`],
+    [
+      first.operation,
+      replaced.operation,
+      read.operation,
+      ...read.version.writers,
+      ...replaced.version.writers,
+    ],
+  );
+}
+
+/** The values of one multi-value register in a session. */
+interface KnownSiblings {
+  /** The read whose newest value began last. */
+  newest: Read;
+  /** Values that no later read has missed yet: the read that showed them and ended first. */
+  readonly shown: Map<string, Read>;
+  /** The other values: also the first read that missed them. */
+  readonly replaced: Map<string, { readonly first: Read; readonly missing: Read }>;
+}
+
+/** A value that a read shows and a later read does not show was replaced, and must not return. */
+function siblingsRule(
+  { steps }: Subject,
+  versions: ValueVersions,
+  deletions: Deletions,
+  ancestry: Ancestry,
+): Rule {
+  const known = new Map<string, KnownSiblings>();
+  const reads = (operation: Operation): readonly Read[] =>
+    steps[operation.id]!.flatMap(({ kind, key, value }) =>
+      kind === 'read' ? [{ operation, version: versions.of(key, value, operation) }] : [],
+    );
+  const mayBeDeleted = ({ operation }: Read, { key, from }: ValueVersion): boolean =>
+    deletions.mayHide(key, from, operation.end);
+  const isBehind = (read: Read, version: ValueVersion): boolean =>
+    isOlder(read.version, version) && !mayBeDeleted(read, version);
+  /** The values that the session was shown, and that this read neither shows nor can have seen replaced. */
+  const findMissing = (read: Read, { shown }: KnownSiblings): readonly Read[] => {
+    const lacks = ancestry.lackedBy(read.version, read.operation);
+    return [...shown.values()].filter(
+      ({ version }) => version.from >= 0 && version.writers.every(lacks) && !mayBeDeleted(read, version),
+    );
+  };
+  const eachIn = ({ operation, version: { key, value } }: Read): readonly Read[] =>
+    valuesIn(value).map((one) => ({ operation, version: versions.of(key, one, operation) }));
+  return {
+    read(operation) {
+      for (const read of reads(operation)) {
+        const { key, from } = read.version;
+        const before = entry(known, key, (): KnownSiblings => ({
+          newest: read,
+          shown: new Map(),
+          replaced: new Map(),
+        }));
+        if (from > before.newest.version.from) before.newest = read;
+        const own = new Map(eachIn(read).map((one) => [formatValue(one.version.value), one]));
+        const missing = new Set(findMissing(read, before));
+        for (const [text, first] of before.shown) {
+          // After a step back to older values, which is reported, the newer ones may return.
+          if (own.has(text) || missing.has(first) || first.operation.end > operation.start) continue;
+          before.shown.delete(text);
+          before.replaced.set(text, { first, missing: read });
+        }
+        for (const [text, one] of own) if (!before.replaced.has(text)) entry(before.shown, text, () => one);
+      }
+    },
+    expected: (operation) =>
+      reads(operation).filter((read) => {
+        const before = known.get(read.version.key);
+        if (before === undefined) return false;
+        return before.replaced.size > 0 || !mayBeDeleted(read, before.newest.version);
+      }).length,
+    wentBack(operation) {
+      for (const read of reads(operation)) {
+        const before = known.get(read.version.key);
+        if (before === undefined) continue;
+        const { newest } = before;
+        if (isBehind(read, newest.version)) return () => describeOlderRead(newest, read);
+        const [missing] = findMissing(read, before);
+        if (missing !== undefined) return () => describeMissingSibling(missing, read);
+        for (const one of eachIn(read)) {
+          const gone = before.replaced.get(formatValue(one.version.value));
+          if (gone !== undefined && one.version.count === 1)
+            return () => describeReturn(gone.first, gone.missing, one);
+        }
+      }
+      return null;
+    },
+  };
+}
+
+function collectionRule(subject: Subject): Rule {
+  const { steps, kind: model } = subject;
+  const known = new Map<string, Map<string, Operation>>();
+  return {
+    read(operation) {
+      for (const { kind, key, value } of steps[operation.id]!) {
+        if (kind !== 'read') continue;
+        const seen = entry(known, key, () => new Map<string, Operation>());
+        for (const element of copiesIn(value, model)) entry(seen, element, () => operation);
+      }
+    },
+    expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && known.has(key)).length,
+    wentBack: (operation) => findAbsentCopy(subject, operation, known, 'shown'),
+  };
+}

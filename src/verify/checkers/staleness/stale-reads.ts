@@ -1,0 +1,177 @@
+/**
+ * The judge of stale reads for the picture, the page and the slide. The checker `staleness` finds the reads, so that a
+ * screen and `check` count the same. This file adds what a reader needs: a write that each read missed, and a name for
+ * the way in which its client could notice that.
+ */
+import { findBoundary } from '../../../lib/sorted.ts';
+import { parsePosition, sameEpoch } from '../../../replication/log/position.ts';
+import { precedes, type History, type Operation } from '../../history/operation.ts';
+import { formatValue, isList, valuesIn } from '../../history/value.ts';
+import type { OutOfTime } from '../checker.ts';
+import { reasonNotApplicable } from '../judge.ts';
+import { partsOf, withOperations } from '../parts.ts';
+import { isStaleForClient, judgeReads, staleness } from './staleness.ts';
+import { kinds } from '../subject.ts';
+
+/** The name of each kind. A read gets the first kind that fits it. A client can notice all but the last by itself. */
+export const staleNames = {
+  own: 'misses own write',
+  back: 'back in time',
+  order: 'wrong order',
+  plain: 'stale read',
+} as const;
+
+export interface StaleRead<O = Operation> {
+  readonly kind: keyof typeof staleNames;
+  readonly read: O;
+  /** A write that the read lacks, although it was acknowledged before the read began. It is a lost one only if no other is known. */
+  readonly missed: O;
+  /** For `back` and `order`: the earlier read of the same client that showed more. */
+  readonly before?: O;
+}
+
+type IsLost = (write: Operation) => boolean;
+
+/** A load can have very many stale reads, so each is compared only with the last reads of its client. */
+const maxEarlier = 8;
+
+/** Null: stale reads have no meaning for this history, or the time is up. Throws HistoryMistake. */
+export function findStaleReads(
+  history: History,
+  isLost: IsLost = () => false,
+  outOfTime: OutOfTime = () => false,
+): readonly StaleRead[] | null {
+  const operations = countersAsRegisters(history.operations);
+  if (operations.length === 0 && history.operations.length > 0) return null;
+  const model = kinds.find((one) => one === history.header.model);
+  const judged = partsOf(withOperations(history, operations), model === undefined ? {} : { kind: model })
+    .parts.filter(({ subject }) => reasonNotApplicable(staleness, subject) === null)
+    .map(({ subject }) => judgeReads(subject, outOfTime));
+  if (judged.length === 0 || judged.includes(null)) return null;
+  const stale = judged.flatMap((reads) => reads!.filter(isStaleForClient));
+  if (stale.length === 0) return [];
+  // Checkers work on copies, and callers compare operations by identity.
+  const originals = new Map(history.operations.map((one) => [identify(one), one]));
+  const classify = createClassifier(history.operations, isLost);
+  return stale.map(({ read, first }) =>
+    classify(originals.get(identify(read))!, originals.get(identify(first!))!),
+  );
+}
+
+/** Several operations can stand in one line of a file. */
+function identify({ line, start }: Operation): string {
+  return `${line} ${start}`;
+}
+
+/**
+ * The checker takes no counters. But if one node or one log has ordered the increments, each is a write of its result.
+ * Other counters are left out, because a sum of several leaders can come back to an earlier value. So are edited keys.
+ */
+function countersAsRegisters(operations: readonly Operation[]): readonly Operation[] {
+  const happened = operations.filter(({ outcome }) => outcome !== 'fail');
+  const hasLog = happened.some(({ readAt }) => readAt !== undefined);
+  const writes = happened.filter(({ f }) => f !== 'read');
+  const unjudged = new Set<string | null>();
+  for (const [key, own] of Map.groupBy(writes, (one) => one.key)) {
+    const isOrdered = hasLog || own.every(({ node }) => node === own[0]!.node);
+    if (own.some(({ f, result }) => f === 'edit' || (f === 'incr' && (result === undefined || !isOrdered))))
+      unjudged.add(key);
+  }
+  return operations.filter(({ key }) => !unjudged.has(key)).map(asRegisterOperation);
+}
+
+function asRegisterOperation(one: Operation): Operation {
+  if (one.f !== 'incr' || one.result === undefined) return one;
+  return { ...one, f: 'write', input: Number(one.result), output: Number(one.result) };
+}
+
+/** Returns a function that names a stale read, from the first write that it missed. */
+function createClassifier(
+  operations: readonly Operation[],
+  isLost: IsLost,
+): (read: Operation, first: Operation) => StaleRead {
+  const reads = Map.groupBy(
+    operations.filter(
+      ({ f, outcome, final, session, process }) =>
+        f === 'read' && outcome === 'ok' && !final && session !== String(process),
+    ),
+    ({ session }) => session,
+  );
+  const writes = operations.filter(({ f, outcome }) => f !== 'read' && outcome !== 'fail');
+  const kept = writes.filter((one) => one.outcome === 'ok' && !isLost(one));
+  const byKey = Map.groupBy(kept, ({ key }) => key);
+  const byAuthor = Map.groupBy(kept, ({ key, session }) => formatValue([key, session]));
+  const appends = Map.groupBy(
+    writes.filter(({ f }) => f === 'append'),
+    ({ key, input }) => formatValue([key, input]),
+  );
+  const hasPassed = createPassedTest(writes);
+  return (read, first) => {
+    /** A read that lacks a write also lacks each later one, unless it shows that. */
+    const isMissedToo = (write: Operation | undefined): write is Operation =>
+      write !== undefined && precedes(first, write) && precedes(write, read) && !showsWrite(read, write);
+    const ofKey = byKey.get(read.key) ?? [];
+    const next = ofKey[findBoundary(ofKey, (one) => !precedes(first, one))];
+    const missed = isLost(first) && isMissedToo(next) ? next : first;
+    const own = reads.get(read.session);
+    // A list does not show which of two equal elements it lacks.
+    const isAmbiguous = (appends.get(formatValue([missed.key, missed.input]))?.length ?? 0) > 1;
+    if (own === undefined || isAmbiguous) return { kind: 'plain', read, missed };
+    if (missed.session === read.session) return { kind: 'own', read, missed };
+    const written = byAuthor.get(formatValue([read.key, read.session])) ?? [];
+    const last = written[findBoundary(written, (one) => precedes(one, read)) - 1];
+    if (isMissedToo(last)) return { kind: 'own', read, missed: last };
+    const end = findBoundary(own, ({ start }) => start < read.start);
+    const ahead = own
+      .slice(Math.max(0, end - maxEarlier), end)
+      .filter((one) => precedes(one, read) && hasPassed(one, missed));
+    const before = ahead.findLast(({ key }) => key === read.key) ?? ahead.at(-1);
+    if (before === undefined) return { kind: 'plain', read, missed };
+    return { kind: before.key === read.key ? 'back' : 'order', read, missed, before };
+  };
+}
+
+/** Returns a test of whether a read shows `missed` or a later write. A value can be written twice, so the value alone is no proof. */
+function createPassedTest(writes: readonly Operation[]): (read: Operation, missed: Operation) => boolean {
+  const byValue = Map.groupBy(writes, (write) => {
+    const { f, key, input } = asRegisterOperation(write);
+    if (f === 'cas' && isList(input)) return formatValue([key, input[1] ?? null]);
+    return f === 'write' || f === 'delete' ? formatValue([key, input]) : null;
+  });
+  return (read, missed) => {
+    if (isList(read.output)) return showsWrite(read, missed);
+    const isNewer = (write: Operation): boolean => write === missed || precedes(missed, write);
+    return (read.output === null ? [null] : valuesIn(read.output)).some((value) => {
+      const sources = (byValue.get(formatValue([read.key, value])) ?? []).filter(
+        (one) => !precedes(read, one),
+      );
+      if (value !== null && sources.length > 0 && sources.every(isNewer)) return true;
+      return sources.some(
+        (one) => isNewer(one) && (hasApplied(read, one) || (one.node === read.node && precedes(one, read))),
+      );
+    });
+  };
+}
+
+export function showsWrite(read: Operation, { key, input }: Operation): boolean {
+  if (read.f !== 'read' || read.outcome !== 'ok' || read.key !== key || input === null) return false;
+  return (isList(read.output) ? read.output : valuesIn(read.output)).includes(input);
+}
+
+/** True if the node that answered a read is known to have applied the write. */
+export function hasApplied(read: Operation, write: Operation): boolean {
+  return (countEntriesAhead(read, write) ?? -1) >= 0;
+}
+
+/** How far the node that answered a read was past the write. Null unless both have a position in one epoch. */
+export function countEntriesAhead(read: Operation, write: Operation): number | null {
+  const [readAt, writeAt] = [read.readAt, write.at?.replace(/^\d+=/, '')].map((at) =>
+    parsePosition(at ?? ''),
+  );
+  return readAt && writeAt && sameEpoch(readAt.epoch, writeAt.epoch) ? readAt.index - writeAt.index : null;
+}
+
+/** True if a typed read can miss this operation of a load. An addition to a set writes another key than its history names. */
+export function mayBeMissed(f: string): boolean {
+  return f !== 'read' && f !== 'add';
+}
