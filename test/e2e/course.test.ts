@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { markLabDone, saveProgress } from '../../src/app/lab/progress.ts';
+import { markLabDone, saveProgress } from '../../src/app/lab/course/progress.ts';
 import { openLab } from '../../src/app/lab/catalogue.ts';
-import { courseLabs, tourLabs } from '../../src/app/lab/syllabus.ts';
+import { courseLabs, tourLabs } from '../../src/app/lab/course/syllabus.ts';
 import { missingLines, readmeTranscript } from '../house/transcripts.ts';
 import { shell } from './replab.ts';
 import { expectEnd, inTerminal } from './watching.ts';

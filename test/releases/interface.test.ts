@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readLab } from '../../src/app/lab/read-lab.ts';
+import { readLab } from '../../src/app/lab/parse/read-lab.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { canRunProject } from './installed.ts';

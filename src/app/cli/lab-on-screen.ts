@@ -3,19 +3,19 @@ import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../lib/fold.ts';
 import type { LabRequest } from '../commands/command.ts';
 import { wordFor } from '../lab/catalogue.ts';
-import type { LabPlayer } from '../lab/lab-player.ts';
+import type { LabPlayer } from '../lab/player/lab-player.ts';
 import { blocksOf, labelOfLab, type Lab } from '../lab/lab.ts';
-import { openLabReport } from '../lab/lab-report.ts';
+import { openLabReport } from '../lab/output/lab-report.ts';
 import { openLabPlayer } from '../lab/labs.ts';
-import { openPageOfPlayer } from '../lab/open-page.ts';
+import { openPageOfPlayer } from '../lab/player/open-page.ts';
 import {
   describeCoursePosition,
   findCoursePosition,
   findDoneLabs,
   type CoursePosition,
-} from '../lab/standing.ts';
-import { noProgress, readProgress, saveProgress, type LabProgress } from '../lab/progress.ts';
-import { saidWithBusy } from '../lab/step-output.ts';
+} from '../lab/course/standing.ts';
+import { noProgress, readProgress, saveProgress, type LabProgress } from '../lab/course/progress.ts';
+import { saidWithBusy } from '../lab/run/step-output.ts';
 import { exitOf } from '../lab/verdict.ts';
 import { openLabScreen } from '../tui/lab/screen.ts';
 import { wantsMotion } from '../tui/slow-motion.ts';

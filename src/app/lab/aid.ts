@@ -1,7 +1,7 @@
 import type { Observation } from '../observe/observation.ts';
-import type { LineFault } from './check-lines.ts';
+import type { LineFault } from './parse/check-lines.ts';
 import type { TaskWork } from './exercises/task-work.ts';
-import type { LessonDrawer } from './lesson.ts';
+import type { LessonDrawer } from './player/lesson.ts';
 
 /** The lines that a user types. */
 export interface TypedLines {

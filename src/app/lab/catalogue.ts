@@ -15,9 +15,9 @@ import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { Lab } from './lab.ts';
-import { mistake } from './mistake.ts';
-import { readLab } from './read-lab.ts';
-import { courseLabs } from './syllabus.ts';
+import { mistake } from './parse/mistake.ts';
+import { readLab } from './parse/read-lab.ts';
+import { courseLabs } from './course/syllabus.ts';
 
 const namePattern = /^[a-z0-9][a-z0-9-]{0,39}$/;
 

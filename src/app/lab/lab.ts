@@ -1,5 +1,5 @@
 import type { LabTask } from './exercises/task.ts';
-import type { StepMarks } from './step-marks.ts';
+import type { StepMarks } from './parse/step-marks.ts';
 
 /** A lab that was read and checked. Every `line` is a line of its file, counted from 1. */
 export interface Lab {

@@ -12,11 +12,11 @@ import {
   openLab,
   wordFor,
 } from '../../../src/app/lab/catalogue.ts';
-import { coverageOf, readNotes } from '../../../src/app/lab/coverage.ts';
+import { coverageOf, readNotes } from '../../../src/app/lab/course/coverage.ts';
 import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';
-import { listCoverage, listLabs } from '../../../src/app/lab/list.ts';
-import { fill, placeholdersIn } from '../../../src/app/lab/placeholders.ts';
-import { readProgress, saveProgress } from '../../../src/app/lab/progress.ts';
+import { listCoverage, listLabs } from '../../../src/app/lab/course/list.ts';
+import { fill, placeholdersIn } from '../../../src/app/lab/parse/placeholders.ts';
+import { readProgress, saveProgress } from '../../../src/app/lab/course/progress.ts';
 import { newLab, skeleton } from '../../../src/app/lab/skeleton.ts';
 import { tempDir } from '../../support/until.ts';
 

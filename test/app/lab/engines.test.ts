@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { plain } from '../../../src/lib/style.ts';
 import { findLabOn, listLabEngines, openLab, wordFor } from '../../../src/app/lab/catalogue.ts';
-import { junitOf } from '../../../src/app/lab/junit.ts';
+import { junitOf } from '../../../src/app/lab/output/junit.ts';
 import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';
-import { readLab } from '../../../src/app/lab/read-lab.ts';
-import type { LabResult } from '../../../src/app/lab/run-lab.ts';
-import { compareRuns } from '../../../src/app/lab/side-by-side.ts';
-import { tapOf } from '../../../src/app/lab/tap.ts';
+import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
+import type { LabResult } from '../../../src/app/lab/run/run-lab.ts';
+import { compareRuns } from '../../../src/app/lab/output/side-by-side.ts';
+import { tapOf } from '../../../src/app/lab/output/tap.ts';
 import { root } from '../../support/root.ts';
 import { tempDir } from '../../support/until.ts';
 

@@ -11,8 +11,8 @@ import {
 import { describeGrades } from '../../../src/app/lab/exercises/grade-table.ts';
 import { digestLab, writeHandout } from '../../../src/app/lab/exercises/handout.ts';
 import { defaultTaskLimits, type TaskLimits } from '../../../src/app/lab/exercises/task.ts';
-import { readLab } from '../../../src/app/lab/read-lab.ts';
-import { describeLab } from '../../../src/app/lab/show.ts';
+import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
+import { describeLab } from '../../../src/app/lab/output/show.ts';
 
 const source = readFileSync(new URL('../../example-course/labs/behind.md', import.meta.url), 'utf8');
 const read = (text: string) => readLab('behind', 'behind.md', text);

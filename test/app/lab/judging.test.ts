@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { plain } from '../../../src/lib/style.ts';
 import type { LabAid } from '../../../src/app/lab/aid.ts';
-import type { LabPlayerSettings } from '../../../src/app/lab/lab-player.ts';
+import type { LabPlayerSettings } from '../../../src/app/lab/player/lab-player.ts';
 import { runGradeAction } from '../../../src/app/lab/exercises/grade.ts';
 import { judgeTask } from '../../../src/app/lab/exercises/judge-task.ts';
 import { proveTasks } from '../../../src/app/lab/exercises/prove-tasks.ts';
-import type { LabRun } from '../../../src/app/lab/lab-run.ts';
+import type { LabRun } from '../../../src/app/lab/run/lab-run.ts';
 import { Talk, type Talking } from '../../../src/app/lab/exercises/talk.ts';
 import { TaskSession } from '../../../src/app/lab/exercises/task-session.ts';
-import { readLab } from '../../../src/app/lab/read-lab.ts';
+import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
 import { tempDir } from '../../support/until.ts';
 
 /** The longest stall of this process, in nanoseconds. The tests set it, so that a busy machine changes no verdict. */

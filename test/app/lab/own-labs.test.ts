@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
-import { keptNames } from '../../../src/app/lab/saved-names.ts';
+import { keptNames } from '../../../src/app/lab/parse/saved-names.ts';
 import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';
 import { fieldsIn } from '../../../src/cluster/client/expectation/fields-in.ts';
 import { root } from '../../support/root.ts';

@@ -3,8 +3,8 @@ import { plain } from '../../../src/lib/style.ts';
 import { digestLab, writeHandout } from '../../../src/app/lab/exercises/handout.ts';
 import { judgePrediction, listQuestions } from '../../../src/app/lab/exercises/questions.ts';
 import type { Lab } from '../../../src/app/lab/lab.ts';
-import { readLab } from '../../../src/app/lab/read-lab.ts';
-import { describeLab } from '../../../src/app/lab/show.ts';
+import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
+import { describeLab } from '../../../src/app/lab/output/show.ts';
 import { labTemplate } from '../../../src/app/lab/skeleton.ts';
 
 const read = (text: string): Lab => readLab('one', 'one.md', text);

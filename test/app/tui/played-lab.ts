@@ -1,4 +1,4 @@
-import type { ChapterWish, LabPlayer } from '../../../src/app/lab/lab-player.ts';
+import type { ChapterWish, LabPlayer } from '../../../src/app/lab/player/lab-player.ts';
 import {
   blocksOf,
   chaptersOf,
@@ -6,8 +6,8 @@ import {
   type CommandLine,
   type Lab,
 } from '../../../src/app/lab/lab.ts';
-import type { LabStep } from '../../../src/app/lab/lab-run.ts';
-import { noStep } from '../../../src/app/lab/other-steps.ts';
+import type { LabStep } from '../../../src/app/lab/run/lab-run.ts';
+import { noStep } from '../../../src/app/lab/run/other-steps.ts';
 import type { Observation } from '../../../src/app/observe/observation.ts';
 import type { LabModelOptions } from '../../../src/app/tui/lab/model.ts';
 

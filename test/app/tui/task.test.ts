@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { judgeTask } from '../../../src/app/lab/exercises/judge-task.ts';
 import { listLookingCommands } from '../../../src/app/lab/exercises/goal-parts.ts';
-import type { LabPlayerSettings } from '../../../src/app/lab/lab-player.ts';
+import type { LabPlayerSettings } from '../../../src/app/lab/player/lab-player.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
 import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';
-import { readLab } from '../../../src/app/lab/read-lab.ts';
-import { WhatIf } from '../../../src/app/lab/what-if.ts';
+import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
+import { WhatIf } from '../../../src/app/lab/player/what-if.ts';
 import { LineEditor } from '../../../src/app/tui/task/line-editor.ts';
 import { tempDir } from '../../support/until.ts';
 

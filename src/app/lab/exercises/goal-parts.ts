@@ -1,10 +1,10 @@
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { shortenToCells } from '../../../lib/cells.ts';
-import type { LabRun, LabStep } from '../lab-run.ts';
+import type { LabRun, LabStep } from '../run/lab-run.ts';
 import type { CommandLine } from '../lab.ts';
-import { valueText } from '../placeholders.ts';
-import { plainCommandText } from '../plain-command.ts';
-import { keptNames } from '../saved-names.ts';
+import { valueText } from '../parse/placeholders.ts';
+import { plainCommandText } from '../player/plain-command.ts';
+import { keptNames } from '../parse/saved-names.ts';
 import { readAnswerLine } from './answer-lines.ts';
 
 /** The result of one command of a goal. A command whose result is not known has none. */

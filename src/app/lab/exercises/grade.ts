@@ -5,7 +5,7 @@ import type { DocumentResult, LabAsked } from '../../commands/command.ts';
 import { labNames, ownLabs } from '../../commands/shared/lab-names.ts';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { LabAid } from '../aid.ts';
-import type { LabSettingsOf } from '../lab-player.ts';
+import type { LabSettingsOf } from '../player/lab-player.ts';
 import type { Lab } from '../lab.ts';
 import { makePrintable, readAnswerFile, type AnswerFile } from './answer-file.ts';
 import { describeGrades, type GradedAnswer, type GradedFile } from './grade-table.ts';

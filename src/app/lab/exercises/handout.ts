@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { chaptersOf, listPlainExplanations, type Lab, type LabPart, type Section } from '../lab.ts';
-import { blankPoints } from '../step-marks.ts';
+import { blankPoints } from '../parse/step-marks.ts';
 
 /** The file for students. It also lacks the sentences of points, because they answer the questions above them. */
 export function writeHandout(lab: Pick<Lab, 'source' | 'tasks' | 'sections'>): string {

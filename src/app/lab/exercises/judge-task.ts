@@ -4,10 +4,10 @@ import { describeError, ReplabError } from '../../../cluster/control/errors/erro
 import type { ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
-import type { LabPlayerSettings } from '../lab-player.ts';
+import type { LabPlayerSettings } from '../player/lab-player.ts';
 import type { CommandLine, Lab } from '../lab.ts';
-import { LabRun, type LabStep } from '../lab-run.ts';
-import { type RunDir, hideFolder } from '../run-dir.ts';
+import { LabRun, type LabStep } from '../run/lab-run.ts';
+import { type RunDir, hideFolder } from '../run/run-dir.ts';
 import { findBrokenLimit, readAnswerLine } from './answer-lines.ts';
 import { describeMiss, endSentence } from './goal-parts.ts';
 import type { JudgedAnswer, LabTask } from './task.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { LabPlayerSettings } from '../lab-player.ts';
-import type { LabRun, LabStep } from '../lab-run.ts';
-import { noStep, errorStep } from '../other-steps.ts';
+import type { LabPlayerSettings } from '../player/lab-player.ts';
+import type { LabRun, LabStep } from '../run/lab-run.ts';
+import { noStep, errorStep } from '../run/other-steps.ts';
 import type { LabVerdict } from '../verdict.ts';
 import { judgeTask, type JudgedTask, type TaskAttempt } from './judge-task.ts';
 import { answerWords, type AnswerVerdict, type LabTask } from './task.ts';

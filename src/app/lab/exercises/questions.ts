@@ -1,5 +1,5 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { LabPlayer, type LabSettingsOf } from '../lab-player.ts';
+import { LabPlayer, type LabSettingsOf } from '../player/lab-player.ts';
 import {
   blocksOf,
   chaptersOf,
@@ -11,11 +11,11 @@ import {
   type Lab,
   type Question,
 } from '../lab.ts';
-import type { LabStep } from '../lab-run.ts';
-import { saidWithBusy } from '../step-output.ts';
-import { plainAnswerLines, plainCommandText } from '../plain-command.ts';
-import { blankOut } from '../placeholders.ts';
-import { headingPage } from '../show.ts';
+import type { LabStep } from '../run/lab-run.ts';
+import { saidWithBusy } from '../run/step-output.ts';
+import { plainAnswerLines, plainCommandText } from '../player/plain-command.ts';
+import { blankOut } from '../parse/placeholders.ts';
+import { headingPage } from '../output/show.ts';
 import { answerLetters, type AnswerFile } from './answer-file.ts';
 import type { Talk, Talking } from './talk.ts';
 import type { JudgedAnswer } from './task.ts';

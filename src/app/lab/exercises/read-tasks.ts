@@ -1,11 +1,11 @@
 import { marked, type Tokens } from 'marked';
 import { parse, YAMLParseError } from 'yaml';
 import * as v from 'valibot';
-import { readCommandLines } from '../command-lines.ts';
-import { checkYamlDepth } from '../lab-syntax.ts';
+import { readCommandLines } from '../parse/command-lines.ts';
+import { checkYamlDepth } from '../parse/lab-syntax.ts';
 import { hintsOf, type CommandLine, type LabPart, type Section, type MarkFlaw } from '../lab.ts';
-import { mistake } from '../mistake.ts';
-import { putOnEngine } from '../on-engine.ts';
+import { mistake } from '../parse/mistake.ts';
+import { putOnEngine } from '../parse/on-engine.ts';
 import { answerBounds, limitableCommands, limitableOptions } from './answer-lines.ts';
 import { defaultTaskLimits, describeTaskLimits, type LabTask, type TaskLimits } from './task.ts';
 import { findSpelled } from '../../../lib/spelling.ts';

@@ -10,11 +10,11 @@ import { table } from '../../commands/shared/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LabAid, PromptEnding, TypedLines } from '../aid.ts';
-import type { LabSettingsOf } from '../lab-player.ts';
+import type { LabSettingsOf } from '../player/lab-player.ts';
 import type { Lab } from '../lab.ts';
-import { markLabDone } from '../progress.ts';
-import { tellLabFinished } from '../standing-text.ts';
-import { warnOfUnreadAnswers } from '../skipped.ts';
+import { markLabDone } from '../course/progress.ts';
+import { tellLabFinished } from '../course/standing-text.ts';
+import { warnOfUnreadAnswers } from '../output/skipped.ts';
 import {
   answerSchema,
   longestStudentName,

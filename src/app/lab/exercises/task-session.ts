@@ -1,7 +1,7 @@
 import { count } from '../../../lib/text.ts';
 import type { CommandLine } from '../lab.ts';
-import type { LabStep } from '../lab-run.ts';
-import { headingPage } from '../show.ts';
+import type { LabStep } from '../run/lab-run.ts';
+import { headingPage } from '../output/show.ts';
 import { countLimitedCommands } from './answer-lines.ts';
 import type { Talk, Talking } from './talk.ts';
 import { TaskWork, type TaskWorkOptions } from './task-work.ts';

@@ -1,8 +1,8 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { LabPlayerSettings } from '../lab-player.ts';
-import type { LabStep } from '../lab-run.ts';
+import type { LabPlayerSettings } from '../player/lab-player.ts';
+import type { LabStep } from '../run/lab-run.ts';
 import type { CommandLine, Lab } from '../lab.ts';
-import { Sandbox } from '../sandbox.ts';
+import { Sandbox } from '../run/sandbox.ts';
 import type { AnswerFile } from './answer-file.ts';
 import { beginsAnswerLine, findBrokenLimit, readAnswerLine, type AnswerLine } from './answer-lines.ts';
 import {

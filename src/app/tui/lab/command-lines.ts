@@ -1,4 +1,4 @@
-import type { LabStep } from '../../lab/lab-run.ts';
+import type { LabStep } from '../../lab/run/lab-run.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';
 import { safe, type Line, type Paint, type Span } from '../line.ts';
 import { indented, widthOfPage, type PageSetting } from './layout.ts';

@@ -1,7 +1,7 @@
 import type { Lab } from '../../lab/lab.ts';
-import { findClusterName } from '../../lab/named-clusters.ts';
-import { commandsOfScreen } from '../../lab/step-screen.ts';
-import { labelCoursePosition } from '../../lab/standing.ts';
+import { findClusterName } from '../../lab/run/named-clusters.ts';
+import { commandsOfScreen } from '../../lab/player/step-screen.ts';
+import { labelCoursePosition } from '../../lab/course/standing.ts';
 import { justify, paintLine, safe, widthOfLine, type Line, type Painter } from '../line.ts';
 import { keyFor, labKeys } from './keys.ts';
 import { indented, widthOfPage, labelRule } from './layout.ts';

@@ -1,5 +1,5 @@
-import { blankOut } from '../../lab/placeholders.ts';
-import { dependsOnRun, type ProseItem } from '../../lab/step-screen.ts';
+import { blankOut } from '../../lab/parse/placeholders.ts';
+import { dependsOnRun, type ProseItem } from '../../lab/player/step-screen.ts';
 import { widthOfLine, type Line, type Paint, type Span } from '../line.ts';
 import type { LabModel } from './model.ts';
 import { proseLines } from './prose.ts';

@@ -2,10 +2,10 @@
  * The screens of a lab for its page. A `LabModel` gets the results of a finished run instead of playing the lab, so that
  * steps, pictures and motion are those of the terminal.
  */
-import type { PlayedLab } from '../../lab/lesson.ts';
+import type { PlayedLab } from '../../lab/player/lesson.ts';
 import { chaptersOf } from '../../lab/lab.ts';
-import { noProgress } from '../../lab/progress.ts';
-import { listObservedLines, type ProseItem, type StepScreen } from '../../lab/step-screen.ts';
+import { noProgress } from '../../lab/course/progress.ts';
+import { listObservedLines, type ProseItem, type StepScreen } from '../../lab/player/step-screen.ts';
 import { Film } from '../../observe/motion/film.ts';
 import type { LessonMotion, LessonScreen, StoryPart } from '../../page/page-data.ts';
 import { lineText, type Line } from '../line.ts';

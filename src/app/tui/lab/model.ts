@@ -1,7 +1,7 @@
 import { blocksOf, hintsOf, type Chapter } from '../../lab/lab.ts';
-import { listExplained, type LabPlayer, type ChapterResult } from '../../lab/lab-player.ts';
-import type { CoursePosition } from '../../lab/standing.ts';
-import { planLab, type ChapterPlan } from '../../lab/plan-screens.ts';
+import { listExplained, type LabPlayer, type ChapterResult } from '../../lab/player/lab-player.ts';
+import type { CoursePosition } from '../../lab/course/standing.ts';
+import { planLab, type ChapterPlan } from '../../lab/player/plan-screens.ts';
 import {
   commandsOfScreen,
   dependsOnRun,
@@ -9,10 +9,10 @@ import {
   listObservedLines,
   startsAnew,
   type StepScreen,
-} from '../../lab/step-screen.ts';
+} from '../../lab/player/step-screen.ts';
 import type { Observation } from '../../observe/observation.ts';
-import type { LabStep } from '../../lab/lab-run.ts';
-import { noProgress, type LabProgress } from '../../lab/progress.ts';
+import type { LabStep } from '../../lab/run/lab-run.ts';
+import { noProgress, type LabProgress } from '../../lab/course/progress.ts';
 import { drawPicture } from '../picture/picture.ts';
 import type { Size } from '../scene.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';

@@ -1,9 +1,9 @@
 import { foldLine } from '../../../lib/fold.ts';
 import { blocksOf } from '../../lab/lab.ts';
-import type { LabStep } from '../../lab/lab-run.ts';
-import { describeAfterTour, numberInTrack, type CoursePosition } from '../../lab/standing.ts';
-import { plainCommandText } from '../../lab/plain-command.ts';
-import { commandsOfScreen, type ProseItem } from '../../lab/step-screen.ts';
+import type { LabStep } from '../../lab/run/lab-run.ts';
+import { describeAfterTour, numberInTrack, type CoursePosition } from '../../lab/course/standing.ts';
+import { plainCommandText } from '../../lab/player/plain-command.ts';
+import { commandsOfScreen, type ProseItem } from '../../lab/player/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';
 import { commandLines, outputLines, ranLines, sentenceLines } from './command-lines.ts';
 import { drawBar, indented, prose, spaced, textOfItem, title, widthOfPage } from './layout.ts';

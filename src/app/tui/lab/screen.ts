@@ -1,6 +1,6 @@
-import type { LabPlayer } from '../../lab/lab-player.ts';
-import type { CoursePosition } from '../../lab/standing.ts';
-import type { LabProgress } from '../../lab/progress.ts';
+import type { LabPlayer } from '../../lab/player/lab-player.ts';
+import type { CoursePosition } from '../../lab/course/standing.ts';
+import type { LabProgress } from '../../lab/course/progress.ts';
 import { ScreenSource } from '../app.ts';
 import type { Painter } from '../line.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';

@@ -1,4 +1,4 @@
-import { commandsOfScreen, type StepScreen } from '../../lab/step-screen.ts';
+import { commandsOfScreen, type StepScreen } from '../../lab/player/step-screen.ts';
 import type { Line } from '../line.ts';
 import { commandLines, ranLines } from './command-lines.ts';
 import { prose, spaced, title } from './layout.ts';

@@ -6,8 +6,8 @@ import {
   plainAnswerLines,
   plainCommandText,
   wasTurnedAway,
-} from '../../lab/plain-command.ts';
-import type { CommandItem, StepScreen, StepScreenItem } from '../../lab/step-screen.ts';
+} from '../../lab/player/plain-command.ts';
+import type { CommandItem, StepScreen, StepScreenItem } from '../../lab/player/step-screen.ts';
 import { safe, widthOfLine, type Line, type Paint } from '../line.ts';
 import { commandLines, foldOutput, sentenceLines } from './command-lines.ts';
 import { indented, prose, spaced, textOfItem, widthOfPage } from './layout.ts';

@@ -1,4 +1,4 @@
-import type { WhatIf } from '../../lab/what-if.ts';
+import type { WhatIf } from '../../lab/player/what-if.ts';
 import { safe } from '../line.ts';
 import { PromptModel, type PromptHead, type PromptHost } from './prompt-model.ts';
 

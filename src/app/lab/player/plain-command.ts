@@ -1,0 +1,87 @@
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
+import { splitWords } from '../../../lib/shell-words.ts';
+import type { CommandName } from '../../commands/commands.ts';
+import type { CommandLine } from '../lab.ts';
+import type { LabStep } from '../run/lab-run.ts';
+
+type Words = Pick<CommandLine, 'words'>;
+
+interface AnswerFacts {
+  readonly error?: object;
+  readonly moved?: readonly unknown[];
+  /** `expect-exit` reports the exit code and the document of its command. */
+  readonly seen?: number;
+  readonly document?: AnswerFacts | null;
+}
+
+/** A reader runs these commands to read their output. */
+const reporting = new Set<string>([
+  ...(['chaos', 'check', 'conflicts', 'diff', 'events', 'faults', 'hints', 'load'] as const),
+  ...(['log', 'logs', 'lost', 'pbs', 'ring', 'sim', 'sql', 'status'] as const),
+] satisfies CommandName[]);
+/** Their output repeats the command line or the picture. */
+const silent = new Set<string>([
+  ...(['up', 'down', 'reset', 'set', 'cut', 'isolate', 'partition'] as const),
+  ...(['link', 'lag', 'trap', 'skew', 'limit', 'kill', 'stop', 'start', 'pause', 'resume'] as const),
+] satisfies CommandName[]);
+
+/** The number of words before the command that `expect-exit` runs. */
+function countWrapping(words: readonly string[]): number {
+  if (words[0] !== 'expect-exit' || !/^\d/.test(words[1] ?? '')) return 0;
+  return words[2] === '--' ? 3 : 2;
+}
+
+export function nameOfCommand({ words }: Words): string {
+  const own = words.slice(countWrapping(words));
+  return own[own[0] === '-c' || own[0] === '--cluster' ? 2 : 0] ?? '';
+}
+
+export function isReporting(command: Words): boolean {
+  const name = nameOfCommand(command);
+  return reporting.has(name) || (['sink', 'token'].includes(name) && command.words.includes('show'));
+}
+
+/** A node refused the command, or a read had to move on to another node. */
+export function wasTurnedAway({ exit, document }: Pick<LabStep, 'exit' | 'document'>): boolean {
+  const { seen = exit, moved } = (document ?? {}) as AnswerFacts;
+  return seen === exitCodes.refused || Boolean(moved?.length);
+}
+
+/** The line as a person would type it: without `!`, `expect-exit` and `--save`. */
+export function plainCommandText({ text, negated }: CommandLine): string {
+  const line = negated ? text.slice(2) : text;
+  const split = splitWords(line);
+  if (split.type !== 'words') return line;
+  const words = split.words.slice(countWrapping(split.words.map((word) => word.text)));
+  return words
+    .filter((word, i) => !/^--save(=|$)/.test(word.text) && words[i - 1]?.text !== '--save')
+    .map(({ from, to }) => line.slice(from, to))
+    .join(' ');
+}
+
+/**
+ * The brief output of a command that has passed. `wanted` comes from the mark `output:`, and can also choose lines that
+ * only the whole output has. If no line matches it, all are shown, so that a changed wording hides nothing.
+ */
+export function plainAnswerLines(
+  command: Words,
+  { said, brief = said, exit, document }: Pick<LabStep, 'said' | 'brief' | 'exit' | 'document'>,
+  wanted?: readonly string[],
+): readonly string[] {
+  if (wanted?.length === 0) return [];
+  const chosen = [brief, said]
+    .map((output) => listLines(output).filter((line) => wanted?.some((text) => line.includes(text))))
+    .find((matches) => matches.length > 0);
+  if (chosen !== undefined) return chosen;
+  const lines = listLines(brief);
+  const outer = (document ?? {}) as AnswerFacts;
+  const { seen = exit } = outer;
+  // A command line that is not valid leaves no document.
+  const isError = (outer.document ?? outer).error !== undefined || seen === exitCodes.usage;
+  if (isError) return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
+  return silent.has(nameOfCommand(command)) ? [] : lines;
+}
+
+function listLines(text: string): readonly string[] {
+  return text.split('\n').filter((line) => line.trim() !== '');
+}
