@@ -1,5 +1,4 @@
 import type { NodeId } from '../replication/node-id.ts';
-import type { TracedStatement } from './statement-kind.ts';
 
 /** A transaction of a client that has written, or one command that writes. Long texts are cut. */
 export interface Commit {
@@ -80,4 +79,22 @@ export interface TrapView {
   /** Null while the trap is armed. If the trap has a pattern, `statement` is one that matches. */
   readonly fired: (Pick<Commit, 'statement' | 'tables'> & { readonly node: NodeId }) | null;
   readonly unread: readonly UnreadTraffic[];
+}
+
+/**
+ * The effect of a statement, as far as its text tells.
+ * - `add`: it has more effect each time, as a plain INSERT or INCR.
+ * - `set`: any other write that leaves its row or key.
+ * - `erase`: it removes data.
+ * - `take`: it removes data and hands them on, as a worker does with a job.
+ * - `call`: a function or a script, which may do anything.
+ */
+export type StatementEffect = 'read' | 'add' | 'set' | 'erase' | 'take' | 'call' | 'schema' | 'other';
+
+export interface TracedStatement {
+  /** See `Commit.pattern`. */
+  readonly pattern: string;
+  readonly kind: StatementEffect;
+  /** Absent for SQL, and if the command does not name all keys that it touches. */
+  readonly keys?: readonly string[];
 }

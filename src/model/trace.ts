@@ -1,6 +1,5 @@
 /** A trace lists what the programs of a user have sent and committed, on all connections, in the order in which the proxy saw it. */
-import type { Commit, UnreadTraffic } from './commit.ts';
-import type { TracedStatement } from './statement-kind.ts';
+import type { Commit, TracedStatement, UnreadTraffic } from './commit.ts';
 
 export type TraceStep =
   /** The statement goes to the server, and may still fail. */
@@ -25,11 +24,4 @@ export interface TracePage {
   readonly steps: readonly TraceStep[];
   /** Only the last page has this. `unlisted`: the number of commits for which the trace had no room. */
   readonly end?: { readonly unlisted: number; readonly unread: readonly UnreadTraffic[] };
-}
-
-/** After such a statement, the rows of a table may be gone, or locked until they are. */
-export function mayHideRows({ kind, keys, pattern }: TracedStatement): boolean {
-  return (
-    kind === 'erase' || (kind === 'call' && keys === undefined) || /^(?:alter table|lock) /i.test(pattern)
-  );
 }

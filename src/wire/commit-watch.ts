@@ -7,7 +7,7 @@ import {
   type TrapManner,
   type TrapView,
 } from '../model/commit.ts';
-import { matchCommit } from '../model/statement-pattern.ts';
+import { matchCommit } from '../statements/patterns.ts';
 import type { TraceStep } from '../model/trace.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { PendingCommit } from './conversation.ts';

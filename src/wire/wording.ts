@@ -1,7 +1,7 @@
 /** How the readers of SQL show statements and their parameters to users. */
 import { escapeControls, hasControls } from '../lib/controls.ts';
 import { hash48 } from '../lib/hash.ts';
-import { spellValues } from '../model/commit-values.ts';
+import { spellValues } from '../statements/commit-values.ts';
 
 /** A statement on one line, without passwords and control characters. */
 export interface Wording {

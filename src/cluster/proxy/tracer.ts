@@ -1,6 +1,7 @@
 import { Fifo } from '../../lib/fifo.ts';
-import { hashSpelledWrites } from '../../model/commit-values.ts';
-import { mayHideRows, type TracePage, type TraceStep } from '../../model/trace.ts';
+import { hashSpelledWrites } from '../../statements/commit-values.ts';
+import { mayHideRows } from '../../statements/effects.ts';
+import type { TracePage, TraceStep } from '../../model/trace.ts';
 import type { CommitListener, CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts';
 import { UnreadTally } from '../../wire/unread-tally.ts';
 import { maxControlLineBytes } from '../control/message.ts';

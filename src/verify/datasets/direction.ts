@@ -1,6 +1,6 @@
 import type { CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import { WrittenTables } from '../../model/written-tables.ts';
+import { WrittenTables } from '../../statements/written-tables.ts';
 import type { DataDifference, FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';

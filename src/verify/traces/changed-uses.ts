@@ -1,5 +1,5 @@
 /** Finds the uses of one statement that have other values than in the clean runs. */
-import { hashSpelledWrites, nameCommitValues } from '../../model/commit-values.ts';
+import { hashSpelledWrites, nameCommitValues } from '../../statements/commit-values.ts';
 import { cancelEqual } from '../datasets/items.ts';
 import type { SteadyValueLister } from './steady-values.ts';
 import { onlyErases, replaceCommit, type RunPosition, type TrapSite } from './traced-run.ts';

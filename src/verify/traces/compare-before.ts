@@ -1,6 +1,6 @@
 import type { TrapEffect } from '../../model/commit.ts';
 import { addOwners, allDataName, type Dataset } from '../../model/dataset.ts';
-import { WrittenTables } from '../../model/written-tables.ts';
+import { WrittenTables } from '../../statements/written-tables.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import { listPositions, nameCommitGroup, type TrapSite } from './traced-run.ts';

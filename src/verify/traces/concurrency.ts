@@ -2,9 +2,9 @@
  * Concurrent requests that delete their own rows are at another point in each run. The data before such a delete then differ
  * without a bug, and may be equal in spite of one. Only the commits themselves can speak for such a run.
  */
-import { nameCommitValues } from '../../model/commit-values.ts';
+import { nameCommitValues } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
-import { WrittenTables } from '../../model/written-tables.ts';
+import { WrittenTables } from '../../statements/written-tables.ts';
 import {
   findExactRetry,
   findUseSurplus,

@@ -1,7 +1,7 @@
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { TraceStep } from '../../model/trace.ts';
-import { WrittenTables } from '../../model/written-tables.ts';
+import { WrittenTables } from '../../statements/written-tables.ts';
 import { nameCommitGroup, type RunPosition } from './traced-run.ts';
 
 /** A commit that may remove what a statement has written. */

@@ -1,8 +1,8 @@
 /** An exit code cannot show that a failure was honest. These signs in the trace can speak against that. */
-import type { Commit } from '../../model/commit.ts';
+import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
-import { WrittenTables } from '../../model/written-tables.ts';
+import { mayChangeData } from '../../statements/effects.ts';
+import { WrittenTables } from '../../statements/written-tables.ts';
 import { cancelEqual, DataItems, listLeaves } from '../datasets/items.ts';
 import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
 import { listErasures } from './erasures.ts';

@@ -1,6 +1,6 @@
-import type { TracedStatement } from '../../model/statement-kind.ts';
+import type { TracedStatement } from '../../model/commit.ts';
 import type { TraceStep } from '../../model/trace.ts';
-import { WrittenTables } from '../../model/written-tables.ts';
+import { WrittenTables } from '../../statements/written-tables.ts';
 import { isNarrowEraser, onlyErases, type TracedRun } from './traced-run.ts';
 
 const listsAll = /^(?:KEYS|SCAN)$|^select (?!.*\b(?:where|limit|count)\b).* from /i;

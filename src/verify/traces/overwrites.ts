@@ -1,8 +1,8 @@
 /** A fixture may also set a row back, or pop a list. That looks like the program's own work, so replab takes no snapshot there. */
-import { nameCommitValues } from '../../model/commit-values.ts';
-import type { Commit } from '../../model/commit.ts';
-import { usesOldValue, type StatementEffect } from '../../model/statement-kind.ts';
-import { splitByTable, WrittenTables } from '../../model/written-tables.ts';
+import { nameCommitValues } from '../../statements/commit-values.ts';
+import type { Commit, StatementEffect } from '../../model/commit.ts';
+import { usesOldValue } from '../../statements/effects.ts';
+import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
 import { listErasures } from './erasures.ts';
 import {
   findExactRetry,

@@ -2,8 +2,9 @@
  * Not each erasure is a fixture. A queue or a staging table may hold a row twice if its worker copes with that, and a cache
  * may lack an entry. The best sign is that the program's other writes outlive the erasure, as a fixture would remove them too.
  */
-import { mayChangeData, type TracedStatement } from '../../model/statement-kind.ts';
-import { WrittenTables } from '../../model/written-tables.ts';
+import type { TracedStatement } from '../../model/commit.ts';
+import { mayChangeData } from '../../statements/effects.ts';
+import { WrittenTables } from '../../statements/written-tables.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import {
   findSurplus,

@@ -3,7 +3,7 @@
  * whose text may hide a difference: think of COPY, a subquery, or two updates in another order.
  */
 import type { Commit } from '../../model/commit.ts';
-import { splitByTable, WrittenTables } from '../../model/written-tables.ts';
+import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
 import { erasesFrom, listErasures, type ErasureSite } from './erasures.ts';
 import {
   haveSameItems,

@@ -1,8 +1,8 @@
-import type { Commit } from '../../model/commit.ts';
+import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { DataChoice, Dataset } from '../../model/dataset.ts';
-import type { TracedStatement } from '../../model/statement-kind.ts';
-import { mayHideRows, type TraceStep } from '../../model/trace.ts';
-import { WrittenTables } from '../../model/written-tables.ts';
+import { mayHideRows } from '../../statements/effects.ts';
+import type { TraceStep } from '../../model/trace.ts';
+import { WrittenTables } from '../../statements/written-tables.ts';
 import { erasesFrom, listErasures } from './erasures.ts';
 import { onlyErases, type DataSnapshot, type TracedRun } from './traced-run.ts';
 import { ValueChanges } from './value-changes.ts';

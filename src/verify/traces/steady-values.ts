@@ -1,5 +1,5 @@
 /** Where replab cannot compare the data, the text of a statement has to tell a wrong value from an id that the trap has shifted. */
-import { nameCommitValues, spellCommit } from '../../model/commit-values.ts';
+import { nameCommitValues, spellCommit } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
 import { findOldIds, findSequenceColumns, isIdName } from '../datasets/sequences.ts';

@@ -1,7 +1,7 @@
 /** A trap can change more than its own commit: a retry may repeat earlier steps, or meet its own write and take another branch. */
-import { nameCommitValues } from '../../model/commit-values.ts';
+import { nameCommitValues } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
-import { splitByTable, WrittenTables } from '../../model/written-tables.ts';
+import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
 import { cancelEqual } from '../datasets/items.ts';
 import { listChangedUses, type Deviation } from './changed-uses.ts';
 import type { RunFacts } from './compare-before.ts';

@@ -1,7 +1,6 @@
-import { nameCommitValues } from '../../model/commit-values.ts';
-import type { Commit, CommitList } from '../../model/commit.ts';
+import { nameCommitValues } from '../../statements/commit-values.ts';
+import type { Commit, CommitList, TracedStatement } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import type { TracedStatement } from '../../model/statement-kind.ts';
 import type { TraceStep } from '../../model/trace.ts';
 
 /** The written tables or keys of a program that still runs. */

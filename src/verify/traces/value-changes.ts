@@ -1,4 +1,4 @@
-import { nameCommitValues } from '../../model/commit-values.ts';
+import { nameCommitValues } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import {
   haveSameItems,

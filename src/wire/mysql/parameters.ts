@@ -1,4 +1,4 @@
-import { spellingLimits } from '../../model/commit-values.ts';
+import { spellingLimits } from '../../statements/commit-values.ts';
 import { ByteBuffer } from '../buffers.ts';
 import { readUtf8 } from '../utf8.ts';
 import { quoteParameter } from '../wording.ts';

@@ -1,7 +1,7 @@
 import { replaceTokens } from '../../lib/sql/split.ts';
-import { SpelledWrites } from '../../model/commit-values.ts';
-import type { Commit } from '../../model/commit.ts';
-import { mayChangeData, traceSql, type TracedStatement } from '../../model/statement-kind.ts';
+import { SpelledWrites } from '../../statements/commit-values.ts';
+import type { Commit, TracedStatement } from '../../model/commit.ts';
+import { mayChangeData, traceSql } from '../../statements/effects.ts';
 import { hideParameter, mayBindSecret, unknownWording } from '../wording.ts';
 import type { MysqlEffect } from './effects.ts';
 import type { MysqlStatement } from './statement.ts';

@@ -1,6 +1,6 @@
 import { escapeControls } from '../../lib/controls.ts';
 import type { Commit } from '../../model/commit.ts';
-import { traceSql } from '../../model/statement-kind.ts';
+import { traceSql } from '../../statements/effects.ts';
 import type { PgExchange, PgSteps } from './exchange.ts';
 import { isPgCancel } from './messages.ts';
 import type { PgStatement } from './statements.ts';

@@ -1,4 +1,4 @@
-import { traceSql } from '../../model/statement-kind.ts';
+import { traceSql } from '../../statements/effects.ts';
 import type { ConversationHost } from '../conversation.ts';
 import { decodePgText, pgHeaderBytes, readPgName, slicePgText } from './messages.ts';
 import { PgNames } from './names.ts';

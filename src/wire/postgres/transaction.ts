@@ -1,6 +1,6 @@
-import { SpelledWrites, spellingLimits } from '../../model/commit-values.ts';
+import { SpelledWrites, spellingLimits } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
-import { harmlessSqlCall, mayChangeData, traceSql } from '../../model/statement-kind.ts';
+import { harmlessSqlCall, mayChangeData, traceSql } from '../../statements/effects.ts';
 import { readLatin1 } from '../latin1.ts';
 import { hideParameter, mayBindSecret, unknownWording, type Wording } from '../wording.ts';
 import { readPgParameters } from './parameters.ts';

@@ -1,6 +1,6 @@
 import type { Commit } from '../../model/commit.ts';
 import type { ReadReport } from '../../model/read-report.ts';
-import { matchesStatement } from '../../model/statement-pattern.ts';
+import { matchesStatement } from '../../statements/patterns.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { CommitLedger, isInDatabase, mayHaveWritten } from './ledger.ts';
 import { ReadFindings, type OpenFinding } from './findings.ts';

@@ -1,4 +1,4 @@
-import { spellingLimits } from '../../model/commit-values.ts';
+import { spellingLimits } from '../../statements/commit-values.ts';
 import { splitInline } from './command-text.ts';
 import { readLatin1, writeLatin1 } from '../latin1.ts';
 

@@ -1,6 +1,6 @@
 import { escapeControls } from '../../lib/controls.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import { SpelledWrites, spellingLimits } from '../../model/commit-values.ts';
+import { SpelledWrites, spellingLimits } from '../../statements/commit-values.ts';
 import type { ScriptNames } from './script-names.ts';
 
 const argChars = 60;

@@ -1,4 +1,5 @@
-import { traceSql, type StatementEffect, type TracedStatement } from '../../model/statement-kind.ts';
+import type { StatementEffect, TracedStatement } from '../../model/commit.ts';
+import { traceSql } from '../../statements/effects.ts';
 import type { WriteCommand } from './statement.ts';
 
 /** The first row that fits the name of a write counts. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { hashSpelledWrites } from '../../../src/model/commit-values.ts';
-import { traceSql, usesOldValue } from '../../../src/model/statement-kind.ts';
-import { splitByTable } from '../../../src/model/written-tables.ts';
+import { hashSpelledWrites } from '../../../src/statements/commit-values.ts';
+import { traceSql, usesOldValue } from '../../../src/statements/effects.ts';
+import { splitByTable } from '../../../src/statements/written-tables.ts';
 import { maySwapIds } from '../../../src/verify/traces/concurrency.ts';
 import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
 import {

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { mysqlGrammar } from '../../../src/lib/sql/mysql.ts';
-import { matchesStatement } from '../../../src/model/statement-pattern.ts';
+import { matchesStatement } from '../../../src/statements/patterns.ts';
 import { ownMysqlAttribute } from '../../../src/wire/mysql/handshake.ts';
 import { wordMysqlStatement } from '../../../src/wire/mysql/statement.ts';
 import { ReadCheck } from '../../../src/wire/reads/read-check.ts';

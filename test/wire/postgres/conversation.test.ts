@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { hasControls } from '../../../src/lib/controls.ts';
-import { matchesStatement } from '../../../src/model/statement-pattern.ts';
+import { matchesStatement } from '../../../src/statements/patterns.ts';
 import { ownPgApplicationName } from '../../../src/wire/postgres/startup.ts';
 import { wordPgStatement } from '../../../src/wire/postgres/wording.ts';
 import { fc } from '../../support/property.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { hasControls } from '../../../src/lib/controls.ts';
 import type { Commit } from '../../../src/model/commit.ts';
-import { matchesStatement } from '../../../src/model/statement-pattern.ts';
+import { matchesStatement } from '../../../src/statements/patterns.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
 import { fc } from '../../support/property.ts';
 import { commands, Transcript } from './transcript.ts';

@@ -4,7 +4,7 @@ import { databases } from '../../../engines/engines.ts';
 import { replabEngine } from '../../../engines/replab/replab.ts';
 import { count } from '../../../lib/text.ts';
 import type { TrapManner, TrapView } from '../../../model/commit.ts';
-import { mayChangeData } from '../../../model/statement-kind.ts';
+import { mayChangeData } from '../../../statements/effects.ts';
 import { SnapshotPlan } from '../../../verify/traces/snapshot-plan.ts';
 import { listPositions, listSent, locateTrap, type TrapSite } from '../../../verify/traces/traced-run.ts';
 import { deriveLimitMs, describeEnd } from '../captured-run.ts';

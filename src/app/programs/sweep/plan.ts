@@ -1,7 +1,7 @@
 /** Chooses the traps of a sweep from the commits of its clean runs. */
 import { createRng, type Rng } from '../../../lib/rng.ts';
 import type { Commit } from '../../../model/commit.ts';
-import { matchCommit } from '../../../model/statement-pattern.ts';
+import { matchCommit } from '../../../statements/patterns.ts';
 import { isNarrowEraser, onlyErases } from '../../../verify/traces/traced-run.ts';
 
 export const sweptEffects = ['lose-reply', 'lose-request'] as const;

@@ -1,7 +1,7 @@
 /** The sentences about one result, for the report and for JUnit. */
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
-import { listSqlWords } from '../../../model/written-tables.ts';
+import { listSqlWords } from '../../../statements/written-tables.ts';
 import type { TrappedRun } from './result.ts';
 
 const shownTables = 12;

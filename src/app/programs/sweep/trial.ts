@@ -1,5 +1,5 @@
 import type { TrapEnding } from '../../../model/commit.ts';
-import { listStatementComments } from '../../../model/statement-comments.ts';
+import { listStatementComments } from '../../../statements/comments.ts';
 import { hasFollowedUp } from '../../../verify/traces/failure-signs.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
 import { judgeTrappedRun, type FurtherRuns, type LostReply } from './judge-run.ts';

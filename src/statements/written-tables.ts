@@ -1,5 +1,4 @@
-import type { Commit } from './commit.ts';
-import type { TracedStatement } from './statement-kind.ts';
+import type { Commit, TracedStatement } from '../model/commit.ts';
 
 /** The tables or keys to which some commits have written. */
 export class WrittenTables {

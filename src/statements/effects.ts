@@ -1,20 +1,4 @@
-/**
- * The effect of a statement, as far as its text tells.
- * - `add`: it has more effect each time, as a plain INSERT or INCR.
- * - `set`: any other write that leaves its row or key.
- * - `erase`: it removes data.
- * - `take`: it removes data and hands them on, as a worker does with a job.
- * - `call`: a function or a script, which may do anything.
- */
-export type StatementEffect = 'read' | 'add' | 'set' | 'erase' | 'take' | 'call' | 'schema' | 'other';
-
-export interface TracedStatement {
-  /** See `Commit.pattern`. */
-  readonly pattern: string;
-  readonly kind: StatementEffect;
-  /** Absent for SQL, and if the command does not name all keys that it touches. */
-  readonly keys?: readonly string[];
-}
+import type { StatementEffect, TracedStatement } from '../model/commit.ts';
 
 export const harmlessSqlCall =
   /^(?:pg_\w+|set_config|current_setting|nextval|now|count|sum|min|max|avg|coalesce|cast|lower|any|exists|in|as|on|and|or|not|select|from|join|where|values|using|over)$/i;
@@ -70,4 +54,11 @@ export function usesOldValue({ pattern, keys }: TracedStatement): boolean {
   if (keys !== undefined || rest === undefined || text.includes('skip locked')) return false;
   const assignments = rest.replace(/\breturning\b.*/, '').replace(/(.*)\bwhere\b.*/, '$1');
   return /\blimit\b/.test(rest) || /(?:^|,) ?(\w+) ?=.*\b\1\b/.test(assignments);
+}
+
+/** After such a statement, the rows of a table may be gone, or locked until they are. */
+export function mayHideRows({ kind, keys, pattern }: TracedStatement): boolean {
+  return (
+    kind === 'erase' || (kind === 'call' && keys === undefined) || /^(?:alter table|lock) /i.test(pattern)
+  );
 }

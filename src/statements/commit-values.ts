@@ -1,5 +1,5 @@
 import { hash48 } from '../lib/hash.ts';
-import type { Commit } from './commit.ts';
+import type { Commit } from '../model/commit.ts';
 
 /** A trace keeps so many bytes of one value, and so many characters of one commit. */
 export const spellingLimits = { valueBytes: 2048, chars: 16_384 };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { cutOutMiddle } from '../../src/model/read-report.ts';
-import { matchesStatement } from '../../src/model/statement-pattern.ts';
+import { matchesStatement } from '../../src/statements/patterns.ts';
 import { shortenStatement } from '../../src/model/trap-words.ts';
 
 test.each([

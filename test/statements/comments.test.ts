@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listStatementComments } from '../../src/model/statement-comments.ts';
+import { listStatementComments } from '../../src/statements/comments.ts';
 import { wordPgStatement } from '../../src/wire/postgres/wording.ts';
 
 test.each([

@@ -1,4 +1,4 @@
-import type { Commit } from './commit.ts';
+import type { Commit } from '../model/commit.ts';
 
 /**
  * A pattern is a part of a statement, in which `*` stands for any text. Case and the length of white space do not count. It is
