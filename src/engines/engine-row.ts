@@ -1,4 +1,4 @@
-import type { DumpReader } from '../cluster/client/dumps/contract.ts';
+import type { DumpReader } from '../cluster/init/dumps/contract.ts';
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
 import { findDefaultInstallation } from '../cluster/installations/choose.ts';
 import type { Engine } from '../cluster/servers/kind.ts';

@@ -1,7 +1,7 @@
-import { readDump as readFile } from '../../src/app/commands/shared/dump-file.ts';
-import type { DumpStatement } from '../../src/cluster/client/dumps/contract.ts';
-import type { LineRules } from '../../src/cluster/client/dumps/migrations/up-part.ts';
-import { Spool } from '../../src/cluster/client/dumps/spool.ts';
+import { readDump as readFile } from '../../src/cluster/init/dump-file.ts';
+import type { DumpStatement } from '../../src/cluster/init/dumps/contract.ts';
+import type { LineRules } from '../../src/cluster/init/migrations/up-part.ts';
+import { Spool } from '../../src/cluster/init/dumps/spool.ts';
 import { findEngine } from '../../src/engines/engines.ts';
 
 export interface ReadDump {

@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { scanLongComment, scanLongStatement } from '../../src/cluster/client/dumps/long-statement.ts';
+import { scanLongComment, scanLongStatement } from '../../src/cluster/init/dumps/long-statement.ts';
 import { splitMysqlStatements } from '../../src/engines/mysql-family/sql-text.ts';
 import { parsePgTransaction } from '../../src/engines/postgres/sql-text.ts';
 import { measureLongLine } from '../../src/engines/redis/long-command.ts';

@@ -5,11 +5,11 @@ import {
   type DumpStatement,
   type DumpTarget,
   type DumpText,
-} from '../../cluster/client/dumps/contract.ts';
-import { batchStatements } from '../../cluster/client/dumps/batch.ts';
-import { DumpCursor } from '../../cluster/client/dumps/cursor.ts';
-import { refuseOpenTransaction } from '../../cluster/client/dumps/sentences.ts';
-import { decodeDumpText, sendRange } from '../../cluster/client/dumps/text.ts';
+} from '../../cluster/init/dumps/contract.ts';
+import { batchStatements } from '../../cluster/init/dumps/batch.ts';
+import { DumpCursor } from '../../cluster/init/dumps/cursor.ts';
+import { refuseOpenTransaction } from '../../cluster/init/dumps/sentences.ts';
+import { decodeDumpText, sendRange } from '../../cluster/init/dumps/text.ts';
 import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
 import { readCommandAt, splitCliLine } from '../../wire/resp/command-text.ts';
 import { listItems, RedisConnection, type RedisCommand } from './connection.ts';

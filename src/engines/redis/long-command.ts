@@ -1,6 +1,6 @@
 /** Reads a command of a file that is too long for the memory, such as a SET of a large value. */
-import type { DumpRange } from '../../cluster/client/dumps/contract.ts';
-import type { DumpCursor } from '../../cluster/client/dumps/cursor.ts';
+import type { DumpRange } from '../../cluster/init/dumps/contract.ts';
+import type { DumpCursor } from '../../cluster/init/dumps/cursor.ts';
 import { splitCliLine } from '../../wire/resp/command-text.ts';
 
 export interface LongLine {

@@ -7,10 +7,10 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import type { Context } from '../command.ts';
 import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
-import { Spool } from '../../../cluster/client/dumps/spool.ts';
-import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
-import type { FolderReport } from './init-folder.ts';
-import { loadInitPaths, readInitPath, type InitPath } from './init-paths.ts';
+import { Spool } from '../../../cluster/init/dumps/spool.ts';
+import type { DumpSetting } from '../../../cluster/init/dumps/contract.ts';
+import type { FolderReport } from '../../../cluster/init/init-folder.ts';
+import { loadInitPaths, readInitPath, type InitPath } from '../../../cluster/init/init-paths.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 

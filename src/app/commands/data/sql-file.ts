@@ -1,9 +1,9 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { isDown, endpointIn, targetIn } from '../../../cluster/client/cluster-view.ts';
-import { DumpError, type DumpText } from '../../../cluster/client/dumps/contract.ts';
-import { describeSecondAttempt } from '../../../cluster/client/dumps/sentences.ts';
-import { Spool } from '../../../cluster/client/dumps/spool.ts';
-import type { NamedText } from '../../../cluster/client/dumps/unpack.ts';
+import { DumpError, type DumpText } from '../../../cluster/init/dumps/contract.ts';
+import { describeSecondAttempt } from '../../../cluster/init/dumps/sentences.ts';
+import { Spool } from '../../../cluster/init/dumps/spool.ts';
+import type { NamedText } from '../../../cluster/init/dumps/unpack.ts';
 import { summarizeSql } from '../../../cluster/client/sql.ts';
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { guardAttached } from '../../../cluster/servers/attached/guard.ts';
@@ -15,9 +15,15 @@ import { count, exceedsJsonBytes } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { SqlText } from '../../../replication/sql/tables.ts';
 import type { Context, DocumentResult } from '../command.ts';
-import { loadDumpFiles, locateDumpError, spoolInput, readDump, type DumpFile } from '../shared/dump-file.ts';
+import {
+  loadDumpFiles,
+  locateDumpError,
+  spoolInput,
+  readDump,
+  type DumpFile,
+} from '../../../cluster/init/dump-file.ts';
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
-import { withSmallHeap } from '../shared/small-heap.ts';
+import { withSmallHeap } from '../../../cluster/init/small-heap.ts';
 import { formatSqlWarnings } from '../shared/sql-text.ts';
 
 /** The parts of the command `sql` that a file needs too. */

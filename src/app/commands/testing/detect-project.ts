@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isScalar, visit } from 'yaml';
-import { findMigrationLayout } from '../../../cluster/client/dumps/migrations/layouts.ts';
+import { findMigrationLayout } from '../../../cluster/init/migrations/layouts.ts';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readUserFile } from '../../../cluster/user-files/read.ts';
 import { readUserYaml } from '../../../cluster/user-files/yaml.ts';

@@ -4,11 +4,11 @@ import {
   type Dump,
   type DumpStatement,
   type DumpTarget,
-} from '../../../cluster/client/dumps/contract.ts';
+} from '../../../cluster/init/dumps/contract.ts';
 import { mysqlSystemDatabases } from '../../../lib/sql/mysql.ts';
-import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
-import { describeOtherDatabase, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
-import { decodeDumpText, findRest, readStatement } from '../../../cluster/client/dumps/text.ts';
+import { batchStatements } from '../../../cluster/init/dumps/batch.ts';
+import { describeOtherDatabase, refuseOpenTransaction } from '../../../cluster/init/dumps/sentences.ts';
+import { decodeDumpText, findRest, readStatement } from '../../../cluster/init/dumps/text.ts';
 import { useAndClose } from '../../../cluster/servers/drivers/closing.ts';
 import { formatLimit } from '../../../lib/input-limits.ts';
 import { MysqlConnection, MysqlError } from '../connection.ts';

@@ -1,7 +1,7 @@
-import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster/client/dumps/contract.ts';
-import { DumpCursor, type SplitState } from '../../../cluster/client/dumps/cursor.ts';
-import { describeMissingEnd, refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
-import { measureStatement } from '../../../cluster/client/dumps/text.ts';
+import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster/init/dumps/contract.ts';
+import { DumpCursor, type SplitState } from '../../../cluster/init/dumps/cursor.ts';
+import { describeMissingEnd, refuseClientCommand } from '../../../cluster/init/dumps/sentences.ts';
+import { measureStatement } from '../../../cluster/init/dumps/text.ts';
 import { findMysqlGrammar, findSqlMode, followSqlMode } from '../../../lib/sql/mysql.ts';
 import { controlsMysqlTransaction, mysqlBegin, outlineMysqlStatement } from '../sql-text.ts';
 import { needsMysqlAdaptation, needsMysqlSession } from './adapt.ts';

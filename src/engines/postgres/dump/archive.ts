@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import type { DumpText } from '../../../cluster/client/dumps/contract.ts';
-import { listBytes } from '../../../cluster/client/dumps/text.ts';
+import type { DumpText } from '../../../cluster/init/dumps/contract.ts';
+import { listBytes } from '../../../cluster/init/dumps/text.ts';
 import { isProgram } from '../../../cluster/os/is-program.ts';
 import { loadExeca } from '../../../cluster/os/load-execa.ts';
 import { listPrograms } from '../../../cluster/servers/process/find-program.ts';

@@ -2,8 +2,8 @@
  * The database of the cluster exists before a file creates it. So the statement of the file creates a database with
  * another name, which then takes the place of the cluster's, if it differs and if that loses nothing.
  */
-import { DumpError } from '../../../cluster/client/dumps/contract.ts';
-import { decodeDumpText } from '../../../cluster/client/dumps/text.ts';
+import { DumpError } from '../../../cluster/init/dumps/contract.ts';
+import { decodeDumpText } from '../../../cluster/init/dumps/text.ts';
 import { pgGrammar } from '../../../lib/sql/postgres.ts';
 import { listWords, replaceTokens } from '../../../lib/sql/split.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';

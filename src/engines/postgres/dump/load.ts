@@ -1,12 +1,12 @@
 import pg from 'pg';
-import { DumpError, type Dump, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
-import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
+import { DumpError, type Dump, type DumpTarget } from '../../../cluster/init/dumps/contract.ts';
+import { batchStatements } from '../../../cluster/init/dumps/batch.ts';
 import {
   describeOtherDatabase,
   describeSecondAttempt,
   refuseOpenTransaction,
-} from '../../../cluster/client/dumps/sentences.ts';
-import { editEnd, matchesStatement } from '../../../cluster/client/dumps/text.ts';
+} from '../../../cluster/init/dumps/sentences.ts';
+import { editEnd, matchesStatement } from '../../../cluster/init/dumps/text.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import { useAndClose } from '../../../cluster/servers/drivers/closing.ts';
 import { joinWithAnd } from '../../../lib/text.ts';

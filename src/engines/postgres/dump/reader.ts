@@ -1,5 +1,5 @@
-import type { DumpReader } from '../../../cluster/client/dumps/contract.ts';
-import { describeMissingEnd } from '../../../cluster/client/dumps/sentences.ts';
+import type { DumpReader } from '../../../cluster/init/dumps/contract.ts';
+import { describeMissingEnd } from '../../../cluster/init/dumps/sentences.ts';
 import { findPgGrammar, pgGrammar } from '../../../lib/sql/postgres.ts';
 import { adaptPgStatement } from './adapt.ts';
 import { unpackPgArchive } from './archive.ts';

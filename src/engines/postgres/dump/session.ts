@@ -1,6 +1,6 @@
 import type pg from 'pg';
-import { DumpError, type DumpTarget } from '../../../cluster/client/dumps/contract.ts';
-import { findRest, listPieces, sendRange } from '../../../cluster/client/dumps/text.ts';
+import { DumpError, type DumpTarget } from '../../../cluster/init/dumps/contract.ts';
+import { findRest, listPieces, sendRange } from '../../../cluster/init/dumps/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { pgKeyTableName } from '../catalog.ts';

@@ -3,10 +3,10 @@ import {
   type DumpStatement,
   type DumpText,
   type DumpRange,
-} from '../../../cluster/client/dumps/contract.ts';
-import { DumpCursor, type SplitState } from '../../../cluster/client/dumps/cursor.ts';
-import { refuseClientCommand } from '../../../cluster/client/dumps/sentences.ts';
-import { decodeDumpText, findInDump, readStatement } from '../../../cluster/client/dumps/text.ts';
+} from '../../../cluster/init/dumps/contract.ts';
+import { DumpCursor, type SplitState } from '../../../cluster/init/dumps/cursor.ts';
+import { refuseClientCommand } from '../../../cluster/init/dumps/sentences.ts';
+import { decodeDumpText, findInDump, readStatement } from '../../../cluster/init/dumps/text.ts';
 import { findPgGrammar } from '../../../lib/sql/postgres.ts';
 import { listWords, type SqlGrammar } from '../../../lib/sql/split.ts';
 import { outlinePgStatement } from './adapt.ts';

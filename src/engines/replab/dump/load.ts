@@ -4,9 +4,9 @@ import {
   type Dump,
   type DumpStatement,
   type DumpTarget,
-} from '../../../cluster/client/dumps/contract.ts';
-import { batchStatements } from '../../../cluster/client/dumps/batch.ts';
-import { decodeDumpText } from '../../../cluster/client/dumps/text.ts';
+} from '../../../cluster/init/dumps/contract.ts';
+import { batchStatements } from '../../../cluster/init/dumps/batch.ts';
+import { decodeDumpText } from '../../../cluster/init/dumps/text.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { summarizeSql, type SqlAnswer } from '../../../cluster/client/sql.ts';
 import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';

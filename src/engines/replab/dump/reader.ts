@@ -3,10 +3,10 @@ import {
   DumpLimitError,
   type DumpReader,
   type DumpStatement,
-} from '../../../cluster/client/dumps/contract.ts';
-import { DumpCursor } from '../../../cluster/client/dumps/cursor.ts';
-import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/client/dumps/sentences.ts';
-import { measureStatement, readStatement } from '../../../cluster/client/dumps/text.ts';
+} from '../../../cluster/init/dumps/contract.ts';
+import { DumpCursor } from '../../../cluster/init/dumps/cursor.ts';
+import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/init/dumps/sentences.ts';
+import { measureStatement, readStatement } from '../../../cluster/init/dumps/text.ts';
 import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
 import { outlineSql } from '../../../lib/sql/split.ts';
 import { sqliteGrammar } from '../../../lib/sql/sqlite.ts';

@@ -1,9 +1,9 @@
 /** The rules that tools for migrations apply to the lines of a file, before a database sees it. */
-import { DumpError, type DumpText } from '../contract.ts';
-import { DumpCursor } from '../cursor.ts';
-import { decodeDumpText } from '../text.ts';
-import type { Spool } from '../spool.ts';
-import type { NamedText } from '../unpack.ts';
+import { DumpError, type DumpText } from '../dumps/contract.ts';
+import { DumpCursor } from '../dumps/cursor.ts';
+import { decodeDumpText } from '../dumps/text.ts';
+import type { Spool } from '../dumps/spool.ts';
+import type { NamedText } from '../dumps/unpack.ts';
 
 export interface LineRules {
   /** The tool that needs its mark at the start of the file. */

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { listInitFiles } from '../../../../src/app/commands/clusters/init-folder.ts';
-import { readDump, type ReadDump } from '../../../engines/read-dump.ts';
-import { tempDir } from '../../../support/until.ts';
+import { listInitFiles } from '../../../src/cluster/init/init-folder.ts';
+import { readDump, type ReadDump } from '../../engines/read-dump.ts';
+import { tempDir } from '../../support/until.ts';
 
 type Files = readonly (string | readonly [string, string])[];
 

@@ -1,7 +1,7 @@
 /** What the layouts of all tools for migrations share. */
 import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { tryOr } from '../../../../lib/try-or.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 import { headBytes, type LineRules } from './up-part.ts';
 
 /** A file of `--init`, with the rules of its tool. */

@@ -1,6 +1,6 @@
 /** The layout of Flyway with its default prefixes, separators and placeholders. */
 import { basename, join, resolve } from 'node:path';
-import { compareText } from '../../../../lib/text.ts';
+import { compareText } from '../../../lib/text.ts';
 import {
   listFiles,
   padNumber,

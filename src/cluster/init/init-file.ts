@@ -1,20 +1,14 @@
-import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
-import type { Migration, MigrationLayout } from '../../../cluster/client/dumps/migrations/folder.ts';
-import type { Spool } from '../../../cluster/client/dumps/spool.ts';
-import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import type { ClusterKind, EngineMode } from '../../../cluster/servers/kind.ts';
-import { findEngine } from '../../../engines/engines.ts';
-import { escapeControls } from '../../../lib/controls.ts';
-import type { Context } from '../command.ts';
-import {
-  loadDumpFiles,
-  spoolInput,
-  readDump,
-  type DumpFile,
-  type DumpLocation,
-} from '../shared/dump-file.ts';
-import { nameInput } from '../../../cluster/user-files/input.ts';
+import type { ClusterConnection } from '../client/cluster-connection.ts';
+import type { DumpSetting } from './dumps/contract.ts';
+import type { Migration, MigrationLayout } from './migrations/folder.ts';
+import type { Spool } from './dumps/spool.ts';
+import { ReplabError, usageError } from '../control/errors/errors.ts';
+import type { ClusterKind, EngineMode } from '../servers/kind.ts';
+import { findEngine } from '../../engines/engines.ts';
+import { escapeControls } from '../../lib/controls.ts';
+import type { Context } from '../../app/commands/command.ts';
+import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpLocation } from './dump-file.ts';
+import { nameInput } from '../user-files/input.ts';
 import { adviseTool } from './init-folder.ts';
 
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */

@@ -1,8 +1,8 @@
 /** Tells from the files of a folder which tool for migrations has made it, and what that tool would run on an empty database. */
 import { basename, dirname, join, resolve } from 'node:path';
-import { inputLimits } from '../../../../lib/input-limits.ts';
-import { tryOr } from '../../../../lib/try-or.ts';
-import { checkJsonDepth, readUserFile } from '../../../user-files/read.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { tryOr } from '../../../lib/try-or.ts';
+import { checkJsonDepth, readUserFile } from '../../user-files/read.ts';
 import { findFlywayLayout } from './flyway.ts';
 import {
   listFiles,

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../client/cluster-connection.ts';
 import {
   DumpError,
   DumpLimitError,
@@ -8,27 +8,23 @@ import {
   type DumpSetting,
   type DumpTarget,
   type DumpText,
-} from '../../../cluster/client/dumps/contract.ts';
-import { findDumpLine } from '../../../cluster/client/dumps/text.ts';
-import {
-  findDownMark,
-  keepUpPart,
-  type LineRules,
-} from '../../../cluster/client/dumps/migrations/up-part.ts';
-import type { Spool } from '../../../cluster/client/dumps/spool.ts';
-import { unpackDump, type NamedText } from '../../../cluster/client/dumps/unpack.ts';
-import { KeyValueClient } from '../../../cluster/client/key-value.ts';
-import { findDriverEndpoint } from '../../../cluster/client/servers/drivers.ts';
-import { describeInvisible } from '../../../cluster/client/sql-script.ts';
-import { ReplabError, summarizeError } from '../../../cluster/control/errors/errors.ts';
-import { endClientFact } from '../../../cluster/state/unseen-clients.ts';
-import { findEngine } from '../../../engines/engines.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
-import { describeBytes } from '../../../lib/size.ts';
-import { messageOf } from '../../../lib/text.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
-import type { Context } from '../command.ts';
-import { nameInput, readInput } from '../../../cluster/user-files/input.ts';
+} from './dumps/contract.ts';
+import { findDumpLine } from './dumps/text.ts';
+import { findDownMark, keepUpPart, type LineRules } from './migrations/up-part.ts';
+import type { Spool } from './dumps/spool.ts';
+import { unpackDump, type NamedText } from './dumps/unpack.ts';
+import { KeyValueClient } from '../client/key-value.ts';
+import { findDriverEndpoint } from '../client/servers/drivers.ts';
+import { describeInvisible } from '../client/sql-script.ts';
+import { ReplabError, summarizeError } from '../control/errors/errors.ts';
+import { endClientFact } from '../state/unseen-clients.ts';
+import { findEngine } from '../../engines/engines.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
+import { describeBytes } from '../../lib/size.ts';
+import { messageOf } from '../../lib/text.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { Context } from '../../app/commands/command.ts';
+import { nameInput, readInput } from '../user-files/input.ts';
 import { checkSmallHeap, withSmallHeap } from './small-heap.ts';
 
 export interface DumpFile extends NamedText {

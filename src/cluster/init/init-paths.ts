@@ -1,12 +1,12 @@
 /** Reads and loads all that the `--init` options of one command name. */
-import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import type { DumpSetting } from '../../../cluster/client/dumps/contract.ts';
-import type { Spool } from '../../../cluster/client/dumps/spool.ts';
-import { describeError, hasErrorCode, ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { ClusterKind } from '../../../cluster/servers/kind.ts';
-import { escapeControls } from '../../../lib/controls.ts';
-import type { Context } from '../command.ts';
-import type { DumpFile } from '../shared/dump-file.ts';
+import type { ClusterConnection } from '../client/cluster-connection.ts';
+import type { DumpSetting } from './dumps/contract.ts';
+import type { Spool } from './dumps/spool.ts';
+import { describeError, hasErrorCode, ReplabError } from '../control/errors/errors.ts';
+import type { ClusterKind } from '../servers/kind.ts';
+import { escapeControls } from '../../lib/controls.ts';
+import type { Context } from '../../app/commands/command.ts';
+import type { DumpFile } from './dump-file.ts';
 import { loadInitFiles, readInitFile } from './init-file.ts';
 import { listInitFiles, type InitFiles } from './init-folder.ts';
 

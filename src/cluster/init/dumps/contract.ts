@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Endpoint } from '../../state/attachment.ts';
-import type { KeyValueClient } from '../key-value.ts';
+import type { KeyValueClient } from '../../client/key-value.ts';
 
 /**
  * Reads the files of an engine's own tools: dumps, schemas and scripts. replab does not hand such a file to the engine's

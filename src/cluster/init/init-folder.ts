@@ -6,14 +6,14 @@ import {
   sqlName,
   type Migration,
   type MigrationLayout,
-} from '../../../cluster/client/dumps/migrations/folder.ts';
-import { findMigrationLayout } from '../../../cluster/client/dumps/migrations/layouts.ts';
-import { usageError } from '../../../cluster/control/errors/errors.ts';
-import type { SqlDialect } from '../../../cluster/servers/kind.ts';
-import { escapeControls } from '../../../lib/controls.ts';
-import { count, joinWithAnd } from '../../../lib/text.ts';
-import { tryOr } from '../../../lib/try-or.ts';
-import type { Context } from '../command.ts';
+} from './migrations/folder.ts';
+import { findMigrationLayout } from './migrations/layouts.ts';
+import { usageError } from '../control/errors/errors.ts';
+import type { SqlDialect } from '../servers/kind.ts';
+import { escapeControls } from '../../lib/controls.ts';
+import { count, joinWithAnd } from '../../lib/text.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import type { Context } from '../../app/commands/command.ts';
 
 const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
 const mayBeMigration = /\.(?:sql|sql\.gz|sh)$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
