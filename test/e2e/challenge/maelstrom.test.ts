@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } fro
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import type { ChallengeFigures } from '../../../src/app/commands/labs/challenge/result.ts';
+import type { ChallengeFigures } from '../../../src/app/challenges/result.ts';
 import { markOf } from '../../../src/cluster/state/cluster-record.ts';
 import { listMarked } from '../../../src/cluster/os/process-identity.ts';
 import { root } from '../../support/root.ts';

@@ -20,7 +20,7 @@ import {
   drawWitness,
   formatChallengeJunit,
   type FinishedChallenge,
-} from './challenge/text.ts';
+} from '../../challenges/text.ts';
 import { requireUserProgram } from '../../programs/user-program.ts';
 
 const workloadNames = maelstromWorkloads.map(({ name }) => name);
@@ -96,7 +96,7 @@ export const challengeCommand = defineCommand({
     await clearFiles(report, junit);
     const challenge = ofCourse ?? chooseWorkload(name, options);
     const program = chooseCommand(name, command, options.bin);
-    const { attemptChallenge } = await import('./challenge/attempt.ts');
+    const { attemptChallenge } = await import('../../challenges/attempt.ts');
     const attempt = (seed: number): Promise<FinishedChallenge> => {
       const own = { ...context, rng: createChoiceRng(seed) };
       return attemptChallenge(own, { challenge, program, report, again: formatRepeat(own, name, command) });

@@ -7,8 +7,8 @@ import { courseChallenges, type CourseChallenge } from '../../../../verify/chall
 import { maelstromWorkloads } from '../../../../verify/workloads/messages/message-workloads.ts';
 import type { Context, DocumentResult } from '../../command.ts';
 import { table, type TableCell } from '../../shared/table.ts';
-import { readPasses, savePass } from './passes.ts';
-import type { FinishedChallenge } from './text.ts';
+import { readPasses, savePass } from '../../../challenges/passes.ts';
+import type { FinishedChallenge } from '../../../challenges/text.ts';
 
 const runsPerPass = 3;
 

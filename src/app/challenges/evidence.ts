@@ -1,14 +1,14 @@
 /** The files that a run leaves, so that the learner can find the cause of a failure. */
 import { cpSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { readFileEnd } from '../../../../cluster/os/file-part.ts';
-import { makePrivateDir, paths } from '../../../../cluster/state/state-dir.ts';
-import { copyRecording } from '../../../../cluster/recording/read-recording.ts';
-import { tryOr } from '../../../../lib/try-or.ts';
-import type { NodeId } from '../../../../replication/node-id.ts';
-import type { ChallengeVerdict } from '../../../report/challenge-run.ts';
-import type { Context } from '../../command.ts';
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import { readFileEnd } from '../../cluster/os/file-part.ts';
+import { makePrivateDir, paths } from '../../cluster/state/state-dir.ts';
+import { copyRecording } from '../../cluster/recording/read-recording.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ChallengeVerdict } from '../report/challenge-run.ts';
+import type { Context } from '../commands/command.ts';
 
 const tailBytes = 2000;
 const tailLines = 12;
@@ -60,9 +60,9 @@ export async function writePage(
   file: string,
   verdict: ChallengeVerdict,
 ): Promise<void> {
-  const { openRun } = await import('../../status/find-run.ts');
-  const { describeChallengeRun } = await import('../../../report/challenge-run.ts');
-  const { writeReportFile } = await import('../../status/report-file.ts');
+  const { openRun } = await import('../commands/status/find-run.ts');
+  const { describeChallengeRun } = await import('../report/challenge-run.ts');
+  const { writeReportFile } = await import('../commands/status/report-file.ts');
   context.progress('drawing the page');
   const run = await describeChallengeRun({ ...openRun({ dir, load: null }), maxDrawn }, verdict);
   await writeReportFile('challenge', file, [run], null);

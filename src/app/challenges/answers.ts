@@ -1,6 +1,6 @@
 /** Says how a node has answered an operation. */
-import { describeError } from '../../../../cluster/control/errors/errors.ts';
-import { casMismatch, wasServed, type Recorded } from '../../../../cluster/load/report.ts';
+import { describeError } from '../../cluster/control/errors/errors.ts';
+import { casMismatch, wasServed, type Recorded } from '../../cluster/load/report.ts';
 
 export function wasAnswered(recorded: Recorded): boolean {
   return wasServed(recorded) || recorded.code === 'program-refused';

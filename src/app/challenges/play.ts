@@ -1,21 +1,21 @@
 /** Runs the load and the faults of a challenge on a cluster of the program. */
 import { setTimeout as wait } from 'node:timers/promises';
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import type { ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import type { LoadPlan } from '../../../../cluster/control/load-plan.ts';
-import { runAnnounced, type LoadDocument } from '../../../../cluster/load/announced.ts';
-import type { Recorded } from '../../../../cluster/load/report.ts';
-import type { LoadRunOptions, RunningLoad } from '../../../../cluster/load/run.ts';
-import { readEvent } from '../../../../model/event.ts';
-import type { CustomReplicaReport } from '../../../../replication/custom/observer.ts';
-import type { NodeId } from '../../../../replication/node-id.ts';
-import type { Challenge } from '../../../../verify/challenges/challenge.ts';
-import type { FaultTime } from '../../../../verify/challenges/demand.ts';
-import { listHitNodes, type PlannedFault } from '../../../../verify/challenges/nemesis.ts';
-import { isChange } from '../../../../verify/challenges/progress.ts';
-import type { History } from '../../../../verify/history/operation.ts';
-import { quietMs } from '../../../../verify/workloads/messages/message-workload.ts';
-import type { Context } from '../../command.ts';
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import type { ReplabError } from '../../cluster/control/errors/errors.ts';
+import type { LoadPlan } from '../../cluster/control/load-plan.ts';
+import { runAnnounced, type LoadDocument } from '../../cluster/load/announced.ts';
+import type { Recorded } from '../../cluster/load/report.ts';
+import type { LoadRunOptions, RunningLoad } from '../../cluster/load/run.ts';
+import { readEvent } from '../../model/event.ts';
+import type { CustomReplicaReport } from '../../replication/custom/observer.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { Challenge } from '../../verify/challenges/challenge.ts';
+import type { FaultTime } from '../../verify/challenges/demand.ts';
+import { listHitNodes, type PlannedFault } from '../../verify/challenges/nemesis.ts';
+import { isChange } from '../../verify/challenges/progress.ts';
+import type { History } from '../../verify/history/operation.ts';
+import { quietMs } from '../../verify/workloads/messages/message-workload.ts';
+import type { Context } from '../commands/command.ts';
 import { wasAnswered } from './answers.ts';
 
 /** A crash, or a breach of the protocol. The clause begins with `it`. */

@@ -1,10 +1,10 @@
-import { quantilesOf, type Quantiles } from '../../../../cluster/load/quantiles.ts';
-import { countMismatches, wasServed } from '../../../../cluster/load/report.ts';
-import type { Challenge } from '../../../../verify/challenges/challenge.ts';
-import type { ChallengeRun } from '../../../../verify/challenges/demand.ts';
-import { judgeDemands, type JudgedDemand } from '../../../../verify/challenges/verdict.ts';
-import { subjectOf, type SubjectKind } from '../../../../verify/checkers/subject.ts';
-import type { Operation } from '../../../../verify/history/operation.ts';
+import { quantilesOf, type Quantiles } from '../../cluster/load/quantiles.ts';
+import { countMismatches, wasServed } from '../../cluster/load/report.ts';
+import type { Challenge } from '../../verify/challenges/challenge.ts';
+import type { ChallengeRun } from '../../verify/challenges/demand.ts';
+import { judgeDemands, type JudgedDemand } from '../../verify/challenges/verdict.ts';
+import { subjectOf, type SubjectKind } from '../../verify/checkers/subject.ts';
+import type { Operation } from '../../verify/history/operation.ts';
 import { describeFailure, wasAnswered } from './answers.ts';
 import type { Mistake, Played } from './play.ts';
 

@@ -2,11 +2,11 @@
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { makePrivateDir } from '../../../../cluster/state/state-dir.ts';
-import { replaceUserFile } from '../../../../cluster/user-files/replace.ts';
-import { isNewerFormat } from '../../../../lib/format-version.ts';
-import { messageOf } from '../../../../lib/text.ts';
-import { tryOr } from '../../../../lib/try-or.ts';
+import { makePrivateDir } from '../../cluster/state/state-dir.ts';
+import { replaceUserFile } from '../../cluster/user-files/replace.ts';
+import { isNewerFormat } from '../../lib/format-version.ts';
+import { messageOf } from '../../lib/text.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import { findChallengesDir } from './evidence.ts';
 
 const schema = 'replab.challenge-progress/1';

@@ -1,16 +1,16 @@
-import type { Quantiles } from '../../../../cluster/load/quantiles.ts';
-import { countCells } from '../../../../lib/cells.ts';
-import { escapeControls } from '../../../../lib/controls.ts';
-import { formatDuration } from '../../../../lib/duration.ts';
-import { formatJunit } from '../../../../lib/junit.ts';
-import type { Style } from '../../../../lib/style.ts';
-import { count } from '../../../../lib/text.ts';
-import type { Challenge } from '../../../../verify/challenges/challenge.ts';
-import type { PlannedFault } from '../../../../verify/challenges/nemesis.ts';
-import type { JudgedDemand } from '../../../../verify/challenges/verdict.ts';
-import { drawLanes } from '../../../../verify/checkers/witness/lanes.ts';
+import type { Quantiles } from '../../cluster/load/quantiles.ts';
+import { countCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { formatJunit } from '../../lib/junit.ts';
+import type { Style } from '../../lib/style.ts';
+import { count } from '../../lib/text.ts';
+import type { Challenge } from '../../verify/challenges/challenge.ts';
+import type { PlannedFault } from '../../verify/challenges/nemesis.ts';
+import type { JudgedDemand } from '../../verify/challenges/verdict.ts';
+import { drawLanes } from '../../verify/checkers/witness/lanes.ts';
 import type { ChallengeFigures, ChallengeResult } from './result.ts';
-import { fold } from '../../../../lib/fold.ts';
+import { fold } from '../../lib/fold.ts';
 
 /** A result, with the facts about its run. */
 export interface FinishedChallenge extends ChallengeResult {

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readPasses, savePass } from '../../../src/app/commands/labs/challenge/passes.ts';
+import { readPasses, savePass } from '../../../src/app/challenges/passes.ts';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { createRng } from '../../../src/lib/rng.ts';
 import { nodesUpTo } from '../../../src/model/regions.ts';
