@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { drillCommand } from '../../src/app/commands/clusters/drill.ts';
+import { drillCommand } from '../../src/app/commands/testing/drill.ts';
 import { Cluster } from '../../src/app/library/index.ts';
 import type { DrillReport } from '../../src/app/programs/drill/result.ts';
 import { identify } from '../../src/cluster/os/process-identity.ts';

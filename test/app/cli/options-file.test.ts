@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { applyOptionsFile } from '../../../src/app/cli/options-file.ts';
 import { parseWords } from '../../../src/app/cli/parse.ts';
-import { drillCommand } from '../../../src/app/commands/clusters/drill.ts';
+import { drillCommand } from '../../../src/app/commands/testing/drill.ts';
 import { upCommand } from '../../../src/app/commands/clusters/up.ts';
 import { root } from '../../support/root.ts';
 import { enterTempDir } from '../../support/until.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runCaptured } from '../../../src/app/programs/captured-run.ts';
-import { chooseNodeCount } from '../../../src/app/commands/clusters/series-options.ts';
+import { chooseNodeCount } from '../../../src/app/commands/testing/series-options.ts';
 import type { StartValues } from '../../../src/app/commands/clusters/up-options.ts';
 import { planSweep } from '../../../src/app/programs/sweep/plan.ts';
 import { describeFailures } from '../../../src/app/programs/sweep/failures-text.ts';

@@ -19,10 +19,10 @@ import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { commandKeys, type ProgramCommand } from '../shared/program-commands.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
-import { buildProgramEnv } from './program-env.ts';
-import { refuseProgramInLab } from './setup-command.ts';
-import { asksForBaseline, endStarted, startCluster, type StartedCluster } from './start-cluster.ts';
-import type { StartValues } from './up-options.ts';
+import { buildProgramEnv } from '../clusters/program-env.ts';
+import { refuseProgramInLab } from '../clusters/setup-command.ts';
+import { asksForBaseline, endStarted, startCluster, type StartedCluster } from '../clusters/start-cluster.ts';
+import type { StartValues } from '../clusters/up-options.ts';
 
 type ProgramValues = StartValues & HostedOptions;
 

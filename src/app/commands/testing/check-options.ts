@@ -7,7 +7,7 @@ import { choice, repeated, text, UsageError } from '../params.ts';
 import { findEngineOf } from '../shared/engine-names.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';
-import type { StartValues } from './up-options.ts';
+import type { StartValues } from '../clusters/up-options.ts';
 
 export const readCheckOptions = {
   check: choice(

@@ -6,7 +6,7 @@ import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption } from './series-options.ts';
 import { requireSweepable, sweepOptions, sweptEngines } from './sweep-options.ts';
-import { offerEngines, startOptions } from './up-options.ts';
+import { offerEngines, startOptions } from '../clusters/up-options.ts';
 
 export const sweepCommand = defineCommand({
   name: 'sweep',

@@ -8,7 +8,7 @@ import { findEngineOf } from '../shared/engine-names.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
 import { serveOptions } from './serve-options.ts';
-import { offerEngines, startOptions, type StartValues } from './up-options.ts';
+import { offerEngines, startOptions, type StartValues } from '../clusters/up-options.ts';
 
 const mode = 'single-leader';
 const drilledEngines = engineNames.filter((name) => mode in findEngineOf(name).modes);

@@ -3,7 +3,7 @@ import { integerOr, text, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';
-import { startDefaults, startOptions, type StartValues } from './up-options.ts';
+import { startDefaults, startOptions, type StartValues } from '../clusters/up-options.ts';
 
 /** Each node makes a series slower. A program may still read at a follower, or wait for one. */
 const fewNodes = 2;

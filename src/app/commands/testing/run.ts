@@ -3,7 +3,7 @@ import { flag, lasting, repeated, text, verbatim, withCompletion } from '../para
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { serveOptions } from './serve-options.ts';
-import { startOptions } from './up-options.ts';
+import { startOptions } from '../clusters/up-options.ts';
 import { readCheckOptions, requireCheckable } from './check-options.ts';
 
 const runOptions = {

@@ -18,7 +18,7 @@ import { files, fixed } from '../shared/completes.ts';
 import { findEngineOf } from '../shared/engine-names.ts';
 import { seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
-import type { StartValues } from './up-options.ts';
+import type { StartValues } from '../clusters/up-options.ts';
 import { sweptEffects, type Selection } from '../../programs/sweep/plan.ts';
 
 /** The engines in whose protocols replab can find commits. */
