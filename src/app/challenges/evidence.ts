@@ -7,14 +7,10 @@ import { makePrivateDir, paths } from '../../cluster/state/state-dir.ts';
 import { copyRecording } from '../../cluster/recording/read-recording.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { ChallengeVerdict } from '../report/challenge-run.ts';
-import type { Context } from '../commands/command.ts';
 
 const tailBytes = 2000;
 const tailLines = 12;
 const maxKept = 10;
-/** The learner waits for the page, so it has at most so many operations, and as many messages. */
-const maxDrawn = 20_000;
 
 /** A name with a dot at its start is no cluster. */
 export function findChallengesDir(root: string): string {
@@ -51,19 +47,4 @@ export function readLogTail(dir: string, node: NodeId): readonly string[] {
   return lines
     .filter((line) => line.trim() !== '' && !line.startsWith('replab ended the program'))
     .slice(-tailLines);
-}
-
-/** Writes the page of the run in `dir`. */
-export async function writePage(
-  context: Context,
-  dir: string,
-  file: string,
-  verdict: ChallengeVerdict,
-): Promise<void> {
-  const { openRun } = await import('../commands/status/find-run.ts');
-  const { describeChallengeRun } = await import('../report/challenge-run.ts');
-  const { writeReportFile } = await import('../commands/status/report-file.ts');
-  context.progress('drawing the page');
-  const run = await describeChallengeRun({ ...openRun({ dir, load: null }), maxDrawn }, verdict);
-  await writeReportFile('challenge', file, [run], null);
 }

@@ -15,8 +15,8 @@ import { listHitNodes, type PlannedFault } from '../../verify/challenges/nemesis
 import { isChange } from '../../verify/challenges/progress.ts';
 import type { History } from '../../verify/history/operation.ts';
 import { quietMs } from '../../verify/workloads/messages/message-workload.ts';
-import type { Context } from '../commands/command.ts';
 import { wasAnswered } from './answers.ts';
+import type { ChallengeHost } from './host.ts';
 
 /** A crash, or a breach of the protocol. The clause begins with `it`. */
 export interface Mistake {
@@ -56,7 +56,7 @@ export function findMistakeIn({ code, facts }: ReplabError): Mistake | null {
 
 /** One run. It ends early at the first mistake of the program, or if the user interrupts. */
 export class Play {
-  readonly #context: Context;
+  readonly #host: ChallengeHost;
   readonly #cluster: ClusterConnection;
   readonly #challenge: Challenge;
   readonly #ended = new AbortController();
@@ -67,9 +67,9 @@ export class Play {
   #mistake: Mistake | null = null;
   #faultError: string | null = null;
 
-  constructor(context: Context, cluster: ClusterConnection, challenge: Challenge) {
-    [this.#context, this.#cluster, this.#challenge] = [context, cluster, challenge];
-    this.#signal = AbortSignal.any([context.signal, this.#ended.signal]);
+  constructor(host: ChallengeHost, cluster: ClusterConnection, challenge: Challenge) {
+    [this.#host, this.#cluster, this.#challenge] = [host, cluster, challenge];
+    this.#signal = AbortSignal.any([host.signal, this.#ended.signal]);
   }
 
   async run(planned: readonly PlannedFault[]): Promise<Played> {
@@ -83,13 +83,11 @@ export class Play {
       beforeClients: (load) => void (faulting = this.#runFaults(planned, load)),
       onDone: (recorded, atMs) => {
         this.#note(this.#timed, recorded);
-        this.#context.progress(
-          `seed ${this.#context.rng.seed}: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`,
-        );
+        this.#host.progress(`seed ${this.#host.seed}: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`);
       },
       afterClients: async (load) => {
         await faulting;
-        this.#context.progress('waiting until the nodes serve and agree');
+        this.#host.progress('waiting until the nodes serve and agree');
         // A further write could show a node what it has missed, and so hide that it never asks.
         if (await load.awaitAgreement()) await this.#testRecovery(load);
       },
@@ -98,7 +96,7 @@ export class Play {
     try {
       if (network !== null) await this.#invoke(`link ${nodes.join()}:${nodes.join()} ${network}`);
       const { document: load } = await runAnnounced(this.#cluster, this.#planLoad(), hooks);
-      this.#context.signal.throwIfAborted();
+      this.#host.signal.throwIfAborted();
       const views = (await this.#cluster.freshSnapshot()).nodes as readonly Partial<CustomReplicaReport>[];
       const counts = views.flatMap(({ sent }) => sent ?? []);
       const messages = counts.length < views.length ? null : counts.reduce((sum, sent) => sum + sent, 0);
@@ -121,7 +119,7 @@ export class Play {
 
   #planLoad(): LoadPlan {
     const { workload, clients, ratePerS, forMs, keys, withinMs, topology } = this.#challenge;
-    const { seed } = this.#context.rng;
+    const { seed } = this.#host;
     const unused = {
       pipeline: 1,
       ops: null,
@@ -192,7 +190,7 @@ export class Play {
   /** Null if the command has failed. A fault of the network has an `id`. */
   async #invoke(line: string): Promise<{ readonly id?: string } | null> {
     const words = [...line.split(' '), '-c', this.#cluster.name, '--timeout', '60s'];
-    const { exit, error, document } = await this.#context.invoke(words, { unattended: true });
+    const { exit, error, document } = await this.#host.invoke(words, { unattended: true });
     if (exit === 0) return document ?? {};
     const { error: thrown }: Partial<ErrorDocument> = document ?? {};
     if (thrown?.code === 'program-broke')

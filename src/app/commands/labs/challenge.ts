@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
-import { createChoiceRng } from '../../../lib/choice-rng.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';
 import type { Challenge } from '../../../verify/challenges/challenge.ts';
@@ -97,9 +96,10 @@ export const challengeCommand = defineCommand({
     const challenge = ofCourse ?? chooseWorkload(name, options);
     const program = chooseCommand(name, command, options.bin);
     const { attemptChallenge } = await import('../../challenges/attempt.ts');
+    const { createChallengeHost } = await import('./challenge/create-host.ts');
     const attempt = (seed: number): Promise<FinishedChallenge> => {
-      const own = { ...context, rng: createChoiceRng(seed) };
-      return attemptChallenge(own, { challenge, program, report, again: formatRepeat(own, name, command) });
+      const again = formatRepeat(context, seed, name, command);
+      return attemptChallenge(createChallengeHost(context, program, seed), { challenge, report, again });
     };
     const { finished, ...recorded } =
       ofCourse === undefined
@@ -145,7 +145,7 @@ function chooseCommand(name: string, command: readonly string[], bin: string | n
 }
 
 /** The repeated run must not replace the files of this one. */
-function formatRepeat({ typed, rng }: Context, name: string, command: readonly string[]): string {
+function formatRepeat({ typed }: Context, seed: number, name: string, command: readonly string[]): string {
   const options = Object.entries(typed?.options ?? {})
     .filter(([option]) => !['workload', 'junit', 'report', 'seed'].includes(option))
     .flatMap(([option, values]) => values.flatMap((value) => [`--${option}`, value]));
@@ -153,7 +153,7 @@ function formatRepeat({ typed, rng }: Context, name: string, command: readonly s
     name,
     ...options,
     '--seed',
-    String(rng.seed),
+    String(seed),
     ...(command.length === 0 ? [] : ['--', ...command]),
   ];
   return `${typed?.calledAs() ?? 'replab'} challenge ${words.map(quoteWord).join(' ')}`;

@@ -1,0 +1,32 @@
+import { createChoiceRng } from '../../../../lib/choice-rng.ts';
+import type { ChallengeHost } from '../../../challenges/host.ts';
+import { withOwnCluster } from '../../checks/own-cluster.ts';
+import type { Context } from '../../command.ts';
+import { withCluster } from '../../shared/with-cluster.ts';
+
+/** The learner waits for the page, so it has at most so many operations, and as many messages. */
+const maxDrawn = 20_000;
+
+/** `program` is a shell command. */
+export function createChallengeHost(outer: Context, program: string, seed: number): ChallengeHost {
+  const context = { ...outer, rng: createChoiceRng(seed) };
+  return {
+    ...context,
+    seed,
+    withNodes: (count, use) =>
+      withOwnCluster(context, {
+        prefix: 'challenge',
+        options: { program, nodes: String(count) },
+        // The load records its end also after an interruption, so the connection must stay open.
+        use: ({ signal: _, ...uninterrupted }) => withCluster(uninterrupted, use),
+      }),
+    async writePage(dir, file, verdict) {
+      const { openRun } = await import('../../status/find-run.ts');
+      const { describeChallengeRun } = await import('../../../report/challenge-run.ts');
+      const { writeReportFile } = await import('../../status/report-file.ts');
+      context.progress('drawing the page');
+      const run = await describeChallengeRun({ ...openRun({ dir, load: null }), maxDrawn }, verdict);
+      await writeReportFile('challenge', file, [run], null);
+    },
+  };
+}
