@@ -1,18 +1,14 @@
-import type { DumpReader } from '../cluster/init/dumps/contract.ts';
+import type { DumpEngine } from '../cluster/init/host.ts';
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
 import { findDefaultInstallation } from '../cluster/installations/choose.ts';
-import type { Engine } from '../cluster/servers/kind.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import type { EngineHosting } from '../cluster/supervisor/supervisor-kind.ts';
 import { engineMisfits } from '../faults/on-engines.ts';
 
 /** A row of the table of engines. It loads code on demand, because a process needs one side of one engine. */
-export interface EngineRow extends Engine {
-  readonly database: ServerEngine | null;
+export interface EngineRow extends DumpEngine {
   /** The contract through which a mode steers the nodes: commands to replicas, the `ServerControl` of a server, or none. */
   readonly steering: 'replicas' | 'servers' | 'programs';
-  /** Absent if the engine has no files of statements. `what` names the files that `--init` takes. */
-  readonly dumps?: { readonly what: string; loadReader(): Promise<DumpReader> };
   /** Parts of general features that the server cannot give, each with the reason. */
   readonly lacks?: Readonly<Record<string, string>>;
   loadHosting(): Promise<EngineHosting>;

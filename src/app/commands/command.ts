@@ -1,9 +1,9 @@
 import type { ModeName } from '../../replication/modes.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
+import type { InputSource } from '../../cluster/user-files/input.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import type { Completes } from './shared/completes.ts';
-import type { InputLimit } from '../../lib/input-limits.ts';
 import type { ReplayedRun } from './status/replayed-run.ts';
 import type { Style } from '../../lib/style.ts';
 import type { Advice } from '../../lib/advice.ts';
@@ -110,7 +110,7 @@ export interface InputOf<A extends Args, O extends Options> {
 }
 
 /** The parts of the process that a command may use. */
-export interface Context {
+export interface Context extends InputSource {
   /** The value of `-c`, else that of REPLAB_CLUSTER, else null. */
   readonly cluster: string | null;
   /** The value of `-c` alone. */
@@ -136,8 +136,6 @@ export interface Context {
   readonly bound: boolean;
   /** False for the command lines of a lab or of a student's answer, which come from a file of another person. */
   readonly startsPrograms: boolean;
-  /** Aborted when the user interrupts. */
-  readonly signal: AbortSignal;
   /** The signals of the process go to `handle`, and interrupt nothing, until the command gives them back. */
   takeSignals(handle: (signal: NodeJS.Signals) => void): () => void;
   /** Adds this command line to the log of a cluster that ends before the line does. */
@@ -148,14 +146,9 @@ export interface Context {
   announce(text: string): void;
   /** Prints a finished part of the result on standard output. With `--json`, only the result itself is printed. */
   show(text: DocumentResult['text']): void;
-  /** Reads all of standard input, and refuses more than the limit. */
-  stdin(limit: InputLimit, take?: TakeBytes): Promise<Buffer>;
   /** Runs another command line in this process, for this command's cluster unless it names another. */
   invoke(words: readonly string[], how?: InvokeOptions): Promise<Invoked>;
 }
-
-/** Gets a large input in pieces, so that it is never whole in memory. The reader then returns only the rest. */
-export type TakeBytes = (piece: Buffer) => void;
 
 /** The context for work that has to be done even after an interruption. */
 export function forCleanup(context: Context): Context {

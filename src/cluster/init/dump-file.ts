@@ -18,12 +18,11 @@ import { findDriverEndpoint } from '../client/servers/drivers.ts';
 import { describeInvisible } from '../client/sql-script.ts';
 import { ReplabError, summarizeError } from '../control/errors/errors.ts';
 import { endClientFact } from '../state/unseen-clients.ts';
-import { findEngine } from '../../engines/engines.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { describeBytes } from '../../lib/size.ts';
 import { messageOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Context } from '../../app/commands/command.ts';
+import type { InitHost } from './host.ts';
 import { nameInput, readInput } from '../user-files/input.ts';
 import { checkSmallHeap, withSmallHeap } from './small-heap.ts';
 
@@ -62,13 +61,13 @@ const bytesBetweenPauses = 2 ** 20;
 
 /** Reads a file, a pipe, or standard input for `-`. */
 export async function spoolInput(
-  context: Pick<Context, 'signal' | 'stdin'>,
+  host: Pick<InitHost, 'signal' | 'stdin'>,
   spool: Spool,
   path: string,
 ): Promise<NamedText> {
   const source = nameInput(path);
   const text = await spool.store(source, async (write) =>
-    write(await readInput(context, path, inputLimits.dump, write)),
+    write(await readInput(host, path, inputLimits.dump, write)),
   );
   return { source, text };
 }
@@ -81,26 +80,26 @@ type ReadDump = { readonly upPart?: DumpText } & (
 
 /** Unpacks a file and passes over all of it, so that a refusal comes before anything is sent. */
 export async function readDump(
-  context: Pick<Context, 'signal' | 'startsPrograms'>,
+  host: Pick<InitHost, 'signal' | 'startsPrograms'>,
   spool: Spool,
   reader: DumpReader,
   given: NamedText,
   { config, asTransaction, resetsSession, ...rules }: DumpSetting & LineRules,
 ): Promise<ReadDump> {
-  const whole = await unpackDump(spool, reader, given, context.signal);
+  const whole = await unpackDump(spool, reader, given, host.signal);
   let [named, mayBeRequest] = [whole, false];
   const addUpPart = (read: ReadDump): ReadDump =>
     named.text === whole.text ? read : { ...read, upPart: named.text };
   try {
     const { text, optsOut } = await keepUpPart(spool, whole, rules);
     [named, mayBeRequest] = [{ ...whole, text }, true];
-    const file = await checkDump(context, reader, named, {
+    const file = await checkDump(host, reader, named, {
       config,
       resetsSession,
       asTransaction: asTransaction && !optsOut,
     });
     mayBeRequest = false;
-    if (!context.startsPrograms && file.programAt !== undefined)
+    if (!host.startsPrograms && file.programAt !== undefined)
       throw new DumpError(file.programAt, 'a lab cannot use this statement, because it starts a program');
     return addUpPart({ file });
   } catch (error) {
@@ -110,7 +109,7 @@ export async function readDump(
 
 /** Throws DumpError. */
 async function checkDump(
-  context: Pick<Context, 'signal'>,
+  host: Pick<InitHost, 'signal'>,
   reader: DumpReader,
   file: NamedText,
   setting: DumpSetting,
@@ -131,7 +130,7 @@ async function checkDump(
       if (step.value.startsProgram === true) programAt ??= lastAt;
       if (lastAt - pausedAt < bytesBetweenPauses) continue;
       pausedAt = lastAt;
-      await setImmediate(undefined, { signal: context.signal });
+      await setImmediate(undefined, { signal: host.signal });
     }
     return step.value;
   });
@@ -165,12 +164,12 @@ export function locateDumpError({ source, text }: NamedText, error: unknown): Du
 
 /** Loads the files on one connection. */
 export async function loadDumpFiles(
-  context: Context,
+  host: InitHost,
   cluster: ClusterConnection,
   files: readonly DumpFile[],
   route: DumpRoute,
 ): Promise<LoadedDump> {
-  const { database, dumps } = findEngine(cluster.kind.engine.name)!;
+  const { database, dumps } = host.engine;
   const client = new KeyValueClient(cluster, route.region);
   const warnings = new Set<string>();
   let [file, reached, changed, shownMs] = [files[0]!, -1, 0, -Infinity];
@@ -180,8 +179,8 @@ export async function loadDumpFiles(
   const target: DumpTarget = {
     ...route,
     client,
-    withinMs: context.timeoutMs,
-    signal: context.signal,
+    withinMs: host.timeoutMs,
+    signal: host.signal,
     findEndpoint(node) {
       const address = route.findAddress(node);
       if (typeof address !== 'string') throw new ReplabError('node-down', { cluster: cluster.name, node });
@@ -192,7 +191,7 @@ export async function loadDumpFiles(
       if (performance.now() - shownMs < progressMs) return;
       shownMs = performance.now();
       const { length } = file.text;
-      context.progress(
+      host.progress(
         `loading ${file.source}: ${5 * Math.floor((20 * at) / length)}% of ${describeBytes(length)}`,
       );
     },
@@ -204,7 +203,7 @@ export async function loadDumpFiles(
     const reader = await dumps!.loadReader();
     await withSmallHeap(() => reader.load(listDumps(), target));
   } catch (error) {
-    context.signal.throwIfAborted();
+    host.signal.throwIfAborted();
     if (error instanceof ReplabError && reached === -1) throw error;
     const detail =
       error instanceof ReplabError ? summarizeError(error) : `the connection failed: ${messageOf(error)}`;

@@ -4,16 +4,15 @@ import type { Migration, MigrationLayout } from './migrations/folder.ts';
 import type { Spool } from './dumps/spool.ts';
 import { ReplabError, usageError } from '../control/errors/errors.ts';
 import type { ClusterKind, EngineMode } from '../servers/kind.ts';
-import { findEngine } from '../../engines/engines.ts';
 import { escapeControls } from '../../lib/controls.ts';
-import type { Context } from '../../app/commands/command.ts';
+import type { InitHost } from './host.ts';
 import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpLocation } from './dump-file.ts';
 import { nameInput } from '../user-files/input.ts';
 import { adviseTool } from './init-folder.ts';
 
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */
 export async function readInitFile(
-  context: Context,
+  host: InitHost,
   spool: Spool,
   { name: path, asTransaction = false, ...rules }: Migration,
   {
@@ -25,7 +24,7 @@ export async function readInitFile(
     'config'
   >,
 ): Promise<DumpFile> {
-  const { dumps, title, modes } = findEngine(kind.engine.name)!;
+  const { dumps, title, modes } = host.engine;
   const hasSql = ({ descriptor }: EngineMode): boolean => descriptor.accepted.operations.includes('sql');
   if (dumps === undefined || (!hasSql(kind) && Object.values(modes).some(hasSql))) {
     const why =
@@ -38,14 +37,14 @@ export async function readInitFile(
     );
   }
   const reader = await dumps.loadReader();
-  context.progress(`reading ${nameInput(path)}`);
-  const given = await spoolInput(context, spool, path);
-  const read = await readDump(context, spool, reader, given, { config, asTransaction, ...rules });
+  host.progress(`reading ${nameInput(path)}`);
+  const given = await spoolInput(host, spool, path);
+  const read = await readDump(host, spool, reader, given, { config, asTransaction, ...rules });
   if ('refusal' in read)
     throw refuseInitFile(kind, read.refusal, adviseForLayout(kind, layout, read.refusal, read.mayBeRequest));
-  for (const warning of read.file.warnings) context.announce(escapeControls(`warning: ${warning}`));
+  for (const warning of read.file.warnings) host.announce(escapeControls(`warning: ${warning}`));
   if (read.file.statementCount === 0)
-    context.announce(escapeControls(`warning: ${read.file.source} contains no statement.`));
+    host.announce(escapeControls(`warning: ${read.file.source} contains no statement.`));
   return read.file;
 }
 
@@ -82,7 +81,7 @@ function adviseForLayout(
 
 /** It does not wait for the followers. */
 export async function loadInitFiles(
-  context: Context,
+  host: InitHost,
   cluster: ClusterConnection,
   files: readonly DumpFile[],
   layout: MigrationLayout | undefined,
@@ -91,7 +90,7 @@ export async function loadInitFiles(
   const [node] = health.shards[0]!.writers;
   if (node === undefined)
     throw new ReplabError('unavailable', { cluster: cluster.name, detail: 'no node takes writes' });
-  const { warnings } = await loadDumpFiles(context, cluster, files, {
+  const { warnings } = await loadDumpFiles(host, cluster, files, {
     node,
     others: nodes.map(({ id }) => id).filter((id) => id !== node),
     region: null,
@@ -105,5 +104,5 @@ export async function loadInitFiles(
           : 'The line may be right. Start again.',
       ),
   });
-  for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));
+  for (const warning of warnings) host.announce(escapeControls(`warning: ${warning}`));
 }

@@ -13,7 +13,7 @@ import type { SqlDialect } from '../servers/kind.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { count, joinWithAnd } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
-import type { Context } from '../../app/commands/command.ts';
+import type { InitHost } from './host.ts';
 
 const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
 const mayBeMigration = /\.(?:sql|sql\.gz|sh)$|^\d.*\.(?:go|[cm]?[jt]s|py|rb|rs|php|exs|java|kt)$/i;
@@ -44,12 +44,12 @@ export function adviseTool(tool: string, sql: SqlDialect): string {
     : `run ${tool} itself with --setup, in place of --init`;
 }
 
-export function listInitFiles(context: Pick<Context, 'announce'>, path: string, sql: SqlDialect): InitFiles {
+export function listInitFiles(host: Pick<InitHost, 'announce'>, path: string, sql: SqlDialect): InitFiles {
   // If the path cannot be read at all, `readInitFile` says why.
   const entries = path === '-' ? null : tryOr(() => readdirSync(path), null);
   if (entries === null) return { sessions: [[{ name: path }]] };
   const top = entries.filter((name) => !name.startsWith('.')).toSorted();
-  const say = (sentence: string): void => context.announce(escapeControls(sentence));
+  const say = (sentence: string): void => host.announce(escapeControls(sentence));
   const locate = (sessions: InitFiles['sessions']): InitFiles['sessions'] =>
     sessions.map((files) => files.map((file) => ({ ...file, name: join(path, file.name) })));
   const layout = findLayout(path, top, sql);

@@ -5,7 +5,7 @@ import type { Spool } from './dumps/spool.ts';
 import { describeError, hasErrorCode, ReplabError } from '../control/errors/errors.ts';
 import type { ClusterKind } from '../servers/kind.ts';
 import { escapeControls } from '../../lib/controls.ts';
-import type { Context } from '../../app/commands/command.ts';
+import type { InitHost } from './host.ts';
 import type { DumpFile } from './dump-file.ts';
 import { loadInitFiles, readInitFile } from './init-file.ts';
 import { listInitFiles, type InitFiles } from './init-folder.ts';
@@ -17,18 +17,18 @@ export interface InitPath extends Omit<InitFiles, 'sessions'> {
 }
 
 export async function readInitPath(
-  context: Context,
+  host: InitHost,
   spool: Spool,
   path: string,
   { kind, config }: { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>,
 ): Promise<InitPath> {
-  const listed = listInitFiles(context, path, kind.engine.sql);
+  const listed = listInitFiles(host, path, kind.engine.sql);
   const sessions: DumpFile[][] = [];
   for (const session of listed.sessions) {
     const files: DumpFile[] = [];
     for (const file of session) {
       const setting = { kind, config: files.at(-1)?.dump.configAfter ?? config, layout: listed.layout };
-      files.push(await readInitFile(context, spool, file, setting));
+      files.push(await readInitFile(host, spool, file, setting));
     }
     sessions.push(files);
   }
@@ -40,13 +40,13 @@ export async function readInitPath(
  * be plain scripts, which releases ran in the order of their names. So that order gets a second attempt.
  */
 export async function loadInitPaths(
-  context: Context,
+  host: InitHost,
   cluster: ClusterConnection,
   paths: readonly InitPath[],
 ): Promise<readonly InitPath[]> {
   const load = async (wanted: readonly InitPath[]): Promise<readonly InitPath[]> => {
     for (const { sessions, layout } of wanted)
-      for (const files of sessions) await loadInitFiles(context, cluster, files, layout);
+      for (const files of sessions) await loadInitFiles(host, cluster, files, layout);
     return wanted;
   };
   try {
@@ -54,13 +54,13 @@ export async function loadInitPaths(
   } catch (error) {
     const doubtful = paths.filter(({ layout }) => layout?.mayGoByName === true);
     if (!hasErrorCode(error, 'init-failed') || doubtful.length === 0) throw error;
-    await cluster.request('reset', { empty: true }, { signal: context.signal });
+    await cluster.request('reset', { empty: true }, { signal: host.signal });
     const loaded = await load(paths.map((path) => (doubtful.includes(path) ? sortByName(path) : path))).catch(
       (later: unknown) =>
         Promise.reject(hasErrorCode(later, 'init-failed') ? joinFailures(error, later) : later),
     );
     for (const { report } of doubtful)
-      context.announce(
+      host.announce(
         escapeControls(
           `warning: replab has reset the cluster, and has applied the files of ${report!.path} in the order of their names, which sqlx would not do. The order of their numbers failed at ${describeError(error).what}`,
         ),

@@ -7,15 +7,22 @@ import { decodeUserText, tooLarge } from './read.ts';
 import type { DecodeOptions } from '../../lib/decode-file.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
 import { describeRepeatedField, hasRepeatedField } from '../../lib/repeated-fields.ts';
-import type { Context, TakeBytes } from '../../app/commands/command.ts';
 
-type Reader = Pick<Context, 'signal' | 'stdin'>;
+export interface InputSource {
+  /** Aborted when the user interrupts. */
+  readonly signal: AbortSignal;
+  /** Reads all of standard input, and refuses more than the limit. */
+  stdin(limit: InputLimit, take?: TakeBytes): Promise<Buffer>;
+}
+
+/** Gets a large input in pieces, so that it is never whole in memory. The reader then returns only the rest. */
+type TakeBytes = (piece: Buffer) => void;
 
 const pieceBytes = 2 ** 16;
 
 /** Reads the text of a file, or of standard input for `-`. */
 export async function readText(
-  context: Reader,
+  context: InputSource,
   path: string,
   limit: InputLimit,
   options: DecodeOptions = {},
@@ -25,7 +32,7 @@ export async function readText(
 
 /** Like `readText`, but only for a file. Throws the system's error if the file cannot be read. */
 export async function readTextFile(
-  context: Pick<Context, 'signal'>,
+  context: Pick<InputSource, 'signal'>,
   path: string,
   limit: InputLimit,
 ): Promise<string> {
@@ -43,7 +50,7 @@ export async function readStandardInput(limit: InputLimit, take?: TakeBytes): Pr
 
 /** Reads a file, or standard input for `-`. It returns the bytes that it has not given to `take`. */
 export async function readInput(
-  context: Reader,
+  context: InputSource,
   path: string,
   limit: InputLimit,
   take?: TakeBytes,
@@ -61,7 +68,7 @@ export async function readInput(
 }
 
 async function readInputFile(
-  { signal }: Pick<Context, 'signal'>,
+  { signal }: Pick<InputSource, 'signal'>,
   path: string,
   limit: InputLimit,
   take?: TakeBytes,
@@ -121,7 +128,7 @@ function openInput(path: string, limit: InputLimit, isKeptWhole: boolean): Reada
 
 /** `value` is the parsed `json`. The releases accept a repeated field, so it is no error. */
 export function warnOfRepeatedField(
-  context: Pick<Context, 'announce'>,
+  context: { announce(text: string): void },
   subject: string,
   json: string,
   value: unknown,

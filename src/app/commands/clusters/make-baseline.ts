@@ -3,6 +3,7 @@ import { waitFor } from '../../../cluster/client/wait-for.ts';
 import type { ClusterRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import { findEngine } from '../../../engines/engines.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import type { Context } from '../command.ts';
@@ -66,9 +67,9 @@ export async function planBaseline(
     messages.push(message);
     context.announce(message);
   };
+  const host = { ...context, announce, engine: findEngine(kind.engine.name)! };
   try {
-    for (const path of init)
-      paths.push(await readInitPath({ ...context, announce }, spool, path, { kind, config }));
+    for (const path of init) paths.push(await readInitPath(host, spool, path, { kind, config }));
   } catch (error) {
     spool.close();
     throw error;
@@ -77,7 +78,7 @@ export async function planBaseline(
     const own = { ...context, cluster: name };
     const cluster = await openClusterOf(own);
     try {
-      for (const { report } of await loadInitPaths({ ...own, announce }, cluster, paths))
+      for (const { report } of await loadInitPaths(host, cluster, paths))
         if (report !== undefined) folders.push(report);
       spool.close();
       // The command may read from a follower.

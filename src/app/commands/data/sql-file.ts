@@ -181,7 +181,8 @@ async function loadFile(
     if (isDown({ state })) throw new ReplabError('node-down', { ...facts, node: wanted, state });
   };
   requireRunning(node);
-  const { changed, warnings } = await loadDumpFiles(context, cluster, [file], {
+  const engine = findEngine(cluster.kind.engine.name)!;
+  const { changed, warnings } = await loadDumpFiles({ ...context, engine }, cluster, [file], {
     node,
     others: at === null ? snapshot.nodes.map(({ id }) => id).filter((id) => id !== node) : [],
     region,
