@@ -1,6 +1,6 @@
 import type { DumpEngine } from '../cluster/init/host.ts';
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
-import { findDefaultInstallation } from '../cluster/installations/choose.ts';
+import { findDefaultInstallation } from '../cluster/installations/find.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import type { EngineHosting } from '../cluster/supervisor/supervisor-kind.ts';
 import { engineMisfits } from '../faults/on-engines.ts';

@@ -1,5 +1,5 @@
 /** Whether this machine has the programs that a test needs. If it lacks one, these print why the test is skipped. */
-import { findInstallations } from '../../src/cluster/installations/choose.ts';
+import { findInstallations } from '../../src/cluster/installations/find.ts';
 import { findEngine } from '../../src/engines/engines.ts';
 import { isEngineInstalled } from '../e2e/engines/installed.ts';
 import { installed } from '../support/installed.ts';

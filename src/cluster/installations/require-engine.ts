@@ -3,7 +3,7 @@ import type { ClusterRecord } from '../state/cluster-record.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { isProgram } from '../os/is-program.ts';
 import { readEnginePath } from '../servers/process/find-program.ts';
-import { chooseInstallation } from './choose.ts';
+import { chooseInstallation } from './find.ts';
 import type { Database, Installation, EngineMode, Engine } from '../servers/kind.ts';
 import {
   findProduct,

@@ -1,5 +1,5 @@
 import { isInDownload, listDownloads } from '../../../src/cluster/installations/downloads.ts';
-import { findInstallations } from '../../../src/cluster/installations/choose.ts';
+import { findInstallations } from '../../../src/cluster/installations/find.ts';
 import { compareVersions } from '../../../src/cluster/servers/server-choice.ts';
 import { readMajorVersion } from '../../../src/engines/postgres/find-postgres.ts';
 import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';

@@ -6,7 +6,7 @@ import { listClusters } from '../../../cluster/state/state-dir.ts';
 import { addDownload, removeDownload } from '../../../cluster/installations/change-downloads.ts';
 import { isInDownload, listDownloads, type Download } from '../../../cluster/installations/downloads.ts';
 import { readEnginePath } from '../../../cluster/servers/process/find-program.ts';
-import { chooseInstallation } from '../../../cluster/installations/choose.ts';
+import { chooseInstallation } from '../../../cluster/installations/find.ts';
 import type { Database, Installation } from '../../../cluster/servers/kind.ts';
 import {
   findProduct,

@@ -5,7 +5,7 @@ import { engineNames, engines } from '../../../engines/engines.ts';
 import type { Installation, Database, Engine } from '../../../cluster/servers/kind.ts';
 import { isInDownload, listDownloads } from '../../../cluster/installations/downloads.ts';
 import { readEnginePath } from '../../../cluster/servers/process/find-program.ts';
-import { chooseInstallation, findInstallations } from '../../../cluster/installations/choose.ts';
+import { chooseInstallation, findInstallations } from '../../../cluster/installations/find.ts';
 import { listInstallFacts } from '../../../cluster/installations/require-engine.ts';
 import {
   findProduct,

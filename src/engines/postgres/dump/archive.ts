@@ -5,7 +5,7 @@ import { listBytes } from '../../../cluster/init/dumps/text.ts';
 import { isProgram } from '../../../cluster/os/is-program.ts';
 import { loadExeca } from '../../../cluster/os/load-execa.ts';
 import { listPrograms } from '../../../cluster/servers/process/find-program.ts';
-import { findInstallations } from '../../../cluster/installations/choose.ts';
+import { findInstallations } from '../../../cluster/installations/find.ts';
 import { postgresEngine } from '../postgres.ts';
 
 /** Without a database, pg_restore only prints the script of an archive. */
