@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { globSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { checkers } from '../../../src/verify/checkers/checkers.ts';
 import { judgeHistory, reasonNotApplicable } from '../../../src/verify/checkers/judge.ts';
@@ -16,7 +17,8 @@ const tests = readdirSync(join(root, 'test/verify/checkers'))
 
 describe.for(checkers.map((checker) => [checker.name, checker] as const))('%s', ([name, checker]) => {
   test('a file of its own, twins of both kinds, and a line in the README', () => {
-    expect(read(`src/verify/checkers/${name}.ts`)).toContain(`export const ${camel(name)}: Checker`);
+    const [path] = globSync(`src/verify/checkers/*/${name}.ts`);
+    expect(read(path!)).toContain(`export const ${camel(name)}: Checker`);
     expect(tests.filter((text) => text.includes(`import { ${camel(name)} }`)).length).toBeGreaterThan(0);
     expect(read('src/verify/checkers/README.md')).toContain(`| \`${name}\` |`);
   });
