@@ -12,6 +12,9 @@ const seeds = Array.from(
   (_, i) => Number(process.env['REPLAB_SEED'] ?? 1) + i,
 );
 
+/** A run with many seeds measures whether the faults of a challenge expose a mistake without the fixture's help. */
+const forcing = seeds.length === 1 ? ['--force'] : [];
+
 /** The verdict names the weakest of these that the run shows. */
 const linearizable = [
   'read-your-writes',
@@ -53,7 +56,13 @@ const { run } = shell();
 
 async function attempt(name: string, file: string, mistake: string, seed: number | null) {
   const tokens = name === 'read-your-writes' ? ['--tokens'] : [];
-  const program = [process.execPath, join(import.meta.dirname, `fixtures/${file}.ts`), mistake, ...tokens];
+  const program = [
+    process.execPath,
+    join(import.meta.dirname, `fixtures/${file}.ts`),
+    mistake,
+    ...tokens,
+    ...forcing,
+  ];
   const seeded = seed === null ? [] : ['--seed', `${seed}`];
   const env = { XDG_STATE_HOME: mkdtempSync(join(states, 's')) };
   const { exit, stdout } = await run(['challenge', name, '--json', ...seeded, '--', ...program], {
