@@ -1,6 +1,7 @@
 /**
- * Runs one of the two suites: `npm test` the quick one, `npm run test:rest` all other tests. It builds, and then runs
- * the checks of the code beside the tests, so that no core is idle. A part that fails does not stop the others.
+ * Runs a suite: `npm test` the quick one, `npm run test:rest` all other tests, and `npm run test:area` some areas, one
+ * after the other. It builds, and then runs the checks of the code beside the tests, so that no core is idle. A part
+ * that fails does not stop the others.
  *
  * It ends with the failures once more, the tests that were skipped, and `N passed, N failed`. A check counts as one
  * test. Exit 1 if a part failed.
@@ -10,41 +11,92 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
+import { areaNames, areas, checkAreas, engineAreas, selectArea, type Selection } from './areas.ts';
 import { splitTestFiles } from './suites.ts';
-import { failedPart, passedPart, readVitestReport, summarize, type Outcome } from './test-report.ts';
+import {
+  failedPart,
+  formatAreaTimes,
+  passedPart,
+  readVitestReport,
+  summarize,
+  type Outcome,
+} from './test-report.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const files = splitTestFiles(root);
+const allFiles = [...files.quick, ...files.rest];
+checkAreas(allFiles);
 
-/** `checks` are scripts of package.json. */
-const suites = {
-  quick: {
-    checks: ['types', 'lint', 'unused'],
-    files: files.quick,
-    leftOut: `${files.rest.length} test files are left to \`npm run test:rest\`: all labs, the real engines, the browser, the package, the planted bugs, and the other seeds and end-to-end tests.`,
-  },
-  rest: { checks: [], files: files.rest, leftOut: null },
-};
-
-const asked = process.argv.slice(2).join(' ') || 'quick';
-if (asked !== 'quick' && asked !== 'rest') {
-  console.error(`There is no suite "${asked}". test/README.md says how to run single files.`);
-  process.exit(3);
+/** One run of vitest. */
+interface Part extends Selection {
+  readonly part: string;
+  readonly maxWorkers?: number | undefined;
 }
-const suite = suites[asked];
+
+interface Suite {
+  /** Scripts of package.json. */
+  readonly checks: readonly string[];
+  readonly parts: readonly Part[];
+  readonly leftOut: string | null;
+}
+
+const checks: readonly string[] = ['types', 'lint', 'unused'];
+const words = process.argv.slice(2);
+const isByArea = words[0] === 'area';
+const suite = isByArea ? await chooseAreas(words.slice(1)) : chooseSuite(words.join(' ') || 'quick');
 const began = performance.now();
 
 const outcomes = [await runScript('build')];
 if (outcomes[0]!.failed === 0) {
-  const [checked, tested] = await Promise.all([runScripts(suite.checks), runTests(suite.files)]);
-  outcomes.push(...checked, tested);
+  const ran = await Promise.all([runInTurn(suite.checks, runScript), runInTurn(suite.parts, runTests)]);
+  outcomes.push(...ran.flat());
+  if (!isByArea) console.log(formatAreaTimes(outcomes));
 }
 console.log(summarize(outcomes, { leftOut: suite.leftOut, ms: performance.now() - began }));
 process.exitCode = outcomes.some(({ failed }) => failed > 0) ? 1 : 0;
 
-async function runScripts(names: readonly string[]): Promise<readonly Outcome[]> {
+function chooseSuite(name: string): Suite {
+  if (name === 'rest') return { checks: [], parts: [{ part: 'tests', files: files.rest }], leftOut: null };
+  if (name !== 'quick') refuse(`There is no suite "${name}". test/README.md says how to run single files.`);
+  return {
+    checks,
+    parts: [{ part: 'tests', files: files.quick }],
+    leftOut: `${files.rest.length} test files are left to \`npm run test:rest\`: all labs, the real engines, the browser, the package, the planted bugs, the slowest unit tests, and the other seeds and end-to-end tests.`,
+  };
+}
+
+async function chooseAreas(names: readonly string[]): Promise<Suite> {
+  const usage = `Usage: npm run test:area -- NAME...\nThe areas are: ${areaNames.join(', ')}`;
+  const unknown = names.find((name) => !areaNames.includes(name));
+  if (unknown !== undefined) refuse(`There is no area "${unknown}".\n${usage}`);
+  if (names.length === 0) refuse(usage);
+  const missing: string[] = [];
+  for (const name of engineAreas.filter((engine) => names.includes(engine))) {
+    const { isEngineInstalled } = await import('../test/e2e/engines/installed.ts');
+    if (!(await isEngineInstalled(name)))
+      missing.push(`${name} is not installed, so no test ran on its server. See \`replab engines\`.`);
+  }
+  const parts = names.flatMap((name) =>
+    selectArea(name, allFiles).map((selection) => ({
+      ...selection,
+      part: selection.names === undefined ? name : `${name} in mixed files`,
+      maxWorkers: areas[name]!.maxWorkers,
+    })),
+  );
+  return { checks: names.includes('core') ? checks : [], parts, leftOut: missing.join('\n') || null };
+}
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(3);
+}
+
+async function runInTurn<T>(
+  parts: readonly T[],
+  run: (part: T) => Promise<Outcome>,
+): Promise<readonly Outcome[]> {
   const ran: Outcome[] = [];
-  for (const name of names) ran.push(await runScript(name));
+  for (const part of parts) ran.push(await run(part));
   return ran;
 }
 
@@ -60,14 +112,18 @@ async function runScript(name: string): Promise<Outcome> {
   return failed ? failedPart(name, all) : passedPart(name);
 }
 
-async function runTests(paths: readonly string[]): Promise<Outcome> {
+async function runTests({ part, files: paths, names, maxWorkers }: Part): Promise<Outcome> {
   const scratch = mkdtempSync(join(tmpdir(), 'rl-test-'));
   const report = join(scratch, 'report.json');
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
+  const options = [
+    ...(names === undefined ? [] : [`--testNamePattern=${names.source}`, '--hideSkippedTests']),
+    ...(maxWorkers === undefined ? [] : [`--maxWorkers=${maxWorkers}`]),
+  ];
   try {
     const { failed } = await execa(
       'vitest',
-      ['run', '--config', '.config/vitest.config.ts', ...reporters, ...paths],
+      ['run', '--config', '.config/vitest.config.ts', ...reporters, ...options, ...paths],
       {
         cwd: root,
         env: { REPLAB_TEST_BUILT: '1' },
@@ -76,7 +132,7 @@ async function runTests(paths: readonly string[]): Promise<Outcome> {
         reject: false,
       },
     );
-    return readVitestReport(report, { root, hasFailed: failed });
+    return readVitestReport(report, { part, root, names, hasFailed: failed });
   } finally {
     rmSync(scratch, { recursive: true });
   }

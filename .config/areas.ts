@@ -1,0 +1,110 @@
+/** The areas of `npm run test:area`. A test can be in several areas, and `core` has those that are in no other. */
+import { matchesGlob } from 'node:path';
+
+interface Area {
+  /** Globs of test files, without `test/` and `.test.ts`. */
+  readonly files: readonly string[];
+  /** The area has the name of an engine, and also runs that engine's tests in `mixedFiles`. */
+  readonly isEngine?: true;
+  readonly maxWorkers?: number;
+}
+
+export const areas: Readonly<Record<string, Area>> = {
+  course: {
+    files: [
+      'app/lab/**/*',
+      'app/tui/{lab,task}',
+      'e2e/own-labs/*',
+      'e2e/engines/labs',
+      'e2e/{lab*,course,exercises,task-screen}',
+    ],
+  },
+  programs: {
+    files: [
+      '{app/library,app/programs,verify/traces,wire}/**/*',
+      '**/{*trap*,*dumps}',
+      'cluster/client/dumps/**/*',
+      'e2e/{as-app,baseline,drill,example-apps,failed-reader,init,run*,serve,sweep*}',
+      'e2e/engines/**/stale-reads',
+      'releases/accepted-results',
+    ],
+  },
+  challenges: { files: ['**/challenge*', '**/challenge*/**/*', 'engines/program/*', 'e2e/own-nodes*'] },
+  postgres: {
+    isEngine: true,
+    files: ['**/postgres*', '**/postgres/*', 'e2e/engines/{pg-clients/*,slow-links,stale-reads}'],
+  },
+  redis: {
+    isEngine: true,
+    files: ['engines/redis/*', 'wire/resp/*', 'e2e/engines/{redis*,clients}', 'e2e/reading-servers'],
+  },
+  mariadb: {
+    isEngine: true,
+    files: ['engines/mariadb/*', 'wire/mysql/*', 'e2e/engines/{mariadb*,copies,log-settings}'],
+  },
+  mysql: { isEngine: true, files: ['engines/mysql/*', 'wire/mysql/*', 'e2e/engines/mysql*'] },
+  etcd: { isEngine: true, files: ['e2e/engines/{etcd*,direct}'] },
+  // Two CouchDB clusters at once starve each other on two cores.
+  couchdb: { isEngine: true, files: ['e2e/engines/{couchdb*,couchdb/*}'], maxWorkers: 1 },
+  core: { files: [] },
+};
+
+/** These test several engines. A test in them belongs to the first engine in its full name, if there is one. */
+const mixedFiles: readonly string[] = [
+  'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,labs,logins,mysql,versions}',
+  'e2e/engines/mysql-clients/*',
+  'e2e/{as-app,baseline,datasets,drill,example-apps,failed-reader,later-losses,package,run,sweep*}',
+  'e2e/clients/resp-traps',
+  '**/{supervisor-env,sink/stores,releases/stored}',
+];
+
+export const areaNames: readonly string[] = Object.keys(areas);
+export const engineAreas: readonly string[] = areaNames.filter((name) => areas[name]!.isEngine);
+
+/** The tests of `files` whose full name matches `names`, or else all of them. */
+export interface Selection {
+  readonly files: readonly string[];
+  readonly names?: RegExp;
+}
+
+/** The tests of an area among `paths`: its own files, and then its part of the mixed files. */
+export function selectArea(name: string, paths: readonly string[]): readonly Selection[] {
+  const noEngine = `(?:(?!${engineAreas.join('|')})[^])*`;
+  const isMixed = (path: string): boolean => matches(path, mixedFiles);
+  if (name === 'core') {
+    const left = paths.filter((path) => !Object.values(areas).some(({ files }) => matches(path, files)));
+    return [
+      { files: left.filter((path) => !isMixed(path)) },
+      { files: left.filter(isMixed), names: new RegExp(`^(?i:${noEngine})$`) },
+    ];
+  }
+  const { files, isEngine } = areas[name]!;
+  const own = paths.filter((path) => matches(path, files));
+  if (!isEngine) return [{ files: own }];
+  const mixed = paths.filter((path) => isMixed(path) && !own.includes(path));
+  return [{ files: own }, { files: mixed, names: new RegExp(`^(?i:${noEngine}${name})`) }];
+}
+
+export function isSelected({ files, names }: Selection, test: { file: string; fullName: string }): boolean {
+  return files.includes(test.file) && (names?.test(test.fullName) ?? true);
+}
+
+/** Throws if a glob, or one of its alternatives in braces, matches none of `paths`. */
+export function checkAreas(paths: readonly string[]): void {
+  const unused = [...Object.values(areas).flatMap(({ files }) => files), ...mixedFiles]
+    .flatMap(expandBraces)
+    .filter((glob) => !paths.some((path) => matches(path, [glob])));
+  if (unused.length > 0)
+    throw new Error(`.config/areas.ts has globs that match no test: ${unused.join(', ')}`);
+}
+
+function expandBraces(glob: string): readonly string[] {
+  const braces = /\{(.*?)\}/.exec(glob);
+  return braces === null
+    ? [glob]
+    : braces[1]!.split(',').flatMap((one) => expandBraces(glob.replace(braces[0], one)));
+}
+
+function matches(path: string, globs: readonly string[]): boolean {
+  return globs.some((glob) => matchesGlob(path, `test/${glob}.test.ts`));
+}
