@@ -10,6 +10,11 @@ permissions:
 
 jobs:
   linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The areas of .config/areas.ts. `core` also checks the types, the lint and unused code.
+        area: [course, programs, challenges, postgres, redis, mariadb, mysql, etcd, couchdb, core]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # .ci/run installs the databases and the browser only as root, and skips their tests otherwise. A runner's own user
@@ -25,7 +30,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.area }}
 
   # replab is untested on macOS until this job has passed.
   macos:

@@ -1,0 +1,37 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { areaNames, checkAreas, isSelected, selectArea } from '../../.config/areas.ts';
+import { splitTestFiles } from '../../.config/suites.ts';
+import { root } from '../support/root.ts';
+
+const paths = Object.values(splitTestFiles(root)).flat();
+const selections = new Map(areaNames.map((name) => [name, selectArea(name, paths)]));
+
+function findAreas(file: string, fullName: string): readonly string[] {
+  return areaNames.filter((name) => selections.get(name)!.some((one) => isSelected(one, { file, fullName })));
+}
+
+test('each test is in an area, whatever its name', () => {
+  for (const name of [...areaNames, 'two\nlines', 'Redis and etcd'])
+    expect(paths.filter((path) => findAreas(path, name).length === 0)).toEqual([]);
+});
+
+test.for([
+  ['on PostgreSQL', 'postgres'],
+  ['drivers on mysql MariaDB Connector/J', 'mysql'],
+  ['on replab', 'core'],
+] as const)('in a mixed file, "%s" belongs to %s', ([name, area]) => {
+  expect(findAreas('test/e2e/engines/conformance.test.ts', name)).toEqual([area]);
+});
+
+test('a glob that matches no file is an error', () => {
+  expect(() => checkAreas(paths)).not.toThrow();
+  expect(() => checkAreas(paths.filter((path) => path !== 'test/e2e/drill.test.ts'))).toThrow('e2e/drill');
+});
+
+test('the workflow runs each area', () => {
+  const workflow: unknown = parse(readFileSync(join(root, '.github/workflows/test.yml'), 'utf8'));
+  expect(workflow).toHaveProperty('jobs.linux.strategy.matrix.area', areaNames);
+});
