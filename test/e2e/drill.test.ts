@@ -32,7 +32,7 @@ async function drill(serve: string, flags: string, probe = sendRequest) {
 }
 
 describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
-  'a server with switchable bugs',
+  'a server on PostgreSQL with switchable bugs',
   slow,
   () => {
     const drillOrders = (env: Record<string, string>, ...flags: string[]) =>
@@ -217,7 +217,7 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     expect(exit).toBe(1);
   });
 
-  test('finds a query without a timeout behind a login, a check and a cache', async ({ skip }) => {
+  test('finds a MariaDB query without a timeout behind a login, a check and a cache', async ({ skip }) => {
     skip(!(await isEngineInstalled('mariadb')));
     enterTempDir();
     const ask = (port: string, sql: string) => `mariadb --connect-timeout=3 -P "\${${port}:?}" -e "${sql}"`;

@@ -93,7 +93,7 @@ test.for(programs)(
 );
 
 test(
-  'a sweep, a trap and the check of reads report the checkout as their guides show, and accept its fix',
+  'PostgreSQL: a sweep, a trap and the check of reads report the checkout as their guides show, and accept its fix',
   { timeout: 400_000 },
   async ({ skip }) => {
     if (!(await isEngineInstalled('postgres')) || !hasPython) skip();

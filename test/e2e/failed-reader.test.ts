@@ -49,7 +49,7 @@ describe.skipIf(!hasClients)('after a failure of a reader', slow, () => {
 });
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
-  'the check for stale reads is not decided, although the broken connection makes the program fail',
+  'the check for stale reads on PostgreSQL is not decided, although the broken connection makes the program fail',
   slow,
   async () => {
     const client = `new (require('pg').Client)(process.env.DATABASE_URL || process.exit(9))`;

@@ -39,7 +39,7 @@ test.for(engines)(
 );
 
 test.skipIf(!(await isEngineInstalled('mariadb')))(
-  'a node that can lose commits at a kill gets no clean result when it leads',
+  'a MariaDB node that can lose commits at a kill gets no clean result when it leads',
   async () => {
     const config = [
       '--config',
@@ -85,7 +85,7 @@ test.skipIf(!(await isEngineInstalled('postgres'))).for([
   ['on', 0],
   ['off', 2],
 ] as const)(
-  'after the death of the supervisor under synchronous_commit = %s, check exits with %s',
+  'PostgreSQL: after the death of the supervisor under synchronous_commit = %s, check exits with %s',
   async ([value, exit]) => {
     const { env, ok, say } = await cluster('--engine', 'postgres', '--nodes', '1');
     await ok('sql', `alter database postgres set synchronous_commit = ${value}`);

@@ -99,7 +99,7 @@ describe.runIf(hasRegistry)('the installed package', () => {
   });
 
   test(
-    'runs the first line of the README, whose drill fails as shown and passes with the fix',
+    'runs the first line of the README, whose drill on PostgreSQL fails as shown and passes with the fix',
     { timeout: 600_000 },
     async ({ skip }) => {
       if (!(await isEngineInstalled('postgres')) || !hasClients) skip();

@@ -166,7 +166,7 @@ for (const name of ['mysql', 'mariadb'] as const)
     },
   );
 
-test.skipIf(!(await isEngineInstalled('redis')))('the examples of attach work', async () => {
+test.skipIf(!(await isEngineInstalled('redis')))('the examples of attach work on Redis', async () => {
   const [{ urls }, { ok }, file] = [await startOutsideRedis(), shell(), join(tempDir(), 'urls.txt')];
   writeFileSync(file, urls.join('\n'));
   for (const { run } of attachCommand.examples) {

@@ -46,7 +46,7 @@ test('a dump of sqlite3 brings its rows, triggers and counters to a follower', s
 });
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
-  'what pg_dump writes gives the same dump again',
+  'what pg_dump writes gives the same dump again in PostgreSQL',
   slow,
   async () => {
     const { json, ok, say } = await cluster('--engine', 'postgres', '--nodes', '1', '--database', 'shop');

@@ -155,7 +155,7 @@ test('without an installer it exits 7, and a lab cannot install or remove', asyn
 });
 
 test.skipIf(!(await isEngineInstalled('redis')))(
-  'a kept cluster reopens with its own major version',
+  'a kept Redis cluster reopens with its own major version',
   slow,
   async () => {
     const [cache, project, stateHome] = [tempDir(), tempDir(), tempDir()];
