@@ -29,13 +29,29 @@ export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e' | 'serial', Pat
   serial: { include: serialFiles },
 };
 
-/** Unit tests are quick, except those that need a browser or start many clusters. */
+/** Unit tests are quick, except those that need a browser, start many processes or try many random cases. */
 const slowUnits: readonly string[] = [
   'test/app/page/browser.test.ts',
   'test/app/library/cluster.test.ts',
   'test/releases/accepted-results.test.ts',
   'test/releases/interface.test.ts',
   'test/releases/stored.test.ts',
+  'test/cluster/supervisor/lifecycle.test.ts',
+  'test/cluster/supervisor/reset.test.ts',
+  'test/engines/sql-splitters.test.ts',
+  'test/faults/conformance.test.ts',
+  'test/house/bin.test.ts',
+  'test/modes/single-leader/operator/leadership.test.ts',
+  'test/node/process/multi-leader/handler-process.test.ts',
+  'test/node/process/process.test.ts',
+  'test/node/store/conformance.test.ts',
+  'test/node/store/kill.test.ts',
+  'test/node/store/sql/random-sql.test.ts',
+  'test/node/store/sql/sql.test.ts',
+  'test/node/store/twins.test.ts',
+  'test/replication/multi-leader/types.test.ts',
+  'test/verify/traces/rules.test.ts',
+  'test/wire/postgres/server.test.ts',
 ];
 
 /** Seeds and end-to-end tests are slow, except these. None of them needs more than the clone. */
