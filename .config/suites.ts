@@ -17,7 +17,10 @@ const serialFiles: string[] = [
   'test/e2e/own-labs/latency.test.ts',
 ];
 
-/** The projects of vitest. */
+/** Only `npm run test:long` runs these. They are in no suite and in no area. */
+export const longFiles: string[] = ['test/e2e/paced-labs.test.ts'];
+
+/** The other projects of vitest. */
 export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e' | 'serial', Patterns>> = {
   unit: {
     include: ['test/**/*.test.ts'],
@@ -25,7 +28,7 @@ export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e' | 'serial', Pat
     exclude: ['test/e2e/**', 'test/example/**', 'test/**/*.seeds.test.ts'],
   },
   seeds: { include: ['test/**/*.seeds.test.ts'] },
-  e2e: { include: ['test/e2e/**/*.test.ts'], exclude: serialFiles },
+  e2e: { include: ['test/e2e/**/*.test.ts'], exclude: [...serialFiles, ...longFiles] },
   serial: { include: serialFiles },
 };
 
@@ -64,7 +67,6 @@ const quickOthers: readonly string[] = [
 
 /** These take longest, so they start first. The others follow by their last time, or else by their size. */
 export const longestFirst: readonly string[] = [
-  'test/e2e/paced-labs.test.ts',
   'test/e2e/own-labs/single-leader.test.ts',
   'test/e2e/engines/labs.test.ts',
   'test/e2e/own-labs/leaderless.test.ts',
@@ -94,7 +96,7 @@ export const longestFirst: readonly string[] = [
   'test/e2e/own-labs/first.test.ts',
 ];
 
-/** The two parts of all test files: each file is in exactly one. */
+/** The two parts of `testFiles`: each file is in exactly one. */
 export function splitTestFiles(root: string): Readonly<Record<'quick' | 'rest', readonly string[]>> {
   const listFiles = ({ include, exclude = [] }: Patterns): readonly string[] =>
     globSync(include, { cwd: root }).filter((path) => !exclude.some((one) => matchesGlob(path, one)));

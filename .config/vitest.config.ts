@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { longestFirst, testFiles } from './suites.ts';
+import { longestFirst, longFiles, testFiles } from './suites.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -45,6 +45,8 @@ export default defineConfig({
         extends: true,
         test: { name: 'serial', ...testFiles.serial, maxWorkers: 1, sequence: { groupOrder: 1 } },
       },
+      // After the seeds of a long run, which take all cores.
+      { extends: true, test: { name: 'long', include: longFiles, sequence: { groupOrder: 2 } } },
     ],
   },
 });
