@@ -10,7 +10,7 @@ import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { until } from '../../../support/until.ts';
 import { shell } from '../../replab.ts';
 import { startForeignProgram, works, type Ask } from '../foreign-program.ts';
-import { mysqlEngines } from './engines.ts';
+import { describeEngines, mysqlEngines } from './engines.ts';
 
 interface Driver {
   readonly name: string;
@@ -114,7 +114,7 @@ const listCommits = (joinsBatch: boolean) => [
   ...(joinsBatch ? [[6, 7]] : [[6], [7]]).map((rows) => ({ step: 'batch', rows })),
 ];
 
-describe.for(mysqlEngines)('drivers on %s', { timeout: 180_000 }, (engine) => {
+describeEngines('drivers on', { timeout: 180_000 }, (engine) => {
   const replab = shell();
   let admin: mysql.Connection;
   const findUrl = async (...words: string[]) => (await replab.ok('url', ...words)).trim();

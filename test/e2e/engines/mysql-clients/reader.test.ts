@@ -1,10 +1,10 @@
 import mysql from 'mysql2/promise';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { fc } from '../../../support/property.ts';
 import { flags, Talk } from '../../../wire/mysql/talk.ts';
 import { shell } from '../../replab.ts';
 import { cases, put, schema } from './cases.ts';
-import { mysqlEngines } from './engines.ts';
+import { describeEngines } from './engines.ts';
 import { openRawSession, type Manner, type Step } from './raw-client.ts';
 
 const manners: Readonly<Record<string, Manner>> = {
@@ -43,7 +43,7 @@ const listCommits = ({ commits }: Talk) =>
     return `${isOpaque ? '?' : ''}${names.join()}: ${statement}`;
   });
 
-describe.for(mysqlEngines)('a conversation with a real server of %s', (engine) => {
+describeEngines('a conversation with a real server of', {}, (engine) => {
   const replab = shell();
   let admin: mysql.Connection;
   let port: number;

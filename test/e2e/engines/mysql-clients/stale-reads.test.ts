@@ -1,8 +1,8 @@
 import mysql from 'mysql2/promise';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { ReadGroup } from '../../../../src/model/read-report.ts';
 import { startCheckedRun } from '../checked-run.ts';
-import { mysqlEngines } from './engines.ts';
+import { describeEngines } from './engines.ts';
 
 const schema = `
   create table users (id int primary key, balance int, seen timestamp(6) default '2020-01-01', ratio double default 0.5);
@@ -109,7 +109,7 @@ const describeGroups = (lists: Record<string, readonly ReadGroup[]>) =>
     )
     .toSorted();
 
-describe.for(mysqlEngines)('run --check stale-reads on %s', { timeout: 240_000 }, (engine) => {
+describeEngines('run --check stale-reads on', { timeout: 240_000 }, (engine) => {
   test('names the wrong reads and no right one, also after a reset and a new leader', async () => {
     const { own, urls, end } = await startCheckedRun(engine, schema);
     const [leaderUrl, replicaUrl] = urls as [string, string];

@@ -1,17 +1,17 @@
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import mysql from 'mysql2/promise';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { trapEffects } from '../../../../src/model/commit.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
 import { atEnd, until } from '../../../support/until.ts';
 import { cluster, shell } from '../../replab.ts';
-import { mysqlEngines } from './engines.ts';
+import { describeEngines } from './engines.ts';
 
 const locate = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 const write = 'insert into `payments` (amount) values (?)';
 
-describe.for(mysqlEngines)('on %s', { timeout: 180_000 }, (engine) => {
+describeEngines('on', { timeout: 180_000 }, (engine) => {
   const flags = ['--engine', engine, '--nodes', '1', '--init', locate('payments.sql')];
 
   test('each trap hits the second write of a connection that is older than the trap', async () => {
