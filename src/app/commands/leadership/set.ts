@@ -119,15 +119,11 @@ async function changeSettings(
 }
 
 async function listSettings(cluster: ClusterConnection): Promise<DocumentResult> {
-  const {
-    options,
-    addressBehaviour: address,
-    replicaAddressBehaviour: ofReplicas,
-  } = await cluster.freshSnapshot();
+  const { options, addressBehaviour, replicaAddressBehaviour } = await cluster.freshSnapshot();
   const settings: typeof options = {
     ...options,
-    ...(address !== undefined && { address }),
-    ...(ofReplicas !== undefined && { 'replica-address': ofReplicas }),
+    ...(addressBehaviour !== undefined && { address: addressBehaviour }),
+    ...(replicaAddressBehaviour !== undefined && { 'replica-address': replicaAddressBehaviour }),
   };
   const rows = Object.entries(settings).map(([name, value]) => [name, value ?? '?']);
   const json = { schema: 'replab.settings/1', cluster: cluster.name, settings };

@@ -83,15 +83,9 @@ export function chooseVisible(
 }
 
 /** Such messages would be level lines without a start or an end. The band of their fault says the same. */
-function isHeldThroughout(
-  { fate: outcome, label, sentMs, arrivedMs }: PageMessage,
-  viewport: Viewport,
-): boolean {
+function isHeldThroughout({ fate, label, sentMs, arrivedMs }: PageMessage, viewport: Viewport): boolean {
   return (
-    outcome === 'held' &&
-    !label &&
-    !viewport.shows(sentMs, null) &&
-    !viewport.shows(arrivedMs ?? sentMs, null)
+    fate === 'held' && !label && !viewport.shows(sentMs, null) && !viewport.shows(arrivedMs ?? sentMs, null)
   );
 }
 

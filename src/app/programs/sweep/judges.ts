@@ -56,16 +56,16 @@ export async function createComparer(
     async judge(effect, run) {
       const beganMs = Date.now() - run.program.tookMs;
       const end = await read();
-      const {
-        verdict,
-        differences,
-        count,
-        places: locations,
-      } = clean!.compare(end, effect, run, end.readAtMs - beganMs);
+      const { verdict, differences, count, places } = clean!.compare(
+        end,
+        effect,
+        run,
+        end.readAtMs - beganMs,
+      );
       const judgement: RunJudgement = {
         verdict: verdict === 'equal' ? 'passed' : verdict,
         details: differences,
-        ...(locations && { places: locations }),
+        ...(places && { places }),
         ...(count > differences.length && { omitted: count - differences.length }),
       };
       return { judgement, end, findTime: () => findLeftTime(start, first!.end, end) };

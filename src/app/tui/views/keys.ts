@@ -54,16 +54,12 @@ const differencesView: View = (scene, { columns, rows }) => {
   ];
   const all = rowsOf(nodes).filter(({ key }) => passes(state.filter, key));
   const table = (lines: readonly Line[]): ViewBody => {
-    const {
-      lines: shown,
-      scrollMax,
-      note,
-    } = scrolled(
+    const shown = scrolled(
       [...lines.slice(1), ...listEqualKeys(diff.diff, scene, columns)],
       rows - head.length - 1,
       state.scroll,
     );
-    return body([...head, lines[0]!, ...shown].slice(0, rows), note, scrollMax);
+    return body([...head, lines[0]!, ...shown.lines].slice(0, rows), shown.note, shown.scrollMax);
   };
   const placedKeys = (placed ?? []).filter(({ key }) => passes(state.filter, key));
   if (placedKeys.length > 0) return table(placedLines(placedKeys, scene));
