@@ -19,11 +19,8 @@ export function mistakeInFile(path: string, line: number, message: string): Repl
 
 /** A list gives one entry for each item. `config: {n2: {work_mem: 8MB}}` gives the value `n2:work_mem=8MB`. */
 export function readFileEntries(path: string): readonly FileEntry[] {
-  const {
-    document: { contents },
-    lineOf,
-    textOf,
-  } = readUserYaml('up', path, inputLimits.options);
+  const { document, lineOf, textOf } = readUserYaml('up', path, inputLimits.options);
+  const { contents } = document;
   const listValues = (
     node: unknown,
     keys: readonly string[],

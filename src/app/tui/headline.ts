@@ -31,10 +31,8 @@ export function headline(scene: Scene, columns: number): Line {
 
 /** The findings for the first line. There is always at least one. */
 export function findingsOf(scene: Scene): readonly News[] {
-  const {
-    snapshot,
-    whole: { health },
-  } = scene;
+  const { snapshot } = scene;
+  const { health } = scene.whole;
   if (scene.silentMs !== null) {
     const silentS = Math.round(scene.silentMs / 1000);
     const brief = `NO ANSWER from the supervisor for ${silentS}s`;

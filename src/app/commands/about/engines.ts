@@ -164,13 +164,10 @@ interface ListedInstallation extends ServerChoice {
   readonly downloaded: boolean;
 }
 
-function listInstallations({
-  engine: { database },
-  installations,
-}: FoundEngine): readonly ListedInstallation[] {
+function listInstallations({ engine, installations }: FoundEngine): readonly ListedInstallation[] {
   const downloads = listDownloads(null, process.env);
   return installations.map((one, at) => ({
-    ...nameInstallation(database!, one),
+    ...nameInstallation(engine.database!, one),
     server: one.server,
     default: at === 0,
     downloaded: downloads.some((download) => isInDownload(one.server, download)),
@@ -297,12 +294,8 @@ function describeEngine(found: FoundEngine, style: Style): string {
   ].join('\n\n');
 }
 
-function describeInstallation({
-  engine: { database },
-  choice,
-  installation,
-  installations,
-}: FoundEngine): string {
+function describeInstallation({ engine, choice, installation, installations }: FoundEngine): string {
+  const { database } = engine;
   if (database === null) return 'The built-in engine needs no installation, and has every fault.';
   const facts = listInstallFacts(database, choice, process.env);
   const others = installations.filter(({ server }) => server !== installation?.server);

@@ -72,11 +72,8 @@ function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side,
 }
 
 /** With a rate, an outage also delays the operations that become due during it. A page plots the time of answers only. */
-function explainQueue({
-  plan: { ratePerS, clients, pipeline },
-  reads,
-  writes,
-}: LoadReport): readonly string[] {
+function explainQueue({ plan, reads, writes }: LoadReport): readonly string[] {
+  const { ratePerS, clients, pipeline } = plan;
   const slowestMs = Math.max(reads.latencyMs.p99 ?? 0, writes.latencyMs.p99 ?? 0);
   if (ratePerS === null || slowestMs < 1000 * Math.max(1, (clients * pipeline) / ratePerS)) return [];
   return ['  these times include the wait for a free client, which `report` leaves out'];

@@ -60,16 +60,9 @@ export const sinkCommand = defineCommand({
   endless: ({ options }) => options.follow,
   waitMs: () => longestRunMs,
   effectCheck: ({ args }) => ['sink', quoteWord(hidePassword(args.target)), 'show'],
-  run(
-    context,
-    {
-      args: {
-        target,
-        action: [action, name, ...fields],
-      },
-      options,
-    },
-  ) {
+  run(context, { args, options }) {
+    const { target } = args;
+    const [action, name, ...fields] = args.action;
     if (action === undefined) return copyChanges(context, target, options);
     if (action !== 'show' && action !== 'edit')
       throw usageError('sink', `${action} is not an action: expected show or edit.`);

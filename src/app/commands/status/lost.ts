@@ -54,10 +54,8 @@ export const lostCommand = defineCommand({
   run: (context, { options }) =>
     withCluster(context, async (cluster) => {
       if (options.force && !options.restore) throw usageError('lost', '--force needs --restore.');
-      const {
-        engine,
-        rules: { losses },
-      } = cluster.kind;
+      const { engine } = cluster.kind;
+      const { losses } = cluster.kind.rules;
       if (options.restore && !engine.logsEntries)
         throw unsupportedByEngine(cluster, '--restore', 'Write the lost values again with `replab put`.');
       if (losses === null) throw await refuseWithoutLog(cluster);

@@ -38,14 +38,11 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
   const note =
     scrollMax === 0 ? '' : `${from + 1} to ${end} of ${found.length}${skipped === 0 ? ', newest' : ''}`;
   const lines = found.slice(from, end).map((row): Line => {
-    const {
-      events: [event],
-      before,
-    } = row;
+    const [event] = row.events;
     const [paint, sign] = signOf(event, scene);
     const mine = ids.map((id): Span => {
       if (event.node === id || touches(event, id)) return [paint, `${sign}  `];
-      const node = before.get(id);
+      const node = row.before.get(id);
       if (node === undefined) return '   ';
       if (node.process !== 'running') return ['dim', `${glyphs.laneDown}  `];
       const leads = [...node.roles.values()].some((role) => role.leads);

@@ -55,10 +55,8 @@ function explainMarks({ kind, replay, glyphs }: Scene, columns: number): readonl
   ];
 }
 
-function listSigns({
-  glyphs: { differs, cut, entry, noEntry },
-  kind,
-}: Scene): readonly (readonly [sign: string, means: string])[] {
+function listSigns({ glyphs, kind }: Scene): readonly (readonly [sign: string, means: string])[] {
+  const { differs, cut, entry, noEntry } = glyphs;
   return [
     [differs, 'the value differs from that of other nodes'],
     ['! STALE', 'a newer write was acknowledged before this read began'],
@@ -79,12 +77,10 @@ function listSigns({
 const linkMeans =
   'the link to the leader: ok; cut in: nothing arrives from there; cut out: nothing gets there; cut: both';
 
-function columnWords({
-  kind: { descriptor },
-  glyphs: { leader },
-}: Scene): readonly (readonly [title: string, means: string])[] {
+function columnWords({ kind, glyphs }: Scene): readonly (readonly [title: string, means: string])[] {
+  const { descriptor } = kind;
   return [
-    ...(descriptor.leaderPer === 'shard' ? [[leader, 'the leader'] as const] : []),
+    ...(descriptor.leaderPer === 'shard' ? [[glyphs.leader, 'the leader'] as const] : []),
     ...screenColumnsOf(descriptor).flatMap(({ title, means }) =>
       means === undefined ? [] : [[title.toLowerCase(), means] as const],
     ),
