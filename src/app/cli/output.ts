@@ -172,10 +172,8 @@ interface Terminal {
   readonly isTTY?: boolean;
 }
 
-type Env = Readonly<Record<string, string | undefined>>;
-
 /** Colour on a terminal only, and never under NO_COLOR (no-color.org) or a terminal that has none. */
-export function wantsColour(stream: Terminal, env: Env): boolean {
+export function wantsColour(stream: Terminal, env: Readonly<NodeJS.ProcessEnv>): boolean {
   if ((env['NO_COLOR'] ?? '') !== '') return false;
   const forced = env['FORCE_COLOR'];
   if (forced !== undefined) return forced !== '0' && forced !== 'false';

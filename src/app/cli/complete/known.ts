@@ -3,10 +3,12 @@ import { onlyCluster } from '../../../cluster/state/attach.ts';
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { clusterDir, stateRoot } from '../../../cluster/state/state-dir.ts';
 
-type Env = Readonly<Record<string, string | undefined>>;
-
 /** Finds the cluster that a command line names. Reads only files. */
-export function knownOf(words: readonly string[], env: Env, root: string = stateRoot(env)): Known {
+export function knownOf(
+  words: readonly string[],
+  env: Readonly<NodeJS.ProcessEnv>,
+  root: string = stateRoot(env),
+): Known {
   return {
     root,
     cluster() {

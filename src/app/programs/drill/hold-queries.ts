@@ -23,9 +23,10 @@ const pauseMs = 100;
 /** Probes that fail again and again would keep a target open for ever. */
 const maxTries = 3;
 
-interface HolderParts {
+export interface HolderParts {
   readonly prober: Prober;
   readonly cluster: DrilledCluster;
+  /** It is ready. */
   readonly server: UserServer;
   readonly withinMs: number;
   progress(line: string): void;

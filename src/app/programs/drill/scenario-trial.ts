@@ -3,12 +3,10 @@ import { awaitAll } from '../../../lib/await-all.ts';
 import { wholeUnits } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { findLastError } from '../output.ts';
-import type { UserServer } from '../user-server.ts';
-import { clusterFix, type ClusterUse, type DrilledCluster } from './drilled-cluster.ts';
+import { clusterFix, type ClusterUse } from './drilled-cluster.ts';
 import { describeServerOutcome } from './outcome-text.ts';
-import { QueryHolder } from './hold-queries.ts';
+import { QueryHolder, type HolderParts } from './hold-queries.ts';
 import { ProbeChecks } from './probe-checks.ts';
-import type { Prober } from './prober.ts';
 import { hasFailed, judgeRecovery } from './recovery.ts';
 import type { ScenarioCourse, ScenarioRun } from './result.ts';
 import { isReadOnlyError, ScenarioStop, type ScenarioJudgement, type ServerOutcome } from './verdicts.ts';
@@ -19,14 +17,8 @@ const lateExitMs = 500;
 
 export type TrialRecord = Pick<ScenarioRun, 'output' | 'course'>;
 
-interface TrialParts {
+interface TrialParts extends HolderParts {
   readonly scenario: DrillScenario;
-  readonly withinMs: number;
-  readonly cluster: DrilledCluster;
-  /** It is ready. */
-  readonly server: UserServer;
-  readonly prober: Prober;
-  progress(line: string): void;
 }
 
 /** The limits of replab's own writes during the fault and after it. */

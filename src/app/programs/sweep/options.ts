@@ -1,12 +1,9 @@
 import type { SeriesOptions } from '../series.ts';
-import type { Selection } from './plan.ts';
+import type { PlanOptions } from './plan.ts';
 
 /** `replab help sweep` explains them. */
-export interface SweepOptions extends SeriesOptions {
+export interface SweepOptions extends SeriesOptions, PlanOptions {
   readonly strict: boolean;
-  readonly only: readonly Selection[];
-  readonly match: string | null;
-  readonly sample: number;
   readonly seed: number;
   readonly ignore: readonly string[];
   readonly verify: string | null;

@@ -39,7 +39,7 @@ export interface Plan {
   readonly targets: readonly Target[];
 }
 
-interface Wishes {
+export interface PlanOptions {
   readonly only: readonly Selection[];
   readonly match: string | null;
   readonly sample: number;
@@ -49,7 +49,7 @@ interface Wishes {
 export function planSweep(
   first: readonly Commit[],
   second: readonly Commit[],
-  { only, match, sample }: Wishes,
+  { only, match, sample }: PlanOptions,
   seed: number,
 ): Plan {
   const known = new Set(first.map(({ pattern }) => pattern));

@@ -1,10 +1,8 @@
-type Env = Readonly<Record<string, string | undefined>>;
-
 /** The input of a check. A check leaves no process running. */
 export interface ExaminedMachine {
   /** The state directory, which contains the clusters of this user. */
   readonly root: string;
-  readonly env: Env;
+  readonly env: Readonly<NodeJS.ProcessEnv>;
 }
 
 /**
