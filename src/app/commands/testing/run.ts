@@ -1,8 +1,8 @@
 import { defineCommand } from '../command.ts';
-import { flag, lasting, repeated, text, verbatim, withCompletion } from '../params.ts';
+import { flag, lasting, repeated, text, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
-import { serveOptions } from './serve-options.ts';
+import { programArgument, serveOptions } from './serve-options.ts';
 import { startOptions } from '../clusters/up-options.ts';
 import { readCheckOptions, requireCheckable } from './check-options.ts';
 
@@ -24,12 +24,7 @@ export const runProgramCommand = defineCommand({
     'With --check stale-reads, it exits with 1 if a read on a replica missed an earlier write of the program, and with 2 if it cannot decide: see `replab help stale-reads`.',
     '`replab help testing` goes from a failing test to its fix. `replab help running` explains the environment variables, signals and replab.yaml.',
   ],
-  args: {
-    command: withCompletion(
-      files,
-      verbatim('COMMAND', 'your program, after --; the default is `test:` in replab.yaml', false),
-    ),
-  },
+  args: { command: programArgument },
   takesModeOptions: true,
   readsOptionsFile: true,
   options: withModeFlags({ ...startOptions, ...runOptions, ...readCheckOptions }),

@@ -1,5 +1,11 @@
 import type { Option } from '../command.ts';
-import { parsedOption, text, UsageError } from '../params.ts';
+import { parsedOption, text, UsageError, verbatim, withCompletion } from '../params.ts';
+import { files } from '../shared/completes.ts';
+
+export const programArgument = withCompletion(
+  files,
+  verbatim('COMMAND', 'your program, after --; the default is `test:` in replab.yaml', false),
+);
 
 export const serveOptions = {
   serve: parsedOption(

@@ -1,10 +1,9 @@
 import { findsCommits, nameEngines } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
 import { defineCommand } from '../command.ts';
-import { verbatim, withCompletion } from '../params.ts';
-import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption } from './series-options.ts';
+import { programArgument } from './serve-options.ts';
 import { requireSweepable, sweepOptions, sweptEngines } from './sweep-options.ts';
 import { offerEngines, startOptions } from '../clusters/up-options.ts';
 
@@ -16,12 +15,7 @@ export const sweepCommand = defineCommand({
     `The command gets the environment variables of \`replab run\`. It must be repeatable, and exit with 0 only if it has succeeded. Sweeps work on ${nameEngines(engines, findsCommits)}.`,
     'Exit 0: nothing found. Exit 1: a finding. Exit 2: not decided. In CI, use --strict, and record the intended results with --accept. `replab help sweeps` is the guide, and `replab help sweeps-reference` says what exit 0 guarantees.',
   ],
-  args: {
-    command: withCompletion(
-      files,
-      verbatim('COMMAND', 'your program, after --; the default is `test:` in replab.yaml', false),
-    ),
-  },
+  args: { command: programArgument },
   takesModeOptions: true,
   readsOptionsFile: true,
   seed: 1,

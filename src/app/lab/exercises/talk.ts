@@ -8,6 +8,11 @@ import { lowerAscii } from '../../../lib/spelling.ts';
 
 const quietMs = 1000;
 
+export async function isSlow(work: Promise<unknown>): Promise<boolean> {
+  const done = work.then(() => true);
+  return (await within(done, quietMs)) === null;
+}
+
 export const answerPaints = {
   right: 'good',
   wrong: 'bad',
@@ -99,12 +104,7 @@ export class Talk {
 
   /** Prints `doing` if the work takes long. */
   async *during<T>(doing: string, work: Promise<T>): Talking<T> {
-    const isSlow =
-      (await within(
-        work.then(() => true),
-        quietMs,
-      )) === null;
-    if (isSlow) yield this.output(`${doing} …`, 'dim');
+    if (await isSlow(work)) yield this.output(`${doing} …`, 'dim');
     return await work;
   }
 }

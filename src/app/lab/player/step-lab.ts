@@ -1,10 +1,10 @@
 import type { StreamItem } from '../../commands/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
-import { within } from '../../../cluster/os/poll.ts';
 import { foldLine } from '../../../lib/fold.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';
 import type { LabAid, TypedLines } from '../aid.ts';
+import { isSlow } from '../exercises/talk.ts';
 import {
   chaptersOf,
   explanationsOf,
@@ -272,16 +272,9 @@ class Steps {
   }
 }
 
-const quietMs = 1000;
-
 /** Prints that a command is running, if it takes long. */
 async function* whileRunning<T>(command: Promise<T>): AsyncGenerator<StreamItem, T> {
-  const isSlow =
-    (await within(
-      command.then(() => true),
-      quietMs,
-    )) === null;
-  if (isSlow) yield said((style) => [style.dim('running …')]);
+  if (await isSlow(command)) yield said((style) => [style.dim('running …')]);
   return await command;
 }
 

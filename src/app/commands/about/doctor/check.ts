@@ -23,7 +23,7 @@ export interface MachineFinding {
    */
   readonly up?: string;
   /** Removes exactly this leftover. Throws if that fails. */
-  remove?(): Promise<void> | void;
+  remove?(): Promise<unknown> | void;
   /** The new texts of the finding after `remove`, if the data are kept. */
   readonly kept?: Pick<MachineFinding, 'what' | 'fix'>;
 }

@@ -57,7 +57,7 @@ function ofCluster(root: string, dir: string): readonly MachineFinding[] {
       return [damaged(root, dir, read.reason)];
     case 'missing':
       return foreignFilesIn(dir).length === 0
-        ? [{ ...halfMade(dir), remove: () => removed(root, name) }]
+        ? [{ ...halfMade(dir), remove: () => removeCluster(root, name) }]
         : [{ level: 'note', what: `${dir} does not belong to replab, which does not touch it.` }];
     case 'record':
       return temporaries(dir).map((path) => half(path, 'A write was not finished'));
@@ -74,15 +74,11 @@ function damaged(root: string, dir: string, reason: string): MachineFinding {
         what: `${what}. The cluster still has data of nodes.`,
         fix: `\`replab down -c ${name}\` removes both.`,
       }
-    : { level: 'left', what: `${what}. The cluster has no data.`, remove: () => removed(root, name) };
+    : { level: 'left', what: `${what}. The cluster has no data.`, remove: () => removeCluster(root, name) };
 }
 
 function halfMade(dir: string): MachineFinding {
   return { level: 'left', what: `${dir} is incomplete: its cluster was never started.` };
-}
-
-async function removed(root: string, name: string): Promise<void> {
-  await removeCluster(root, name);
 }
 
 function half(path: string, why: string): MachineFinding {

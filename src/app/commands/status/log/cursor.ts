@@ -1,5 +1,5 @@
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import type { Hash48 } from '../../../../lib/hash.ts';
+import { formatHash, type Hash48 } from '../../../../lib/hash.ts';
 import { formatPosition, parsePosition, type Position } from '../../../../replication/log/position.ts';
 import type { Option } from '../../command.ts';
 import { UsageError, parsedOption } from '../../params.ts';
@@ -35,7 +35,7 @@ export function formatCursor({
   done,
   chain,
 }: Cursor & { readonly at: Position; readonly chain: Hash48 }): string {
-  const hash = chain.toString(16).padStart(12, '0');
+  const hash = formatHash(chain);
   return `${shard === null ? '' : `${shard}=`}${formatPosition(at)}${done === null ? '' : `:${done}`}-${hash}`;
 }
 
