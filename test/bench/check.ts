@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { CheckReport } from '../../src/verify/checkers/check-report.ts';
 import { checkers } from '../../src/verify/checkers/checkers.ts';
-import { writeHistory } from '../../src/verify/history/write-history.ts';
 import type { Bench } from './cluster.ts';
 import { stringHistory } from './histories.ts';
 import { gnuTime, measureProcess, repeat, seriesOf, type Figure, type ProcessCost } from './measure.ts';
 import { present } from './peers.ts';
+import { writeHistory } from '../verify/history/write-history.ts';
 
 /** `check` as a whole process, on the history of a real load and on one that is hard to search. */
 export async function checkCost(bench: Bench, runs: number): Promise<readonly Figure[]> {

@@ -10,7 +10,6 @@ import { serializable } from '../../src/verify/checkers/isolation/serializable.t
 import { strictSerializable } from '../../src/verify/checkers/isolation/strict-serializable.ts';
 import { byKey, subjectOf } from '../../src/verify/checkers/subject.ts';
 import type { History } from '../../src/verify/history/operation.ts';
-import { writeHistory } from '../../src/verify/history/write-history.ts';
 import type { Bench } from './cluster.ts';
 import {
   appendHistory,
@@ -20,6 +19,7 @@ import {
   transactionHistory,
 } from './histories.ts';
 import { repeat, timed, type Figure } from './measure.ts';
+import { writeHistory } from '../verify/history/write-history.ts';
 
 const budgetMs = 10_000;
 

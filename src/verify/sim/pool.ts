@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { SimOptions } from './options.ts';
-import { addReports, type SimReport } from './report.ts';
+import type { SimReport } from './report.ts';
 import { optionsOf, runSeed, type SimRequest } from './run.ts';
 import type { FromSimWorker, ToSimWorker } from './worker.ts';
 
@@ -35,15 +35,6 @@ export async function* runSeeds(
   } finally {
     await pool?.end();
   }
-}
-
-/** Gives the same report as `runSim`, but uses several threads. */
-export async function runSimOn(jobs: number, request: SimRequest): Promise<SimReport> {
-  let sum: SimReport | null = null;
-  for await (const progress of runSeeds(request, jobs)) {
-    if (progress.type === 'end') sum = sum === null ? progress.report : addReports(sum, progress.report);
-  }
-  return sum!;
 }
 
 /**

@@ -12,7 +12,7 @@ export interface SimFailure {
   readonly tail: readonly string[];
 }
 
-/** The report of one seed. The report of `runSim` is that of its last seed, with the sums of all seeds. */
+/** The report of one seed. The report of several seeds is that of the last one, with the sums of all seeds. */
 export interface SimReport {
   readonly mode: string;
   readonly seed: number;

@@ -8,7 +8,7 @@ import type { SimulatedLogKind } from './memory-data.ts';
 import { createMemoryStore } from './memory-store.ts';
 import { drawOptions, type SimOptions } from './options.ts';
 import { Recorder } from './recorder.ts';
-import { addReports, type SimFailure, type SimReport } from './report.ts';
+import type { SimFailure, SimReport } from './report.ts';
 import type { Trial, TrialRun } from './trial.ts';
 import { trialOf } from './trials.ts';
 import { World, type WorldParts } from './world.ts';
@@ -35,17 +35,6 @@ const restMs = 2000;
 const pollMs = 250;
 /** After the heal, a disk can still have one write and one commit that were told to fail. */
 const armedFailures = 2;
-
-/** Runs seeds in this thread, one after another. Throws `RangeError` if there is no such mode. */
-export function runSim(request: SimRequest): SimReport {
-  let sum: SimReport | null = null;
-  for (let i = 0; i < (request.seeds ?? 1); i += 1) {
-    const report = runSeed(request, request.seed + i);
-    sum = sum === null ? report : addReports(sum, report);
-    if (report.failure !== null) break;
-  }
-  return sum!;
-}
 
 /** The options of a seed. Those that the request names are not drawn. Throws `RangeError` if there is no such mode. */
 export function optionsOf({ mode, nodes, log, options }: SimRequest, seed: number): SimOptions {

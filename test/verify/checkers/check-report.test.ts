@@ -4,8 +4,8 @@ import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { checkText } from '../../../src/app/commands/checks/check-text.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { happenedLine, type ClusterSetup } from '../../../src/verify/history/setup.ts';
-import { writeHistory } from '../../../src/verify/history/write-history.ts';
 import { lanes } from './lanes.ts';
+import { writeHistory } from '../history/write-history.ts';
 
 const stale = lanes`
   1: |- write x=1 @n1 -|

@@ -3,9 +3,9 @@ import { HistoryMistake } from '../../../src/verify/history/mistake.ts';
 import { guessFormat, readHistory, type HistoryFormat } from '../../../src/verify/history/read-history.ts';
 import { stepsOf } from '../../../src/verify/history/steps.ts';
 import { writeElle } from '../../../src/verify/history/write-elle.ts';
-import { writeHistory } from '../../../src/verify/history/write-history.ts';
 import { oneOf, smallHistories } from '../checkers/small-histories.ts';
 import { fc } from '../../support/property.ts';
+import { writeHistory } from './write-history.ts';
 
 const ours = `{"schema":"replab.history/1","initial":0,"nodes":["n1","n2"]}
 {"type":"invoke","process":0,"f":"write","key":"x","value":1,"time":1000000,"node":"n1"}

@@ -1,9 +1,10 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { describeOptions, drawOptions } from '../../../src/verify/sim/options.ts';
-import { runSeeds, runSimOn, type SimProgress } from '../../../src/verify/sim/pool.ts';
-import { runSeed, runSim } from '../../../src/verify/sim/run.ts';
+import { runSeeds, type SimProgress } from '../../../src/verify/sim/pool.ts';
+import { runSeed } from '../../../src/verify/sim/run.ts';
 import { trialOf } from '../../../src/verify/sim/trials.ts';
+import { runSim, runSimOn } from './run-sim.ts';
 
 const mode = 'single-leader';
 const trial = trialOf(mode);

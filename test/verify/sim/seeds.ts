@@ -2,9 +2,8 @@ import { availableParallelism } from 'node:os';
 import { beforeAll, expect, test } from 'vitest';
 import type { ModeName } from '../../../src/replication/modes.ts';
 import { chaosKinds } from '../../../src/verify/sim/chaos-kinds.ts';
-import { runSimOn } from '../../../src/verify/sim/pool.ts';
 import type { SimReport } from '../../../src/verify/sim/report.ts';
-import { runSim } from '../../../src/verify/sim/run.ts';
+import { runSim, runSimOn } from './run-sim.ts';
 
 /** REPLAB_SEEDS is how many, REPLAB_SEED the first; package.json lets `test:long` begin after these. */
 export const seeds = Number(process.env['REPLAB_SEEDS'] ?? 120);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { replicationModes } from '../../../src/replication/modes.ts';
-import { runSim } from '../../../src/verify/sim/run.ts';
+import { runSim } from './run-sim.ts';
 
 /** The seeds of `npm test`. The files of the modes begin with seed 1, and not even `npm run test:long` gets this far. */
 const slice = { seed: 1_000_001, seeds: 10 };

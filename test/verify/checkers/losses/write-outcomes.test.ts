@@ -3,8 +3,8 @@ import { checkHistory } from '../../../../src/verify/checkers/check-report.ts';
 import type { WriteOutcomes } from '../../../../src/verify/history/operation.ts';
 import { readHistory } from '../../../../src/verify/history/read-history.ts';
 import { happenedLine } from '../../../../src/verify/history/setup.ts';
-import { writeHistory } from '../../../../src/verify/history/write-history.ts';
 import { lanes } from '../lanes.ts';
+import { writeHistory } from '../../history/write-history.ts';
 
 const overwritten = lanes`1: |- write x=1 @n1 -| |- write x=2 @n2 -| |- read x → 2 @n2 final -|`;
 const byHand = lanes`1: |- write x=1 @n1 -| |- read x → 1 @n1 -|`;

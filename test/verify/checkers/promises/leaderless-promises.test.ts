@@ -7,8 +7,8 @@ import { checkers } from '../../../../src/verify/checkers/checkers.ts';
 import { endsPromises, promisesOf } from '../../../../src/verify/checkers/promises/promises.ts';
 import type { History } from '../../../../src/verify/history/operation.ts';
 import { happenedLine, type ClusterSetup, type Happening } from '../../../../src/verify/history/setup.ts';
-import { writeHistory } from '../../../../src/verify/history/write-history.ts';
 import { lanes } from '../lanes.ts';
+import { writeHistory } from '../../history/write-history.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 

@@ -3,7 +3,7 @@ import { checkers } from '../../../../src/verify/checkers/checkers.ts';
 import { promisesOf } from '../../../../src/verify/checkers/promises/promises.ts';
 import { happenedLine, type Happening, type ClusterSetup } from '../../../../src/verify/history/setup.ts';
 import { readHistory } from '../../../../src/verify/history/read-history.ts';
-import { writeHistory } from '../../../../src/verify/history/write-history.ts';
+import { writeHistory } from '../../history/write-history.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const setup: ClusterSetup = {

@@ -11,10 +11,10 @@ import { subjectOf } from '../../../../src/verify/checkers/subject.ts';
 import type { History } from '../../../../src/verify/history/operation.ts';
 import { entry } from '../../../../src/verify/checkers/walk.ts';
 import { registerValue, valuesIn, type Value } from '../../../../src/verify/history/value.ts';
-import { writeHistory } from '../../../../src/verify/history/write-history.ts';
 import { lanes } from '../lanes.ts';
 import { playGame, type Game } from '../replica-game.ts';
 import { describeTwins, never } from '../session-suite.ts';
+import { writeHistory } from '../../history/write-history.ts';
 
 /** `put z 1 --as ann`, `put z 2 --as bob`, `del z --as ann`, `get z --as ann`. */
 const byHand = lanes`

@@ -4,11 +4,12 @@ import { LeaderlessReplica } from '../../../../src/replication/leaderless/replic
 import type { Boot, Input } from '../../../../src/replication/protocol.ts';
 import type { RefusedCode } from '../../../../src/replication/requests/request.ts';
 import { runnableModes } from '../../../../src/replication/replicas.ts';
-import { runSeed, runSim } from '../../../../src/verify/sim/run.ts';
+import { runSeed } from '../../../../src/verify/sim/run.ts';
 import { testSeeds } from '../seeds.ts';
 import { leaderlessActions } from '../../../../src/verify/sim/leaderless/operator.ts';
 import type { EventName } from '../../../../src/replication/events/event.ts';
 import { crowd, straying } from './planted/conditions.ts';
+import { runSim } from '../run-sim.ts';
 
 const marks: readonly (EventName | RefusedCode | 'siblings')[] = [
   'suspected',

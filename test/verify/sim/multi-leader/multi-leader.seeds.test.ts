@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { RefusedCode } from '../../../../src/replication/requests/request.ts';
 import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.ts';
-import { runSim } from '../../../../src/verify/sim/run.ts';
 import { hunt } from '../planted/hunt.ts';
 import { plant } from '../planted/plant.ts';
 import { testSeeds } from '../seeds.ts';
 import type { EventName } from '../../../../src/replication/events/event.ts';
 import { smallWindows } from './planted/bugs.ts';
+import { runSim } from '../run-sim.ts';
 
 const marks: readonly (EventName | `refused ${RefusedCode}`)[] = [
   'conflict',

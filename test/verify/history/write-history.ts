@@ -1,5 +1,5 @@
-import { linesInOrder, type HistoryLine } from './in-order.ts';
-import type { Header, Operation } from './operation.ts';
+import { linesInOrder, type HistoryLine } from '../../../src/verify/history/in-order.ts';
+import type { Header, Operation } from '../../../src/verify/history/operation.ts';
 
 /**
  * Writes replab's own format, with one operation map on each line, in the order of events. `readHistory` reads it.
