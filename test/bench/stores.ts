@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { HostStore } from '../../src/replication/store/store.ts';
 import { createMemoryStore } from '../../src/verify/sim/memory-store.ts';
-import { openStore } from '../../src/node/store/shard-store.ts';
 import type { Bench } from './cluster.ts';
 import { repeat, type Figure } from './measure.ts';
+import { openStore } from '../node/store/open-store.ts';
 
 const runMs = 500;
 const keys = 100_000;

@@ -9,7 +9,6 @@ import type { Outcome } from '../../src/replication/requests/request.ts';
 import { calendarStart } from '../../src/verify/sim/machine.ts';
 import { createMemoryStore } from '../../src/verify/sim/memory-store.ts';
 import { World } from '../../src/verify/sim/world.ts';
-import { openStore } from '../../src/node/store/shard-store.ts';
 import { respClient } from '../node/process/resp-client.ts';
 import { initOf } from '../node/process/scripted-node.ts';
 import { faultsOf } from '../cluster/proxy/support.ts';
@@ -17,6 +16,7 @@ import { ask, freshNode, freshSnapshot, launch } from '../cluster/supervisor/liv
 import { specOf } from '../cluster/supervisor/specs.ts';
 import { tempDir, until } from '../support/until.ts';
 import { runnableModes } from '../../src/replication/replicas.ts';
+import { openStore } from '../node/store/open-store.ts';
 
 /** A leader alone in its cluster, and what faults on it make of it. */
 export interface Subject {

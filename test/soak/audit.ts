@@ -4,9 +4,9 @@ import { DatabaseSync } from 'node:sqlite';
 import type { ClusterRecord } from '../../src/cluster/state/cluster-record.ts';
 import { paths } from '../../src/cluster/state/state-dir.ts';
 import { asKeyChange, changesOf } from '../../src/replication/store/rows.ts';
-import { openStore } from '../../src/node/store/shard-store.ts';
 import { contents, digestOf, replay, wholeLog } from '../node/store/kit.ts';
 import type { Acknowledged } from './writers.ts';
+import { openStore } from '../node/store/open-store.ts';
 
 export interface Audit {
   readonly problems: readonly string[];

@@ -18,11 +18,6 @@ export interface SqliteStore extends HostStore {
   audit(): Generator<void, string | null>;
 }
 
-/** Opens a disk with a single shard. */
-export function openStore(options: Omit<DiskOptions, 'shards'>): SqliteStore {
-  return openDisk({ ...options, shards: 1 })[0]!;
-}
-
 /**
  * Opens the disk in `options.dir`, counts a boot, and returns a store for each shard. The stores share node.db, and the
  * last one that closes also closes node.db. So turns of two stores must not overlap. Throws a `StoreError` when the

@@ -17,11 +17,11 @@ import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster } from '../../../src/cluster/supervisor/start/launch.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { listenLocally } from '../../../src/node/process/receiver.ts';
-import { openStore } from '../../../src/node/store/shard-store.ts';
 import { soundOwner } from '../../soak/audit.ts';
 import { tempDir } from '../../support/until.ts';
 import { ask, eventsAfter, freshNode, freshSnapshot, identitiesIn, launch, recordIn } from './live.ts';
 import { specOf } from './specs.ts';
+import { openStore } from '../../node/store/open-store.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 

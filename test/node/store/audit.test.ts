@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { openStore } from '../../../src/node/store/shard-store.ts';
 import { disk, put, turn, write } from './kit.ts';
 import { fastDir } from './sqlite-subject.ts';
+import { openStore } from './open-store.ts';
 
 /** The last answer of an audit. */
 function audited(store: { audit(): Generator<void, string | null> }): string | null {

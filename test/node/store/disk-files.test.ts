@@ -4,11 +4,12 @@ import { describe, expect, test } from 'vitest';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import type { Position } from '../../../src/replication/log/position.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../../src/node/store/disk-files.ts';
-import { openStore, type SqliteStore } from '../../../src/node/store/shard-store.ts';
+import type { SqliteStore } from '../../../src/node/store/shard-store.ts';
 import { bytesOfFrames, readWal } from '../../../src/node/store/wal-file.ts';
 import { tempDir } from '../../support/until.ts';
 import { bundle, start } from './child.ts';
 import { epochOf, disk, put, turn, write, countLive } from './kit.ts';
+import { openStore } from './open-store.ts';
 
 const second = diskOf('n1', 2);
 

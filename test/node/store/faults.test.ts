@@ -1,9 +1,9 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openStore } from '../../../src/node/store/shard-store.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { contents, disk, epoch1, get, observe, put, turn, write } from './kit.ts';
 import { fastDir, sqliteSubject } from './sqlite-subject.ts';
 import { hostOf } from './turn-host.ts';
+import { openStore } from './open-store.ts';
 
 const large = 'v'.repeat(20_000);
 

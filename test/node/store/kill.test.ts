@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { createRng } from '../../../src/lib/rng.ts';
 import type { Epoch, Position } from '../../../src/replication/log/position.ts';
-import { openStore } from '../../../src/node/store/shard-store.ts';
 import { tempDir } from '../../support/until.ts';
 import { bundle, start } from './child.ts';
 import { contents, digestOf, disk, replay, wholeLog } from './kit.ts';
+import { openStore } from './open-store.ts';
 
 interface Said {
   readonly word: 'will' | 'done';

@@ -16,10 +16,10 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { dedupeWindow } from '../../../src/replication/requests/limits.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
-import { openStore } from '../../../src/node/store/shard-store.ts';
 import { StoreError } from '../../../src/node/store/store-error.ts';
 import { disk, epoch1, put, turn, write } from './kit.ts';
 import { fastDir, sqliteSubject } from './sqlite-subject.ts';
+import { openStore } from './open-store.ts';
 
 /** Opens, which must fail, and answers with the code; the sentence names the file or directory. */
 function codeOf(dir: string, of = disk): string {
@@ -130,7 +130,7 @@ describe('what cannot be opened says why', () => {
   test('locked: another process has it open, and as long as it has', () => {
     const { dir, store, restart } = sqliteSubject();
     const program = `
-      import { openStore } from ${JSON.stringify(fileURLToPath(new URL('../../../src/node/store/shard-store.ts', import.meta.url)))};
+      import { openStore } from ${JSON.stringify(fileURLToPath(new URL('./open-store.ts', import.meta.url)))};
       try { openStore(${JSON.stringify({ dir, cluster: 'c1', disk, durability: 'normal' })}).close(); console.log('opened'); }
       catch (error) { console.log(error.code); }`;
     const other = () =>

@@ -3,12 +3,13 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../../src/node/store/disk-files.ts';
-import { openDisk, openStore, type SqliteStore } from '../../../src/node/store/shard-store.ts';
+import { openDisk, type SqliteStore } from '../../../src/node/store/shard-store.ts';
 import { StoreError } from '../../../src/node/store/store-error.ts';
 import { tempDir } from '../../support/until.ts';
 import { epochOf, disk, get, put, turn, write } from './kit.ts';
 import { fastDir } from './sqlite-subject.ts';
 import { hostOf } from './turn-host.ts';
+import { openStore } from './open-store.ts';
 
 function open(dir: string, shards = 2, of = disk): readonly SqliteStore[] {
   const stores = openDisk({ dir, cluster: 'c1', disk: of, shards, durability: 'normal' });

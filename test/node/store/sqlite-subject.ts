@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { HostStore } from '../../../src/replication/store/store.ts';
-import { openDisk, openStore, type SqliteStore } from '../../../src/node/store/shard-store.ts';
+import { openDisk, type SqliteStore } from '../../../src/node/store/shard-store.ts';
 import { epochOf, disk, leaderLog, put, turn, wholeLog, write, type Subject } from './kit.ts';
+import { openStore } from './open-store.ts';
 
 /**
  * A new empty directory for the length of a test, in memory where there is such a thing: what these tests

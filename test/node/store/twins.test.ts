@@ -3,7 +3,6 @@ import type { Entry, IdentifiedWrite, RowChange } from '../../../src/replication
 import { zeroPosition, type Epoch, type Position } from '../../../src/replication/log/position.ts';
 import type { HostStore } from '../../../src/replication/store/store.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/verify/sim/memory-store.ts';
-import { openStore } from '../../../src/node/store/shard-store.ts';
 import {
   append,
   epochOf,
@@ -19,6 +18,7 @@ import {
 import { countingTurns, turns, type StoreAction, type StoreTurn } from './scripts.ts';
 import { fastDir } from './sqlite-subject.ts';
 import { fc } from '../../support/property.ts';
+import { openStore } from './open-store.ts';
 
 test('SQLite and memory answer alike, whatever is done to them', () => {
   const root = fastDir();

@@ -3,13 +3,13 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { hash48 } from '../../../src/lib/hash.ts';
 import { createRng } from '../../../src/lib/rng.ts';
-import { openStore } from '../../../src/node/store/shard-store.ts';
 import { partitionOf } from '../../../src/replication/leaderless/ring.ts';
 import type { HostStore } from '../../../src/replication/store/store.ts';
 import type { Versions } from '../../../src/replication/store/versions.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { allVersions, disk, observe } from './kit.ts';
 import { fastDir } from './sqlite-subject.ts';
+import { openStore } from './open-store.ts';
 
 const partitions = 4;
 const keys = Array.from({ length: 3000 }, (_, i) => `k${i}`).filter((key) => partitionOf(key) < partitions);

@@ -6,12 +6,12 @@ import { auditData } from '../../../../src/node/store/audit.ts';
 import { schemaVersion } from '../../../../src/node/store/database.ts';
 import { findOlderFiles, migrateDisk, migrateFile } from '../../../../src/node/store/migrations/migrate.ts';
 import { migrationSteps } from '../../../../src/node/store/migrations/steps.ts';
-import { openStore } from '../../../../src/node/store/shard-store.ts';
 import { defaultLogFormat } from '../../../../src/replication/log/log-kinds.ts';
 import { unpack } from '../../../releases/stored/archive.ts';
 import { root } from '../../../support/root.ts';
 import { tempDir } from '../../../support/until.ts';
 import { disk } from '../kit.ts';
+import { openStore } from '../open-store.ts';
 
 const stored = await unpack(join(root, 'test/releases/f0f1354'), 'keys', tempDir());
 

@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import { openStore, type SqliteStore } from '../../../../src/node/store/shard-store.ts';
+import type { SqliteStore } from '../../../../src/node/store/shard-store.ts';
 import type { ColumnValue, Entry } from '../../../../src/replication/log/entry.ts';
 import { readLogFormat } from '../../../../src/replication/log/log-kinds.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
@@ -9,6 +9,7 @@ import type { SqlResult } from '../../../../src/replication/sql/tables.ts';
 import type { Executed } from '../../../../src/replication/store/store.ts';
 import { fastDir } from '../sqlite-subject.ts';
 import { append, epoch1, turn } from '../kit.ts';
+import { openStore } from '../open-store.ts';
 
 /** A real store with SQL, and the steps that a replica takes on it. */
 export class SqlNode {
