@@ -100,10 +100,7 @@ export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
   /** Gives a command to one replica, without the checks of the supervisor. */
   command(node: NodeId, command: OperatorCommand): void {
     this.#world.note(this.#words.command(command));
-    this.#world.node(node).operate(
-      this.#world.expectReply(node, () => {}),
-      command,
-    );
+    this.#world.order(node, command);
   }
 
   fault(params: FaultParams): void {

@@ -7,9 +7,8 @@ import { distanceShape } from '../../faults/shape.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { simulatedLogKindOf, type SimulatedLogKind } from './memory-data.ts';
 import type { RunnableMode } from '../../replication/mode.ts';
-import type { Effect, OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
+import type { OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome, RequestId } from '../../replication/requests/request.ts';
-import type { Sender } from './connection.ts';
 import { Network } from './network.ts';
 import type { CommitFailure, MemoryStore } from './memory-store.ts';
 import { calendarStart } from './machine.ts';
@@ -223,6 +222,14 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     return this.#requests;
   }
 
+  /** Gives a command to a node, and ignores the answer. */
+  order(node: NodeId, command: OperatorCommand): void {
+    this.node(node).operate(
+      this.expectReply(node, () => {}),
+      command,
+    );
+  }
+
   /** Called when the client has stopped waiting. An answer is then ignored. */
   forgetReply(node: NodeId, id: RequestId): void {
     this.#open.delete(`${node}#${id}`);
@@ -259,7 +266,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
         accepted: mode.accepted,
         replica: (self, store, rng) =>
           mode.create({ self, members: this.#members, options, ...this.configuration, store, rng }),
-        send: (sender, effect) => this.#send(sender, effect),
+        send: (sender, { to, lane, message }) => this.network.send(sender, to, lane, message),
         reply: (from, request, outcome) => this.#reply(from, request, outcome),
         shutDown: (order) => this.clock.after(order.afterMs, () => this.#shutDown(this.node(order.node))),
         turned: (turn) => this.#each((watcher) => watcher.turned?.(turn)),
@@ -274,10 +281,6 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     if (node.state === 'down') return;
     this.kill(node.id);
     this.#each((watcher) => watcher.shutDown?.(node));
-  }
-
-  #send(sender: Sender, { to, lane, message }: Extract<Effect, { type: 'send' }>): void {
-    this.network.send(sender, to, lane, message);
   }
 
   #reply(node: NodeId, id: RequestId, outcome: Outcome): void {

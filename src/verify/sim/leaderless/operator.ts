@@ -3,7 +3,6 @@ import { MovePlan } from '../../../replication/leaderless/move-plan.ts';
 import { findOptionsMistake } from '../../../replication/leaderless/settings.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { OperatorCommand } from '../../../replication/protocol.ts';
 import { Operator } from '../operator.ts';
 import type { World } from '../world.ts';
 import type { LeaderlessJudge } from './judge.ts';
@@ -50,7 +49,7 @@ export class LeaderlessOperator extends Operator {
   }
 
   repair(node: NodeId): void {
-    this.#order(node, {
+    this.#world.order(node, {
       kind: 'repair',
       id: `r${(this.#repairs += 1)}`,
       from: this.#world.ids,
@@ -113,7 +112,7 @@ export class LeaderlessOperator extends Operator {
       regions: { ...this.#regions },
       living,
     });
-    if (step.do === 'order') this.#order(step.node, step.command);
+    if (step.do === 'order') world.order(step.node, step.command);
     if (step.do === 'announce') {
       world.note(`layout ${JSON.stringify(step.layout)}`);
       layouts.announce({ layout: step.layout });
@@ -130,12 +129,5 @@ export class LeaderlessOperator extends Operator {
     if (rng.chance(0.4)) return;
     if (this.#isForced && this.#wasLeavingDown) this.#judge.noteAbandoned();
     this.#world.remove(node);
-  }
-
-  #order(node: NodeId, command: OperatorCommand): void {
-    this.#world.node(node).operate(
-      this.#world.expectReply(node, () => {}),
-      command,
-    );
   }
 }

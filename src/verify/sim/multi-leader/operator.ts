@@ -6,7 +6,7 @@ import { multiLeaderSettings, type MultiLeaderSettings } from '../../../replicat
 import type { MultiLeaderStatus } from '../../../replication/multi-leader/status.ts';
 import { topologyKinds } from '../../../replication/multi-leader/topology.ts';
 import { diskOf, type NodeId } from '../../../replication/node-id.ts';
-import type { ModeOptions, OperatorCommand } from '../../../replication/protocol.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
 import { nextEpochNumber, successorOf } from '../../../replication/single-leader/operator/promotion.ts';
 import { Operator } from '../operator.ts';
 import type { World } from '../world.ts';
@@ -43,7 +43,7 @@ export class RegionOperator extends Operator {
   override begin(): void {
     for (const { nodes } of this.readRound().regions) {
       if (nodes.length > 1)
-        this.#order(nodes[0]!, { kind: 'promote', epoch: { number: 1, disk: diskOf(nodes[0]!) } });
+        this.#world.order(nodes[0]!, { kind: 'promote', epoch: { number: 1, disk: diskOf(nodes[0]!) } });
     }
   }
 
@@ -64,7 +64,7 @@ export class RegionOperator extends Operator {
   override act(action: string, rng: Rng): boolean {
     const node = this.victim(rng);
     if (action === 'promote') this.promote(node);
-    else if (action === 'hold-writes') this.#order(node, { kind: 'hold-writes', forMs: 300 });
+    else if (action === 'hold-writes') this.#world.order(node, { kind: 'hold-writes', forMs: 300 });
     else if (action === 'offline') this.set({ offline: rng.pick([node, node, 'none']) });
     else {
       const { ids } = this.#world;
@@ -93,7 +93,7 @@ export class RegionOperator extends Operator {
   promote(node: NodeId): void {
     this.hasReplacedLeader = true;
     this.#epochs = nextEpochNumber(this.readRound().answered, this.#epochs);
-    this.#order(node, {
+    this.#world.order(node, {
       kind: 'promote',
       epoch: { number: this.#epochs, disk: this.#world.node(node).disk },
     });
@@ -105,12 +105,5 @@ export class RegionOperator extends Operator {
       const next = successorOf(answered.filter(({ id }) => nodes.includes(id)));
       if (leader === null && next !== null && nodes.length > 1) this.promote(next.id);
     }
-  }
-
-  #order(node: NodeId, command: OperatorCommand): void {
-    this.#world.node(node).operate(
-      this.#world.expectReply(node, () => {}),
-      command,
-    );
   }
 }
