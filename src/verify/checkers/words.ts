@@ -1,3 +1,4 @@
+import { keyText } from '../history/events.ts';
 import type { Operation } from '../history/operation.ts';
 import { onlyKey } from '../history/steps.ts';
 import { isList, printValue, type Value } from '../history/value.ts';
@@ -17,18 +18,8 @@ export function labelOf(operation: Operation): string {
 
 function microLabel(micro: Value, done: boolean): string {
   const [f, key, value] = isList(micro) ? micro : [];
-  const name = f === 'r' ? 'read' : f === 'w' ? 'write' : textName(f ?? null);
-  return stepLabel(
-    name,
-    typeof key === 'string' ? key : printValue(key ?? null),
-    value ?? null,
-    value!,
-    done,
-  );
-}
-
-function textName(f: Value): string {
-  return typeof f === 'string' ? f : printValue(f);
+  const name = f === 'r' ? 'read' : f === 'w' ? 'write' : keyText(f ?? null);
+  return stepLabel(name, keyText(key ?? null), value ?? null, value!, done);
 }
 
 const readNames = ['read', 'get', 'r', 'read-all', 'final-read'];

@@ -1,5 +1,5 @@
 import type { Operation } from '../../history/operation.ts';
-import { formatValue, type Value } from '../../history/value.ts';
+import { formatValue } from '../../history/value.ts';
 import type { Witness } from '../checker.ts';
 import { elementsOf, type TakenStep } from '../subject.ts';
 import { describeOperation, ofKey } from '../words.ts';
@@ -18,7 +18,7 @@ interface Placed {
  * began. Appends that the longest read does not show come after all others. O(n log n), besides reading the elements.
  *
  * Returns the contradiction, or null if the list is linearizable. The elements must be unique: see
- * `hasUniqueAppends`.
+ * `hasUniqueValues`.
  */
 export function listContradiction(taken: readonly TakenStep[]): Witness | null {
   const reads = taken.filter(({ step }) => step.kind === 'read');
@@ -39,7 +39,7 @@ export function listContradiction(taken: readonly TakenStep[]): Witness | null {
       return {
         anomaly: 'incompatible order',
         why: [
-          `${describeOperation(operation)} has ${show(seen[at]!)} as element ${at + 1}, where ${describeOperation(longest!.operation)} has another; a list that only grows has one order`,
+          `${describeOperation(operation)} has ${formatValue(seen[at]!)} as element ${at + 1}, where ${describeOperation(longest!.operation)} has another; a list that only grows has one order`,
         ],
         operations: [operation, longest!.operation],
       };
@@ -59,18 +59,6 @@ function describeRepeated(read: Operation, element: string, append: Operation | 
     why: [`${describeOperation(read)} shows ${element} more than once, and it was appended once`],
     operations: append === undefined ? [read] : [read, append],
   };
-}
-
-/** True if every element was appended once, and there are only reads and appends. */
-export function hasUniqueAppends(taken: readonly TakenStep[]): boolean {
-  const seen = new Set<string>();
-  return taken.every(({ step }) => {
-    if (step.kind !== 'append') return step.kind === 'read';
-    const text = formatValue(step.value);
-    const fresh = !seen.has(text);
-    seen.add(text);
-    return fresh;
-  });
 }
 
 function longestRead(reads: readonly TakenStep[]): TakenStep | null {
@@ -137,8 +125,4 @@ function describeBackwards(later: Placed, earlier: Placed, placed: readonly Plac
     ],
     operations,
   };
-}
-
-function show(element: Value): string {
-  return formatValue(element);
 }

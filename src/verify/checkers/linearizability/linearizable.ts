@@ -1,4 +1,4 @@
-import { hasUniqueAppends, listContradiction } from './appended.ts';
+import { listContradiction } from './appended.ts';
 import { timeIsUp, unknown, violated, type Checker, type Finding, type Witness } from '../checker.ts';
 import { sameTurnTwice } from './locks.ts';
 import { models } from './models.ts';
@@ -10,7 +10,8 @@ import { sumContradiction } from './sums.ts';
 import { byKey, oncePerSubject, type Subject, type TakenStep } from '../subject.ts';
 import { isUnknown, withoutUnseen } from './unseen.ts';
 import { listed, ofKey } from '../words.ts';
-import { hasUniqueWrites, zoneContradiction } from './zones.ts';
+import { formatValue, type Value } from '../../history/value.ts';
+import { zoneContradiction } from './zones.ts';
 
 /**
  * Checks keys one by one: a history is linearizable if and only if each of its objects is (Herlihy and Wing, theorem
@@ -64,12 +65,29 @@ function findContradiction(
 ): Witness | null | undefined {
   if (taken.length === 0) return null;
   const isRegister = kind === 'register' || kind === 'cas-register';
-  if (isRegister && hasUniqueWrites(taken, initial)) return zoneContradiction(taken, initial);
-  if (kind === 'list' && initial === null && hasUniqueAppends(taken)) return listContradiction(taken);
+  if (isRegister && hasUniqueValues(taken, 'write', [initial])) return zoneContradiction(taken, initial);
+  if (kind === 'list' && initial === null && hasUniqueValues(taken, 'append'))
+    return listContradiction(taken);
   if (kind === 'string') return stringContradiction(taken, initial);
   if (kind === 'lock') return sameTurnTwice(taken) ?? undefined;
   if (kind === 'counter') return sumContradiction(taken[0]!.step.key, taken, initial).found ?? undefined;
   return undefined;
+}
+
+/** True if there are only reads and steps of this kind, each with a value of its own that is not among `used`. */
+function hasUniqueValues(
+  taken: readonly TakenStep[],
+  kind: 'write' | 'append',
+  used: readonly Value[] = [],
+): boolean {
+  const seen = new Set(used.map((value) => formatValue(value)));
+  return taken.every(({ step }) => {
+    if (step.kind !== kind) return step.kind === 'read';
+    const text = formatValue(step.value);
+    const fresh = !seen.has(text);
+    seen.add(text);
+    return fresh;
+  });
 }
 
 function describeDeadEnd({ taken, moment }: DeadEnd, { kind, initial, operations }: Subject): Witness {

@@ -32,7 +32,7 @@ interface Zone {
  *
  * An unknown write that no read shows need not have happened. One that a read shows did happen, and has no end.
  * Returns the contradiction, or null if the register is linearizable. The values must be unique: see
- * `hasUniqueWrites`.
+ * `hasUniqueValues`.
  */
 export function zoneContradiction(taken: readonly TakenStep[], initial: Value): Witness | null {
   const { key } = taken[0]!.step;
@@ -65,18 +65,6 @@ export function findOverlap(clusters: readonly ValueOperations[]): Witness | nul
     if (around !== null && zone.firstEnd < around.lastStart) return describeOverlap(around, zone);
   }
   return null;
-}
-
-/** True if every value was written once, none is the initial one, and there are only reads and writes. */
-export function hasUniqueWrites(taken: readonly TakenStep[], initial: Value): boolean {
-  const seen = new Set([formatValue(initial)]);
-  return taken.every(({ step }) => {
-    if (step.kind !== 'write') return step.kind === 'read';
-    const text = formatValue(step.value);
-    const fresh = !seen.has(text);
-    seen.add(text);
-    return fresh;
-  });
 }
 
 interface Written {
