@@ -51,11 +51,11 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
       .map((one) => judgeDeviation(one, facts)),
   ].filter((one) => one !== null);
   if (!facts.hasSucceeded) return judged;
-  const known = new Set(judged.flatMap(({ places: locations = [] }) => locations));
+  const known = new Set(judged.flatMap(({ places = [] }) => places));
   const wouldPass = judged.every(({ verdict }) => verdict === 'equal');
   // The phases add only what the single statements have not shown.
   const further = judgePhases(site, facts).filter(
-    ({ places: locations }) => locations?.some((location) => !known.has(location)) ?? wouldPass,
+    ({ places }) => places?.some((location) => !known.has(location)) ?? wouldPass,
   );
   return [...judged, ...further];
 }
@@ -84,14 +84,9 @@ function judgePhase(
   if (maySwapKeys(site, eraser) || [site, written].some((one) => isEraserConcurrent(one, eraser)))
     return null;
   const doubt = { verdict: 'erased', needsStrict: true } as const;
-  const {
-    verdict = 'unknown',
-    differences = [],
-    places: locations,
-  } = compareWithoutRandom(written, pair, facts) ?? {};
+  const { verdict = 'unknown', differences = [], places } = compareWithoutRandom(written, pair, facts) ?? {};
   if (verdict === 'equal') return null;
-  if (verdict !== 'unknown')
-    return { ...doubt, details: [describeSnapshot(eraser), ...differences], places: locations };
+  if (verdict !== 'unknown') return { ...doubt, details: [describeSnapshot(eraser), ...differences], places };
   return differs
     ? { ...doubt, details: ['the run made other writes than the clean runs', describeHiding(eraser)] }
     : null;
@@ -202,15 +197,15 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
     ];
     return { verdict: 'erased', details: [...details, ...(compared?.differences ?? [])], needsStrict };
   }
-  const { verdict, differences, places: locations, isBlind } = compared;
+  const { verdict, differences, places, isBlind } = compared;
   if (verdict === 'equal') return isBlind ? null : { verdict, details: [] };
   const details = [describeSnapshot(counted.eraser), ...differences];
   if (ownWork === 'no' && ((verdict === 'twice' && repeats) || (verdict === 'absent' && lacks)))
-    return { verdict, details, places: locations };
+    return { verdict, details, places };
   return {
     verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial',
     details,
-    places: locations,
+    places,
     needsStrict,
   };
 }
