@@ -4,7 +4,7 @@ import type { Core } from './core.ts';
 import type { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 
-interface Held {
+export interface WaitingRequest {
   readonly id: RequestId;
   readonly request: Request;
   readonly untilMs: number;
@@ -19,7 +19,7 @@ export class HeldRequests {
   /** The epoch that this node led when it began to hold requests back; null if it holds none back. */
   epoch: Epoch | null = null;
   #untilMs = 0;
-  #held: Held[] = [];
+  #held: WaitingRequest[] = [];
 
   constructor(core: Core) {
     this.#core = core;
@@ -55,13 +55,13 @@ export class HeldRequests {
   }
 
   /** The host limits how many requests its clients have open, and with it how many wait here. */
-  add(held: Held, isFirst: boolean): void {
+  add(held: WaitingRequest, isFirst: boolean): void {
     if (isFirst) this.#held.unshift(held);
     else this.#held.push(held);
   }
 
   /** Ends the wait, and returns the requests that waited, in order. */
-  end(): readonly Held[] {
+  end(): readonly WaitingRequest[] {
     const held = this.#held;
     this.epoch = null;
     this.#held = [];

@@ -1,13 +1,8 @@
 import { formatPosition, type Position } from '../../log/position.ts';
-import type { Request, RequestId } from '../../requests/request.ts';
+import type { RequestId } from '../../requests/request.ts';
 import { checkToken, type TokenCheck } from '../../log/token.ts';
 import type { Core } from './core.ts';
-
-interface Waiting {
-  readonly id: RequestId;
-  readonly request: Request;
-  readonly untilMs: number;
-}
+import type { WaitingRequest } from './held-requests.ts';
 
 /**
  * Reads that wait until the log contains what their client has seen. They go on waiting when the role changes, because
@@ -15,7 +10,7 @@ interface Waiting {
  */
 export class TokenWaits {
   readonly #core: Core;
-  #waiting: Waiting[] = [];
+  #waiting: WaitingRequest[] = [];
   #dueMs: number | null = null;
 
   constructor(core: Core) {
@@ -27,7 +22,7 @@ export class TokenWaits {
     return checkToken({ epochs: log.epochs(), last: log.last(), applied: state.applied() }, tokens);
   }
 
-  add(waiting: Waiting): void {
+  add(waiting: WaitingRequest): void {
     this.#waiting.push(waiting);
     if (this.#dueMs !== null && this.#dueMs <= waiting.untilMs) return;
     this.#dueMs = waiting.untilMs;
@@ -35,7 +30,7 @@ export class TokenWaits {
   }
 
   /** Removes and returns all waiting reads, to be checked again. Those that still have to wait are added again. */
-  takeAll(): readonly Waiting[] {
+  takeAll(): readonly WaitingRequest[] {
     const all = this.#waiting;
     if (all.length === 0) return all;
     this.#waiting = [];

@@ -1,14 +1,9 @@
-import { isWrite, namedKeys, type Request, type RequestId } from '../../requests/request.ts';
-
-interface Locked {
-  readonly id: RequestId;
-  readonly request: Request;
-  readonly untilMs: number;
-}
+import { isWrite, namedKeys, type Request } from '../../requests/request.ts';
+import type { WaitingRequest } from './held-requests.ts';
 
 /** The requests that wait for an open transaction, or for a copy under `--snapshot locking`. The host limits them. */
 export class WriteLock {
-  readonly #waiting: Locked[] = [];
+  readonly #waiting: WaitingRequest[] = [];
   readonly #keys = new Set<string>();
 
   get isEmpty(): boolean {
@@ -22,13 +17,13 @@ export class WriteLock {
     return namedKeys(op)?.some((key) => this.#keys.has(key)) ?? !this.isEmpty;
   }
 
-  add(locked: Locked, isFirst: boolean): void {
+  add(locked: WaitingRequest, isFirst: boolean): void {
     if (isFirst) this.#waiting.unshift(locked);
     else this.#waiting.push(locked);
     for (const key of namedKeys(locked.request.op) ?? []) this.#keys.add(key);
   }
 
-  takeAll(): readonly Locked[] {
+  takeAll(): readonly WaitingRequest[] {
     this.#keys.clear();
     return this.#waiting.splice(0);
   }
