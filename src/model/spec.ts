@@ -48,7 +48,7 @@ export const maxNodes = 64;
 export const builtInEngine = 'replab';
 
 /** The engine that runs without `--engine`. Printed commands and messages leave it out. */
-export const defaultEngine = builtInEngine;
+export const defaultEngine = 'replab';
 
 /** The engine of nodes that run the user's program. `--program` chooses it. */
 export const programEngineName = 'program';

@@ -131,14 +131,10 @@ export function checkHistory(
   const promisedBy = request.claims === null ? promisesOf(history) : null;
   const lacksStart =
     history.header.hadData === true && request.initial === undefined && mayUseOlderData(history.operations);
+  const { writeOutcomes } = request;
   const claims = asked.map(({ checker, subject, keys }) => {
     progress(`checking ${checker.name}`);
-    const promise = excuseLaterLoss(
-      checker,
-      promisedBy?.(checker.name) ?? null,
-      history,
-      request.writeOutcomes,
-    );
+    const promise = excuseLaterLoss(checker, promisedBy?.(checker.name) ?? null, history, writeOutcomes);
     // The counter of the user's own program may be behind until the end, as in Maelstrom.
     const isEventual =
       history.header.setup?.mode === 'custom' && subject.kind === 'counter' && request.claims === null;

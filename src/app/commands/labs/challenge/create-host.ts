@@ -17,8 +17,11 @@ export function createChallengeHost(outer: Context, program: string, seed: numbe
       withOwnCluster(context, {
         prefix: 'challenge',
         options: { program, nodes: String(count) },
-        // The load records its end also after an interruption, so the connection must stay open.
-        use: ({ signal: _, ...uninterrupted }) => withCluster(uninterrupted, use),
+        use(own) {
+          // The load records its end also after an interruption, so the connection must stay open.
+          const { signal: _, ...uninterrupted } = own;
+          return withCluster(uninterrupted, use);
+        },
       }),
     async writePage(dir, file, verdict) {
       const { openRun } = await import('../../status/find-run.ts');
