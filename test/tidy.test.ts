@@ -33,7 +33,7 @@ describe('folders', () => {
   });
 
   test('src/README.md lists them in the same order, and marks the pure ones', () => {
-    const rows = read('src/README.md').matchAll(/^\| \[`([\w/]+)\/`\]\(\1\/README\.md\) \| (✓?)/gm);
+    const rows = read('src/README.md').matchAll(/^\| \[`([\w/-]+)\/`\]\(\1\/README\.md\) \| (✓?)/gm);
     const listed = [...rows].map(([, name, mark]) => ({ name, pure: mark === '✓' }));
     expect(listed).toEqual(
       Object.entries(folders).map(([name, { pure }]) => ({ name, pure: pure === true })),

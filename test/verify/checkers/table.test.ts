@@ -1,5 +1,3 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { globSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { checkers } from '../../../src/verify/checkers/checkers.ts';
@@ -11,13 +9,13 @@ import { never } from './session-suite.ts';
 
 const camel = (name: string): string =>
   name.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
-const tests = readdirSync(join(root, 'test/verify/checkers'))
-  .filter((name) => name.endsWith('.test.ts') && name !== 'table.test.ts')
-  .map((name) => read(`test/verify/checkers/${name}`));
+const tests = globSync('test/verify/checkers/**/*.test.ts', { cwd: root })
+  .filter((path) => !path.endsWith('/table.test.ts'))
+  .map((path) => read(path));
 
 describe.for(checkers.map((checker) => [checker.name, checker] as const))('%s', ([name, checker]) => {
   test('a file of its own, twins of both kinds, and a line in the README', () => {
-    const [path] = globSync(`src/verify/checkers/*/${name}.ts`);
+    const [path] = globSync(`src/verify/checkers/*/${name}.ts`, { cwd: root });
     expect(read(path!)).toContain(`export const ${camel(name)}: Checker`);
     expect(tests.filter((text) => text.includes(`import { ${camel(name)} }`)).length).toBeGreaterThan(0);
     expect(read('src/verify/checkers/README.md')).toContain(`| \`${name}\` |`);
