@@ -7,6 +7,7 @@ import { runSim, runSimOn } from './run-sim.ts';
 
 /** REPLAB_SEEDS is how many, REPLAB_SEED the first; package.json lets `test:long` begin after these. */
 export const seeds = Number(process.env['REPLAB_SEEDS'] ?? 120);
+export const isLongRun = seeds > 200;
 const first = Number(process.env['REPLAB_SEED'] ?? 1);
 /** No seed takes longer than a few seconds, whatever else the machine does. */
 const perSeedMs = 5000;

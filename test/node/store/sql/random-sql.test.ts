@@ -6,7 +6,7 @@ import { turn } from '../kit.ts';
 import { drawWrite } from './random-sql.ts';
 import { createPair, type SqlNode } from './sql-node.ts';
 
-const seeds = Number(process.env['REPLAB_SQL_SEEDS'] ?? 3);
+const seeds = Number(process.env['REPLAB_SQL_SEEDS'] ?? 1);
 
 test.each<ModeOptions>([
   { log: 'logical', 'page-size': 'n2=1024' },

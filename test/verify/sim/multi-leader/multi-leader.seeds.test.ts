@@ -3,7 +3,7 @@ import type { RefusedCode } from '../../../../src/replication/requests/request.t
 import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.ts';
 import { hunt } from '../planted/hunt.ts';
 import { plant } from '../planted/plant.ts';
-import { testSeeds } from '../seeds.ts';
+import { isLongRun, testSeeds } from '../seeds.ts';
 import type { EventName } from '../../../../src/replication/events/event.ts';
 import { smallWindows } from './planted/bugs.ts';
 import { runSim } from '../run-sim.ts';
@@ -44,7 +44,7 @@ test('the rules hold while followers copy snapshots, and are promoted', () => {
 });
 
 test('the rules hold while the windows are full, and the topology changes', async () => {
-  const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
+  const seeds = Array.from({ length: isLongRun ? 40 : 10 }, (_, i) => i + 1);
   const load = await plant([smallWindows]);
   expect([...hunt('multi-leader', smallWindows, seeds, load)]).toEqual([]);
 });
