@@ -21,9 +21,9 @@ export const areas: Readonly<Record<string, Area>> = {
   },
   programs: {
     files: [
-      '{app/library,app/programs,verify/traces,wire}/**/*',
+      '{app/library,app/programs,statements,verify/datasets,verify/traces,wire}/**/*',
       '**/{*trap*,*dumps}',
-      'cluster/client/dumps/**/*',
+      'cluster/init/**/*',
       'e2e/{as-app,baseline,drill,example-apps,failed-reader,init,run*,serve,sweep*}',
       'e2e/engines/**/stale-reads',
       'releases/accepted-results',

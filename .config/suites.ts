@@ -40,7 +40,7 @@ const slowUnits: readonly string[] = [
   'test/releases/interface.test.ts',
   'test/releases/stored.test.ts',
   'test/cluster/supervisor/lifecycle.test.ts',
-  'test/cluster/supervisor/reset.test.ts',
+  'test/cluster/supervisor/reset/reset.test.ts',
   'test/engines/sql-splitters.test.ts',
   'test/faults/conformance.test.ts',
   'test/house/bin.test.ts',

@@ -64,7 +64,7 @@ export function readVitestReport(
   ];
   // An error outside of all tests, such as a process that is left, shows only in the exit code.
   if (failures.length === 0 && run.hasFailed) failures.push('vitest failed outside of the tests: see above.');
-  if (failures.length === 0 && tests.length === 0) failures.push('No test has run.');
+  if (failures.length === 0 && passed === 0) failures.push('No test has run.');
   const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed');
   const times = tests.map(({ file, fullName, duration }) => ({ file, fullName, ms: duration ?? 0 }));
   return {

@@ -70,11 +70,10 @@ async function chooseAreas(names: readonly string[]): Promise<Suite> {
   const unknown = names.find((name) => !areaNames.includes(name));
   if (unknown !== undefined) refuse(`There is no area "${unknown}".\n${usage}`);
   if (names.length === 0) refuse(usage);
-  const missing: string[] = [];
   for (const name of engineAreas.filter((engine) => names.includes(engine))) {
     const { isEngineInstalled } = await import('../test/e2e/engines/installed.ts');
     if (!(await isEngineInstalled(name)))
-      missing.push(`${name} is not installed, so no test ran on its server. See \`replab engines\`.`);
+      refuse(`The area ${name} needs its server. \`bin/replab engines ${name}\` says how to install it.`);
   }
   const parts = names.flatMap((name) =>
     selectArea(name, allFiles).map((selection) => ({
@@ -83,7 +82,7 @@ async function chooseAreas(names: readonly string[]): Promise<Suite> {
       maxWorkers: areas[name]!.maxWorkers,
     })),
   );
-  return { checks: names.includes('core') ? checks : [], parts, leftOut: missing.join('\n') || null };
+  return { checks: names.includes('core') ? checks : [], parts, leftOut: null };
 }
 
 function refuse(message: string): never {
