@@ -78,6 +78,18 @@ interface Reference {
   readonly leads: boolean;
 }
 
+/** The reference of a mode in which no single node has the right contents. */
+export function describeJoinedReference(keys: number): Reference {
+  return {
+    name: 'all nodes',
+    about: 'what all nodes have together',
+    node: null,
+    at: null,
+    keys,
+    leads: false,
+  };
+}
+
 /** `behind`: the difference goes away when the node catches up. `diverged`: it does not. */
 export interface KeyDiff {
   readonly key: string;

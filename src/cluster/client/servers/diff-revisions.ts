@@ -9,6 +9,7 @@ import {
   type Revision,
 } from '../../../replication/causality/revisions.ts';
 import {
+  describeJoinedReference,
   maxEqualKeys,
   sampleKeys,
   type ClusterDiff,
@@ -48,14 +49,7 @@ export function compareOwnCopies(members: readonly NodeId[], { keys, unread }: O
       size: countKeys(({ copies }) => copies.get(node)),
     };
   });
-  const reference = {
-    name: 'all nodes',
-    about: 'what all nodes have together',
-    node: null,
-    at: null,
-    keys: countKeys(({ joined }) => joined),
-    leads: false,
-  };
+  const reference = describeJoinedReference(countKeys(({ joined }) => joined));
   const listed = differing.length > 0 || ofUsers.length > maxEqualKeys ? differing : ofUsers;
   return {
     reference: unread.size < members.length ? reference : null,

@@ -11,6 +11,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
 import { covers, positionOfDot } from '../../../replication/causality/version-vector.ts';
 import {
+  describeJoinedReference,
   maxEqualKeys,
   sampleKeys,
   type ClusterDiff,
@@ -56,14 +57,7 @@ export function compareVersions(
     const size = sizeOf([...contents.keys.values()]);
     return { node, state: keys.length === 0 ? 'equal' : 'behind', forked: false, keys, at: null, size };
   });
-  const reference = {
-    name: 'all nodes',
-    about: 'what all nodes have together',
-    node: null,
-    at: null,
-    keys: sizeOf(Array.from(known.values(), ({ all }) => all)),
-    leads: false,
-  };
+  const reference = describeJoinedReference(sizeOf(Array.from(known.values(), ({ all }) => all)));
   const isAnswered = nodes.some(({ state }) => state !== 'unknown');
   const sample = sampleKeys(known, ({ all }) => showValues(valuesOf(all)));
   return {
