@@ -72,28 +72,17 @@ export async function runAnnounced(
   return { document, event };
 }
 
-function figuresOf({
-  ops,
-  ok,
-  refused,
-  unknown,
-  tookMs,
-  okPerS,
-  reads,
-  writes,
-  staleReads,
-  limit,
-}: LoadReport): Facts {
+function figuresOf(report: LoadReport): Facts {
   return {
-    ops,
-    ok,
-    refused,
-    unknown,
-    tookMs,
-    okPerS,
-    readP50Ms: reads.latencyMs.p50,
-    writeP50Ms: writes.latencyMs.p50,
-    staleReads,
-    ...(limit !== null && { limit }),
+    ops: report.ops,
+    ok: report.ok,
+    refused: report.refused,
+    unknown: report.unknown,
+    tookMs: report.tookMs,
+    okPerS: report.okPerS,
+    readP50Ms: report.reads.latencyMs.p50,
+    writeP50Ms: report.writes.latencyMs.p50,
+    staleReads: report.staleReads,
+    ...(report.limit !== null && { limit: report.limit }),
   };
 }

@@ -63,14 +63,13 @@ export async function attach(
     isDone: (seen) => seen.client !== null,
   });
   if (client === null) throw unresponsiveError(name, record, deadlineMs);
-  const { spec, life: incarnation, unnamedLife: unnamedIncarnation, attached } = record;
   return {
     client,
     dir,
-    spec,
-    incarnation,
-    unnamedIncarnation,
-    attached,
+    spec: record.spec,
+    incarnation: record.life,
+    unnamedIncarnation: record.unnamedLife,
+    attached: record.attached,
     isOutdated: isRunByFirstRelease(record),
   };
 }

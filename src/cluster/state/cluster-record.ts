@@ -148,12 +148,8 @@ function hashToken(token: string): string {
 }
 
 /** Each later release writes `recording` when it starts a cluster. */
-export function isRunByFirstRelease({
-  unnamedLife: unnamedIncarnation,
-  recording,
-  phase,
-}: ClusterRecord): boolean {
-  return unnamedIncarnation !== undefined && recording === undefined && phase === 'ready';
+export function isRunByFirstRelease(record: ClusterRecord): boolean {
+  return record.unnamedLife !== undefined && record.recording === undefined && record.phase === 'ready';
 }
 
 export function readRecord(dir: string): ReadRecord {

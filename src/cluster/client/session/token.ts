@@ -188,22 +188,16 @@ export function parseToken(text: string, source: string): SessionToken {
   } catch {
     throw badToken(source, 'It is no JSON');
   }
-  const {
-    schema,
-    cluster,
-    mode,
-    life: incarnation,
-    shards,
-    contexts,
-  } = (value ?? {}) as Partial<Record<keyof SessionToken, unknown>>;
+  const fields = (value ?? {}) as Partial<Record<keyof SessionToken, unknown>>;
+  const { schema, cluster, mode, shards, contexts } = fields;
   if (isNewerFormat(schema, 'replab.token/1'))
     throw badToken(source, `A newer replab has made it: its schema is ${schema}`);
   if (schema !== 'replab.token/1') throw badToken(source, 'Its schema is not replab.token/1');
   if (!v.is(tokenOutline, value)) throw badToken(source, 'It names no cluster, no mode or no shards');
-  if (!v.is(v.optional(v.string()), incarnation))
+  if (!v.is(v.optional(v.string()), fields.life))
     throw badToken(source, 'It does not say of which data its positions are');
   const more = contexts === undefined ? {} : { contexts };
-  const token = { schema, cluster, mode, life: incarnation, shards, ...more } as SessionToken;
+  const token = { schema, cluster, mode, life: fields.life, shards, ...more } as SessionToken;
   seenIn(token, source);
   contextsIn(token, source);
   return token;

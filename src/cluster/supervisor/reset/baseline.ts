@@ -34,13 +34,12 @@ export async function saveBaseline(
   const saved = control?.exportTo === undefined ? nodes : [first];
   const fingerprints = await readFingerprints(cluster);
   markManualHistory(dir);
-  const { life: incarnation, spec } = record.now;
   record.change({
     baseline: {
       nodes: saved.map(({ id }) => id),
-      regions: spec.regions?.of ?? {},
+      regions: record.now.spec.regions?.of ?? {},
       fingerprints,
-      life: incarnation,
+      life: record.now.life,
     },
   });
   return { changed: true, event: events.append(null, 'baseline-saved', {}) };

@@ -160,21 +160,8 @@ type Listening = FromSupervisor & { readonly type: 'listening' };
  * Tells the supervisor what to start. Resolves when the supervisor listens. Otherwise rejects with the error that it
  * sends, or with the end of its log.
  */
-function greet(
-  child: ChildProcess,
-  dir: string,
-  {
-    name,
-    spec,
-    installation,
-    attached,
-    address,
-    settings,
-    isRecorded,
-    onProgress,
-    bound = false,
-  }: LaunchOptions,
-): Promise<Listening> {
+function greet(child: ChildProcess, dir: string, options: LaunchOptions): Promise<Listening> {
+  const { name, onProgress } = options;
   return new Promise((resolve, reject) => {
     const failed = (): void => {
       const detail = lastWords(paths.supervisorLog(dir));
@@ -190,13 +177,13 @@ function greet(
     });
     const start: ToSupervisor = {
       type: 'start',
-      spec,
-      installation,
-      attached,
-      address,
-      settings,
-      isRecorded,
-      bound,
+      spec: options.spec,
+      installation: options.installation,
+      attached: options.attached,
+      address: options.address,
+      settings: options.settings,
+      isRecorded: options.isRecorded,
+      bound: options.bound ?? false,
     };
     child.send(start, () => {});
   });
