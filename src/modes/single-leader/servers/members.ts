@@ -61,12 +61,8 @@ export function createServerMembers(
       const handedOver: Led[] = [];
       if (leader.id === node) {
         removal.item({ progress: `${node} hands over` });
-        const {
-          shard,
-          epoch,
-          node: heir,
-        } = await promote({ node: null, force: false, way: 'switchover' }, removal);
-        handedOver.push({ shard, node: heir, epoch });
+        const heir = await promote({ node: null, force: false, way: 'switchover' }, removal);
+        handedOver.push({ shard: heir.shard, node: heir.node, epoch: heir.epoch });
       }
       removal.refuseIfEnded();
       await finishStep((await pollLeader()).leader.control.dismiss?.(node) ?? Promise.resolve());

@@ -154,10 +154,9 @@ class LeaderKeeper {
   }
 
   #remember(snapshot: RoundSnapshot): void {
-    const { life: incarnation } = this.#world.record.now;
     const leader = snapshot.leader!;
     this.#seen = {
-      incarnation,
+      incarnation: this.#world.record.now.life,
       id: leader.id,
       epoch: epochOfServer(snapshot, leader),
       atMs: performance.now(),
