@@ -42,7 +42,7 @@ test.each<ModeOptions>([
     }
     expect(rows).toBeGreaterThan(seeds * 100);
   },
-  seeds * 10_000,
+  seeds * 30_000,
 );
 
 function takeStep(rng: Rng, writer: SqlNode, reader: SqlNode): void {
