@@ -1,6 +1,6 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, electionTimeout, wordOption } from '../options/shared-options.ts';
+import { durationFrom, electionTimeout, liveDuration, wordOption } from '../options/shared-options.ts';
 import { levelForm, levelOf, levelsText } from '../requests/levels.ts';
 import { versionRules } from './version-rules.ts';
 
@@ -103,13 +103,10 @@ export const leaderlessOptions: readonly OptionSpec[] = [
     ['on', 'off'],
     'whether a busy node batches messages, so that a fault hits all or none',
   ),
-  {
-    name: 'write-timeout',
-    placeholder: 'DURATION',
-    summary: 'how long a write waits for replicas; after that, its outcome is unknown',
-    fallback: '5s',
-    live: true,
-    check: durationFrom(1),
-  },
+  liveDuration(
+    'write-timeout',
+    '5s',
+    'how long a write waits for replicas; after that, its outcome is unknown',
+  ),
   { ...electionTimeout, live: true },
 ];

@@ -1,5 +1,11 @@
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, electionTimeout, fixedWordOption, wordOption } from '../options/shared-options.ts';
+import {
+  durationFrom,
+  electionTimeout,
+  fixedWordOption,
+  liveDuration,
+  wordOption,
+} from '../options/shared-options.ts';
 import { snapshotOptions } from '../single-leader/snapshot-options.ts';
 import { conflictPolicies } from './data/policies.ts';
 import { parseHomes } from './homes.ts';
@@ -10,10 +16,6 @@ export const handlerPrefix = 'custom=';
 const policyForms = Object.keys(conflictPolicies).map((name) =>
   name === 'custom' ? `${handlerPrefix}FILE` : name,
 );
-
-function liveDuration(name: string, fallback: string, summary: string): OptionSpec {
-  return { name, placeholder: 'DURATION', summary, fallback, live: true, check: durationFrom(1) };
-}
 
 export const multiLeaderOptions: readonly OptionSpec[] = [
   {

@@ -45,6 +45,10 @@ export function readSqlTimeLimit(options: ModeOptions): number {
   return parseDuration(options[sqlTimeLimit.name] ?? sqlTimeLimit.fallback)!;
 }
 
+export function liveDuration(name: string, fallback: string, summary: string): OptionSpec {
+  return { name, placeholder: 'DURATION', summary, fallback, live: true, check: durationFrom(1) };
+}
+
 /** A live option that takes one of some words. The first word is the default. */
 export function wordOption(name: string, words: readonly string[], summary: string): OptionSpec {
   return {

@@ -3,7 +3,7 @@ import { exactSize, parseSize } from '../../lib/size.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { NodeId } from '../node-id.ts';
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, oneWordOf } from '../options/shared-options.ts';
+import { liveDuration, oneWordOf, wordOption } from '../options/shared-options.ts';
 import type { ModeOptions } from '../protocol.ts';
 import { failoverOptions, type FailoverSettings } from './failover-options.ts';
 import { findLogContradiction, logOptions } from './log-options.ts';
@@ -79,31 +79,17 @@ export const singleLeaderOptions: readonly OptionSpec[] = [
     live: true,
     check: oneWordOf('received', 'durable', 'applied'),
   },
-  {
-    name: 'on-sync-lost',
-    placeholder: 'block|degrade|handover',
-    summary:
-      'if synchronous followers do not respond: wait, continue without them, or use another (with --sync NODE)',
-    fallback: 'block',
-    live: true,
-    check: oneWordOf('block', 'degrade', 'handover'),
-  },
-  {
-    name: 'write-timeout',
-    placeholder: 'DURATION',
-    summary: 'how long a write waits for synchronous followers; after that, its outcome is unknown',
-    fallback: '5s',
-    live: true,
-    check: durationFrom(1),
-  },
-  {
-    name: 'sync-timeout',
-    placeholder: 'DURATION',
-    summary: 'how long until an unresponsive synchronous follower counts as lost',
-    fallback: '2s',
-    live: true,
-    check: durationFrom(1),
-  },
+  wordOption(
+    'on-sync-lost',
+    ['block', 'degrade', 'handover'],
+    'if synchronous followers do not respond: wait, continue without them, or use another (with --sync NODE)',
+  ),
+  liveDuration(
+    'write-timeout',
+    '5s',
+    'how long a write waits for synchronous followers; after that, its outcome is unknown',
+  ),
+  liveDuration('sync-timeout', '2s', 'how long until an unresponsive synchronous follower counts as lost'),
   ...failoverOptions,
   ...snapshotOptions,
   ...logOptions,

@@ -1,6 +1,6 @@
 import { parseSize } from '../../lib/size.ts';
 import type { OptionSpec } from '../mode.ts';
-import { oneWordOf } from '../options/shared-options.ts';
+import { wordOption } from '../options/shared-options.ts';
 
 export interface SnapshotSettings {
   readonly snapshot: 'online' | 'locking';
@@ -8,14 +8,11 @@ export interface SnapshotSettings {
 }
 
 export const snapshotOptions: readonly OptionSpec[] = [
-  {
-    name: 'snapshot',
-    placeholder: 'online|locking',
-    summary: 'whether writes continue or block while a follower copies a snapshot',
-    fallback: 'online',
-    live: true,
-    check: oneWordOf('online', 'locking'),
-  },
+  wordOption(
+    'snapshot',
+    ['online', 'locking'],
+    'whether writes continue or block while a follower copies a snapshot',
+  ),
   {
     name: 'log-keep',
     placeholder: 'SIZE',
