@@ -4,6 +4,7 @@ import type { SeenEvent } from '../events/event.ts';
 import type { NodeId } from '../node-id.ts';
 import {
   differAt,
+  divergedFinding,
   noDifference,
   type ClusterReport,
   type Observer,
@@ -164,11 +165,7 @@ function compareValues(
 }
 
 function listDivergence({ contents, difference }: Compared): readonly ReportedFinding[] {
-  if (contents !== 'diverged') return [];
-  const text = `diverged: ${difference}`;
-  return [
-    { level: 'bad', node: null, text, topic: 'diverged', brief: 'diverged', next: encodeAdvice('diff') },
-  ];
+  return contents === 'diverged' ? [divergedFinding(difference!)] : [];
 }
 
 /** Without epochs, several leaders may be the design. */

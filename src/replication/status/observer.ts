@@ -5,7 +5,7 @@ import type { SeenEvent } from '../events/event.ts';
 import type { Configuration } from '../layout.ts';
 import type { ModePage } from './mode-page.ts';
 import type { ModePicture } from './mode-picture.ts';
-import type { EncodedAdvice } from '../../lib/advice.ts';
+import { encodeAdvice, type EncodedAdvice } from '../../lib/advice.ts';
 
 /**
  * Judges the health of a cluster for the supervisor, once for each round of probes. Each mode has its own observer. The
@@ -118,6 +118,11 @@ export const noDifference: NodeDifference = { difference: '' };
 
 export function differAt(node: NodeId, clause: string): NodeDifference {
   return { difference: `${node} ${clause}`, differenceAt: node };
+}
+
+export function divergedFinding(difference: string): ReportedFinding {
+  const text = `diverged: ${difference}`;
+  return { level: 'bad', node: null, text, topic: 'diverged', brief: 'diverged', next: encodeAdvice('diff') };
 }
 
 /** Whether the contents of replicas are equal. `behind`: not yet. Waiting does not end `forked` and `diverged`. */

@@ -1,9 +1,9 @@
-import { encodeAdvice } from '../../../lib/advice.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import {
   differAt,
+  divergedFinding,
   type ClusterReport,
   type NodeDifference,
   type ObservedCluster,
@@ -109,11 +109,7 @@ function reportServer(status: QuorumStatus, differsFrom: readonly NodeId[] | nul
 }
 
 function listDamage(damage: NodeDifference | undefined): readonly ReportedFinding[] {
-  if (damage === undefined) return [];
-  const text = `diverged: ${damage.difference}`;
-  return [
-    { level: 'bad', node: null, text, topic: 'diverged', brief: 'diverged', next: encodeAdvice('diff') },
-  ];
+  return damage === undefined ? [] : [divergedFinding(damage.difference)];
 }
 
 /** A server that misses its quorum refuses nothing, so users need to be told what its answers are worth. */

@@ -1,6 +1,6 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { ReportedFinding } from '../../status/observer.ts';
+import { divergedFinding, type ReportedFinding } from '../../status/observer.ts';
 import { successorOf } from '../../single-leader/operator/promotion.ts';
 import { rowOfPolicy } from '../data/policies.ts';
 import { movingHome } from '../homes.ts';
@@ -25,15 +25,7 @@ export function listRegionFindings(round: RegionRound): readonly ReportedFinding
   const diverged = findDivergence(answered);
   if (leaders.length === 0)
     found.push({ level: 'bad', node: null, text: 'no region has a leader', topic: 'no-leader', next: null });
-  if (diverged !== null)
-    found.push({
-      level: 'bad',
-      node: null,
-      text: `diverged: ${diverged.difference}`,
-      topic: 'diverged',
-      brief: 'diverged',
-      next: encodeAdvice('diff'),
-    });
+  if (diverged !== null) found.push(divergedFinding(diverged.difference));
   for (const { name, nodes, leader, offline } of regions) {
     const successor = successorOf(answered.filter(({ id }) => nodes.includes(id)));
     if (leader === null && successor !== null && nodes.length > 1)

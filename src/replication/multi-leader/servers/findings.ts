@@ -1,6 +1,6 @@
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { ReportedFinding } from '../../status/observer.ts';
+import { divergedFinding, type ReportedFinding } from '../../status/observer.ts';
 import { findBrokenPaths } from '../observer/findings.ts';
 import { compareMesh, type MeshNode, type MeshRound } from './round.ts';
 import { encodeAdvice } from '../../../lib/advice.ts';
@@ -21,15 +21,7 @@ export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
     const next = halted.needsSkip === false ? null : encodeAdvice('skip', [id]);
     found.push({ level: 'bad', node: id, text, brief: `${id} ${news}`, next, manualFix: halted.manualFix });
   }
-  if (contents === 'diverged')
-    found.push({
-      level: 'bad',
-      node: null,
-      text: `diverged: ${difference}`,
-      topic: 'diverged',
-      brief: 'diverged',
-      next: encodeAdvice('diff'),
-    });
+  if (contents === 'diverged') found.push(divergedFinding(difference));
   for (const { name } of round.regions.filter(({ offline }) => offline)) {
     const next = encodeAdvice('online', [name]);
     found.push({ level: 'caution', node: null, text: `${name} is offline`, next, kind: 'no-path' });
