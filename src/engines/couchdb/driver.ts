@@ -7,7 +7,7 @@ import type {
 } from '../../cluster/servers/driver.ts';
 import { isRegional, levelOf } from '../../replication/requests/levels.ts';
 import { nodeList } from '../../replication/node-id.ts';
-import { namedKeys, toVersion, type Op, type RefusedCode } from '../../replication/requests/request.ts';
+import { namedKeys, refusalOf, toVersion, type Op } from '../../replication/requests/request.ts';
 import {
   formatRevisionContext,
   joinRevisions,
@@ -50,15 +50,11 @@ export const openCouchDriver: OpenDriver = async (endpoint, signal) => {
   } satisfies Driver;
 };
 
-function refuse(code: RefusedCode, detail: string): DriverOutcome {
-  return { type: 'refused', code, detail };
-}
-
 /** Writes throw an error of the server only if nothing was stored. */
 function refuseAfter(error: unknown): DriverOutcome {
   if (!(error instanceof CouchError)) throw error;
   const code = error.status === 413 ? 'too-large' : error.status >= 500 ? 'unavailable' : 'unsupported';
-  return refuse(code, `CouchDB answered ${error.message}`);
+  return refusalOf(code, `CouchDB answered ${error.message}`);
 }
 
 async function runOperation(
@@ -70,13 +66,13 @@ async function runOperation(
   if (op.kind === 'scan') return { type: 'ok', result: await scanOwnCopy(connection, home, op), copies: 1 };
   const [key = '', ...more] = namedKeys(op) ?? [];
   if (more.length > 0)
-    return refuse('unsupported', 'CouchDB changes each document by itself, so name one key');
+    return refusalOf('unsupported', 'CouchDB changes each document by itself, so name one key');
   if (Buffer.byteLength(key) > longestKeyBytes)
-    return refuse('too-large', `On CouchDB, a key has at most ${longestKeyBytes} bytes`);
+    return refusalOf('too-large', `On CouchDB, a key has at most ${longestKeyBytes} bytes`);
   const location = placeKey(home, key.toWellFormed());
   const isWrite = op.kind === 'put' || op.kind === 'del';
   if (isReserved(location, isWrite))
-    return refuse('unsupported', 'CouchDB keeps ids that begin with _ for itself, and allows no empty id');
+    return refusalOf('unsupported', 'CouchDB keeps ids that begin with _ for itself, and allows no empty id');
   const level = countLevel(isWrite ? 'w' : 'r', context);
   if (typeof level !== 'number') return level;
   if (op.kind === 'versions') return await showVersions(connection, location, context);
@@ -98,10 +94,10 @@ function isReserved({ database, id }: DocumentLocation, isWrite: boolean): boole
 function countLevel(name: 'w' | 'r', { level, options, members }: DriverContext): number | DriverOutcome {
   const text = level ?? options[name] ?? 'one';
   if (isRegional(text))
-    return refuse('unsupported', `CouchDB has no level ${text}: it counts nodes, wherever they are`);
+    return refusalOf('unsupported', `CouchDB has no level ${text}: it counts nodes, wherever they are`);
   const needed = levelOf(text, members.length)!;
   return needed > members.length
-    ? refuse('bad-quorum', `The level is ${needed}, and each key has ${members.length} replicas`)
+    ? refusalOf('bad-quorum', `The level is ${needed}, and each key has ${members.length} replicas`)
     : needed;
 }
 
@@ -122,7 +118,7 @@ async function readKey(
   if (replicas === undefined) return answerWith(await readSiblings(connection, location, r), 1);
   const needed = level === undefined ? replicas.length : r;
   if (needed > replicas.length)
-    return refuse('bad-quorum', `The level is ${needed}, and the read names only ${nodeList(replicas)}`);
+    return refusalOf('bad-quorum', `The level is ${needed}, and the read names only ${nodeList(replicas)}`);
   const copies = await readReplicaCopies(connection, location, members, replicas);
   const answered = listAnswered(copies);
   return answered.length < needed

@@ -1,4 +1,4 @@
-import type { Op, Outcome, Result } from '../../replication/requests/request.ts';
+import type { Op, Refusal, Result } from '../../replication/requests/request.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import { isEtcdDenial, type EtcdGateway, type EtcdReply } from './gateway.ts';
 import {
@@ -11,7 +11,6 @@ import {
   type EtcdRange,
 } from './keys.ts';
 
-type Refusal = Extract<Outcome, { readonly type: 'refused' }>;
 type Done = EtcdReply & { readonly result: Result };
 
 interface Transaction extends EtcdReply {

@@ -2,6 +2,7 @@ import { parseDuration } from '../../lib/duration.ts';
 import {
   isWrite,
   readsState,
+  refusalOf,
   type KeyWriteOp,
   type Op,
   type RefusedCode,
@@ -78,15 +79,15 @@ class PostgresDriver implements Driver {
 
   async run(op: Op, { options, sqlEndMs = Infinity }: DriverContext): Promise<DriverOutcome> {
     const timeoutMs = isWrite(op) ? parseDuration(options['write-timeout'] ?? '') : null;
-    if (hasNul(op)) return refuse('unsupported', 'PostgreSQL cannot store the character NUL in a text');
+    if (hasNul(op)) return refusalOf('unsupported', 'PostgreSQL cannot store the character NUL in a text');
     if (op.kind === 'sql' || op.kind === 'query') return await this.#runSql(op, timeoutMs, sqlEndMs);
     if (op.kind === 'tables') return await this.#listTables();
     if (op.kind === 'copies' || op.kind === 'edit' || !(isWrite(op) || readsState(op)))
-      return refuse('unsupported', `PostgreSQL has no operation ${op.kind}`);
+      return refusalOf('unsupported', `PostgreSQL has no operation ${op.kind}`);
     // A subscriber takes all writes. SQL may use that, for example to create the tables that it needs.
-    if (isWrite(op) && this.#facts.isSubscriber) return refuse('not-leader');
+    if (isWrite(op) && this.#facts.isSubscriber) return refusalOf('not-leader');
     const plan = isWrite(op) ? planWrite(op, () => null) : null;
-    return plan?.ok === false ? refuse(plan.code) : await this.#runKeys(op, timeoutMs);
+    return plan?.ok === false ? refusalOf(plan.code) : await this.#runKeys(op, timeoutMs);
   }
 
   async locate(): Promise<{ readonly leads: boolean; readonly point: LogPoint }> {
@@ -142,15 +143,15 @@ class PostgresDriver implements Driver {
     for (;;) {
       const end = await this.#commit([...opening, sql].join('; '), timeoutMs, (error) =>
         error.code === missingTable
-          ? refuse(
+          ? refusalOf(
               'unsupported',
               `the database has no table ${pgKeyTableName} for keys; \`attach --write\` creates it`,
             )
-          : refuse(keyRefusals[error.code ?? ''] ?? 'sql-error', error.message),
+          : refusalOf(keyRefusals[error.code ?? ''] ?? 'sql-error', error.message),
       );
       if (end.type !== 'ok') return end;
       const result = read(end.results.slice(opening.length));
-      if (result !== null) return typeof result === 'string' ? refuse(result) : succeed(end, result);
+      if (result !== null) return typeof result === 'string' ? refusalOf(result) : succeed(end, result);
     }
   }
 
@@ -161,7 +162,7 @@ class PostgresDriver implements Driver {
     endMs: number,
   ): Promise<DriverOutcome> {
     const text = parsePgTransaction(op);
-    if ('ok' in text) return refuse(text.code, text.detail);
+    if ('ok' in text) return refusalOf(text.code, text.detail);
     const opening = [
       text.begin,
       ...this.#listLimits('local', endMs),
@@ -181,7 +182,7 @@ class PostgresDriver implements Driver {
     }
     if (answer.error !== null)
       return op.kind === 'sql' && answer.error.code === readOnlyState
-        ? refuse('not-leader')
+        ? refusalOf('not-leader')
         : refuseSql(
             answer.error,
             op.isNumbered &&
@@ -232,7 +233,7 @@ class PostgresDriver implements Driver {
     const commit = results.findIndex(({ tag }) => tag === 'COMMIT');
     if (commit === -1) {
       await this.#connection.send('rollback');
-      return error!.code === readOnlyState ? refuse('not-leader') : explain(error!);
+      return error!.code === readOnlyState ? refusalOf('not-leader') : explain(error!);
     }
     const [rule] = namePgRows(results[commit - 1]) as readonly Record<'level' | 'names', string>[];
     // A late cancellation can hit the statements after the commit.
@@ -284,10 +285,6 @@ function succeed({ point, copies }: Pick<Committed, 'point' | 'copies'>, result:
   return { type: 'ok', result, point, copies };
 }
 
-function refuse(code: RefusedCode, detail?: string): Failure {
-  return { type: 'refused', code, ...(detail === undefined ? {} : { detail }) };
-}
-
 /** The server parses all statements before it runs the first, so only its position tells the place of a syntax error. */
 function findFailed(statements: readonly string[], { error, results }: PgAnswer): number {
   if (error?.position === undefined) return results.length;
@@ -296,7 +293,7 @@ function findFailed(statements: readonly string[], { error, results }: PgAnswer)
 }
 
 function refuseSql({ message, detail }: NonNullable<PgAnswer['error']>, location = ''): Failure {
-  return refuse(
+  return refusalOf(
     'sql-error',
     (detail === undefined ? message : `${message} (${detail.replace(/\.$/, '')})`) + location,
   );

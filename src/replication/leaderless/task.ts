@@ -1,7 +1,7 @@
 import { parseContext } from '../causality/context.ts';
 import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from '../requests/levels.ts';
 import { nodeList, type NodeId } from '../node-id.ts';
-import { isWrite, type Op, type Outcome, type Request } from '../requests/request.ts';
+import { isWrite, unsupported, type Op, type Refusal, type Request } from '../requests/request.ts';
 import type { VersionVector } from '../causality/version-vector.ts';
 import { planWrite } from '../store/write-plan.ts';
 import type { LeaderlessCore } from './core.ts';
@@ -36,14 +36,12 @@ export interface Task extends UnplacedTask {
   readonly standIns: readonly NodeId[];
 }
 
-type Refused = Extract<Outcome, { type: 'refused' }>;
-
 export function taskOf(
   core: LeaderlessCore,
   asker: Asker,
   request: Request,
   untilMs: number,
-): Task | Refused {
+): Task | Refusal {
   const op = request.op as KeyOp;
   const keys = 'keys' in op ? op.keys : [op.key];
   if (keys.length !== 1) {
@@ -147,8 +145,4 @@ function findLevelMistake(
     return `the request cannot wait for ${need} replicas, because ${has} ${asked.length}`;
   }
   return whyNotRegional(level ?? 'all', settings, ring.layout.nodes, ring.layout.regions);
-}
-
-function unsupported(detail: string): Refused {
-  return { type: 'refused', code: 'unsupported', detail };
 }

@@ -1,4 +1,4 @@
-import type { Op, Outcome, Request } from './request.ts';
+import { unsupported, type Op, type Outcome, type Request } from './request.ts';
 
 /** A field of a request, apart from its operation. A mode may not understand all of them. */
 export type RequestPart = Exclude<keyof Request, 'op'>;
@@ -26,8 +26,4 @@ export function refuseUnaccepted({ operations, parts, without }: Accepted, reque
   }
   const unknown = Object.keys(request).find((part) => part !== 'op' && !parts.includes(part as RequestPart));
   return unknown === undefined ? null : unsupported(`this mode does not follow \`${unknown}\``);
-}
-
-function unsupported(detail: string): Outcome {
-  return { type: 'refused', code: 'unsupported', detail };
 }

@@ -295,3 +295,13 @@ export function keyOfOp(op: Op): string | null {
   if ('key' in op) return op.key;
   return 'keys' in op && op.keys.length === 1 ? op.keys[0]! : null;
 }
+
+export type Refusal = Extract<Outcome, { readonly type: 'refused' }>;
+
+export function refusalOf(code: RefusedCode, detail?: string): Refusal {
+  return { type: 'refused', code, ...(detail === undefined ? {} : { detail }) };
+}
+
+export function unsupported(detail: string): Refusal {
+  return refusalOf('unsupported', detail);
+}

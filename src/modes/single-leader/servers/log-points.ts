@@ -1,7 +1,7 @@
 import { hasSingleLeader } from '../client/view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { zeroEpoch, zeroPosition, type Position } from '../../../replication/log/position.ts';
-import type { Outcome } from '../../../replication/requests/request.ts';
+import type { Refusal } from '../../../replication/requests/request.ts';
 import {
   findCommonOffset,
   findPoint,
@@ -12,8 +12,6 @@ import {
 import type { LogPoint } from '../../../replication/log/log-point.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
-
-type Refusal = Extract<Outcome, { readonly type: 'refused' }>;
 
 /** The supervisor sees a new branch in its next probe, unless the server has died meanwhile. */
 const newBranchMs = 2000;

@@ -2,6 +2,8 @@ import { someOf } from '../../../lib/text.ts';
 import {
   isWrite,
   namedKeys,
+  refusalOf,
+  type Refusal,
   type Request,
   type Outcome,
   type ReadOp,
@@ -12,7 +14,6 @@ import type { MultiLeaderCore } from './core.ts';
 import { Detection, type Inquiry } from './detection.ts';
 import type { LeaderExchange } from './exchange.ts';
 import { answerLocalRead } from './reads.ts';
-import { refusalOf, type Refusal } from './refusal.ts';
 import { LocalWrite } from './writes.ts';
 
 interface OpenRequest {

@@ -3,7 +3,7 @@ import { covers, counterIn } from '../../causality/version-vector.ts';
 import type { Prepare, Prepared } from '../message.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { LeaderExchange } from './exchange.ts';
-import { refusalOf, type Refusal } from './refusal.ts';
+import { refusalOf, type Refusal } from '../../requests/request.ts';
 
 const repeatMs = 500;
 

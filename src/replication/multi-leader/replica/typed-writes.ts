@@ -3,14 +3,13 @@ import { hash48 } from '../../../lib/hash.ts';
 import { addInt64 } from '../../../lib/int64.ts';
 import { formatActor } from '../../causality/actor.ts';
 import { editVerbs, type ValueEdit } from '../../requests/edit.ts';
-import type { Result } from '../../requests/request.ts';
+import { refusalOf, type Refusal, type Result } from '../../requests/request.ts';
 import { formatDot, type Dot } from '../../causality/version-vector.ts';
 import type { KeyPart, KeyVersion } from '../data/change.ts';
 import { findResetSum } from '../data/resets.ts';
 import type { StoredKey } from '../data/stored-key.ts';
 import { showKey, versionsOfType, collectionsOf } from '../data/views.ts';
 import type { MultiLeaderCore } from './core.ts';
-import { refusalOf, type Refusal } from './refusal.ts';
 
 /** The part of a version that depends on the operation, and the answer to the client. */
 export interface PlannedVersion {

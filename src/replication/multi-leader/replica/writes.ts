@@ -6,7 +6,14 @@ import { formatContext, parseContext } from '../../causality/context.ts';
 import type { IdentifiedWrite } from '../../log/entry.ts';
 import { maxKeyBytes, maxSiblings, maxVersionBytes } from '../../requests/limits.ts';
 import { zeroPosition } from '../../log/position.ts';
-import type { Request, Outcome, Result, WriteOp } from '../../requests/request.ts';
+import {
+  refusalOf,
+  type Refusal,
+  type Request,
+  type Outcome,
+  type Result,
+  type WriteOp,
+} from '../../requests/request.ts';
 import {
   covers,
   meetClocks,
@@ -23,7 +30,6 @@ import { showKey } from '../data/views.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { Ledger } from './ledger.ts';
 import { showWithContext } from './reads.ts';
-import { refusalOf, type Refusal } from './refusal.ts';
 import { planEdit, planIncrement, type PlannedVersion } from './typed-writes.ts';
 
 const maxKeptBytes = 2 * maxVersionBytes;

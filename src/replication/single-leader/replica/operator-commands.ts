@@ -9,7 +9,7 @@ import {
   type Position,
 } from '../../log/position.ts';
 import type { ModeOptions, OperatorCommand } from '../../protocol.ts';
-import type { Outcome, RequestId } from '../../requests/request.ts';
+import { unsupported, type Outcome, type RequestId } from '../../requests/request.ts';
 import type { Candidacy } from './candidacy.ts';
 import type { Core } from './core.ts';
 import { fullMembersOf, withJoining, withVoters, type Membership } from '../membership.ts';
@@ -159,10 +159,6 @@ function findRefusal(
 
 function okAt(at: Position): Outcome {
   return { type: 'ok', at, copies: 1, result: { kind: 'written' } };
-}
-
-function unsupported(detail: string): Outcome {
-  return { type: 'refused', code: 'unsupported', detail };
 }
 
 function notLeader({ follower }: Roles): Outcome {
