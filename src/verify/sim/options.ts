@@ -10,6 +10,7 @@ import type { WorkloadOptions } from './clients.ts';
 import type { NetworkOptions } from './network.ts';
 import type { NodeOptions } from './turn.ts';
 import type { Trial } from './trial.ts';
+import { formatPairs } from '../../lib/text.ts';
 
 /** All choices that a seed makes before the first step of a run. They are printed first. A mode adds its own. */
 export interface SimOptions {
@@ -66,12 +67,9 @@ export function drawWorkload<H extends object>(rng: Rng, drawHabits: (rng: Rng) 
 /** Describes the choices of a seed for people, with a line for each group. */
 export function describeOptions(trial: Trial, options: SimOptions): readonly string[] {
   const { nodes, modeOptions, faultsMs, network, regions, node, workload, chaos } = options;
-  const settings = Object.entries(modeOptions)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(' ');
   const range = ([low, high]: readonly [number, number]): string => `${low}..${high}`;
   return [
-    `nodes     ${nodes.length}, ${settings}`,
+    `nodes     ${nodes.length}, ${formatPairs(modeOptions)}`,
     `faults    for ${faultsMs / 1000} s, one in ${range(chaos.gapMs)} ms, lasting ${range(chaos.lastsMs)} ms: ${chaos.kinds.join(' ')}`,
     `network   ${range(network.latencyMs)} ms, loss ${network.loss}, duplicates ${network.duplicate}, reordered ${network.reorder}`,
     regions === null

@@ -1,5 +1,5 @@
 import type { ModeDescriptor } from '../../../replication/mode.ts';
-import { formatPreset } from '../shared/presets.ts';
+import { formatPairs } from '../../../lib/text.ts';
 
 /** The settings of a mode, for JSON. */
 export function listModeSettings({ options }: ModeDescriptor) {
@@ -18,6 +18,8 @@ export function describeSettings({ options, presets }: ModeDescriptor): readonly
     const when = option.live ? `later: \`set ${option.name}=VALUE\`` : 'only for `up`';
     return `  --${option.name} ${option.placeholder}\n      ${option.summary} (default ${option.fallback}; ${when})`;
   });
-  const named = presets.map((one) => `  --preset ${one.name}\n      ${formatPreset(one)}: ${one.summary}`);
+  const named = presets.map(
+    (one) => `  --preset ${one.name}\n      ${formatPairs(one.settings)}: ${one.summary}`,
+  );
   return [...settings, ...named];
 }

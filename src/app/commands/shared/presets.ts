@@ -1,10 +1,10 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defaultEngine } from '../../../model/spec.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
-import type { ModePreset } from '../../../replication/mode.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { choice } from '../params.ts';
+import { formatPairs } from '../../../lib/text.ts';
 
 const presets = replicationModes.flatMap((mode) => mode.presets);
 const names = presets.map(({ name }) => name);
@@ -17,19 +17,12 @@ export const presetOption = choice(
 );
 
 export const modePresetNotes: readonly string[] = presets.map(
-  (preset) => `\`--preset ${preset.name}\` stands for ${formatPreset(preset)}: ${preset.summary}.`,
+  (preset) => `\`--preset ${preset.name}\` stands for ${formatPairs(preset.settings)}: ${preset.summary}.`,
 );
 
 /** The names of the settings that a preset stands for. */
 export function listPresetSettings(name: string | undefined): readonly string[] {
   return presets.flatMap((one) => (one.name === name ? Object.keys(one.settings) : []));
-}
-
-/** `failover=quorum sync=majority`. */
-export function formatPreset({ settings }: ModePreset): string {
-  return Object.entries(settings)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(' ');
 }
 
 /** The settings of the mode's preset with this name; none without a name. */

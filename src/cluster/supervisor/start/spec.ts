@@ -12,6 +12,7 @@ import { isNodeName } from '../../../replication/node-id.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { ClusterKind } from '../../servers/kind.ts';
+import { formatPairs } from '../../../lib/text.ts';
 
 /**
  * Checks a specification, and adds the default values of missing options. Throws `usage` or `bad-setting` if it is not
@@ -64,7 +65,7 @@ export function refuseSettings(
   const current = { ...spec.options, ...inForce };
   const mistake = checkOptions(mode, settings, spec.nodes, current);
   if (mistake?.kind === 'together') {
-    const fitting = formatSettings(completeOptions(mode, settings, spec.nodes, current) ?? {});
+    const fitting = formatPairs(completeOptions(mode, settings, spec.nodes, current) ?? {});
     const smaller = listSmaller(settings, spec.nodes.length).find(
       (one) => checkOptions(mode, one, spec.nodes, current) === null,
     );
@@ -72,7 +73,7 @@ export function refuseSettings(
       cluster: spec.name,
       detail: mistake.detail,
       fitting,
-      ...(smaller !== undefined && { alternative: formatSettings(smaller) }),
+      ...(smaller !== undefined && { alternative: formatPairs(smaller) }),
     });
   }
   throwMistake(mistake, mode, spec);
@@ -141,10 +142,4 @@ function listSmaller(settings: ModeOptions, max: number): readonly ModeOptions[]
       ]),
     ),
   );
-}
-
-function formatSettings(settings: ModeOptions): string {
-  return Object.entries(settings)
-    .map((pair) => pair.join('='))
-    .join(' ');
 }

@@ -10,6 +10,7 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import { nextEpochNumber, successorOf } from '../../../replication/single-leader/operator/promotion.ts';
 import { Operator } from '../operator.ts';
 import type { World } from '../world.ts';
+import { formatPairs } from '../../../lib/text.ts';
 
 export const regionActions = ['promote', 'hold-writes', 'rewire', 'offline'] as const;
 
@@ -82,11 +83,7 @@ export class RegionOperator extends Operator {
     const options = { ...configuration?.options, ...changes };
     const layout = { ...firstLayout(nodes, regions?.of), number: (configuration?.layout.number ?? 0) + 1 };
     this.history[layout.number] = multiLeaderSettings(options, layout);
-    this.#world.note(
-      `set ${Object.entries(changes)
-        .map((pair) => pair.join('='))
-        .join(' ')}`,
-    );
+    this.#world.note(`set ${formatPairs(changes)}`);
     this.#world.configure({ options, layout });
   }
 

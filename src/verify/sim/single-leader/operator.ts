@@ -36,6 +36,7 @@ import type { Outcome } from '../../../replication/requests/request.ts';
 import type { SimNode } from '../node.ts';
 import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
 import { readDiskConfig } from './disk-configs.ts';
+import { formatPairs } from '../../../lib/text.ts';
 
 const controlMs: Range = [1, 25];
 const answerWithinMs = 3000;
@@ -271,10 +272,7 @@ export class SingleLeaderOperator extends Operator {
     const leader = this.#answering().findLast(({ status }) => status.role === 'leader');
     if (this.#busy || leader === undefined) return;
     const node = this.#world.node(leader.id);
-    const text = Object.entries(settings)
-      .map(([name, value]) => `${name}=${value}`)
-      .join(' ');
-    this.#world.note(`set ${text} on ${node.id} (${diskName(node.disk)})`);
+    this.#world.note(`set ${formatPairs(settings)} on ${node.id} (${diskName(node.disk)})`);
     this.#busy = true;
     this.#commandNodes([node.id], { kind: 'set', settings }, () => void (this.#busy = false));
   }

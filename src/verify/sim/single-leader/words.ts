@@ -12,6 +12,7 @@ import { changesOf, type KeyValue } from '../../../replication/store/rows.ts';
 import type { Append, Reject, SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
 import { excerpt, operationWords, SimWords } from '../words.ts';
 import type { AnyFields } from '../../../replication/events/field-types.ts';
+import { formatPairs } from '../../../lib/text.ts';
 
 const nowhere = formatPosition(zeroPosition);
 const theBeginning = 'the beginning';
@@ -33,9 +34,7 @@ class SingleLeaderWords extends SimWords {
     if (command.kind === 'hold-writes') return `hold writes for ${command.forMs} ms`;
     if (command.kind === 'members') return `the nodes are ${command.nodes.join(', ')}`;
     if (command.kind !== 'set') return command.kind;
-    return `set ${Object.entries(command.settings)
-      .map(([name, value]) => `${name}=${value}`)
-      .join(' ')}`;
+    return `set ${formatPairs(command.settings)}`;
   }
 
   override outcome(outcome: Outcome): string {
