@@ -41,7 +41,7 @@ export async function runLabOnScreen(
   let pageNote: string | null = null;
   let isGoingOn = false;
   try {
-    const ending = await openLabScreen(player, progress, false, {
+    const ending = await openLabScreen(player, progress, {
       stdin,
       stdout,
       colour: wantsColour(stdout, env),

@@ -14,21 +14,20 @@ export interface EndedProcesses {
 }
 
 /**
- * Kills all processes that a cluster left running, except the caller's own and `except`. It finds them by the mark in
+ * Kills all processes that a cluster left running, except the caller's own. It finds them by the mark in
  * their environment and by their recorded identity, and looks again after each round. Throws `leftovers` with the pids
  * when a process does not end.
  */
 export async function endProcesses(
   name: string,
   record: Pick<ClusterRecord, 'token' | 'mark' | 'nodes' | 'loads' | 'reaper'>,
-  except: readonly number[] = [],
 ): Promise<EndedProcesses> {
   // The reaper needs the files of the servers to find their shared memory, so it must finish before they are removed.
   if (record.reaper !== undefined) await waitGone([record.reaper], cleanUpMs);
   const seen = new Map<number, ProcessIdentity>();
   const end = performance.now() + endMs;
   for (;;) {
-    const left = processesOf(record).filter(({ pid }) => !except.includes(pid));
+    const left = processesOf(record);
     if (left.length === 0) return { ended: seen.size };
     if (performance.now() > end) {
       throw new ReplabError('leftovers', { cluster: name, pids: left.map(({ pid }) => pid).join(', ') });

@@ -4,7 +4,6 @@ import type { Readable } from 'node:stream';
 import { isatty, ReadStream } from 'node:tty';
 import { explainReadError, ReplabError } from '../control/errors/errors.ts';
 import { decodeUserText, tooLarge } from './read.ts';
-import type { DecodeOptions } from '../../lib/decode-file.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
 import { describeRepeatedField, hasRepeatedField } from '../../lib/repeated-fields.ts';
 
@@ -21,13 +20,8 @@ type TakeBytes = (piece: Buffer) => void;
 const pieceBytes = 2 ** 16;
 
 /** Reads the text of a file, or of standard input for `-`. */
-export async function readText(
-  context: InputSource,
-  path: string,
-  limit: InputLimit,
-  options: DecodeOptions = {},
-): Promise<string> {
-  return decodeUserText(await readInput(context, path, limit), nameInput(path), options);
+export async function readText(context: InputSource, path: string, limit: InputLimit): Promise<string> {
+  return decodeUserText(await readInput(context, path, limit), nameInput(path));
 }
 
 /** Like `readText`, but only for a file. Throws the system's error if the file cannot be read. */

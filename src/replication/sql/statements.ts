@@ -13,8 +13,8 @@ const firstTokens = 4;
 const mayWrite = /^(?:into|update|delete|share|nextval|setval)$/i;
 
 /** The statements of a request. A request is one transaction, so BEGIN and COMMIT around all of it are left out. */
-export function splitStatements(sql: string, grammar: SqlGrammar = sqliteGrammar): readonly SqlStatement[] {
-  const statements = [...listStatements(sql, grammar, () => true)];
+export function splitStatements(sql: string): readonly SqlStatement[] {
+  const statements = [...listStatements(sql, sqliteGrammar, () => true)];
   const [first, last] = [statements[0], statements.at(-1)];
   const isWrapped = isOnly(first, 'begin') && isOnly(last, 'commit', 'end');
   return isWrapped ? statements.slice(1, -1) : statements;

@@ -7,11 +7,6 @@ export const pgDialect: WordingDialect = {
 };
 
 /** `isCut`: the statement is longer than `sql`. */
-export function wordPgStatement(
-  sql: string,
-  hasEscapes: boolean,
-  isCut: boolean,
-  maxLength?: number,
-): Wording {
-  return wordTokens(splitPgTokens(sql, hasEscapes), pgDialect, isCut, maxLength);
+export function wordPgStatement(sql: string, hasEscapes: boolean, isCut: boolean): Wording {
+  return wordTokens(splitPgTokens(sql, hasEscapes), pgDialect, isCut);
 }

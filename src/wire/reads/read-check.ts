@@ -26,12 +26,12 @@ type Verdict = Pick<OpenFinding, 'list' | 'detail' | 'missed'>;
  * tables, and the leader gives other rows. Each half alone gives many false alarms.
  */
 export class ReadCheck {
-  readonly ledger: CommitLedger;
+  readonly ledger = new CommitLedger();
   readonly #allow: readonly string[];
   readonly #repeat: (read: SuspectRead) => Promise<Repeated>;
   readonly #unused: Set<string>;
   readonly #repeating = new Set<Promise<void>>();
-  readonly #findings: ReadFindings;
+  readonly #findings = new ReadFindings(this.ledger);
   readonly #transactions = new Set<OpenTransaction>();
   /** Each judges a read whose answer has not ended. */
   readonly #begun = new Set<() => void>();
@@ -39,13 +39,7 @@ export class ReadCheck {
   #readsWhileLate = 0;
 
   /** `repeat` never rejects. */
-  constructor(
-    allow: readonly string[],
-    repeat: (read: SuspectRead) => Promise<Repeated>,
-    ledger = new CommitLedger(),
-  ) {
-    this.ledger = ledger;
-    this.#findings = new ReadFindings(ledger);
+  constructor(allow: readonly string[], repeat: (read: SuspectRead) => Promise<Repeated>) {
     this.#allow = allow;
     this.#repeat = repeat;
     this.#unused = new Set(allow);

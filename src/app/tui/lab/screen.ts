@@ -29,14 +29,13 @@ export interface LabIo extends ScreenIo {
 export async function openLabScreen(
   player: LabPlayer,
   progress: LabProgress,
-  ascii: boolean,
   io: LabIo,
 ): Promise<'leave' | 'go-on'> {
   const model = new LabModel({
     player,
     position: io.position,
     progress,
-    ascii,
+    ascii: false,
     called: io.called,
     size: sizeOf(io.stdout),
     hasMotion: io.hasMotion === true,

@@ -75,7 +75,6 @@ export interface StoryKey extends SeenKey {
 
 export interface SeenRepair {
   readonly node: NodeId;
-  readonly count: number;
   /** The reads that have caused it; empty if that is not known. */
   readonly reads: readonly SeenOperation[];
 }
@@ -255,7 +254,7 @@ function findRepairs(
       return !wasRead || keys.some((one) => one.key === key && one.changed.includes(node.id));
     };
     const reads = news.filter(mayHaveRepaired);
-    return [{ node: node.id, count, reads: hasCopied || reads.length !== count ? [] : reads }];
+    return [{ node: node.id, reads: hasCopied || reads.length !== count ? [] : reads }];
   });
 }
 
@@ -283,6 +282,6 @@ function inferReadRepairs(
         news.findLast((one) => one.key === key && one.f === 'read' && one.answer?.outcome === 'ok') ?? []
       );
     });
-    return reads.length === 0 ? [] : [{ node: id, count: reads.length, reads }];
+    return reads.length === 0 ? [] : [{ node: id, reads }];
   });
 }

@@ -36,8 +36,6 @@ export async function readContents(reader: Source): Promise<LogContents> {
 
 interface Range {
   readonly page: KeyPage;
-  /** The keys of the range come after this key; null: the range begins at the first key. */
-  readonly above: string | null;
   /** The last key of the range; null: the range has no end. */
   readonly upTo: string | null;
 }
@@ -47,7 +45,7 @@ async function readPages(reader: Source): Promise<readonly Range[]> {
   for (let above: string | null = null; ;) {
     const page = await reader.page(above, pageKeys);
     const upTo: string | null = page.more ? page.pairs.at(-1)![0] : null;
-    ranges.push({ page, above, upTo });
+    ranges.push({ page, upTo });
     if (upTo === null) return ranges;
     above = upTo;
   }
