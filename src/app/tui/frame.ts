@@ -22,7 +22,7 @@ import { findKeys } from './replay/keys.ts';
 import { describeSkip, drawPlayback } from './replay/playback-lines.ts';
 import type { Scene, Size } from './scene.ts';
 import { visibleNodes, windowAround } from './selection.ts';
-import { body, type View } from './view.ts';
+import { body, type View, type ViewBody } from './view.ts';
 import type { Said } from './view-state.ts';
 import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
@@ -30,12 +30,7 @@ import { views } from './views/views.ts';
 import { listDatabase } from '../commands/shared/status-text.ts';
 import { decodeAdvice, formatAdvice } from '../../lib/advice.ts';
 
-export interface ScreenFrame {
-  readonly lines: readonly Line[];
-  readonly scrollMax: number;
-  /** As in `ViewBody`. */
-  readonly buckets: number;
-}
+export type ScreenFrame = Omit<ViewBody, 'note'>;
 
 /** The smallest size for tables. A smaller screen has one line for each node. */
 const minSize: Size = { columns: 60, rows: 15 };

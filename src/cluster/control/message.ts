@@ -1,12 +1,11 @@
 import type { StoredEvent } from '../../model/event.ts';
-import type { HitView, Snapshot } from '../../model/snapshot.ts';
+import type { FaultView, Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { FaultParams } from '../../faults/fault.ts';
 import type { LoadPlan } from './load-plan.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RepairCounts } from '../../replication/status/repair-counts.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
-import type { TrapView } from '../../model/commit.ts';
 import type { GateRule, GateView } from '../../model/query-gate.ts';
 import type { TracePage } from '../../model/trace.ts';
 import type { ReadReport } from '../../model/read-report.ts';
@@ -48,13 +47,7 @@ export interface Changed {
 }
 
 /** A fault that has ended, with its final counts. */
-export interface EndedFault {
-  readonly id: string;
-  readonly text: string;
-  readonly hit: HitView;
-  /** Only for `trap`. */
-  readonly trap?: TrapView;
-}
+export type EndedFault = Pick<FaultView, 'id' | 'text' | 'hit' | 'trap'>;
 
 interface NodesChanged extends Changed {
   readonly node: NodeId;

@@ -4,17 +4,14 @@ import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 import type { NodeClock } from './clock.ts';
 import type { Counters } from './counters.ts';
-import { transportProtocol } from './hello.ts';
+import { transportProtocol, type HelloExpectation } from './hello.ts';
 import { Inbox } from './inbox.ts';
 import { LaneSender } from './lane-sender.ts';
 import { Receiver } from './receiver.ts';
 import type { MessageRecorder } from './recording/message-recorder.ts';
 import type { Source } from './source.ts';
 
-export interface TransportOptions {
-  readonly self: NodeId;
-  readonly members: readonly NodeId[];
-  readonly token: string;
+export interface TransportOptions extends HelloExpectation {
   readonly disk: DiskId;
   readonly boot: number;
   /** The number of shards, which share the connections. */

@@ -2,6 +2,7 @@ import { escapeControls } from '../../lib/controls.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { SpelledWrites, spellingLimits } from '../../statements/commit-values.ts';
 import type { ScriptNames } from './script-names.ts';
+import type { Commit } from '../../model/commit.ts';
 
 const argChars = 60;
 const statementChars = 400;
@@ -17,11 +18,7 @@ export interface WriteCommand {
   readonly isBlocking: boolean;
 }
 
-export interface CommandText {
-  readonly statement: string;
-  readonly pattern: string;
-  readonly fullPattern?: string;
-}
+export type CommandText = Pick<Commit, 'statement' | 'pattern' | 'fullPattern'>;
 
 /** The command as one would type it into redis-cli, and its pattern: see `Commit`. */
 export function describeWrite({ name, args, argCount }: WriteCommand, scripts: ScriptNames): CommandText {

@@ -14,7 +14,7 @@ import { defineCommand } from '../command.ts';
 import { integerOr, requiredChoice, severalNodes } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { unmet, type Unmet } from '../../../cluster/client/condition.ts';
+import { unmet, type Unmet, type WaitTarget } from '../../../cluster/client/condition.ts';
 import { advise, decodeAdvice } from '../../../lib/advice.ts';
 import { describeLimit, type ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 
@@ -153,7 +153,7 @@ function passedOver(condition: ConditionName, named: readonly NodeId[], { nodes 
 function wayOut(
   kind: ClientKind,
   name: ConditionName,
-  asked: { readonly cluster: string; readonly node: NodeId | null; readonly shard: number | null },
+  asked: WaitTarget,
   snapshot: Snapshot,
   { node: awaited, finding: cause, needsRepair }: Unmet,
 ): ErrorFacts<'remedy' | 'awaited' | 'alternative'> {

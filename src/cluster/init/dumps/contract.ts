@@ -70,6 +70,12 @@ export interface DumpStatement {
   readonly startsProgram?: boolean;
 }
 
+export interface DumpAdaptation {
+  /** The statement that runs in place of the original; empty for none. */
+  readonly text: string;
+  readonly warning?: string;
+}
+
 export interface DumpTarget {
   readonly node: NodeId;
   /** The nodes that must get from the loader what replication does not copy. */

@@ -1,23 +1,19 @@
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { Facts } from '../../control/message.ts';
-import type { Installation } from '../../servers/kind.ts';
 import type { Attachment } from '../../state/attachment.ts';
-import type { AddressChoice } from '../../../model/address.ts';
+import type { ClusterStart } from '../cluster.ts';
 
 /**
  * The message of `up` to the supervisor that it starts, over the IPC channel. If the channel closes before the cluster
  * is ready, the cluster ends.
  */
-export interface ToSupervisor {
+export interface ToSupervisor extends ClusterStart {
   readonly type: 'start';
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
   readonly attached?: Attachment | undefined;
-  readonly installation?: Installation | undefined;
-  readonly address?: AddressChoice | undefined;
   readonly settings?: ModeOptions | undefined;
-  readonly isRecorded?: boolean | undefined;
   /** The cluster also ends when the channel closes later. */
   readonly bound: boolean;
 }

@@ -18,6 +18,7 @@ import { buildSupervisorEnv } from './supervisor-env.ts';
 import type { Attachment } from '../../state/attachment.ts';
 import type { AddressChoice } from '../../../model/address.ts';
 import { within } from '../../os/poll.ts';
+import type { Claim } from './claim.ts';
 
 /** After a failed start the supervisor has this long to end its processes. Then they are all killed. */
 const orderlyMs = 1000;
@@ -43,17 +44,11 @@ export interface LaunchOptions {
   readonly onProgress?: (line: string) => void;
 }
 
-export interface Launched {
+export interface Launched extends Pick<Claim, 'kept' | 'migrated' | 'reaped'> {
   readonly client: ControlClient;
   readonly dir: string;
   readonly spec: ClusterSpec;
   readonly snapshot: Snapshot;
-  /** The cluster had data before this start. */
-  readonly kept: boolean;
-  /** This start has brought the data to a newer schema. */
-  readonly migrated: boolean;
-  /** The number of processes that a dead supervisor had left, and that have been ended. */
-  readonly reaped: number;
   /** The number of the event `up`. */
   readonly event: number;
   /** Lets a bound cluster outlive this process. False: it has ended already. */

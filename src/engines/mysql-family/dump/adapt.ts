@@ -2,12 +2,7 @@
 import { mysqlLogins } from '../accounts.ts';
 import { mysqlGrammar } from '../../../lib/sql/mysql.ts';
 import { blankComments, replaceTokens } from '../../../lib/sql/split.ts';
-
-export interface MysqlAdaptation {
-  /** The statement that runs in place of the original; empty for none. */
-  readonly text: string;
-  readonly warning?: string;
-}
+import type { DumpAdaptation } from '../../../cluster/init/dumps/contract.ts';
 
 const steersReplication =
   /^(?:change (?:master|replication)|(?:start|stop) (?:all )?(?:slave|replica)|set (?:@@)?(?:global|session)?[ .]?(?:sql_log_bin|gtid_slave_pos|gtid_purged)\b)/;
@@ -61,7 +56,7 @@ export function needsMysqlAdaptation(outline: string): boolean {
 }
 
 /** `rights`: the global rights of the user who loads. */
-export function adaptMysqlStatement(text: string, outline: string, rights: string): MysqlAdaptation {
+export function adaptMysqlStatement(text: string, outline: string, rights: string): DumpAdaptation {
   if (steersReplication.test(outline))
     return {
       text: '',
@@ -102,7 +97,7 @@ function replaceCode(text: string, pattern: RegExp, other: string): string {
 }
 
 /** MariaDB knows the collations of MySQL 8 from version 11.4.5 on, as other names of these. */
-export function replaceMysqlCollations(text: string): MysqlAdaptation {
+export function replaceMysqlCollations(text: string): DumpAdaptation {
   return {
     text: replaceTokens(text, mysqlGrammar, (token) =>
       /^\W?utf8mb4_0900_\w+\W?$/.test(token)

@@ -2,6 +2,7 @@ import {
   DumpError,
   DumpLimitError,
   type Dump,
+  type DumpAdaptation,
   type DumpStatement,
   type DumpTarget,
 } from '../../../cluster/init/dumps/contract.ts';
@@ -20,7 +21,6 @@ import {
   namesDatabase,
   replaceMysqlCollations,
   setsDatabaseOptions,
-  type MysqlAdaptation,
 } from './adapt.ts';
 
 export interface MysqlDumpStatement extends DumpStatement {
@@ -169,7 +169,7 @@ class MysqlDumpLoad {
   }
 
   /** Returns the number of changed rows. It keeps no row of a query. */
-  async #send({ text, warning }: MysqlAdaptation, original: DumpStatement): Promise<number> {
+  async #send({ text, warning }: DumpAdaptation, original: DumpStatement): Promise<number> {
     if (warning !== undefined) this.#target.warn(warning);
     try {
       return text === '' ? 0 : await this.#connection.execute(text, findRest(original, this.#target));

@@ -3,14 +3,9 @@ import type pg from 'pg';
 import { pgKeyTable, pgNodeRole } from '../data-dir.ts';
 import { pgGrammar } from '../../../lib/sql/postgres.ts';
 import { outlineSql, type SqlGrammar } from '../../../lib/sql/split.ts';
+import type { DumpAdaptation } from '../../../cluster/init/dumps/contract.ts';
 
-export interface PgAdaptation {
-  /** The statement that runs in place of the original; empty for none. */
-  readonly text: string;
-  readonly warning?: string;
-}
-
-const leftOut: PgAdaptation = { text: '' };
+const leftOut: DumpAdaptation = { text: '' };
 
 /** A dump of a cluster of replab has these, and so has every cluster that needs them. */
 const ownObject =
@@ -29,7 +24,7 @@ export function outlinePgStatement(text: string, grammar: SqlGrammar = pgGrammar
 export function adaptPgStatement(
   { text, outline }: Readonly<Record<'text' | 'outline', string>>,
   keys: string,
-): PgAdaptation | null {
+): DumpAdaptation | null {
   if (ownObject.test(outline)) return leftOut;
   const role = ownRole.exec(outline)?.[1];
   if (role !== undefined)
@@ -64,7 +59,7 @@ export function mendPgStatement(
   text: string,
   { code = '', message }: pg.DatabaseError,
   isCleaning: boolean,
-): PgAdaptation | null {
+): DumpAdaptation | null {
   const outline = outlinePgStatement(text);
   if (missing.includes(code) && (isCleaning || settingOfDump.test(outline) || statistics.test(outline)))
     return leftOut;

@@ -11,13 +11,9 @@ import { keyIs, describeOperation } from '../words.ts';
 /** The figures of registers, whose values are overwritten. */
 export const zeroOfRegister = { total: 0, acknowledged: 0, lost: 0, neverRead: 0, undecided: 0 };
 
-export type WriteTally = {
+export interface WriteTally extends Missing {
   readonly figures: TallyCounts;
-  readonly lost: readonly Operation[];
-  /** The number of acknowledged writes whose loss would show. */
-  readonly judged: number;
-  readonly finding: Finding | null;
-};
+}
 
 export type TallyCounts = typeof zeroOfRegister & Readonly<Record<string, number>>;
 
