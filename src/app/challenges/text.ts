@@ -94,14 +94,8 @@ function describeWitness({ decisive, meanwhile }: FinishedChallenge, columns: nu
 }
 
 function describeFigures(figures: ChallengeFigures): readonly (readonly string[])[] {
-  const {
-    operations: { all, ok, mismatched, refused, unknown },
-    notBegun,
-    messages,
-    messagesPerOperation,
-    latencyMs,
-    visibleMs,
-  } = figures;
+  const { notBegun, messages, messagesPerOperation, latencyMs, visibleMs } = figures;
+  const { all, ok, mismatched, refused, unknown } = figures.operations;
   const describeTimes = (
     name: string,
     { p50, p99, max }: Quantiles,
@@ -127,14 +121,9 @@ function describeFigures(figures: ChallengeFigures): readonly (readonly string[]
 }
 
 /** Each demand is a test case. One that is not decided is an error, so that a CI server does not show it as green. */
-export function formatChallengeJunit({
-  challenge: { name },
-  demands,
-  seed,
-  tookMs,
-  again,
-  output,
-}: FinishedChallenge): string {
+export function formatChallengeJunit(finished: FinishedChallenge): string {
+  const { demands, seed, tookMs, again, output } = finished;
+  const { name } = finished.challenge;
   const cases = demands.map((demand) => ({
     classname: name,
     name: demand.name,

@@ -40,10 +40,8 @@ const lastWaitMs = 2000;
  * Data that may still change are left out, because they are not final.
  */
 export async function finalReads(options: FinalsOptions): Promise<Finals> {
-  const {
-    cluster,
-    plan: { settleMs, levels, repair },
-  } = options;
+  const { cluster } = options;
+  const { settleMs, levels, repair } = options.plan;
   const rules = await cluster.kind.rules.importLoadRules?.();
   let interruptedMs: number | undefined;
   const mustEnd = (): boolean =>

@@ -136,13 +136,8 @@ export class Reads {
   /** Asks the nodes that have yet to answer. */
   #fetch(read: Read): void {
     const { core, keys, hints } = this.#parts;
-    const {
-      id,
-      task: { key },
-      asked,
-      held,
-      standIns,
-    } = read;
+    const { id, asked, held, standIns } = read;
+    const { key } = read.task;
     standIns.choose((home) => held.has(home));
     if (this.#refuseIfHopeless(read)) return;
     for (const node of asked) {

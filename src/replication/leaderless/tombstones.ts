@@ -37,11 +37,8 @@ export class TombstoneExpiry {
 
   onTick(): void {
     const { core, keys } = this.#parts;
-    const {
-      store,
-      wall: now,
-      settings: { tombstones: ageMs },
-    } = core;
+    const { store, wall: now } = core;
+    const ageMs = core.settings.tombstones;
     if (typeof ageMs !== 'number' || keys.tombstones === 0 || store.local.isFull()) return;
     if (this.#left.length === 0) this.#left = [...store.versions.usedPartitions()];
     const before = keys.tombstones;

@@ -132,13 +132,8 @@ export class Writes {
 
   #write(task: Task, old: KeyVersions, context: VersionVector): void {
     const { core, keys } = this.#parts;
-    const {
-      asker,
-      op,
-      key,
-      request,
-      settings: { versions: rule },
-    } = task;
+    const { asker, op, key, request } = task;
+    const rule = task.settings.versions;
     const value = op.kind === 'put' ? op.value.toWellFormed() : null;
     if (rule !== 'lww' && hasTooMany(old, context, value))
       return core.answer(asker, { type: 'refused', code: 'too-many-siblings' });

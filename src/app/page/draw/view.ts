@@ -46,13 +46,8 @@ export function buildFirstView(timeline: Timeline, axis: TimeAxis, width: number
   return { timeline, axis, shares: [0, 1], width, keys: null, hiddenClasses, selected: null, singleMax };
 }
 
-export function buildViewport({
-  timeline,
-  axis,
-  shares: [from, to],
-  width,
-  labelRoom = 0,
-}: FigureView): Viewport {
+export function buildViewport({ timeline, axis, shares, width, labelRoom = 0 }: FigureView): Viewport {
+  const [from, to] = shares;
   const longestName = Math.max(7, ...timeline.lanes.map(({ name }) => name.length));
   const left = Math.min(longestName, width < 600 ? 7 : 14) * 7.3 + 14;
   const right = width - 10 - labelRoom;

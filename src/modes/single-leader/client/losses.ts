@@ -72,27 +72,20 @@ function sumOf({ acknowledged, perhaps }: LostView): number {
  * True while a node is about to discard entries: the newest leader lacks some of its entries, or it does not know this
  * leader yet, and the two nodes reach each other.
  */
-function isGivingUp({
-  leaders,
-  nodes,
-  links,
-  options,
-  lost: { atRisk, unreadable },
-}: SingleLeaderSnapshot): boolean {
+function isGivingUp({ leaders, nodes, links, options, lost }: SingleLeaderSnapshot): boolean {
   return leaders.some((leader) => {
     if (!leader.newest) return false;
     const passes = (from: string, to: string): boolean =>
       links.some((link) => link.from === from && link.to === to && ['ok', 'slow'].includes(link.state));
     return nodes.some(({ id, state, replicas }) => {
-      const here = { id, shard: leader.shard };
-      const { keptOut, role } = replicas[here.shard]!;
+      const { keptOut, role } = replicas[leader.shard]!;
       if (keptOut === true || (role === 'leader' && options['fencing'] === 'off')) return false;
       // A node that discards many entries may miss a probe.
       const isTorn =
-        (role === null && state === 'running' && unreadable.length > 0) ||
-        atRisk.some(({ node, shard }) => node === here.id && shard === here.shard) ||
-        leaders.some((old) => !old.newest && old.id === here.id && old.shard === here.shard) ||
-        replicas[here.shard]?.rewinding === true;
+        (role === null && state === 'running' && lost.unreadable.length > 0) ||
+        lost.atRisk.some(({ node, shard }) => node === id && shard === leader.shard) ||
+        leaders.some((old) => !old.newest && old.id === id && old.shard === leader.shard) ||
+        replicas[leader.shard]?.rewinding === true;
       return isTorn && passes(leader.id, id) && passes(id, leader.id);
     });
   });

@@ -13,10 +13,8 @@ import type { Ledger } from './ledger.ts';
 
 /** Answers a read from this node's own rows. `ledger` is null unless this node leads. */
 export function answerLocalRead(core: MultiLeaderCore, ledger: Ledger | null, op: ReadOp): Outcome {
-  const {
-    settings,
-    store: { state },
-  } = core;
+  const { settings } = core;
+  const { state } = core.store;
   const answer = { type: 'ok', at: zeroPosition, copies: 1 } as const;
   if (op.kind === 'get') {
     const key = op.key.toWellFormed();

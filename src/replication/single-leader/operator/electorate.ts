@@ -15,10 +15,8 @@ export interface Electorate {
 export function findElectorate(answered: readonly AnsweredNode[]): Electorate {
   const newest = furthestOf(answered)?.status;
   if (newest === undefined) return { present: [], needed: 0 };
-  const {
-    membership,
-    settings: { failover },
-  } = newest;
+  const { membership } = newest;
+  const { failover } = newest.settings;
   const present = answered.filter(({ status }) => countsDisk(membership, failover, status.disk));
   return { present, needed: failover === 'quorum' ? majorityOf(fullMembersOf(membership).length) : 0 };
 }

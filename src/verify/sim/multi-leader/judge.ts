@@ -182,10 +182,8 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
     const { answered, settings } = this.#operator.readRound();
     const { keys } = this.#entries.made;
     const seen = new Map<string, string>();
-    for (const {
-      id,
-      status: { totals },
-    } of answered) {
+    for (const { id, status } of answered) {
+      const { totals } = status;
       const node = this.#world.node(id);
       this.#entries.checkKeys(node, keys);
       const values = keys.map((key) => showKey(readStoredKey(node.store.state, key), settings));

@@ -34,10 +34,8 @@ export class MadeChanges {
       dot: formatDot(version),
     });
     const others = this.#byKey.get(key) ?? [];
-    for (const {
-      change: { version: old },
-      replacers,
-    } of others) {
+    for (const { change: other, replacers } of others) {
+      const old = other.version;
       const isMeant =
         version.type === undefined ||
         (version.type === old.type && version.field === old.field) ||

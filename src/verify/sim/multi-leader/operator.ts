@@ -76,10 +76,8 @@ export class RegionOperator extends Operator {
   }
 
   set(changes: ModeOptions): void {
-    const {
-      configuration,
-      options: { nodes, regions },
-    } = this.#world;
+    const { configuration } = this.#world;
+    const { nodes, regions } = this.#world.options;
     const options = { ...configuration?.options, ...changes };
     const layout = { ...firstLayout(nodes, regions?.of), number: (configuration?.layout.number ?? 0) + 1 };
     this.history[layout.number] = multiLeaderSettings(options, layout);

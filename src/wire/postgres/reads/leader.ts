@@ -47,20 +47,17 @@ export class PgLeaderProbe implements OpenTransaction {
 
   /** The server has run the statement. `rows` is the digest of its answer; null if it is no read. */
   noteRun(statement: PgStatement, request: PgRequest, rows: number | null): void {
-    const {
-      host: { reads },
-      session,
-    } = this.#exchange;
+    const { host, session } = this.#exchange;
     if (session.transaction === null) this.#owesQuestion = false;
     if (rows !== null)
-      reads?.noteLeaderRead({
+      host.reads?.noteLeaderRead({
         identify: () => identifyPgRead(statement, request, session),
         rows,
         sentAt: this.#sentAt,
         wroteAt: this.#wroteAt,
         written: this.#owesQuestion ? 'unknown' : this.written,
       });
-    if (isWrite(statement)) this.#wroteAt = reads?.countFindings() ?? 0;
+    if (isWrite(statement)) this.#wroteAt = host.reads?.countFindings() ?? 0;
     if (!this.isNews(statement)) return;
     this.#owesQuestion = true;
     if (this.written === null || statement.kind === 'savepoint' || this.#known.size >= maxPatterns)
