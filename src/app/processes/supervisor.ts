@@ -46,16 +46,11 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
     // Most of the code loads only here, while the proxy's thread starts on another core.
     const { startSupervisor } = await import('../../cluster/supervisor/supervisor.ts');
     const { loadSupervisorKind } = await import('../../modes/modes.ts');
-    const { spec, attached, installation, address, settings, isRecorded } = message;
+    const { type: _, bound: __, ...start } = message;
     supervisor = await startSupervisor({
       dir: dir!,
       name: basename(dir!),
-      spec,
-      attached,
-      installation,
-      settings,
-      isRecorded,
-      address,
+      ...start,
       proxy,
       loadKind: loadSupervisorKind,
       onProgress: (line) => void tell({ type: 'progress', line }),

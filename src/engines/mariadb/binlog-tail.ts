@@ -30,12 +30,11 @@ export async function readBinlogTail(
   const servers = [branch, ...ancestors.map((one) => one.branch)].map(Number);
   const isDropped = ({ domain, server, sequence }: Gtid): boolean =>
     domain === 0 && sequence > fork && servers.includes(server);
-  const { parts, gap } = await findParts(await listBinlogFiles(node), fork, isDropped);
+  const found = await findParts(await listBinlogFiles(node), fork, isDropped);
   const flags = ['--skip-annotate-row-events'];
   return readDroppedParts({
     node,
-    parts,
-    gap,
+    ...found,
     tables,
     tool: 'mariadb-binlog',
     flags,

@@ -17,11 +17,10 @@ export async function readBinlogTail({ node, last, next, tables }: BinlogFork): 
   const branches = [last.branch, ...last.ancestors.map(({ branch }) => branch)];
   // A node that follows again logs the transactions of the new leader too.
   const isLaterMark = (gtid: string): boolean => isMark(gtid) && !branches.includes(gtid.split(':')[0]!);
-  const { parts, gap } = await findParts(await listBinlogFiles(node), isShared, isLaterMark);
+  const found = await findParts(await listBinlogFiles(node), isShared, isLaterMark);
   return readDroppedParts({
     node,
-    parts,
-    gap,
+    ...found,
     tables,
     tool: 'mysqlbinlog',
     flags: [],

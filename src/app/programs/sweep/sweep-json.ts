@@ -2,31 +2,17 @@ import { countResults, isNewFinding, weighRun } from './result.ts';
 import type { SweepReport } from './sweep-text.ts';
 
 export function listSweepFields(report: SweepReport): object {
-  const {
-    seed,
-    strict,
-    tookMs,
-    plan,
-    cleanRuns,
-    runs,
-    schemaChanges,
-    rolledBack,
-    leftOut,
-    doubts,
-    warnings,
-    acceptance,
-    again,
-  } = report;
+  const { strict, plan, runs } = report;
   return {
-    seed,
+    seed: report.seed,
     strict,
-    tookMs,
+    tookMs: report.tookMs,
     commits: plan?.commits ?? null,
     unsampled: plan?.unsampled ?? null,
     findings: runs.filter(isNewFinding).length,
     programRuns: report.programRuns,
     counts: countResults(report),
-    cleanRuns,
+    cleanRuns: report.cleanRuns,
     runs: runs.map((whole) => {
       const { target, needsStrict: _, hasUnseenLocations: __, ...run } = whole;
       return {
@@ -34,14 +20,14 @@ export function listSweepFields(report: SweepReport): object {
         trap: target.trap.effect,
         ...run,
         weight: weighRun(whole, strict),
-        again: again(target),
+        again: report.again(target),
       };
     }),
-    schemaChanges,
-    rolledBack,
-    leftOut,
-    acceptance,
-    doubts: [...doubts],
-    warnings,
+    schemaChanges: report.schemaChanges,
+    rolledBack: report.rolledBack,
+    leftOut: report.leftOut,
+    acceptance: report.acceptance,
+    doubts: [...report.doubts],
+    warnings: report.warnings,
   };
 }

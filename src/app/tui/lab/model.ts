@@ -103,25 +103,17 @@ export class LabModel {
   isPictureShown = false;
   readonly motion: MotionControl;
 
-  constructor({
-    player,
-    position,
-    progress,
-    ascii,
-    called,
-    size,
-    draw = drawPicture,
-    hasMotion = false,
-  }: LabModelOptions) {
+  constructor(options: LabModelOptions) {
+    const { player, progress, ascii, draw = drawPicture, hasMotion = false } = options;
     this.motion = new MotionControl(hasMotion);
     this.player = player;
     this.draw = draw;
-    this.position = position;
+    this.position = options.position;
     this.#plans = planLab(player.lab);
     this.ascii = ascii;
-    this.called = called;
+    this.called = options.called;
     this.glyphs = ascii ? asciiGlyphs : unicodeGlyphs;
-    this.#size = size;
+    this.#size = options.size;
     const {
       chapter,
       answers,

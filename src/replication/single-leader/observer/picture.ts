@@ -11,33 +11,21 @@ export function createLeaderPicture(unit: string): ModePicture {
     defersApplying: (options) => options['apply'] === 'committed',
     listSetNotes,
     sketch(replica, options) {
-      const {
-        role,
-        epoch,
-        leader,
-        applied,
-        lag,
-        lease,
-        copy,
-        candidate,
-        degraded,
-        keptOut,
-        hasSubset,
-        suspects,
-      } = replica as unknown as LogReplicaReport;
+      const report = replica as unknown as LogReplicaReport;
+      const { role, lag, copy, hasSubset, suspects } = report;
       return {
         hasSubset,
-        epoch: epoch.number,
-        follows: leader,
-        log: { length: applied.index, unit, isForked: lag.forked === true },
+        epoch: report.epoch.number,
+        follows: report.leader,
+        log: { length: report.applied.index, unit, isForked: lag.forked === true },
         lagMs: lag.appliedMs,
         notes: [
           ...(copy?.phase === 'copying' ? noteIf(true, `has ${formatCopied(copy)}`) : []),
-          ...noteIf(role === 'leader' && lease === false, 'no lease'),
+          ...noteIf(role === 'leader' && report.lease === false, 'no lease'),
           ...noteIf(role !== 'leader' && suspects.length > 0, `suspects ${suspects[0]}`),
-          ...noteIf(candidate, 'asks for votes'),
-          ...noteIf(degraded, 'waits for no copy'),
-          ...noteIf(keptOut, 'kept out'),
+          ...noteIf(report.candidate, 'asks for votes'),
+          ...noteIf(report.degraded, 'waits for no copy'),
+          ...noteIf(report.keptOut, 'kept out'),
           ...(role === 'leader' ? [] : listSetNotes(String(replica['id']), options)),
           ...(hasSubset ? ['has only a part'] : []),
         ],
