@@ -1,5 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import { countBefore } from '../../lib/sorted.ts';
+import type { Finding } from './checker.ts';
 
 /**
  * Goes through operations in real time. Calls `enter` for each in the order in which they began, and before that
@@ -33,6 +34,30 @@ export function sessionsOf(operations: readonly Operation[]): readonly (readonly
       ({ session }) => session,
     ).values(),
   ];
+}
+
+/** Judges the reads of one session by its earlier operations. */
+export interface SessionRule {
+  learn(operation: Operation): void;
+  /** The number of its reads that could miss what the session had read or written before. */
+  expected(operation: Operation): number;
+  /** Only the first violation needs its description. */
+  missed(operation: Operation): (() => Finding) | null;
+}
+
+export function judgeSessions(operations: readonly Operation[], createRule: () => SessionRule) {
+  let seen = 0;
+  const found: (() => Finding)[] = [];
+  for (const session of sessionsOf(operations)) {
+    const rule = createRule();
+    walkInTime(session, rule.learn, (operation) => {
+      seen += rule.expected(operation);
+      const one = rule.missed(operation);
+      if (one !== null) found.push(one);
+      return null;
+    });
+  }
+  return { seen, found };
 }
 
 /** Returns an entry of a map, and creates it if it is missing. */

@@ -14,7 +14,7 @@ import {
   type SourceRule,
 } from '../values/source-search.ts';
 import type { Subject } from '../subject.ts';
-import { entry, sessionsOf, walkInTime } from '../walk.ts';
+import { entry, judgeSessions, type SessionRule } from '../walk.ts';
 import { isOlder, valueVersionsOf, type ValueVersions, type ValueVersion } from '../values/versions.ts';
 import { keyIs, describeOperation } from '../words.ts';
 
@@ -30,17 +30,9 @@ export const monotonicReads: Checker = {
     const versions = valueVersionsOf(subject);
     const deletions = new Deletions(subject);
     const ancestry = new Ancestry(subject, versions);
-    let seen = 0;
-    const found: (() => Finding)[] = [];
-    for (const session of sessionsOf(subject.operations)) {
-      const rule = ruleFor(subject, versions, deletions, ancestry);
-      walkInTime(session, rule.read, (operation) => {
-        seen += rule.expected(operation);
-        const one = rule.wentBack(operation);
-        if (one !== null) found.push(one);
-        return null;
-      });
-    }
+    const { seen, found } = judgeSessions(subject.operations, () =>
+      ruleFor(subject, versions, deletions, ancestry),
+    );
     // So far each read had the benefit of all its sources, but one choice of them has to fit all reads.
     const hasChoice = versions.repeats && (subject.kind === 'register' || subject.kind === 'cas-register');
     const finding: Finding =
@@ -51,15 +43,12 @@ export const monotonicReads: Checker = {
   },
 };
 
-interface Rule {
-  read(operation: Operation): void;
-  /** The number of its reads of keys that the session had read before. */
-  expected(operation: Operation): number;
-  /** Only the first violation needs its description. */
-  wentBack(operation: Operation): (() => Finding) | null;
-}
-
-function ruleFor(subject: Subject, versions: ValueVersions, deletions: Deletions, ancestry: Ancestry): Rule {
+function ruleFor(
+  subject: Subject,
+  versions: ValueVersions,
+  deletions: Deletions,
+  ancestry: Ancestry,
+): SessionRule {
   if (isCollection(subject.kind)) return collectionRule(subject);
   return subject.kind === 'multi-value-register'
     ? siblingsRule(subject, versions, deletions, ancestry)
@@ -82,16 +71,16 @@ interface Known {
   other: Read | null;
 }
 
-function registerRule(versions: ValueVersions): Rule {
+function registerRule(versions: ValueVersions): SessionRule {
   const known = new Map<string, Known>();
   const reads = (operation: Operation): readonly Read[] =>
     versions.shownIn(operation).map((version) => ({ operation, version }));
   return {
-    read(operation) {
+    learn(operation) {
       for (const read of reads(operation)) recordRead(known, read);
     },
     expected: (operation) => reads(operation).filter(({ version }) => known.has(version.key)).length,
-    wentBack(operation) {
+    missed(operation) {
       for (const read of reads(operation)) {
         const before = known.get(read.version.key);
         if (before === undefined) continue;
@@ -230,7 +219,7 @@ function siblingsRule(
   versions: ValueVersions,
   deletions: Deletions,
   ancestry: Ancestry,
-): Rule {
+): SessionRule {
   const known = new Map<string, KnownSiblings>();
   const reads = (operation: Operation): readonly Read[] =>
     steps[operation.id]!.flatMap(({ kind, key, value }) =>
@@ -250,7 +239,7 @@ function siblingsRule(
   const eachIn = ({ operation, version: { key, value } }: Read): readonly Read[] =>
     valuesIn(value).map((one) => ({ operation, version: versions.of(key, one, operation) }));
   return {
-    read(operation) {
+    learn(operation) {
       for (const read of reads(operation)) {
         const { key, from } = read.version;
         const before = entry(known, key, (): KnownSiblings => ({
@@ -276,7 +265,7 @@ function siblingsRule(
         if (before === undefined) return false;
         return before.replaced.size > 0 || !mayBeDeleted(read, before.newest.version);
       }).length,
-    wentBack(operation) {
+    missed(operation) {
       for (const read of reads(operation)) {
         const before = known.get(read.version.key);
         if (before === undefined) continue;
@@ -295,11 +284,11 @@ function siblingsRule(
   };
 }
 
-function collectionRule(subject: Subject): Rule {
+function collectionRule(subject: Subject): SessionRule {
   const { steps, kind: model } = subject;
   const known = new Map<string, Map<string, Operation>>();
   return {
-    read(operation) {
+    learn(operation) {
       for (const { kind, key, value } of steps[operation.id]!) {
         if (kind !== 'read') continue;
         const seen = entry(known, key, () => new Map<string, Operation>());
@@ -307,6 +296,6 @@ function collectionRule(subject: Subject): Rule {
       }
     },
     expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && known.has(key)).length,
-    wentBack: (operation) => findAbsentCopy(subject, operation, known, 'shown'),
+    missed: (operation) => findAbsentCopy(subject, operation, known, 'shown'),
   };
 }

@@ -1,12 +1,12 @@
 import type { Operation } from '../../history/operation.ts';
 import type { Value } from '../../history/value.ts';
 import { Ancestry } from '../values/ancestry.ts';
-import { violated, type Checker, type Finding } from '../checker.ts';
+import { violated, type Checker } from '../checker.ts';
 import { countCopies, findAbsentCopy } from '../values/copies.ts';
 import { Deletions } from '../values/deletions.ts';
 import { isCollection } from '../values/provenance.ts';
 import type { Subject } from '../subject.ts';
-import { entry, sessionsOf, walkInTime } from '../walk.ts';
+import { entry, judgeSessions, type SessionRule } from '../walk.ts';
 import { valueVersionsOf, type ValueVersions } from '../values/versions.ts';
 import { keyIs, describeOperation } from '../words.ts';
 
@@ -22,19 +22,11 @@ export const readYourWrites: Checker = {
     const versions = valueVersionsOf(subject);
     const deletions = new Deletions(subject);
     const ancestry = new Ancestry(subject, versions);
-    let seen = 0;
-    const found: (() => Finding)[] = [];
-    for (const session of sessionsOf(subject.operations)) {
-      const rule = isCollection(subject.kind)
+    const { seen, found } = judgeSessions(subject.operations, () =>
+      isCollection(subject.kind)
         ? collectionRule(subject)
-        : registerRule(subject, versions, deletions, ancestry);
-      walkInTime(session, rule.wrote, (operation) => {
-        seen += rule.expected(operation);
-        const one = rule.missed(operation);
-        if (one !== null) found.push(one);
-        return null;
-      });
-    }
+        : registerRule(subject, versions, deletions, ancestry),
+    );
     return {
       ...(found[0]?.() ?? { verdict: 'valid', seen }),
       figures: { readsOfOwn: seen, missing: found.length },
@@ -42,20 +34,12 @@ export const readYourWrites: Checker = {
   },
 };
 
-interface Rule {
-  wrote(operation: Operation): void;
-  /** The number of its reads that could miss what the session had written before. */
-  expected(operation: Operation): number;
-  /** Only the first violation needs its description. */
-  missed(operation: Operation): (() => Finding) | null;
-}
-
 function registerRule(
   { steps }: Subject,
   versions: ValueVersions,
   deletions: Deletions,
   ancestry: Ancestry,
-): Rule {
+): SessionRule {
   /** By key: the write that began last, of those that have ended. */
   const latest = new Map<string, Operation>();
   /** Its reads of keys that the session had written before. `isBehind`: null if such a read cannot tell. */
@@ -71,7 +55,7 @@ function registerRule(
       return [{ version, own, isBeside, isBehind: isBeside || isOld }];
     });
   return {
-    wrote(operation) {
+    learn(operation) {
       for (const { kind, key } of steps[operation.id]!) {
         const before = latest.get(key);
         if (kind !== 'read' && (before === undefined || before.start < operation.start))
@@ -95,12 +79,12 @@ function registerRule(
   };
 }
 
-function collectionRule(subject: Subject): Rule {
+function collectionRule(subject: Subject): SessionRule {
   const { steps, kind: model } = subject;
   const copies = new Map<string, (element: Value) => string>();
   const own = new Map<string, Map<string, Operation>>();
   return {
-    wrote(operation) {
+    learn(operation) {
       for (const { kind, key, value } of steps[operation.id]!) {
         if (kind === 'read') continue;
         const copy = entry(copies, key, () => countCopies(model))(value);
