@@ -114,7 +114,7 @@ export const answers: readonly Planted[] = [
     edits: [
       [
         inMode('forwards'),
-        'if (!this.#core.isSameProcess(life) || life.startedAt !== this.#core.startedAt) return false;',
+        'if (!this.#core.isSameProcess(incarnation) || incarnation.startedAt !== this.#core.startedAt)\n      return false;',
         '',
       ],
     ],

@@ -28,7 +28,7 @@ export const contents: readonly Planted[] = [
     edits: [
       [
         'verify/sim/disk.ts',
-        'node: this.#node });\n    this.#life += 1;\n    this.#replace();',
+        'node: this.#node });\n    this.#incarnation += 1;\n    this.#replace();',
         'node: this.#node });\n    this.#replace();',
       ],
     ],

@@ -19,9 +19,9 @@ export const disk: readonly Planted[] = [
     edits: [
       [
         store,
-        '      node.countBoot();\n      life.alive = true;',
+        '      node.countBoot();\n      status.alive = true;',
         `      node.countBoot();
-      life.alive = true;
+      status.alive = true;
       const last = data.log.last();
       const epoch = data.log.epochs().findLast(({ firstIndex }) => firstIndex < last.index)?.epoch;
       if (epoch === undefined || last.index < 9) return;
@@ -41,7 +41,7 @@ export const disk: readonly Planted[] = [
     edits: [
       [
         'verify/sim/disk.ts',
-        '    this.#life += 1;\n    this.store.loseUnsynced(commits, this.id);',
+        '    this.#incarnation += 1;\n    this.store.loseUnsynced(commits, this.id);',
         '    this.store.loseUnsynced(commits, this.id);',
       ],
     ],
@@ -53,7 +53,7 @@ export const disk: readonly Planted[] = [
     edits: [
       [
         'verify/sim/disk.ts',
-        '    this.#life += 1;\n    this.#replace();\n    this.store.load(',
+        '    this.#incarnation += 1;\n    this.#replace();\n    this.store.load(',
         '    this.#replace();\n    this.store.load(',
       ],
     ],

@@ -93,7 +93,11 @@ export const host: readonly Planted[] = [
   {
     bug: 'a wiped disk comes back under its old id',
     edits: [
-      ['verify/sim/disk.ts', 'return diskOf(this.#node, this.#life);', 'return diskOf(this.#node, 1);'],
+      [
+        'verify/sim/disk.ts',
+        'return diskOf(this.#node, this.#incarnation);',
+        'return diskOf(this.#node, 1);',
+      ],
     ],
     caughtBy: ["a leader's match is durable on the follower's present disk"],
     options: only('wipe', 'isolate'),
