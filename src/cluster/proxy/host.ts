@@ -127,7 +127,7 @@ export async function startProxy({
   return {
     open: (links, maxClients = 10_000, recording) => ask('open', { links, maxClients, recording }),
     openEntrances: (entrances, waitMs, speaksResp = true) =>
-      ask('openEntrances', { places: entrances, waitMs, speaksResp }),
+      ask('openEntrances', { entrances, waitMs, speaksResp }),
     openHubs: (node, services, options) => ask('openHubs', { node, services, ...options }),
     identify: async (node, pids) => void (await ask('identify', { node, pids: [pids ?? []].flat() })),
     route: async (routes) => void (await ask('route', routes)),

@@ -72,7 +72,7 @@ export function createLinks(commits: CommitWatch, gate: QueryGate): Links {
       return await listenOnAll(opened);
     },
 
-    openEntrances({ places: requested, ...options }) {
+    openEntrances({ entrances: requested, ...options }) {
       assert(clients !== null && entrances.length === 0, 'entrances are opened once, after the links');
       for (const { from } of requested) {
         const linkTo = (to: NodeId): Link | null =>

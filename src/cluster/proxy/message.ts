@@ -110,7 +110,7 @@ export interface ProxyMethods {
   };
   openEntrances: {
     params: {
-      readonly places: readonly OpenEntrance[];
+      readonly entrances: readonly OpenEntrance[];
       readonly waitMs: number;
       readonly speaksResp: boolean;
     };

@@ -130,7 +130,7 @@ export interface Database extends Product {
   find(env: Readonly<Record<string, string | undefined>>): Promise<Installation | null>;
 }
 
-/** Tells choose.ts where the servers of an engine may be, and which of them are usable. */
+/** Tells installations/find.ts where the servers of an engine may be, and which of them are usable. */
 export interface ServerSearch {
   /** The file names of the server program. */
   readonly names: readonly string[];

@@ -45,7 +45,10 @@ export interface SessionRule {
   missed(operation: Operation): (() => Finding) | null;
 }
 
-export function judgeSessions(operations: readonly Operation[], createRule: () => SessionRule) {
+export function judgeSessions(
+  operations: readonly Operation[],
+  createRule: () => SessionRule,
+): { readonly seen: number; readonly found: (() => Finding)[] } {
   let seen = 0;
   const found: (() => Finding)[] = [];
   for (const session of sessionsOf(operations)) {

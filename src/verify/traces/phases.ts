@@ -16,7 +16,7 @@ import {
 } from './traced-run.ts';
 
 export interface ErasedPhase {
-  /** The place just before the erasure. Its commit stands for all writes of the phase. */
+  /** The position just before the erasure. Its commit stands for all writes of the phase. */
   readonly written: TrapSite;
   readonly pair: ErasureSite;
   /** Apart from the trapped one, the run has other statements here than both clean runs. */

@@ -22,7 +22,7 @@ export interface RunPosition {
   readonly commit: Commit;
 }
 
-/** The place of a trap, and the same place in the two clean runs. */
+/** The position of a trap, and the same position in the two clean runs. */
 export interface TrapSite {
   readonly trapped: RunPosition;
   readonly clean: readonly [RunPosition, RunPosition];

@@ -4,7 +4,7 @@ import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
-import { keyCheck, writeKeys, writeOptions } from '../shared/key-value.ts';
+import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord, keyArg } from './values.ts';
 import { flag, mayBeEmpty, several } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
@@ -21,7 +21,7 @@ export const casCommand = defineCommand({
     delete: flag('delete the key; omit NEW'),
     ...writeOptions,
   },
-  effectCheck: ({ args }) => keyCheck(args.key),
+  effectCheck: ({ args }) => effectCheckOfKey(args.key),
   mainOptions: ['absent', 'delete', 'at', 'as'],
   examples: [
     { run: 'replab cas x 1 2', does: 'change x from 1 to 2' },

@@ -2,7 +2,7 @@ import type { RecordedOp } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand } from '../command.ts';
 import { warnOfHints } from '../shared/holders.ts';
-import { keyCheck, writeKeys, writeOptions } from '../shared/key-value.ts';
+import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord } from './values.ts';
 import { several } from '../params.ts';
 import { writeLevel } from '../shared/replica-options.ts';
@@ -17,7 +17,7 @@ export const delCommand = defineCommand({
   ],
   args: { keys: several('KEY', 'one or more keys', true) },
   options: { w: writeLevel, ...writeOptions },
-  effectCheck: ({ args }) => keyCheck(args.keys[0]!),
+  effectCheck: ({ args }) => effectCheckOfKey(args.keys[0]!),
   mainOptions: ['at', 'as', 'w', 'region'],
   examples: [
     { run: 'replab del x', does: 'delete one key' },

@@ -2,7 +2,7 @@ import { valueIn } from '../../../cluster/client/node-connection.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/requests/edit.ts';
 import { defineCommand } from '../command.ts';
-import { keyCheck, writeKeys, writeOptions } from '../shared/key-value.ts';
+import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { mayBeEmpty, several, requiredChoice } from '../params.ts';
 import { checkWord, keyArg } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
@@ -25,7 +25,7 @@ export const editCommand = defineCommand({
     words: mayBeEmpty(several('WORD', 'the element, field or position, followed by its value', true)),
   },
   options: writeOptions,
-  effectCheck: ({ args }) => keyCheck(args.key),
+  effectCheck: ({ args }) => effectCheckOfKey(args.key),
   mainOptions: ['at', 'region', 'as', 'as-app'],
   examples: [
     { run: 'replab edit cart add milk --at n2', does: 'add an element to a set (multi-leader)' },

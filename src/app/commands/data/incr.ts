@@ -1,7 +1,7 @@
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand, type Arg } from '../command.ts';
-import { keyCheck, writeKeys, writeOptions } from '../shared/key-value.ts';
+import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { keyArg } from './values.ts';
 import { UsageError } from '../params.ts';
 
@@ -25,7 +25,7 @@ export const incrCommand = defineCommand({
   ],
   args: { key: keyArg, by },
   options: writeOptions,
-  effectCheck: ({ args }) => keyCheck(args.key),
+  effectCheck: ({ args }) => effectCheckOfKey(args.key),
   mainOptions: ['at', 'as', 'region', 'as-app'],
   examples: [
     { run: 'replab incr visits', does: 'add 1' },

@@ -5,7 +5,7 @@ import { maxKeyBytes, maxValueBytes } from '../../../replication/requests/limits
 import { defineCommand, type Context } from '../command.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { warnOfHints } from '../shared/holders.ts';
-import { keyCheck, writeKeys, writeOptions } from '../shared/key-value.ts';
+import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord, countedMore, valueOfBytes, keyArg } from './values.ts';
 import { siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { files } from '../shared/completes.ts';
@@ -37,7 +37,7 @@ export const putCommand = defineCommand({
     w: writeLevel,
     ...writeOptions,
   },
-  effectCheck: ({ args }) => keyCheck(args.key),
+  effectCheck: ({ args }) => effectCheckOfKey(args.key),
   mainOptions: ['at', 'as', 'w', 'region', 'file'],
   examples: [
     { run: 'replab put x 1', does: 'set x to 1' },

@@ -360,7 +360,7 @@ export async function nodeNamed(
 }
 
 /** The command that shows a key. */
-export function keyCheck(key: string): CommandWords {
+export function effectCheckOfKey(key: string): CommandWords {
   return ['get', wordOf(key)];
 }
 

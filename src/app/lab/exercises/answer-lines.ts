@@ -121,10 +121,10 @@ export function readAnswerLine(typed: string): AnswerLine {
   const text = typed.slice(own[0]!.from, own.at(-1)!.to);
   const command = { line: 1, text, words, negated: false, comment: null };
   if (words[0] === 'help' || (words.length === 2 && words[1] === '--help')) return { kind: 'looks', command };
-  const lookingFault = findWordFault(words, looking);
-  if (lookingFault === null || (words.length === 1 && ['set', 'topology'].includes(words[0]!)))
+  const whyNotReadOnly = findWordFault(words, looking);
+  if (whyNotReadOnly === null || (words.length === 1 && ['set', 'topology'].includes(words[0]!)))
     return { kind: 'looks', command };
-  if (Object.hasOwn(looking, words[0]!) && !Object.hasOwn(acting, words[0]!)) return refuse(lookingFault);
+  if (Object.hasOwn(looking, words[0]!) && !Object.hasOwn(acting, words[0]!)) return refuse(whyNotReadOnly);
   const why = findWordFault(words, acting) ?? findValueFault(words);
   return why === null ? { kind: 'acts', command } : refuse(withPasted(why, text));
 }
