@@ -1,6 +1,6 @@
 import { listKegs, readProgramVersion } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
-import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
+import { sqlEngineOperations } from '../../cluster/servers/drivers/sql-operations.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { electionTimeout } from '../../replication/options/shared-options.ts';

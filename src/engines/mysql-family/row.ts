@@ -2,7 +2,7 @@
 import { findTool } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import type { ServerEngine } from '../../cluster/servers/server-engine.ts';
-import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
+import { sqlEngineOperations } from '../../cluster/servers/drivers/sql-operations.ts';
 import { mysqlGrammar, notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import type { ModeDescriptor, OptionSpec } from '../../replication/mode.ts';
 import { wordOption } from '../../replication/options/shared-options.ts';

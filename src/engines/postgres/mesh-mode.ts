@@ -2,7 +2,7 @@ import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mod
 import { listMeshEdges } from '../../replication/multi-leader/servers/topology.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
-import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
+import { sqlEngineOperations } from '../../cluster/servers/drivers/sql-operations.ts';
 import { laggingByLink } from '../../cluster/servers/lagging.ts';
 
 export const pgMeshMode: ServerMode = {

@@ -6,7 +6,7 @@ import { defineLeaderEngineMode } from '../../replication/single-leader/servers/
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
-import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
+import { sqlEngineOperations } from '../../cluster/servers/drivers/sql-operations.ts';
 import { laggingByLink } from '../../cluster/servers/lagging.ts';
 
 const logKeep = pickLeaderOptions('log-keep')[0]!;

@@ -1,4 +1,4 @@
-import type { Op } from '../../replication/requests/request.ts';
+import type { Op } from '../../../replication/requests/request.ts';
 
 /** The operations of an engine with SQL. Its driver keeps keys in a table. */
 export const sqlEngineOperations: readonly Op['kind'][] = [
