@@ -1,4 +1,4 @@
-/** The areas of `npm run test:area`. A test can be in several areas, and `core` has those that are in no other. */
+/** The areas of `npm run test:area`. A test can be in several areas, and `core` also has all that are in no other. */
 import { matchesGlob } from 'node:path';
 
 interface Area {
@@ -24,12 +24,20 @@ export const areas: Readonly<Record<string, Area>> = {
       '{app/library,app/programs,statements,verify/datasets,verify/traces,wire}/**/*',
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
-      'e2e/{as-app,baseline,drill,example-apps,failed-reader,init,run*,serve,sweep*}',
+      'e2e/{as-app,baseline,datasets,drill,example-apps,failed-reader,init,package,run*,serve,sweep*}',
       'e2e/engines/**/stale-reads',
-      'releases/accepted-results',
+      'releases/{accepted-results,interface}',
     ],
   },
-  challenges: { files: ['**/challenge*', '**/challenge*/**/*', 'engines/program/*', 'e2e/own-nodes*'] },
+  challenges: {
+    files: [
+      '**/challenge*',
+      '**/challenge*/**/*',
+      'engines/program/*',
+      'e2e/own-nodes*',
+      'releases/interface',
+    ],
+  },
   postgres: {
     isEngine: true,
     files: ['**/postgres*', '**/postgres/*', 'e2e/engines/{pg-clients/*,slow-links,stale-reads}'],
@@ -46,7 +54,7 @@ export const areas: Readonly<Record<string, Area>> = {
   etcd: { isEngine: true, files: ['e2e/engines/{etcd*,direct}'] },
   // Two CouchDB clusters at once starve each other on two cores.
   couchdb: { isEngine: true, files: ['e2e/engines/{couchdb*,couchdb/*}'], maxWorkers: 1 },
-  core: { files: [] },
+  core: { files: ['e2e/package', 'releases/interface'] },
 };
 
 /** These test several engines. A test in them belongs to the first engine in its full name, if there is one. */
@@ -55,7 +63,7 @@ const mixedFiles: readonly string[] = [
   'e2e/engines/mysql-clients/*',
   'e2e/{as-app,baseline,datasets,drill,example-apps,failed-reader,later-losses,package,run,sweep*}',
   'e2e/clients/resp-traps',
-  '**/{supervisor-env,sink/stores,releases/stored}',
+  '**/{supervisor-env,sink/stores,releases/interface,releases/stored}',
 ];
 
 export const areaNames: readonly string[] = Object.keys(areas);
@@ -71,15 +79,15 @@ export interface Selection {
 export function selectArea(name: string, paths: readonly string[]): readonly Selection[] {
   const noEngine = `(?:(?!${engineAreas.join('|')})[^])*`;
   const isMixed = (path: string): boolean => matches(path, mixedFiles);
+  const { files, isEngine } = areas[name]!;
+  const own = paths.filter((path) => matches(path, files));
   if (name === 'core') {
-    const left = paths.filter((path) => !Object.values(areas).some(({ files }) => matches(path, files)));
+    const left = paths.filter((path) => !Object.values(areas).some((area) => matches(path, area.files)));
     return [
-      { files: left.filter((path) => !isMixed(path)) },
+      { files: [...own, ...left.filter((path) => !isMixed(path))] },
       { files: left.filter(isMixed), names: new RegExp(`^(?i:${noEngine})$`) },
     ];
   }
-  const { files, isEngine } = areas[name]!;
-  const own = paths.filter((path) => matches(path, files));
   if (!isEngine) return [{ files: own }];
   const mixed = paths.filter((path) => isMixed(path) && !own.includes(path));
   return [{ files: own }, { files: mixed, names: new RegExp(`^(?i:${noEngine}${name})`) }];

@@ -35,3 +35,8 @@ test('the workflow runs each area', () => {
   const workflow: unknown = parse(readFileSync(join(root, '.github/workflows/test.yml'), 'utf8'));
   expect(workflow).toHaveProperty('jobs.linux.strategy.matrix.area', areaNames);
 });
+
+test('the released interface is tested in each area that can break it', () => {
+  const found = findAreas('test/releases/interface.test.ts', 'postgres: a released project');
+  expect(found).toEqual(['programs', 'challenges', 'postgres', 'core']);
+});
