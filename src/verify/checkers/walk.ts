@@ -27,7 +27,7 @@ export function walkInTime<T>(
 }
 
 /** The `ok` operations of each session. */
-export function sessionsOf(operations: readonly Operation[]): readonly (readonly Operation[])[] {
+function sessionsOf(operations: readonly Operation[]): readonly (readonly Operation[])[] {
   return [
     ...Map.groupBy(
       operations.filter(({ outcome }) => outcome === 'ok'),
