@@ -43,7 +43,9 @@ interface Suite {
 const checks: readonly string[] = ['types', 'lint', 'unused'];
 const words = process.argv.slice(2);
 const isByArea = words[0] === 'area';
-const suite = isByArea ? await chooseAreas(words.slice(1)) : chooseSuite(words.join(' ') || 'quick');
+const suite = isByArea
+  ? await chooseAreas([...new Set(words.slice(1))])
+  : chooseSuite(words.join(' ') || 'quick');
 const began = performance.now();
 
 const outcomes = [await runScript('build')];
@@ -66,10 +68,10 @@ function chooseSuite(name: string): Suite {
 }
 
 async function chooseAreas(names: readonly string[]): Promise<Suite> {
-  const usage = `Usage: npm run test:area -- NAME...\nThe areas are: ${areaNames.join(', ')}`;
+  const usage = `Usage: npm run test:area -- NAME...\nThe areas are: ${areaNames.join(', ')}\ndocs/contributing.md says which to run after a change, and how to run a single test.`;
+  if (names.length === 0 || names.some((name) => name.startsWith('-'))) refuse(usage);
   const unknown = names.find((name) => !areaNames.includes(name));
   if (unknown !== undefined) refuse(`There is no area "${unknown}".\n${usage}`);
-  if (names.length === 0) refuse(usage);
   for (const name of engineAreas.filter((engine) => names.includes(engine))) {
     const { isEngineInstalled } = await import('../test/e2e/engines/installed.ts');
     if (!(await isEngineInstalled(name)))
