@@ -69,7 +69,8 @@ const expected: Readonly<Record<string, Expected>> = {
 
 async function expectMeasures(lab: string, engine: string, values: Expected[string]): Promise<void> {
   const ran = (await runJson(shell(), lab, '--engine', engine)).labs[0]!;
-  expect(ran.steps.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
+  const failed = ran.steps.filter(({ verdict }) => verdict !== 'passed');
+  expect(failed, JSON.stringify(failed)).toEqual([]);
   expect(ran).toMatchObject({ engine, verdict: 'passed' });
   expect(findIdleOutputMarks(ran)).toEqual([]);
   expect(Object.fromEntries(ran.measures.map(({ name, value }) => [name, value]))).toMatchObject(values);
