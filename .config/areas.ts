@@ -17,6 +17,7 @@ export const areas: Readonly<Record<string, Area>> = {
       'e2e/own-labs/*',
       'e2e/engines/labs',
       'e2e/{lab*,course,exercises,task-screen}',
+      'releases/interface',
     ],
   },
   programs: {

@@ -38,5 +38,5 @@ test('the workflow runs each area', () => {
 
 test('the released interface is tested in each area that can break it', () => {
   const found = findAreas('test/releases/interface.test.ts', 'postgres: a released project');
-  expect(found).toEqual(['programs', 'challenges', 'postgres', 'core']);
+  expect(found).toEqual(['course', 'programs', 'challenges', 'postgres', 'core']);
 });
