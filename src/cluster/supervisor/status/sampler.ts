@@ -1,3 +1,4 @@
+import { pollUntil } from '../../os/poll.ts';
 import type { ProbeReport } from '../../servers/node-runner.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -18,6 +19,8 @@ export interface Round {
 
 /** A node that takes longer to answer counts as silent. */
 const probeMs = 500;
+/** `freshFrom` gives up on a running node that has been silent for this long. */
+const maxSilenceMs = 3000;
 /**
  * The time between two rounds, while replicas change or lag, and while they do not. The lag in ms is not more exact.
  */
@@ -73,6 +76,18 @@ export class Sampler {
       return this.#begin();
     });
     return this.#next;
+  }
+
+  /**
+   * Like `fresh`, but probes again while one of these nodes is running and has missed the probe. Use it for a decision
+   * that would otherwise treat a briefly stalled node as down.
+   */
+  freshFrom(nodes: readonly ManagedNode[]): Promise<Round> {
+    return pollUntil(() => this.fresh(), {
+      pauseMs: 15,
+      withinMs: maxSilenceMs,
+      isDone: ({ reports }) => nodes.every((node) => reports.has(node.id) || !mayAnswerSoon(node)),
+    });
   }
 
   /**
@@ -209,6 +224,11 @@ export class Sampler {
     };
     await Promise.all(nodes.map(ask));
   }
+}
+
+function mayAnswerSoon({ state, process }: ManagedNode): boolean {
+  const nowMs = performance.now();
+  return state === 'running' && nowMs - (process?.silentSince() ?? nowMs) < maxSilenceMs;
 }
 
 type Takes = (node: NodeId, shard: number) => boolean;

@@ -82,7 +82,7 @@ async function set(
 ): Promise<Methods['set']['result']> {
   const { spec, sampler, events } = dependencies;
   const { name: cluster, shards } = spec;
-  const { reports } = await sampler.fresh();
+  const { reports } = await sampler.freshFrom(dependencies.nodes);
   const leaders = shardsOf(shards).map((shard) => {
     const leader = newestLeader(logsOf(reports, shard));
     if (leader === null) throw new ReplabError('no-leader', { cluster, ...shardField(dependencies, shard) });
@@ -158,7 +158,7 @@ async function skipEntry(dependencies: OperatorDependencies, id: NodeId): Promis
   const { spec, sampler, events } = dependencies;
   const node = findRunning(dependencies, id);
   const poll = async () => {
-    const { reports } = await sampler.fresh();
+    const { reports } = await sampler.freshFrom([node]);
     return shardsOf(spec.shards).map((shard) => logsOf(reports, shard).find((one) => one.id === id)?.status);
   };
   const statuses = await poll();

@@ -122,7 +122,7 @@ async function findLeaders(dependencies: OperatorDependencies): Promise<readonly
  */
 async function pollShards(dependencies: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
   const { sampler, spec } = dependencies;
-  const { reports } = await sampler.fresh();
+  const { reports } = await sampler.freshFrom(dependencies.nodes);
   const reaches = dependencies.faults.readCuts();
   return shardsOf(spec.shards).map((shard) => {
     const answered = logsOf(reports, shard);

@@ -83,7 +83,13 @@ export async function promoteNode(
       call?.item({ progress: `${id} still lacks ${missing} entries of ${leader}'s log` });
     },
   });
-  const poll = async () => logsOf((await dependencies.sampler.fresh()).reports, shard, among);
+  let isFirstPoll = true;
+  const poll: NodesPoll = async () => {
+    // Writes may be on hold during the later polls, so those wait only for the new leader.
+    const awaited = nodes.filter((node) => isFirstPoll || node.id === id);
+    isFirstPoll = false;
+    return logsOf((await dependencies.sampler.freshFrom(awaited)).reports, shard, among);
+  };
   const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps, poll);
   if (promoted.type === 'promoted' || promoted.type === 'led-already') {
     const changed = promoted.type === 'promoted';

@@ -30,7 +30,7 @@ export async function skipTransaction<S extends ReplicaStatus, C extends ServerC
   const facts = { cluster: spec.name, node: id };
   const node = findRunning(dependencies, id);
   const poll = async (): Promise<readonly ServerHalt<C>[] | null> => {
-    const status = (await sampler.fresh()).reports.get(id)?.replicas[0] as S | undefined;
+    const status = (await sampler.freshFrom([node])).reports.get(id)?.replicas[0] as S | undefined;
     return status === undefined ? null : listHalts(status);
   };
   const halts = await poll();
