@@ -74,25 +74,21 @@ const weathers: Readonly<Record<string, Weather>> = {
   },
 };
 
-/** Changes the faults as the weather has it, and answers how many bytes they hit. */
+/** Changes the faults as the weather has it, and answers how many bytes its first step had hit. */
 async function expose(net: Net, { steps, changes }: Weather): Promise<number> {
   const rng = createRng('weather');
   let hit = 0;
-  const set = async (texts: readonly string[]): Promise<void> => {
-    const { hits } = await net.faults(...texts);
-    hit += Object.values(hits).reduce((sum, { bytes }) => sum + bytes, 0);
-  };
-  await set(steps[0]!);
+  // This comes first: a change deletes the counts, and the streams may be over before the last one.
+  await until('something to be hit', async () => {
+    const { hits } = await net.proxy.counters();
+    hit = Object.values(hits).reduce((sum, { bytes }) => sum + bytes, 0);
+    return hit > 0 || steps.flat().length === 0;
+  });
   for (let change = 0; change < changes; change += 1) {
     for (let turns = rng.below(40); turns > 0; turns -= 1) await net.proxy.counters();
     await net.faults();
-    await set(rng.pick(steps));
+    await net.faults(...rng.pick(steps));
   }
-  await until('something to be hit', async () => {
-    const { hits } = await net.proxy.counters();
-    hit += Object.values(hits).reduce((sum, { bytes }) => sum + bytes, 0);
-    return hit > 0 || steps.flat().length === 0;
-  });
   if (steps.flat().some((text) => !text.startsWith('link'))) await net.faults();
   return hit;
 }
