@@ -1,7 +1,8 @@
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import type { ActiveFault } from '../../src/faults/fault.ts';
 import { conditionsOf } from '../../src/faults/faults.ts';
 import type { ConditionHits } from '../../src/faults/machine.ts';
+import { machineTime } from '../../src/node/process/clock.ts';
 import { Machine } from '../../src/node/process/machine.ts';
 import { RunningNode } from '../../src/node/process/node.ts';
 import { diskOf } from '../../src/replication/node-id.ts';
@@ -94,7 +95,10 @@ async function realNode(): Promise<Subject> {
     },
     async put(times) {
       const from = performance.now();
-      const answers = await Promise.all(Array.from({ length: times }, () => client.ask('SET', 'k', 'v')));
+      const asked = Array.from({ length: times }, () => client.ask('SET', 'k', 'v'));
+      // A stall after the first request would earn the second one its token, and a limit would not delay it.
+      if (machine.conditions.limitPerS !== null) await stopClockUntil(asked[0]!);
+      const answers = await Promise.all(asked);
       const outcomes = answers.map((answer) =>
         (answer as string).slice(1).toLowerCase().split(' ').slice(0, 2).join(' '),
       );
@@ -114,6 +118,13 @@ async function realNode(): Promise<Subject> {
     },
     hits: () => together(machine.hits),
   };
+}
+
+async function stopClockUntil(done: Promise<unknown>): Promise<void> {
+  const clock = vi.spyOn(machineTime, 'monotonic').mockReturnValue(performance.now());
+  onTestFinished(() => clock.mockRestore());
+  await done;
+  clock.mockRestore();
 }
 
 /** A cluster of one as its user has it: the supervisor kills the process, and takes what was not fsynced. */
