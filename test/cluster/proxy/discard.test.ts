@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import { until } from '../../support/until.ts';
 import { frame, listen, startNet } from './support.ts';
 
@@ -115,7 +116,9 @@ describe('upstream', () => {
 
   test('a port where nobody listens refuses too', async () => {
     const net = await startNet(['n1', 'n2']);
-    net.nodes.get('n2')!.replication.close();
+    // The kernel could give the port of a closed listener to another test.
+    const [port] = await reservePorts(1);
+    await net.proxy.upstream('n2', { replicationPort: port!, clientPort: port! });
     const from = await net.dial('n1->n2');
     await until('the refusal', () => from.closed);
     expect(from.error).toBe('ECONNRESET');

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseLsof } from '../../../src/cluster/proxy/process-sockets.ts';
+import { reserveHubPort } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import { connectivityAmong } from '../../../src/faults/connectivity.ts';
 import type { FaultView } from '../../../src/model/snapshot.ts';
 import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';
@@ -45,7 +46,9 @@ test('a hub gives each connection to the link of its caller, until the links are
   const { proxy, faults, link } = await startNet(['n1', 'n2'], { isStream: true });
   const service = await listen();
   await proxy.upstream('n1', { replicationPort: 1, clientPort: 1, servicePorts: { peer: service.port } });
-  const { peer } = await proxy.openHubs('n1', ['peer']);
+  // No other test gets this port after the hub has closed.
+  const wanted = { peer: await reserveHubPort(undefined) };
+  const { peer } = await proxy.openHubs('n1', ['peer'], { wanted });
   const callAs = async (node: string): Promise<void> => {
     const script = `net.connect(${peer}, '127.0.0.1').on('error', () => {}).write('${node}')`;
     // The caller is a child of the process that the proxy knows.

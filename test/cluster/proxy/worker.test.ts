@@ -4,14 +4,29 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { linkName, linksOf } from '../../../src/model/link-endpoint.ts';
 import { startProxy } from '../../../src/cluster/proxy/host.ts';
 import { until } from '../../support/until.ts';
-import { builtWorker, dial, faultsOf, listen, startNet } from './support.ts';
+import { builtWorker, dial, faultsOf, listen, type Net, startNet } from './support.ts';
 
 const fixture = (name: string): URL => new URL(`../../fixtures/${name}`, import.meta.url);
 const names = (count: number): string[] => Array.from({ length: count }, (_, at) => `n${at + 1}`);
 
+/** Leaves a connection in TIME_WAIT at each port of the proxy, so that the kernel gives the port to no other test. */
+async function pinPorts(net: Net): Promise<void> {
+  for (const link of linksOf([...net.nodes.keys()])) {
+    const { accepted } = net.nodes.get(link.to)![link.from === 'client' ? 'client' : 'replication'];
+    const before = accepted.length;
+    const from = await net.dial(linkName(link));
+    const to = await until('a connection', () => accepted[before]);
+    to.socket.end();
+    await until('FIN', () => from.ended);
+    from.socket.end();
+    await until('the end', () => to.closed);
+  }
+}
+
 describe('worker', () => {
   test('close frees every port, resets every connection and ends the worker', async () => {
     const net = await startNet(['n1', 'n2']);
+    await pinPorts(net);
     const [passing, held] = [await net.dial('n1->n2'), await net.dial('n2->n1')];
     await net.faults('cut n2:n1');
     held.socket.write('held');
