@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -11,12 +11,18 @@ import { tempDir, until } from '../../support/until.ts';
 const worker = `sh -c 'echo $$ >> "$0"; exec sleep 60' "$0"`;
 const listRunning = (pids: readonly number[]) => pids.filter((pid) => identify(pid) !== null);
 
+/** During `exec`, a process shows no environment, and so no mark. */
+function haveFinishedExec(pids: readonly number[]): boolean {
+  const { stdout } = spawnSync('ps', ['-o', 'stat=,command=', '-p', pids.join()], { encoding: 'utf8' });
+  return stdout.split('\n').every((line) => /^$|^Z|^S\S* +sleep 60/.test(line));
+}
+
 function prepare(script: string) {
   const file = join(tempDir(), 'pids');
   writeFileSync(file, '');
   const read = () => readFileSync(file, 'utf8').split('\n').filter(Boolean).map(Number);
   const workers = async (count: number) => {
-    await until('the workers', () => read().length >= count);
+    await until('the workers', () => read().length >= count && haveFinishedExec(read()));
     for (const one of read().flatMap((pid) => identify(pid) ?? []))
       onTestFinished(() => void killIdentity(one, 'SIGKILL'));
     return read();
@@ -69,12 +75,12 @@ describe.for(['linux', 'darwin'] as const)('on %s', (platform) => {
       simulate();
       vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
       onTestFinished(() => void vi.useRealTimers());
-      const { program, workers } = start(scope, `echo $$ >> "$0"; ${prefix} env -i ${worker} & wait`);
-      const pids = await workers(2);
+      const { program, workers } = start(scope, `${prefix} env -i ${worker} & wait`);
+      const pids = [program.pid, ...(await workers(1))];
       vi.advanceTimersToNextTimer();
       // This end shares the look that the timer has begun.
       await start('group', 'true').program.end();
-      process.kill(pids[0]!, 'SIGKILL');
+      process.kill(program.pid, 'SIGKILL');
       await program.exit;
       await program.end();
       expect(listRunning(pids)).toEqual([]);
@@ -85,7 +91,14 @@ describe.for(['linux', 'darwin'] as const)('on %s', (platform) => {
     simulate();
     const { program, workers } = start('session', `trap : TERM; for i in 1 2 3; do env -i ${worker}; done`);
     await workers(1);
-    await program.end();
+    const graceMs = 60_000;
+    const ended = program.end(graceMs);
+    await workers(2);
+    // The grace period ends now, however long the second worker took to start.
+    const realNow = performance.now.bind(performance);
+    const now = vi.spyOn(performance, 'now').mockImplementation(() => realNow() + graceMs);
+    onTestFinished(() => now.mockRestore());
+    await ended;
     expect(listRunning(await workers(2))).toEqual([]);
   });
 });
