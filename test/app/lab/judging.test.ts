@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { plain } from '../../../src/lib/style.ts';
 import type { LabAid } from '../../../src/app/lab/aid.ts';
 import type { LabPlayerSettings } from '../../../src/app/lab/player/lab-player.ts';
@@ -82,7 +82,18 @@ test.for([
 
 test('the pauses of --pace do not count towards the time limit of a task', async () => {
   const hurried = { ...task, limits: { ...task.limits, ms: 1000 } };
-  const settings = { ...scriptGoal(() => true), paceMs: 600 };
+  // The pauses are real. The timer of the limit sees exactly one pause for each command, and no stall.
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [script, paceMs] = [scriptGoal(() => true), 600];
+  const settings: LabPlayerSettings = {
+    ...script,
+    paceMs,
+    invoke(...given) {
+      vi.advanceTimersByTime(paceMs);
+      return script.invoke(...given);
+    },
+  };
   const began = performance.now();
   const judged = await judgeTask({ lab, task: hurried, lines: ['put x 1', 'put x 2'] }, settings);
   expect(judged.verdict).toBe('right');
