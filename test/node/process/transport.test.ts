@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import { encodeFrames } from '../../../src/node/process/frame-codec.ts';
 import { listenLocally } from '../../../src/node/process/receiver.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
@@ -255,11 +256,7 @@ describe('connections that end', () => {
   });
 
   test('a peer that starts later is dialled until it is there', async () => {
-    const parked = createServer();
-    const port = await listenLocally(parked);
-    const closed = Promise.withResolvers<void>();
-    parked.close(() => closed.resolve());
-    await closed.promise;
+    const port = (await reservePorts(1))[0]!;
     const n1 = await station('n1', { n2: port });
     n1.transport.send('n2', 'ctl', numbered('subscribe', 1), 0);
     const heard = Promise.withResolvers<Buffer>();
