@@ -21,6 +21,7 @@ import {
   killIdentity,
   markVariable,
   processStateOf,
+  readProcWords,
   type ProcessIdentity,
 } from '../../../src/cluster/os/process-identity.ts';
 import { removeCluster } from '../../../src/cluster/state/leftovers.ts';
@@ -65,6 +66,9 @@ async function sleeper(env: Readonly<Record<string, string>> = {}): Promise<Proc
   const child = spawn('sleep', ['600'], { stdio: 'ignore', env: { ...process.env, ...env } });
   onTestFinished(() => void child.kill('SIGKILL'));
   await once(child, 'spawn');
+  // The event comes in the middle of the exec, while Linux still shows an empty environment.
+  if (process.platform === 'linux')
+    await until('its environment', () => readProcWords(child.pid!, 'environ')[0]);
   return identify(child.pid!)!;
 }
 
