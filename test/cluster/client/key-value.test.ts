@@ -1,12 +1,15 @@
-import { createServer, type Server } from 'node:net';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { once } from 'node:events';
+import { connect, createServer, type Server } from 'node:net';
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { KeyValueClient } from '../../../src/cluster/client/key-value.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Outcome } from '../../../src/replication/requests/request.ts';
 import { lonelyLeader, okOf, scriptedNode } from '../../node/process/scripted-node.ts';
-import { until } from '../../support/until.ts';
 import { clusterAt } from './cluster-at.ts';
 import { silent, type NodeSample } from './sample.ts';
+import { holdFor, stopClock } from './stopped-clock.ts';
+
+beforeEach(stopClock);
 
 const put = { kind: 'put', key: 'x', value: '1' } as const;
 const get = { kind: 'get', key: 'x' } as const;
@@ -29,12 +32,13 @@ function client(
   return created;
 }
 
-/** A port behind which nobody is any more. */
+/** A port that refuses connections. The near end of a connection occupies it, so that no other server can get it. */
 async function deadPort(): Promise<number> {
   const server = await listen(() => {});
-  const { port } = server.address() as { port: number };
-  server.close();
-  return port;
+  const socket = connect({ host: '127.0.0.1', port: portOf(server), localAddress: '127.0.0.1' });
+  onTestFinished(() => void socket.destroy());
+  await once(socket, 'connect');
+  return socket.localPort!;
 }
 
 async function listen(
@@ -185,18 +189,18 @@ describe('writes', () => {
 
   test('silence is an unknown outcome, is not repeated, and ends the connection with a reset', async () => {
     let asked = 0;
-    let reset = false;
-    const server = await listen(
-      () => void (asked += 1),
-      () => (reset = true),
-    );
+    const reset = Promise.withResolvers<void>();
+    const server = await listen(() => {
+      asked += 1;
+      holdFor(1000);
+    }, reset.resolve);
     const other = await scriptedNode(() => written, { self: 'n2' });
     const keys = client({ n1: portOf(server), n2: other.clientPort }, 'n1');
     await expect(keys.write(put, { at: null, withinMs: 1000 })).rejects.toMatchObject({
       code: 'no-answer',
       facts: { within: '1s', node: 'n1', key: 'x' },
     });
-    await until('the reset', () => reset);
+    await reset.promise;
     expect({ asked, atOther: other.asked.length }).toEqual({ asked: 1, atOther: 0 });
   });
 
@@ -254,7 +258,7 @@ describe('reads', () => {
 
   test('stay at a named node that refuses, is gone or silent', async () => {
     const refuses = await scriptedNode(() => ({ type: 'refused', code: 'rewinding' }));
-    const mute = await listen(() => {});
+    const mute = await listen(() => holdFor(500));
     const other = await scriptedNode(answers('4'), { self: 'n4' });
     const ports = { n1: refuses.clientPort, n2: await deadPort(), n3: portOf(mute), n4: other.clientPort };
     const keys = client(ports, 'n4');
@@ -286,7 +290,7 @@ describe('reads', () => {
     const leader = await lonelyLeader();
     const keys = client({ n1: leader.clientPort, n2: await deadPort() }, 'n2');
     expect((await keys.read(get, { at: 'leader', withinMs: 2000 })).node).toBe('n1');
-    const mute = await listen(() => {});
+    const mute = await listen(() => holdFor(1000));
     const other = client({ n1: leader.clientPort, n2: portOf(mute) }, 'n2');
     await expect(other.read(get, { at: 'leader', withinMs: 1000 })).rejects.toMatchObject({
       code: 'timeout',

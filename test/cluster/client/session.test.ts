@@ -1,4 +1,4 @@
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { Session } from '../../../src/cluster/client/session.ts';
 import type { SessionOptions } from '../../../src/cluster/client/session/contract.ts';
 import type { Guarantee } from '../../../src/cluster/client/session/guarantees.ts';
@@ -9,6 +9,9 @@ import { formatPosition, parsePosition, type Position } from '../../../src/repli
 import type { Outcome, Request } from '../../../src/replication/requests/request.ts';
 import { okOf, scriptedNode, type Asked } from '../../node/process/scripted-node.ts';
 import { clusterAt } from './cluster-at.ts';
+import { holdFor, stopClock } from './stopped-clock.ts';
+
+beforeEach(stopClock);
 
 const put = { kind: 'put', key: 'x', value: '1' } as const;
 const get = { kind: 'get', key: 'x' } as const;
@@ -178,7 +181,7 @@ describe('a write', () => {
   });
 
   test('is told as what it came to, and not as a session that could not be kept', async () => {
-    const { session } = await three([() => 'hold'], {
+    const { session } = await three([() => holdFor(50)], {
       keep: (_, done) => {
         if (done) throw new Error('disk full');
       },
@@ -189,7 +192,7 @@ describe('a write', () => {
 
   test('of unknown outcome leaves its key in doubt, until one is acknowledged', async () => {
     let silent = true;
-    const { session } = await three([(asked) => (silent ? 'hold' : holding(9)(asked))]);
+    const { session } = await three([(asked) => (silent ? holdFor(50) : holding(9)(asked))]);
     await expect(session.write(put, { withinMs: 50 })).rejects.toMatchObject({ code: 'no-answer' });
     silent = false;
     expect(await session.read(get, within)).toMatchObject({ indeterminate: true });
