@@ -11,11 +11,21 @@ import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { entryFile } from '../../../src/cluster/os/entries.ts';
 import { launchCluster } from '../../../src/cluster/supervisor/start/launch.ts';
+import type { ClusterSpec } from '../../../src/model/spec.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { endAfterTest, recordIn } from './live.ts';
 import { specOf } from './specs.ts';
 
 const fixture = fileURLToPath(new URL('fixtures/launches.ts', import.meta.url));
+
+/** n3 is too far away to catch up, so an interruption finds the cluster starting, even if it comes late. */
+const neverReady: ClusterSpec = {
+  ...specOf('c1', 3),
+  regions: {
+    of: { n1: 'near', n2: 'near', n3: 'far' },
+    latencyMs: { near: { near: 0, far: 60_000 }, far: { near: 60_000, far: 0 } },
+  },
+};
 
 interface Elsewhere {
   readonly child: ChildProcess;
@@ -25,11 +35,14 @@ interface Elsewhere {
 }
 
 /** `up` in a process of its own; `said` grows as it speaks. */
-function upElsewhere(root: string, name: string): Elsewhere {
-  endAfterTest(root, name);
+function upElsewhere(root: string, spec: ClusterSpec): Elsewhere {
+  endAfterTest(root, spec.name);
   const mark = `up-${process.pid}-${performance.now()}`;
   const env = { ...process.env, [markVariable]: mark };
-  const child = spawn(process.execPath, [fixture, root, name], { stdio: ['ignore', 'pipe', 'inherit'], env });
+  const child = spawn(process.execPath, [fixture, root, JSON.stringify(spec)], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env,
+  });
   onTestFinished(() => void child.kill('SIGKILL'));
   const said: string[] = [];
   child.stdout.on('data', (data: Buffer) => said.push(...data.toString().trim().split('\n')));
@@ -41,15 +54,16 @@ describe('up, interrupted', () => {
     '%s while it comes up: the half-started cluster goes down',
     async (signal) => {
       const root = tempDir();
-      const { child, said } = upElsewhere(root, 'c1');
-      // The nodes can become ready between two polls of `until`.
-      while (!said.includes('starting 3 nodes')) await once(child.stdout!, 'data');
+      const { child, said } = upElsewhere(root, neverReady);
+      await once(child.stdout!, 'data');
       const record = recordIn(root, 'c1');
       child.kill(signal);
-      await until('nothing is left', () => {
+      const isAllGone = (): boolean => {
         const gone = !isAlive(record.supervisor) && processesOf(record).length === 0;
         return gone && !existsSync(clusterDir(root, 'c1'));
-      });
+      };
+      // After 30 s the start would fail by itself.
+      await until('nothing is left', isAllGone, { deadlineMs: 20_000 });
       expect(said).not.toContain('up');
     },
   );
@@ -68,7 +82,7 @@ describe('up, interrupted', () => {
     const root = tempDir();
     for (const [i, afterMs] of [0, 40, 80, 120, 180, 260, 360].entries()) {
       const name = `k${i}`;
-      const { child, mark } = upElsewhere(root, name);
+      const { child, mark } = upElsewhere(root, specOf(name, 3));
       const end = performance.now() + afterMs;
       await until('it is that far', () => performance.now() >= end);
       child.kill('SIGKILL');
@@ -93,7 +107,7 @@ describe('up, interrupted', () => {
     const abort = new AbortController();
     const onProgress = (): void => abort.abort(new Error('enough'));
     await expect(
-      launchCluster({ root, name: 'c1', spec: specOf('c1', 3), signal: abort.signal, onProgress }),
+      launchCluster({ root, name: 'c1', spec: neverReady, signal: abort.signal, onProgress }),
     ).rejects.toThrow('enough');
     expect(readdirSync(root)).toEqual([]);
   });
