@@ -1,11 +1,11 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { waitGone } from '../../../src/cluster/os/process-identity.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { killIdentity, processStateOf, waitGone } from '../../../src/cluster/os/process-identity.ts';
 import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster } from '../../../src/cluster/supervisor/start/launch.ts';
-import { tempDir } from '../../support/until.ts';
+import { tempDir, until } from '../../support/until.ts';
 import { ask, identitiesIn, launch, recordIn } from './live.ts';
 import { specOf } from './specs.ts';
 
@@ -23,8 +23,14 @@ test.for([
     const first = await launch(root, specOf('c1', 2));
     expect(await ask(first, 'n1', 'SET x 1')).toBe('+OK');
     const old = identitiesIn(recordIn(root, 'c1'));
+    // A running supervisor could notice the loss and end before the request is sent.
+    const { supervisor } = recordIn(root, 'c1');
+    onTestFinished(() => void killIdentity(supervisor, 'SIGKILL'));
+    killIdentity(supervisor, 'SIGSTOP');
+    await until('the supervisor to stop', () => processStateOf(supervisor) === 'paused');
     lose(dir);
     const late = first.client.request('fault', { fault: { kind: 'isolate', node: 'n2' } });
+    killIdentity(supervisor, 'SIGCONT');
     await expect(late).rejects.toMatchObject({ code: 'state-lost', facts: { cluster: 'c1', path: dir } });
     const second = await launch(root, specOf('c1', 1));
     expect(await waitGone(old, 10_000)).toEqual([]);
