@@ -9,6 +9,7 @@ import {
 import type { ClusterSpec } from '../../../src/model/spec.ts';
 import { readRecord, type ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
 import { killIdentity, type ProcessIdentity } from '../../../src/cluster/os/process-identity.ts';
+import { pollUntil } from '../../../src/cluster/os/poll.ts';
 import { processesOf } from '../../../src/cluster/state/leftovers.ts';
 import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
@@ -44,8 +45,14 @@ export function identitiesIn(record: ClusterRecord): readonly ProcessIdentity[] 
   return [record.supervisor, ...record.nodes.flatMap((node) => node.process ?? [])];
 }
 
+/** On a busy machine a running node can miss a probe, and a snapshot then knows nothing of it. This waits for its answer. */
 export async function freshSnapshot({ client }: Pick<Launched, 'client'>): Promise<SingleLeaderSnapshot> {
-  return withLeaders(await client.request('snapshot', { fresh: true }), 'leader');
+  const snapshot = await pollUntil(() => client.request('snapshot', { fresh: true }), {
+    pauseMs: 1,
+    withinMs: 10_000,
+    isDone: ({ nodes }) => nodes.every(({ state, busyMs }) => state !== 'running' || busyMs === 0),
+  });
+  return withLeaders(snapshot, 'leader');
 }
 
 export async function freshNode(cluster: Pick<Launched, 'client'>, id: string): Promise<SingleLeaderNode> {

@@ -27,7 +27,7 @@ async function allCaughtUp(live: Live, leaders: readonly string[]): Promise<Sing
 }
 
 describe('a cluster with two shards', () => {
-  const live = useCluster({ ...specOf('two', 3, { 'write-timeout': '2s' }), shards: 2 });
+  const live = useCluster({ ...specOf('two', 3), shards: 2 });
 
   beforeEach(async () => {
     await live.cluster.client.request('reset', {});

@@ -5,7 +5,7 @@ import { specOf } from '../specs.ts';
 
 /** Each test begins with all nodes up, healed and caught up, whatever the one before left. */
 describe('actions on nodes', () => {
-  const live = useCluster(specOf('c1', 3, { sync: '1', 'write-timeout': '300ms' }));
+  const live = useCluster(specOf('c1', 3, { sync: '1' }));
 
   test('kill: the process is gone, its disk is kept; what is dead stays dead', async () => {
     await live.settle();
