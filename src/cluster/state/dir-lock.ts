@@ -5,6 +5,7 @@ import { stateFileError } from '../control/errors/errors.ts';
 import { paths } from './state-dir.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
+/** Keep a reference until `release`: garbage collection closes the file, and that ends the lock. */
 export interface DirLock {
   /**
    * False once the locked directory has been removed, replaced or renamed. Another process may then use the same path,
