@@ -13,7 +13,10 @@ const listRunning = (pids: readonly number[]) => pids.filter((pid) => identify(p
 
 /** During `exec`, a process shows no environment, and so no mark. */
 function haveFinishedExec(pids: readonly number[]): boolean {
-  const { stdout } = spawnSync('ps', ['-o', 'stat=,command=', '-p', pids.join()], { encoding: 'utf8' });
+  const { stdout, error } = spawnSync('ps', ['-o', 'stat=,command=', '-p', pids.join()], {
+    encoding: 'utf8',
+  });
+  if (error !== undefined) throw error;
   return stdout.split('\n').every((line) => /^$|^Z|^S\S* +sleep 60/.test(line));
 }
 
