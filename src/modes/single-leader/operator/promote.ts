@@ -27,6 +27,7 @@ import {
 import type { Outcome } from '../../../replication/requests/request.ts';
 import { firstNodeOf, shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../../../cluster/supervisor/operator.ts';
+import type { ManagedNode } from '../../../cluster/supervisor/nodes/node.ts';
 import { logsOf } from './logs.ts';
 import { findRunning, shardField } from './running-node.ts';
 import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
@@ -39,7 +40,7 @@ export interface PromoteOptions {
   readonly call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>;
 }
 
-type NodesPoll = () => Promise<readonly AnsweredNode[]>;
+type NodesPoll = (awaited: readonly ManagedNode[]) => Promise<readonly AnsweredNode[]>;
 
 type Params = Methods['promote']['params'] & { readonly shard: number };
 
@@ -83,13 +84,8 @@ export async function promoteNode(
       call?.item({ progress: `${id} still lacks ${missing} entries of ${leader}'s log` });
     },
   });
-  let isFirstPoll = true;
-  const poll: NodesPoll = async () => {
-    // Writes may be on hold during the later polls, so those wait only for the new leader.
-    const awaited = nodes.filter((node) => isFirstPoll || node.id === id);
-    isFirstPoll = false;
-    return logsOf((await dependencies.sampler.freshFrom(awaited)).reports, shard, among);
-  };
+  const poll: NodesPoll = async (awaited) =>
+    logsOf((await dependencies.sampler.freshFrom(awaited)).reports, shard, among);
   const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps, poll);
   if (promoted.type === 'promoted' || promoted.type === 'led-already') {
     const changed = promoted.type === 'promoted';
@@ -149,7 +145,9 @@ async function carryOut(
   let killed = false;
   const take = async (step: PromotionStep): Promise<StepResult> => {
     if (step.do === 'wait') return await wait(step.ms, null);
-    if (step.do === 'look') return { answered: await poll(), nowMs: performance.now() };
+    // Once the old leader holds writes back, waiting for a stalled node would prolong the outage.
+    if (step.do === 'look')
+      return { answered: await poll(heldAtMs === null ? nodes : []), nowMs: performance.now() };
     if (step.do === 'kill') {
       const acted = await nodes.find(({ id }) => id === step.node)?.kill({ process: false, wipe: false });
       killed = acted?.changed === true;
@@ -179,7 +177,7 @@ async function carryOut(
 /** A node that still joins may have no data at all, so its error must not offer `--force`. */
 async function blameJoin(poll: NodesPoll, error: ReplabError): Promise<ReplabError> {
   if (!hasErrorCode(error, ...forcibleErrors)) return error;
-  const answered = await poll();
+  const answered = await poll([]);
   const own = answered.find(({ id }) => id === error.facts['node']);
   if (own === undefined) return error;
   const best = newestLeader(answered) ?? successorOf(answered)!;
