@@ -13,7 +13,7 @@ import type {
 import { liveOptions, refuseSettings } from '../../../cluster/supervisor/start/spec.ts';
 import { awaitQuorumEverywhere, refuseAbsentMembers } from './begin-quorum.ts';
 import { brokenPromotions, shardsWithoutEpoch } from './first-leaders.ts';
-import { logsOf } from './logs.ts';
+import { logsOf, probeLeaders } from './logs.ts';
 import { createMemberOperator } from './members.ts';
 import { findRunning, shardField } from './running-node.ts';
 import type { ManagedNode } from '../../../cluster/supervisor/nodes/node.ts';
@@ -82,7 +82,7 @@ async function set(
 ): Promise<Methods['set']['result']> {
   const { spec, sampler, events } = dependencies;
   const { name: cluster, shards } = spec;
-  const { reports } = await sampler.freshFrom(dependencies.nodes);
+  const { reports } = await probeLeaders(dependencies);
   const leaders = shardsOf(shards).map((shard) => {
     const leader = newestLeader(logsOf(reports, shard));
     if (leader === null) throw new ReplabError('no-leader', { cluster, ...shardField(dependencies, shard) });

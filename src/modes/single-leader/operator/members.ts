@@ -24,7 +24,7 @@ import type {
 import { growingPause } from '../../../cluster/os/growing-pause.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import { readEvent } from '../../../model/event.ts';
-import { logsOf } from './logs.ts';
+import { logsOf, probeLeaders } from './logs.ts';
 import { shardField } from './running-node.ts';
 
 /** The remaining nodes have this long to confirm a removal, plus some round trips between regions. */
@@ -121,8 +121,8 @@ async function findLeaders(dependencies: OperatorDependencies): Promise<readonly
  * them yet, and a majority that needs them would stop the cluster.
  */
 async function pollShards(dependencies: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
-  const { sampler, spec } = dependencies;
-  const { reports } = await sampler.freshFrom(dependencies.nodes);
+  const { spec } = dependencies;
+  const { reports } = await probeLeaders(dependencies);
   const reaches = dependencies.faults.readCuts();
   return shardsOf(spec.shards).map((shard) => {
     const answered = logsOf(reports, shard);

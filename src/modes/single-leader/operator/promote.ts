@@ -27,7 +27,6 @@ import {
 import type { Outcome } from '../../../replication/requests/request.ts';
 import { firstNodeOf, shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../../../cluster/supervisor/operator.ts';
-import type { ManagedNode } from '../../../cluster/supervisor/nodes/node.ts';
 import { logsOf } from './logs.ts';
 import { findRunning, shardField } from './running-node.ts';
 import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
@@ -40,7 +39,8 @@ export interface PromoteOptions {
   readonly call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>;
 }
 
-type NodesPoll = (awaited: readonly ManagedNode[]) => Promise<readonly AnsweredNode[]>;
+/** Only the new leader is worth waiting for: a promotion is often the way to replace a stalled node. */
+type NodesPoll = (awaitsNewLeader: boolean) => Promise<readonly AnsweredNode[]>;
 
 type Params = Methods['promote']['params'] & { readonly shard: number };
 
@@ -84,8 +84,10 @@ export async function promoteNode(
       call?.item({ progress: `${id} still lacks ${missing} entries of ${leader}'s log` });
     },
   });
-  const poll: NodesPoll = async (awaited) =>
-    logsOf((await dependencies.sampler.freshFrom(awaited)).reports, shard, among);
+  const poll: NodesPoll = async (awaitsNewLeader) => {
+    const awaited = nodes.filter((node) => awaitsNewLeader && node.id === id);
+    return logsOf((await dependencies.sampler.freshFrom(awaited)).reports, shard, among);
+  };
   const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps, poll);
   if (promoted.type === 'promoted' || promoted.type === 'led-already') {
     const changed = promoted.type === 'promoted';
@@ -146,8 +148,7 @@ async function carryOut(
   const take = async (step: PromotionStep): Promise<StepResult> => {
     if (step.do === 'wait') return await wait(step.ms, null);
     // Once the old leader holds writes back, waiting for a stalled node would prolong the outage.
-    if (step.do === 'look')
-      return { answered: await poll(heldAtMs === null ? nodes : []), nowMs: performance.now() };
+    if (step.do === 'look') return { answered: await poll(heldAtMs === null), nowMs: performance.now() };
     if (step.do === 'kill') {
       const acted = await nodes.find(({ id }) => id === step.node)?.kill({ process: false, wipe: false });
       killed = acted?.changed === true;
@@ -177,7 +178,7 @@ async function carryOut(
 /** A node that still joins may have no data at all, so its error must not offer `--force`. */
 async function blameJoin(poll: NodesPoll, error: ReplabError): Promise<ReplabError> {
   if (!hasErrorCode(error, ...forcibleErrors)) return error;
-  const answered = await poll([]);
+  const answered = await poll(false);
   const own = answered.find(({ id }) => id === error.facts['node']);
   if (own === undefined) return error;
   const best = newestLeader(answered) ?? successorOf(answered)!;
