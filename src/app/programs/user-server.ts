@@ -1,5 +1,3 @@
-import { once } from 'node:events';
-import { connect } from 'node:net';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { formatEngineFlags } from '../../cluster/servers/engine-lists.ts';
@@ -11,6 +9,7 @@ import type { ProgramHost, ServeOptions } from './host.ts';
 import { OutputFile } from './output-file.ts';
 import { excerptOutput, findLastError } from './output.ts';
 import { startUserProgram, type UserProgram } from './user-program.ts';
+import { findListener } from '../../cluster/os/loopback.ts';
 
 const notFoundExit = 127;
 const usualStartMs = 60_000;
@@ -170,23 +169,7 @@ export class UserServer implements RunServer {
     }
   }
 
-  /** A server that binds `localhost` may get only the loopback address of IPv6. */
   async #listens(): Promise<boolean> {
-    const port = Number(this.#setting.variables['PORT']);
-    return (await isListening('127.0.0.1', port)) || isListening('::1', port);
-  }
-}
-
-async function isListening(host: string, port: number): Promise<boolean> {
-  const socket = connect({ host, port });
-  const signal = AbortSignal.timeout(1000);
-  try {
-    await once(socket, 'connect', { signal });
-    return true;
-  } catch {
-    // The kernel refuses a closed port at once, and stays silent if the server's backlog is full.
-    return signal.aborted;
-  } finally {
-    socket.destroy();
+    return (await findListener(Number(this.#setting.variables['PORT']))) !== null;
   }
 }

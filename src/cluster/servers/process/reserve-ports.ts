@@ -7,6 +7,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { PortShortage } from '../../control/errors/errors.ts';
+import { findListener } from '../../os/loopback.ts';
 
 export interface PortRange {
   readonly first: number;
@@ -31,7 +32,9 @@ export async function reservePorts(
   const start = randomInt(range.count);
   for (let i = 0; i < range.count && ports.length < count; i += 1) {
     const port = range.first + ((start + i) % range.count);
-    if (await reserve(port, signal)) ports.push(port);
+    if (!(await reserve(port, signal))) continue;
+    // Only Linux refuses to bind 127.0.0.1 while another program listens on all addresses.
+    if (process.platform === 'linux' || (await findListener(port)) === null) ports.push(port);
   }
   if (ports.length === count) return ports;
   throw new PortShortage(`too few of the ports ${range.first} to ${range.first + range.count - 1} are free`);
@@ -39,13 +42,15 @@ export async function reservePorts(
 
 /**
  * The port for a hub, which stays reserved until this process ends. `former` is the one that it had before `down --keep`.
- * The result is another one if a hub of another cluster has that now.
+ * The result is another one if another program has that now.
  */
 export async function reserveHubPort(former: number | undefined): Promise<number> {
-  // Releases let the kernel choose the port.
-  if (former !== undefined && (former >= hubPorts.first + hubPorts.count || former < hubPorts.first))
-    return former;
-  if (former !== undefined && (await reserve(former, undefined))) return former;
+  if (former !== undefined) {
+    // Releases let the kernel choose the port.
+    const needsNoLock = former >= hubPorts.first + hubPorts.count || former < hubPorts.first;
+    if ((needsNoLock || (await reserve(former, undefined))) && (await findListener(former)) === null)
+      return former;
+  }
   return (await reservePorts(1, undefined, hubPorts))[0]!;
 }
 

@@ -19,6 +19,7 @@ import { AddressRoutes } from './address-routes.ts';
 import { RoutableWriters } from './routable-writers.ts';
 import type { Round } from '../status/sampler.ts';
 import { judgeRound, type StatusDependencies } from '../status/status.ts';
+import { findListener } from '../../os/loopback.ts';
 
 type Dependencies = Pick<
   StatusDependencies,
@@ -150,6 +151,7 @@ export class ClusterAddresses {
     const { spec, kind } = this.#world;
     if (first + spec.shards > 65_536)
       throw usageError('up', `Each shard needs a port, so --port is at most ${65_536 - spec.shards}.`);
+    if (first > 0) await Promise.all(shardsOf(spec.shards).map((shard) => this.#requireFree(first + shard)));
     const entrances = [
       ...this.#pairs.map(({ from, shard }) => ({
         from,
@@ -167,6 +169,14 @@ export class ClusterAddresses {
       const detail = code === 'EACCES' ? 'is only for root' : 'is in use';
       throw new ReplabError('port-taken', { cluster: spec.name, port: Number(port), detail });
     }
+  }
+
+  /** Clients would otherwise reach the other listener, which may be the user's own database. */
+  async #requireFree(port: number): Promise<void> {
+    const host = await findListener(port);
+    if (host === null) return;
+    const detail = host === '::1' ? 'is in use on ::1, which a client of localhost may reach' : 'is in use';
+    throw new ReplabError('port-taken', { cluster: this.#world.spec.name, port, detail });
   }
 
   async #route(round: Round): Promise<void> {
