@@ -20,6 +20,7 @@ import {
   type ScenarioRun,
 } from './result.ts';
 import { scenarioNames } from './scenarios.ts';
+import { doClosedPortsRefuse, noRefusal } from '../../../cluster/os/loopback.ts';
 
 export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions): Promise<ProgramResult> {
   const { command } = host;
@@ -27,6 +28,8 @@ export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions
   const names = scenarioNames.filter((name) => only.length === 0 || only.includes(name));
   const serve = dropFolder(options.serve);
   const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
+  if (!(await doClosedPortsRefuse()))
+    result.warnings.push(`New connections to a dead node hang, because ${noRefusal.reason}.`);
   const series = new Series(
     host,
     'drill',

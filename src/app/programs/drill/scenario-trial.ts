@@ -11,6 +11,7 @@ import { hasFailed, judgeRecovery } from './recovery.ts';
 import type { ScenarioCourse, ScenarioRun } from './result.ts';
 import { isReadOnlyError, ScenarioStop, type ScenarioJudgement, type ServerOutcome } from './verdicts.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
+import { doClosedPortsRefuse, noRefusal } from '../../../cluster/os/loopback.ts';
 
 /** A probe may fail before the system has reported the end of its server. */
 const lateExitMs = 500;
@@ -77,6 +78,8 @@ export class ScenarioTrial {
 
   async run(): Promise<ScenarioJudgement> {
     const { scenario, withinMs, cluster, server, prober } = this.#parts;
+    if (scenario.testsRefusal === true && !(await doClosedPortsRefuse()))
+      this.#miss = new ScenarioStop('not-decided', noRefusal.reason, { fix: noRefusal.fix });
     // A failover must not lose the tables that the server has made at its start.
     await cluster.settle();
     await this.#requireOwnWrite();

@@ -27,6 +27,8 @@ export interface DrillScenario {
   readonly since?: string;
   /** The old leader stays down, so the next scenario on this cluster has to repair it first. */
   readonly losesLeader?: true;
+  /** The server has to survive refused connections. */
+  readonly testsRefusal?: true;
   act(actor: ScenarioActor): Promise<void>;
 }
 
@@ -76,6 +78,7 @@ const scenarios = {
   crash: {
     title: 'the leader crashes',
     addresses: ['stale:0s', 'close'],
+    testsRefusal: true,
     losesLeader: true,
     async act(actor) {
       await takeLeaderDown(actor, 'kill', () => actor.wait(downMs));
@@ -91,6 +94,7 @@ const scenarios = {
   restart: {
     title: 'the leader restarts',
     addresses: ['stale:0s', 'close'],
+    testsRefusal: true,
     async act(actor) {
       const { cluster, wait } = actor;
       // Only here do readers fail to connect, because their address falls back to the leader when the followers are down.
