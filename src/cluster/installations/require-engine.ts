@@ -4,7 +4,7 @@ import { ReplabError } from '../control/errors/errors.ts';
 import { isProgram } from '../os/is-program.ts';
 import { readEnginePath } from '../servers/process/find-program.ts';
 import { chooseInstallation } from './find.ts';
-import type { Database, Installation, EngineMode, Engine } from '../servers/kind.ts';
+import type { Database, Installation, EngineMode, Engine, Product } from '../servers/kind.ts';
 import {
   findProduct,
   formatChoice,
@@ -52,6 +52,12 @@ async function findKeptVersion(
   return last && nameMajorVersion(database, last);
 }
 
+/** Whether conda-forge has the server for this machine. CONDA_SUBDIR selects the builds of another, as for Rosetta. */
+export function hasDownload({ conda, isCondaX64Only }: Product['packages'], env: NodeJS.ProcessEnv): boolean {
+  const isX64 = process.arch === 'x64' || env['CONDA_SUBDIR']?.endsWith('-64') === true;
+  return conda !== undefined && (isX64 || isCondaX64Only !== true);
+}
+
 type InstallFacts = Readonly<
   Record<'program' | 'database' | 'debian' | 'brew', string> &
     Record<'version' | 'download' | 'onlyIn', string | null>
@@ -70,15 +76,23 @@ export function listInstallFacts(
     version: choice.version,
     debian: packages.debian ?? '',
     brew: packages.brew,
-    download: packages.conda === undefined ? null : formatChoice(choice),
+    download: hasDownload(packages, env) ? formatChoice(choice) : null,
     onlyIn: readEnginePath(env),
   };
 }
 
 /** Throws `unsupported` if the installed version cannot run this cluster. */
-export function requireFit(mode: EngineMode, installation: Installation, spec: ClusterSpec): void {
+export function requireFit(
+  { packages }: Database,
+  mode: EngineMode,
+  installation: Installation,
+  spec: ClusterSpec,
+): void {
   const misfit = mode.findMisfit?.(installation, spec.options) ?? null;
   if (misfit === null) return;
-  const advice = `replab has found ${installation.server}. Choose another version with \`--engine ${spec.engine}@VERSION\`. \`replab engines\` lists those that are installed, and \`replab engines install ${spec.engine}@VERSION\` adds one.`;
+  const download = hasDownload(packages, process.env)
+    ? `, and \`replab engines install ${spec.engine}@VERSION\` adds one`
+    : '';
+  const advice = `replab has found ${installation.server}. Choose another version with \`--engine ${spec.engine}@VERSION\`. \`replab engines\` lists those that are installed${download}.`;
   throw new ReplabError('unsupported', { detail: misfit.replace(/\.$/, ''), advice });
 }

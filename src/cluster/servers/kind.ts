@@ -117,6 +117,8 @@ export interface Product {
     readonly brew: string;
     /** `engines install` takes these packages of conda-forge, all in one version. Absent if there are none. */
     readonly conda?: readonly [string, ...string[]];
+    /** conda-forge has no build for Arm. */
+    readonly isCondaX64Only?: true;
   };
 }
 

@@ -78,7 +78,7 @@ export const couchdbEngine = defineServerEngine({
   name: 'couchdb',
   aliases: ['couch'],
   title: 'CouchDB',
-  packages: { brew: 'couchdb', conda: ['couchdb'] },
+  packages: { brew: 'couchdb', conda: ['couchdb'], isCondaX64Only: true },
   schemes: ['http'],
   namesSuspects: 'all',
   suspectsBothWays: true,

@@ -6,7 +6,7 @@ import type { Installation, Database, Engine } from '../../../cluster/servers/ki
 import { isInDownload, listDownloads } from '../../../cluster/installations/downloads.ts';
 import { readEnginePath } from '../../../cluster/servers/process/find-program.ts';
 import { chooseInstallation, findInstallations } from '../../../cluster/installations/find.ts';
-import { listInstallFacts } from '../../../cluster/installations/require-engine.ts';
+import { hasDownload, listInstallFacts } from '../../../cluster/installations/require-engine.ts';
 import {
   findProduct,
   formatChoice,
@@ -95,7 +95,7 @@ function listServerWords(before: readonly string[]): readonly Candidate[] {
   if (before.includes('remove')) return listDownloadWords(engineWords);
   const canInstall = (word: string): boolean => {
     const { database } = findEngineOf(word);
-    return database !== null && findProduct(database, word).packages.conda !== undefined;
+    return database !== null && hasDownload(findProduct(database, word).packages, process.env);
   };
   return before.some((word) => engineWords.includes(word))
     ? []
@@ -212,10 +212,10 @@ function listInstallCommands({ name, packages }: Database): {
   readonly debian: string;
   readonly macos: string;
 } {
-  const download = `replab engines install ${name}`;
+  const download = hasDownload(packages, process.env) ? `replab engines install ${name}` : null;
   return {
-    replab: packages.conda === undefined ? null : download,
-    debian: packages.debian === undefined ? download : `apt-get install ${packages.debian}`,
+    replab: download,
+    debian: packages.debian === undefined ? (download ?? '') : `apt-get install ${packages.debian}`,
     macos: `brew install ${packages.brew}`,
   };
 }

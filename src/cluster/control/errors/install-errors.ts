@@ -15,6 +15,7 @@ export function adviseInstall(f: RowFacts<InstallFact>): string {
   const ofSystem = [
     ...(f.debian ? [`\`apt-get install ${f.debian}\` on Debian and Ubuntu`] : []),
     `\`brew install ${f.brew}\` on macOS`,
+    ...(f.debian || f.download ? [] : ['a build from its makers, with its programs on the PATH']),
   ];
   const ways = [
     ...(f.download ? [`\`replab engines install ${f.download}\``] : []),

@@ -55,7 +55,7 @@ async function loadRunner(
   const recipe = await mode.loadRecipe(spec.options);
   if (attached !== undefined) return createAttachedRunner(recipe, spec, attached);
   assert(installation !== undefined, 'the launcher has found the programs of a real engine');
-  requireFit(mode, installation, spec);
+  requireFit(engine, mode, installation, spec);
   // Kept data get their entry when they serve, because a wrong version that fails to open them must not become theirs.
   if (record.now.serverProgram === undefined && record.now.servedLife === undefined)
     record.tryChange(describeServer(engine, installation));
