@@ -46,6 +46,14 @@ describe('folders', () => {
   });
 });
 
+test('only one module reads /proc, which macOS lacks', () => {
+  const hasPath = (text: string) =>
+    /(?<![\w.])\/proc\b|'\/', 'proc/.test(text.replaceAll(/^\s*(?:\/\/|\/?\*).*/gm, ''));
+  expect([...source].filter(([, text]) => hasPath(text)).map(([path]) => path)).toEqual([
+    'src/cluster/os/proc.ts',
+  ]);
+});
+
 describe('the checks of folders catch', () => {
   const breachesOf = (path: string, text: string): string[] => importBreaches(new Map([[path, text]]));
 

@@ -34,3 +34,16 @@ export class SerialQueue {
     return this.drain();
   }
 }
+
+/** All callers that come during one run of `read` share the next one. None gets a result from before its call. */
+export function shareRuns<T>(read: () => Promise<T>): () => Promise<T> {
+  const runs = new SerialQueue();
+  let next: Promise<T> | null = null;
+  return () => {
+    next ??= runs.run(() => {
+      next = null;
+      return read();
+    });
+    return next;
+  };
+}

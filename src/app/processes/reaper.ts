@@ -8,6 +8,7 @@
  */
 import { createInterface } from 'node:readline';
 import { descendantsOf, killIdentity, type ProcessIdentity } from '../../cluster/os/process-identity.ts';
+import { withProcesses } from '../../cluster/os/process-view.ts';
 
 const watched = new Map<number, ProcessIdentity>();
 
@@ -20,14 +21,16 @@ lines.on('line', (line) => {
   if (line.startsWith('+')) watched.set(identity.pid, identity);
   else watched.delete(identity.pid);
 });
-lines.on('close', () => {
+lines.on('close', () => void withProcesses(reap));
+
+function reap(): void {
   const dir = process.argv[2];
   const doomed = [...watched.values()].flatMap((one) =>
     dir === undefined ? one : [one, ...descendantsOf(one)],
   );
   for (const identity of doomed) killIdentity(identity, 'SIGKILL');
   if (dir !== undefined && (watched.size > 0 || process.argv[3] === 'now')) void cleanUp(dir);
-});
+}
 
 /** Most reapers never clean up, so they do not load this code. */
 async function cleanUp(dir: string): Promise<void> {

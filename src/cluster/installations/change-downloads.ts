@@ -12,7 +12,7 @@ import { openCacheDir } from '../state/cache-root.ts';
 import { createEnvironment, requireInstaller, type DownloadWatch } from './conda.ts';
 import { findDownloadsDir, listDownloads, type Download } from './downloads.ts';
 import type { Database, Installation } from '../servers/kind.ts';
-import { listInstallFacts } from './require-engine.ts';
+import { hasDownload, listInstallFacts } from './require-engine.ts';
 import { findProduct, includesChoice, type ServerChoice } from '../servers/server-choice.ts';
 
 export interface Installed {
@@ -44,6 +44,7 @@ export async function addDownload(
   return await changeDownloads(env, watch, async (builds) => {
     const present = version === null ? null : await findPresent(version);
     if (present !== null) return present;
+    if (!hasDownload(product.packages, env)) throw refuse('It builds this server only for x86-64');
     const prefix = join(builds, `${product.name}-${randomHex(4)}`);
     const job = { installer: requireInstaller(env), product, version, prefix, scratch: `${prefix}-archives` };
     mkdirSync(job.scratch);
@@ -72,10 +73,10 @@ export async function removeDownload(
   { link }: Download,
   env: NodeJS.ProcessEnv,
   watch: DownloadWatch,
-  refuseUsed: () => void,
+  refuseUsed: () => Promise<void>,
 ): Promise<void> {
   await changeDownloads(env, watch, async () => {
-    refuseUsed();
+    await refuseUsed();
     rmSync(link, { force: true });
   });
 }

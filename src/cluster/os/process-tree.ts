@@ -3,10 +3,12 @@ import {
   descendantsOf,
   killIdentity,
   processStateOf,
+  stopBeforeKill,
   type ProcessIdentity,
 } from './process-identity.ts';
 import { assert } from '../../lib/assert.ts';
 import { pollUntil } from './poll.ts';
+import { withProcesses } from './process-view.ts';
 
 /** A process that waits for a busy disk stops only when the disk has answered. */
 const stopMs = 10_000;
@@ -23,7 +25,7 @@ export async function stopTree(root: ProcessIdentity): Promise<void> {
     for (const one of running) killIdentity(one, 'SIGSTOP');
     return running;
   };
-  const left = await pollUntil(stopRunning, {
+  const left = await pollUntil(() => withProcesses(stopRunning), {
     pauseMs: 1,
     withinMs: stopMs,
     isDone: (running) => running.length === 0,
@@ -31,8 +33,26 @@ export async function stopTree(root: ProcessIdentity): Promise<void> {
   assert(left.length === 0, 'a process that was sent SIGSTOP stops', { pids: left.map(pidOf) });
 }
 
-export function continueTree(root: ProcessIdentity): void {
-  for (const one of [root, ...descendantsOf(root)]) killIdentity(one, 'SIGCONT');
+export async function continueTree(root: ProcessIdentity): Promise<void> {
+  await withProcesses(() => {
+    for (const one of [root, ...descendantsOf(root)]) killIdentity(one, 'SIGCONT');
+  });
+  // Without /proc, only the next `ps` shows the new state.
+  if (processStateOf(root) === 'paused') await withProcesses(() => {});
+}
+
+/**
+ * Sends SIGKILL to a process and its descendants, and returns them. All are stopped first. Otherwise one could start
+ * another, or see its parent die and say goodbye to its client.
+ */
+export function killTree(root: ProcessIdentity): Promise<readonly ProcessIdentity[]> {
+  stopBeforeKill(root);
+  return withProcesses(() => {
+    const tree = [root, ...descendantsOf(root)];
+    for (const one of tree) killIdentity(one, 'SIGSTOP');
+    for (const one of tree.toReversed()) killIdentity(one, 'SIGKILL');
+    return tree;
+  });
 }
 
 function isRunning(identity: ProcessIdentity): boolean {

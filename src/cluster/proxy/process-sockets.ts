@@ -1,8 +1,7 @@
-import { SerialQueue } from '../../lib/serial-queue.ts';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { loadExeca } from '../os/load-execa.ts';
-import { listPids, readProcStat } from '../os/process-identity.ts';
+import { shareRuns } from '../../lib/serial-queue.ts';
+import { hasProc, listOpenFiles, readProcFile, readTcpTables } from '../os/proc.ts';
+import { listChildren, withProcesses } from '../os/process-view.ts';
+import { readTool } from '../os/system-tools.ts';
 
 /** One end of a TCP connection. */
 export interface PortPair {
@@ -45,34 +44,15 @@ export async function findSocketOwner(end: PortPair, readRoots: () => ProcessRoo
   return owner;
 }
 
+/** Sentinels open dozens of connections at once, and give up on slow ones. */
 const shareSocketTable = shareRuns(readSocketTable);
-const shareParents = shareRuns(readParents);
-
-/**
- * Sentinels open dozens of connections at once, and give up on slow ones. So all callers that come during one run share
- * the next one. None gets a result from before its call.
- */
-function shareRuns<T>(read: () => Promise<T>): () => Promise<T> {
-  const runs = new SerialQueue();
-  let next: Promise<T> | null = null;
-  return () => {
-    next ??= runs.run(() => {
-      next = null;
-      return read();
-    });
-    return next;
-  };
-}
+const shareChildren = shareRuns(() => withProcesses(listChildren));
 
 /** A short cut to companions, which spares the search through all processes. Some systems lack this file. */
 function addChildren(roots: ProcessRoots): ProcessRoots {
   const withChildren = (pid: number): readonly number[] => {
-    try {
-      const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').match(/\d+/g) ?? [];
-      return [pid, ...children.map(Number)];
-    } catch {
-      return [pid];
-    }
+    const children = readProcFile(`${pid}/task/${pid}/children`)?.match(/\d+/g) ?? [];
+    return [pid, ...children.map(Number)];
   };
   return new Map([...roots].map(([owner, pids]) => [owner, pids.flatMap(withChildren)]));
 }
@@ -86,12 +66,12 @@ async function findHolder(key: string, roots: ProcessRoots): Promise<string | nu
 type SocketRow = PortPair & { readonly key: string };
 
 async function readSocketTable(): Promise<readonly SocketRow[]> {
-  if (process.platform !== 'linux') return parseLsof(await readOutput('lsof', ['-nP', '-iTCP', '-Fpn']));
-  const tables = await Promise.all([
-    readFile('/proc/net/tcp', 'latin1'),
-    readFile('/proc/net/tcp6', 'latin1').catch(ifGone('')),
-  ]);
-  return tables.flatMap((table) =>
+  if (!hasProc()) {
+    const output = await readTool('lsof', ['-nP', '-iTCP', '-Fpn']);
+    if (output === '') throw new Error('`lsof` did not list the connections');
+    return parseLsof(output);
+  }
+  return (await readTcpTables()).flatMap((table) =>
     table.split('\n').flatMap((line) => {
       const [, local, remote, , , , , , , inode] = line.trim().split(/\s+/);
       // A socket that its process has closed has the inode 0, and a listener has the remote port 0.
@@ -113,67 +93,12 @@ export function parseLsof(output: string): readonly SocketRow[] {
 }
 
 async function readKeys(pids: readonly number[]): Promise<ReadonlySet<string>> {
-  if (process.platform !== 'linux') return new Set(pids.map(String));
-  const targets = pids.map(async (pid) => {
-    const dir = `/proc/${pid}/fd`;
-    try {
-      // Each call takes microseconds, and far longer through the pool of threads.
-      return readdirSync(dir).map((name) => readTarget(`${dir}/${name}`));
-    } catch (error) {
-      // The files of a process that is ending belong to root.
-      const stat = await readFile(`/proc/${pid}/stat`, 'latin1').catch(ifGone(''));
-      if (stat === '' || readStatFields(stat)[virtualSizeField] === '0') return [];
-      throw error;
-    }
-  });
-  return new Set((await Promise.all(targets)).flat());
-}
-
-function readTarget(link: string): string {
-  try {
-    return readlinkSync(link);
-  } catch (error) {
-    return ifGone('')(error as NodeJS.ErrnoException);
-  }
+  return new Set(hasProc() ? (await Promise.all(pids.map(listOpenFiles))).flat() : pids.map(String));
 }
 
 async function addDescendants(roots: ProcessRoots): Promise<ProcessRoots> {
-  const children = Map.groupBy(await shareParents(), ([, parent]) => parent);
-  const listTree = (pid: number): readonly number[] => [
-    pid,
-    ...(children.get(pid) ?? []).flatMap(([child]) => listTree(child!)),
-  ];
+  const children = await shareChildren();
+  if (children.size === 0) throw new Error('`ps` did not list the processes');
+  const listTree = (pid: number): readonly number[] => [pid, ...(children.get(pid) ?? []).flatMap(listTree)];
   return new Map([...roots].map(([owner, pids]) => [owner, pids.flatMap(listTree)]));
-}
-
-/** The pid of every process, with the pid of its parent. */
-async function readParents(): Promise<readonly (readonly number[])[]> {
-  if (process.platform !== 'linux') {
-    const lines = (await readOutput('ps', ['-A', '-o', 'pid=,ppid='])).trim().split('\n');
-    return lines.map((line) => line.trim().split(/\s+/).map(Number));
-  }
-  // The system may hide the processes of other users.
-  return listPids().map((pid) => [pid, readProcStat(pid)?.parent ?? 0]);
-}
-
-const virtualSizeField = 20;
-
-/** The fields of proc(5) behind the name of the command, which may contain spaces. */
-function readStatFields(stat: string): readonly string[] {
-  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-}
-
-function ifGone<T>(value: T): (error: NodeJS.ErrnoException) => T {
-  return (error) => {
-    if (error.code === 'ENOENT' || error.code === 'ESRCH') return value;
-    throw error;
-  };
-}
-
-async function readOutput(program: string, args: readonly string[]): Promise<string> {
-  const execa = await loadExeca();
-  const result = await execa(program, args, { reject: false });
-  // lsof exits with 1 if it could not read some process, and still lists the others.
-  if (result instanceof Error && !result.stdout) throw result;
-  return result.stdout;
 }

@@ -103,7 +103,7 @@ export interface NodeProcess {
   /** Asks the node to stop, then sends SIGTERM, then SIGKILL. Resolves when the process has ended. */
   stop(): Promise<void>;
   /** Sends SIGKILL. */
-  kill(): void;
+  kill(): Promise<void> | void;
   /**
    * Stops the node but not its process: open requests are answered, and the store is closed. `boot` can then start it
    * again, even as another node. False when it has not answered within the deadline.
@@ -111,7 +111,7 @@ export interface NodeProcess {
   halt(deadlineMs: number): Promise<boolean>;
   /** Sends SIGSTOP to every process of the node. Resolves when the operating system shows them as stopped. */
   pause(): Promise<void>;
-  resume(): void;
+  resume(): Promise<void>;
 }
 
 type OfBuiltInNodes = 'memory' | 'clockErrorMs' | 'waiting' | 'dropped';

@@ -7,6 +7,9 @@ import { isAlive, killIdentity, listMarked, waitGone, type ProcessIdentity } fro
 import { clusterDir, noSuchCluster, removeClusterDir } from './state-dir.ts';
 import { loadExeca } from '../os/load-execa.ts';
 import { pollUntil } from '../os/poll.ts';
+import { hasProc } from '../os/proc.ts';
+import { fetchProcessTable, type ProcessRow } from '../os/process-table.ts';
+import { withProcesses } from '../os/process-view.ts';
 
 export interface EndedProcesses {
   /** The number of processes that were found and have ended. */
@@ -27,15 +30,14 @@ export async function endProcesses(
   const seen = new Map<number, ProcessIdentity>();
   const end = performance.now() + endMs;
   for (;;) {
-    const left = processesOf(record);
+    const table = hasProc() ? undefined : await fetchProcessTable();
+    const left = await withProcesses(() => processesOf(record, table));
     if (left.length === 0) return { ended: seen.size };
     if (performance.now() > end) {
       throw new ReplabError('leftovers', { cluster: name, pids: left.map(({ pid }) => pid).join(', ') });
     }
-    for (const identity of left) {
-      seen.set(identity.pid, identity);
-      killIdentity(identity, 'SIGKILL');
-    }
+    for (const identity of left) seen.set(identity.pid, identity);
+    await withProcesses(() => left.map((identity) => killIdentity(identity, 'SIGKILL')));
     await waitGone(left, 500);
   }
 }
@@ -46,10 +48,11 @@ const cleanUpMs = 10_000;
 /** The running processes of a cluster, without the caller's own. */
 export function processesOf(
   record: Pick<ClusterRecord, 'token' | 'mark' | 'nodes' | 'loads'>,
+  table?: readonly ProcessRow[],
 ): readonly ProcessIdentity[] {
   const nodes = record.nodes.flatMap((node) => node.process ?? []);
   const recorded = [...nodes, ...(record.loads ?? [])].filter(isAlive);
-  const all = [...listMarked(markOf(record)), ...recorded];
+  const all = [...listMarked(markOf(record), table), ...recorded];
   return [...new Map(all.map((identity) => [identity.pid, identity])).values()];
 }
 
@@ -125,14 +128,14 @@ const endingMs = 2000;
  * Locks the directory of a cluster, which must exist. Waits for a supervisor that is ending. Null when a running
  * supervisor holds the lock.
  */
-export function lockCluster(dir: string): Promise<DirLock | null> {
+export async function lockCluster(dir: string): Promise<DirLock | null> {
   const isHeld = (): boolean => {
     const read = readRecord(dir);
     return read.type === 'record' && read.record.phase !== 'kept' && isAlive(read.record.supervisor);
   };
-  return pollUntil(() => lockDir(dir), {
-    pauseMs: 10,
-    withinMs: endingMs,
-    isDone: (lock) => lock !== null || isHeld(),
-  });
+  let lock: DirLock | null = null;
+  const isDecided = async (): Promise<boolean> =>
+    (lock = lockDir(dir)) !== null || (await withProcesses(isHeld));
+  await pollUntil(isDecided, { pauseMs: 10, withinMs: endingMs });
+  return lock;
 }

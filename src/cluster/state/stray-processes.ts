@@ -2,15 +2,10 @@ import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readRecord } from './cluster-record.ts';
-import {
-  identify,
-  markVariable,
-  type ProcessIdentity,
-  listPids,
-  readProcStat,
-  readProcWords,
-} from '../os/process-identity.ts';
+import { identify, markVariable, type ProcessIdentity } from '../os/process-identity.ts';
 import { stateRoot } from './state-dir.ts';
+import { hasProc } from '../os/proc.ts';
+import { readProcessTable } from '../os/process-table.ts';
 
 /** A process of a cluster that no supervisor controls any more, or a supervisor that has lost its directory. */
 export interface StrayProcess {
@@ -23,10 +18,12 @@ const settleMs = 300;
 
 /**
  * Finds processes of clusters in this state directory that no command can reach: nodes and loads whose supervisor has
- * ended, and supervisors whose directory was removed or now belongs to another supervisor. Needs /proc; on other
- * systems the result is empty.
+ * ended, and supervisors whose directory was removed or now belongs to another supervisor. Null if the
+ * system does not show them.
  */
-export async function strayProcesses(root: string): Promise<readonly StrayProcess[]> {
+export async function strayProcesses(root: string): Promise<readonly StrayProcess[] | null> {
+  // `ps` garbles characters beyond ASCII, and does not show where an argument or a variable ends.
+  if (!hasProc() && (/[^ -~]|[=\\]| \//.test(root) || readProcessTable().length === 0)) return null;
   const first = findStrays(root);
   if (first.length === 0) return [];
   await wait(settleMs);
@@ -44,12 +41,14 @@ export function supervisedDirs(root: string): readonly string[] {
 
 function findStrays(root: string): readonly StrayProcess[] {
   const all = listClusterProcesses();
-  const supervisors = new Set(all.filter(({ supervises }) => supervises !== null).map(({ pid }) => pid));
+  const supervised = new Set(all.filter(({ supervises }) => supervises !== null).map(({ pid }) => pid));
+  // The children of a node inherit its mark.
+  for (const pid of supervised) for (const child of all) if (child.parent === pid) supervised.add(child.pid);
   return all.flatMap((one): readonly StrayProcess[] => {
-    const { pid, parent, supervises, rootOfNode, isLoad } = one;
+    const { pid, supervises, rootOfNode, isLoad } = one;
     const isStray =
       supervises === null
-        ? rootOfNode === root && !supervisors.has(parent)
+        ? rootOfNode === root && !supervised.has(pid)
         : dirname(supervises) === root && (!existsSync(supervises) || isReplaced(one, supervises, all));
     const identity = isStray ? identify(pid) : null;
     return identity === null
@@ -75,7 +74,7 @@ function isReplaced(
 interface ClusterProcess {
   readonly pid: number;
   readonly parent: number;
-  /** The start of the process, in clock ticks since the machine started. */
+  /** It is larger for a later process. */
   readonly startedAt: number;
   /** For a supervisor: the directory of its cluster. */
   readonly supervises: string | null;
@@ -85,16 +84,15 @@ interface ClusterProcess {
 }
 
 function listClusterProcesses(): readonly ClusterProcess[] {
-  if (process.platform !== 'linux') return [];
-  return listPids().flatMap((pid) => {
+  return readProcessTable().flatMap(({ pid, parent, started, readArgs, readVariables }) => {
     if (pid === process.pid) return [];
-    const argv = readProcWords(pid, 'cmdline');
+    const argv = readArgs();
     const supervises = directoryOfSupervisor(argv);
-    const rootOfNode = supervises === null ? rootOf(readProcWords(pid, 'environ')) : null;
+    const rootOfNode = supervises === null ? rootOf(readVariables()) : null;
     if (supervises === null && rootOfNode === null) return [];
-    const { parent = 0, ticks = 0 } = readProcStat(pid) ?? {};
+    const startedAt = hasProc() ? Number(started) : Date.parse(`${started} UTC`);
     const isLoad = argv.some((word) => loadEntry.test(word));
-    return [{ pid, parent, startedAt: Number(ticks), supervises, rootOfNode, isLoad }];
+    return [{ pid, parent, startedAt, supervises, rootOfNode, isLoad }];
   });
 }
 

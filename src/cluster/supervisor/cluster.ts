@@ -82,7 +82,7 @@ export async function createCluster(
   const opened = await proxy.open(listLinks(record.now, engine), maxClients, recorder.targetOf('proxy'));
   const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
   proxy.onNotice((notice) => logCommitNotice(events, notice));
-  const reaper = startClusterReaper(dir, record, hosting);
+  const reaper = await startClusterReaper(dir, record, hosting);
   const hits = new NodeHits();
   const world = {
     cluster: record.now.spec.name,

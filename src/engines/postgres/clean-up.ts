@@ -1,9 +1,10 @@
-import { readdir, readFile, readlink, realpath, rm, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { readFile, realpath, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { locatePgFiles } from './data-dir.ts';
 import { runProgram } from '../../cluster/servers/process/run-program.ts';
 import { tryOr } from '../../lib/try-or.ts';
+import { listPidsIn } from '../../cluster/os/process-paths.ts';
 
 /**
  * Removes what a killed server leaves: its backends, its System V objects, and its lock file. The lock file would
@@ -22,17 +23,12 @@ export async function cleanUpPostgres(dir: string): Promise<void> {
   await rm(lockFile, { force: true });
 }
 
-/** A busy or stopped backend outlives the postmaster. Each backend works in the data directory; only Linux shows that. */
+/** A busy or stopped backend outlives the postmaster. Each backend works in the data directory. */
 async function killBackends(data: string): Promise<void> {
-  const read = (pid: string, link: string): Promise<string> =>
-    readlink(`/proc/${pid}/${link}`).catch(() => '');
-  const isBackend = async (pid: string): Promise<boolean> =>
-    (await read(pid, 'cwd')) === data && basename(await read(pid, 'exe')) === 'postgres';
-  const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
-  const kill = async (pid: string): Promise<boolean> =>
-    (await isBackend(pid)) && tryOr(() => process.kill(Number(pid), 'SIGKILL'), false);
-  const polling = { pauseMs: 10, withinMs: 10_000, isDone: (wasAlive: boolean) => !wasAlive };
-  await Promise.all(pids.map((pid) => pollUntil(() => kill(pid), polling)));
+  const kill = (pid: number): boolean => tryOr(() => process.kill(pid, 'SIGKILL'), false);
+  const areGone = async (): Promise<boolean> =>
+    !(await listPidsIn(data, 'postgres').catch(() => [])).map(kill).includes(true);
+  await pollUntil(areGone, { pauseMs: 10, withinMs: 10_000 });
 }
 
 /** The id may belong to another program after a reboot, so the key must match too. */

@@ -3,7 +3,7 @@ import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { identify, markVariable, type ProcessIdentity } from '../../cluster/os/process-identity.ts';
+import { identifyChild, markVariable, type ProcessIdentity } from '../../cluster/os/process-identity.ts';
 import type { NodeExit, NodeStart } from '../../cluster/servers/node-runner.ts';
 import { parentDeathCommand } from '../../cluster/os/parent-death.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
@@ -21,24 +21,26 @@ export interface ProgramChild {
 }
 
 export function spawnChild({ node, logFile, mark }: NodeStart): ProgramChild {
-  const [input, output, errors] = openPipes(dirname(logFile));
+  // On macOS, Node.js never learns that a FIFO has ended, and `/dev/stdin` works with a socket.
+  const pipes = process.platform === 'linux' ? openPipes(dirname(logFile)) : null;
+  const childEnds = pipes && [pipes[0].read, pipes[1].write, pipes[2].write];
   const [command, ...args] = [...(parentDeathCommand() ?? []), '/bin/sh', '-c', 'eval "$(cat <&3)"'];
   // The process leads a group of its own, so that its children can be ended after it.
   const child = spawn(command, args, {
     detached: true,
     env: { ...process.env, [markVariable]: mark },
-    stdio: [input.read, output.write, errors.write, 'pipe'],
+    stdio: [...(childEnds ?? (['pipe', 'pipe', 'pipe'] as const)), 'pipe'],
   });
-  for (const fd of [input.read, output.write, errors.write]) closeSync(fd);
+  for (const fd of childEnds ?? []) closeSync(fd);
   const streams = {
-    stdin: new Socket({ fd: input.write, readable: false }),
-    stdout: new Socket({ fd: output.read, writable: false }),
-    stderr: new Socket({ fd: errors.read, writable: false }),
+    stdin: pipes ? new Socket({ fd: pipes[0].write, readable: false }) : (child.stdin as Socket),
+    stdout: pipes ? new Socket({ fd: pipes[1].read, writable: false }) : (child.stdout as Socket),
+    stderr: pipes ? new Socket({ fd: pipes[2].read, writable: false }) : (child.stderr as Socket),
   };
   const script = child.stdio[3] as Socket;
   // The event `exit`, or the missing pid below, reports every failure.
   for (const one of [child, script, ...Object.values(streams)]) one?.on('error', () => {});
-  const identity = child.pid === undefined ? null : identify(child.pid);
+  const identity = identifyChild(child);
   if (identity === null) {
     for (const stream of Object.values(streams)) stream.destroy();
     throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });

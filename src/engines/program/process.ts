@@ -14,8 +14,7 @@ import type {
   NodeStart,
   ProbeReport,
 } from '../../cluster/servers/node-runner.ts';
-import { continueTree, stopTree } from '../../cluster/os/process-tree.ts';
-import { killTree } from '../../cluster/servers/process/run-program.ts';
+import { continueTree, killTree, stopTree } from '../../cluster/os/process-tree.ts';
 import { reportServer } from '../../cluster/servers/process/server-process.ts';
 import { messageOf } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -52,7 +51,7 @@ export class ProgramProcess implements NodeProcess {
   #isAskedToEnd = false;
   /** The lines that a killed program has left in its pipes die with it. */
   #isKilled = false;
-  #dying: readonly ProcessIdentity[] = [];
+  readonly #dying: ProcessIdentity[] = [];
 
   constructor(start: NodeStart, program: NodeProgram, network: ProgramNetwork) {
     [this.#start, this.#program, this.#network] = [start, program, network];
@@ -151,24 +150,24 @@ export class ProgramProcess implements NodeProcess {
 
   async stop(): Promise<void> {
     this.#isAskedToEnd = true;
-    this.resume();
+    await this.resume();
     this.#child.stdin.end();
     if ((await within(this.exited, endMs / 4)) === null) this.#signalGroup('SIGTERM');
-    if ((await within(this.exited, endMs)) === null) this.kill();
+    if ((await within(this.exited, endMs)) === null) await this.kill();
     await this.exited;
   }
 
-  kill(): void {
+  async kill(): Promise<void> {
     [this.#isAskedToEnd, this.#isKilled] = [true, true];
-    this.#dying = [...this.#dying, ...killTree(this.identity)];
+    this.#dying.push(...(await killTree(this.identity)));
   }
 
   pause(): Promise<void> {
     return stopTree(this.identity);
   }
 
-  resume(): void {
-    continueTree(this.identity);
+  resume(): Promise<void> {
+    return continueTree(this.identity);
   }
 
   /** Whatever a program prints, the supervisor must go on. JSON that is nested too deeply, for example, throws. */
@@ -184,7 +183,7 @@ export class ProgramProcess implements NodeProcess {
 
   #fail(clause: string): void {
     this.#fault ??= clause;
-    this.kill();
+    void this.kill();
   }
 
   /** The system gives the number of a group to no new process while the group has members. */

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { identify, markVariable } from '../../cluster/os/process-identity.ts';
+import { identifyChild, markVariable } from '../../cluster/os/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../node/store/disk-files.ts';
 import type { NodeRunner } from '../../cluster/servers/node-runner.ts';
 import { entryFile } from '../../cluster/os/entries.ts';
@@ -50,7 +50,7 @@ function spawnNode(node: NodeId, logFile: string, mark: string) {
     });
     // Without a listener, a program that cannot be run would end the supervisor. `pid` is checked below.
     child.on('error', () => {});
-    const identity = child.pid === undefined ? null : identify(child.pid);
+    const identity = identifyChild(child);
     if (identity === null) {
       child.kill('SIGKILL');
       throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });

@@ -112,7 +112,7 @@ export class ReplabProcess implements NodeProcess {
   }
 
   async stop(): Promise<void> {
-    this.resume();
+    await this.resume();
     this.#send({ type: 'stop' });
     for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
       if (await this.#exitsWithin(stopMs)) return;
@@ -129,8 +129,8 @@ export class ReplabProcess implements NodeProcess {
     if (!this.#ended) await stopTree(this.identity);
   }
 
-  resume(): void {
-    if (!this.#ended) continueTree(this.identity);
+  async resume(): Promise<void> {
+    if (!this.#ended) await continueTree(this.identity);
   }
 
   get #ended(): boolean {

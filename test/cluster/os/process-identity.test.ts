@@ -3,15 +3,18 @@ import { once } from 'node:events';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   identify,
+  identifyChild,
   isAlive,
   killIdentity,
   listMarked,
   markVariable,
   processStateOf,
-  readProcWords,
   waitGone,
+  whenIdentified,
 } from '../../../src/cluster/os/process-identity.ts';
 import { until } from '../../support/until.ts';
+import { readProcWords } from '../../../src/cluster/os/proc.ts';
+import { withProcesses } from '../../../src/cluster/os/process-view.ts';
 
 async function sleeper(env: Readonly<Record<string, string>> = {}): Promise<ChildProcess & { pid: number }> {
   const child = spawn('sleep', ['600'], { stdio: 'ignore', env: { ...process.env, ...env } });
@@ -37,6 +40,25 @@ describe('identity of a process', () => {
     const { startTime } = identify(process.pid)!;
     vi.stubEnv('TZ', 'JST-9');
     expect(identify(process.pid)!.startTime).toBe(startTime);
+  });
+
+  test('from a shared `ps` is the one that releases stored, and no old answer is used again', async () => {
+    const spy = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+    onTestFinished(() => spy.mockRestore());
+    const child = await sleeper();
+    const env = { ...process.env, LC_ALL: 'C', TZ: 'UTC' };
+    const { stdout } = spawnSync('ps', ['-o', 'lstart=', '-p', String(child.pid)], { env, encoding: 'utf8' });
+    const stored = { pid: child.pid, startTime: stdout.trim() };
+    const identity = identifyChild(child)!;
+    expect([await whenIdentified(identity), identity]).toEqual([true, stored]);
+    expect(await withProcesses(() => killIdentity({ ...stored, startTime: 'earlier' }, 'SIGKILL'))).toBe(
+      false,
+    );
+    child.kill('SIGSTOP');
+    await until('it is stopped', () => processStateOf(stored) === 'paused');
+    child.kill('SIGKILL');
+    await once(child, 'exit');
+    expect([processStateOf(identity), processStateOf(stored)]).toEqual([null, null]);
   });
 
   test('ends with the process', async () => {

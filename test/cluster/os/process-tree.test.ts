@@ -41,7 +41,7 @@ test('a node is stopped with all that it started, and goes on with all of it', a
   const pids = tree.map(({ pid }) => pid);
   expect(descendantsOf(root).map(({ pid }) => pid)).toEqual(pids.slice(1));
 
-  continueTree(root);
+  await continueTree(root);
   await until('all of them to go on', () =>
     [root, ...descendantsOf(root)].every((one) => processStateOf(one) !== 'paused'),
   );
@@ -74,5 +74,5 @@ test('a process that is gone has no descendants, and nothing is sent to anyone',
   await once(child, 'exit');
   expect(descendantsOf(root)).toEqual([]);
   await stopTree(root);
-  continueTree(root);
+  await continueTree(root);
 });

@@ -21,7 +21,6 @@ import {
   killIdentity,
   markVariable,
   processStateOf,
-  readProcWords,
   type ProcessIdentity,
 } from '../../../src/cluster/os/process-identity.ts';
 import { removeCluster } from '../../../src/cluster/state/leftovers.ts';
@@ -29,6 +28,7 @@ import { serveControl, type Handlers } from '../../../src/cluster/control/server
 import { clusterDir, makePrivateDir } from '../../../src/cluster/state/state-dir.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { tempDir, until } from '../../support/until.ts';
+import { readProcWords } from '../../../src/cluster/os/proc.ts';
 
 const self = identify(process.pid)!;
 const dead: ProcessIdentity = { pid: process.pid, startTime: 'another-boot:1' };

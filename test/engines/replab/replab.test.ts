@@ -29,7 +29,7 @@ function start(over: Partial<NodeInit> = {}): Started {
   const onEvent = (name: string): void => void traced.push(name);
   const node = replabRunner.start({ node: 'n1', logFile, mark, onEvent, onShutDown: () => {} });
   onTestFinished(async () => {
-    node.kill();
+    void node.kill();
     await node.exited;
   });
   const init: NodeInit = {
@@ -58,7 +58,7 @@ describe('a built-in node', () => {
     const ready = await node.boot(init);
     expect(ready).toMatchObject({ boot: 1 });
     // Not before: while a process becomes another program (setpriv, then Node.js) its environment reads as empty.
-    expect(listMarked(mark)).toEqual(process.platform === 'linux' ? [node.identity] : []);
+    expect(listMarked(mark)).toEqual([node.identity]);
     expect((await node.probe(5000))?.replicas).toMatchObject([{ role: 'follower' }]);
     const epoch = { number: 1, disk: init.disk };
     expect(await node.operate({ kind: 'promote', epoch }, 0, 5000)).toMatchObject({ type: 'ok', copies: 1 });
@@ -82,7 +82,7 @@ describe('a built-in node', () => {
     for (let i = 0; i < 8; i += 1) expect(await node.probe(5)).toBeNull();
     expect(node.silentSince()).not.toBeNull();
     const asked = node.probe(5000);
-    node.resume();
+    await node.resume();
     expect((await asked)?.boot).toBe(1);
     await until('it answered all', () => node.silentSince() === null);
     expect(node.state()).toBe('alive');
@@ -93,7 +93,7 @@ describe('a built-in node', () => {
     await Promise.all([one.node.boot(one.init), two.node.boot(two.init)]);
     await Promise.all([one.node.pause(), two.node.pause()]);
     await one.node.stop();
-    two.node.kill();
+    void two.node.kill();
     expect(await one.node.exited).toMatchObject({ code: 0 });
     expect(await two.node.exited).toMatchObject({ signal: 'SIGKILL' });
   });
@@ -110,7 +110,7 @@ describe('a built-in node', () => {
   test('one that has ended boots no more: it answers with its end, not with the ports it had', async () => {
     const { node, init } = start();
     await node.boot(init);
-    node.kill();
+    void node.kill();
     const early = node.boot(init);
     await node.exited;
     await expect(early).rejects.toThrow('SIGKILL');
@@ -121,7 +121,7 @@ describe('a built-in node', () => {
   test('one that is killed while it boots says so', async () => {
     const { node, init } = start();
     const boot = node.boot(init);
-    node.kill();
+    void node.kill();
     await expect(boot).rejects.toThrow('SIGKILL');
   });
 

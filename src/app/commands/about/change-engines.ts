@@ -1,7 +1,7 @@
 /** `engines install` and `engines remove`. */
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { labRoots } from '../../../cluster/state/lab-cluster.ts';
-import { listPids } from '../../../cluster/os/process-identity.ts';
+import { listExecutables } from '../../../cluster/os/process-paths.ts';
 import { listClusters } from '../../../cluster/state/state-dir.ts';
 import { addDownload, removeDownload } from '../../../cluster/installations/change-downloads.ts';
 import { isInDownload, listDownloads, type Download } from '../../../cluster/installations/downloads.ts';
@@ -86,14 +86,22 @@ export async function removeServer(
   };
 }
 
-/** Kept clusters count too. Of other state directories, replab sees only the servers that run, and only on Linux. */
-function refuseUsed(root: string, download: Download): void {
+/** Kept clusters count too. Of other state directories, replab sees only the servers that run. */
+async function refuseUsed(root: string, download: Download): Promise<void> {
   const facts = { download: formatChoice(download) };
   for (const { name, read } of [root, ...labRoots(root)].flatMap(listClusters)) {
     const server = read.type === 'record' ? read.record.serverProgram : undefined;
     if (server !== undefined && isInDownload(server, download))
       throw new ReplabError('server-in-use', { ...facts, cluster: name });
   }
-  const pid = listPids().find((one) => isInDownload(`/proc/${one}/exe`, download));
+  const running = await listExecutables();
+  if (running.length === 0)
+    throw new ReplabError('unsupported', {
+      detail: `replab cannot see whether a process runs ${facts.download}`,
+      advice: 'Put a working `lsof` or `ps` on the PATH.',
+    });
+  const pid = running.find(({ path }) =>
+    [download.dir, download.link].some((dir) => path.startsWith(`${dir}/`)),
+  )?.pid;
   if (pid !== undefined) throw new ReplabError('server-in-use', { ...facts, pid });
 }

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
-import { readProcessTable, type ProcessRow } from '../../../cluster/os/process-table.ts';
+import { fetchProcessTable, readProcessTable, type ProcessRow } from '../../../cluster/os/process-table.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import { guardGroup, type GuardedGroup } from './group-guard.ts';
@@ -92,11 +92,11 @@ export class ProgramTree {
     );
     // The pid of the root cannot go to another process before Node.js has seen its exit.
     const found = new Set(root !== undefined && (exitCode ?? signalCode) === null ? [root] : []);
-    for (const { pid, group, key, hasVariable } of rows)
+    for (const { pid, group, key, readVariables } of rows)
       if (
         this.#seen.has(key) ||
         this.#group?.is(group) === true ||
-        (skipsMarkOf?.has(key) !== true && hasVariable(this.#mark))
+        (skipsMarkOf?.has(key) !== true && readVariables().includes(this.#mark))
       )
         found.add(pid);
     for (const pid of found)
@@ -139,7 +139,7 @@ let nextTable: Promise<readonly ProcessRow[]> | undefined;
 function readSharedTable(delayMs: number): Promise<readonly ProcessRow[]> {
   return (nextTable ??= wait(delayMs).then(() => {
     nextTable = undefined;
-    return readProcessTable();
+    return fetchProcessTable();
   }));
 }
 

@@ -2,30 +2,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { basename } from 'node:path';
 import { text } from 'node:stream/consumers';
-import {
-  descendantsOf,
-  identify,
-  killIdentity,
-  markVariable,
-  type ProcessIdentity,
-} from '../../os/process-identity.ts';
+import { identifyChild, markVariable } from '../../os/process-identity.ts';
 import type { RunOptions } from '../server.ts';
 import { buildEngineEnv } from './find-program.ts';
+import { killTree } from '../../os/process-tree.ts';
 
 export function buildServerEnv(mark: string): Readonly<Record<string, string>> {
   return { ...buildEngineEnv(), [markVariable]: mark };
-}
-
-/**
- * Sends SIGKILL to a process and its descendants, and returns them. All are stopped first. Otherwise one could start
- * another, or see its parent die and say goodbye to its client.
- */
-export function killTree(root: ProcessIdentity): readonly ProcessIdentity[] {
-  killIdentity(root, 'SIGSTOP');
-  const tree = [root, ...descendantsOf(root)];
-  for (const one of tree) killIdentity(one, 'SIGSTOP');
-  for (const one of tree.toReversed()) killIdentity(one, 'SIGKILL');
-  return tree;
 }
 
 interface Surroundings extends RunOptions {
@@ -44,7 +27,7 @@ export async function runProgram(
   const [program, ...args] = [...prefix, ...command];
   const child = spawn(program!, args, { cwd: '/', env });
   if (child.pid === undefined) throw (await once(child, 'error'))[0];
-  const identity = identify(child.pid);
+  const identity = signal === undefined ? null : identifyChild(child);
   const kill = (): void => void (identity !== null && killTree(identity));
   signal?.addEventListener('abort', kill);
   // A program may end before it has read its input.

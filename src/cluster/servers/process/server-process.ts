@@ -9,7 +9,7 @@ import { ReplabError } from '../../control/errors/errors.ts';
 import { startPause } from '../../os/growing-pause.ts';
 import {
   descendantsOf,
-  identify,
+  identifyChild,
   killIdentity,
   processStateOf,
   waitGone,
@@ -26,15 +26,16 @@ import {
 } from '../node-runner.ts';
 import { lastWords } from './log-tail.ts';
 import { parentDeathCommand } from '../../os/parent-death.ts';
-import { continueTree, stopTree } from '../../os/process-tree.ts';
+import { continueTree, killTree, stopTree } from '../../os/process-tree.ts';
 import type { Endpoint } from '../../state/attachment.ts';
 import { pollUntil, within } from '../../os/poll.ts';
 import type { Installation } from '../kind.ts';
 import { reservePorts } from './reserve-ports.ts';
-import { buildServerEnv, killTree, runProgram } from './run-program.ts';
+import { buildServerEnv, runProgram } from './run-program.ts';
 import { ServerProber } from './server-prober.ts';
 import type { ServerUser } from './server-user.ts';
 import type { ServerCommands, ServerControl, ServerNode, ServerRecipe, ServerSetting } from '../server.ts';
+import { withProcesses } from '../../os/process-view.ts';
 
 /** The parts of the cluster that the server of a node needs. */
 export interface ServerWorld extends Pick<ServerNode, 'awaitNode' | 'findNode'> {
@@ -70,7 +71,7 @@ export class ServerProcess implements NodeProcess {
   #prober: ServerProber | null = null;
   #serves = false;
   /** The processes that must be gone before the node counts as ended. */
-  #dying: readonly ProcessIdentity[] = [];
+  readonly #dying: ProcessIdentity[] = [];
 
   constructor(start: NodeStart, world: ServerWorld) {
     [this.#start, this.#world] = [start, world];
@@ -82,7 +83,7 @@ export class ServerProcess implements NodeProcess {
     closeSync(log);
     // The event `exit`, or the missing pid below, reports every failure.
     this.#child.on('error', () => {}).stdin?.on('error', () => {});
-    const identity = this.#child.pid === undefined ? null : identify(this.#child.pid);
+    const identity = identifyChild(this.#child);
     if (identity === null)
       throw new ReplabError('node-failed', { node: start.node, detail: `${program} could not be started` });
     this.identity = identity;
@@ -223,7 +224,7 @@ export class ServerProcess implements NodeProcess {
   }
 
   async stop(): Promise<void> {
-    this.resume();
+    await this.resume();
     this.#serves = false;
     const preparing = this.#prober?.control.prepareStop?.().then(
       () => true,
@@ -232,22 +233,22 @@ export class ServerProcess implements NodeProcess {
     const isReady =
       this.#running !== null && (preparing === undefined || (await within(preparing, stopMs)) === true);
     this.#prober?.control.close();
-    this.#dying = descendantsOf(this.identity);
+    await withProcesses(() => this.#dying.push(...descendantsOf(this.identity)));
     killIdentity(this.identity, isReady ? this.#world.recipe.stopSignal : 'SIGKILL');
-    if ((await within(this.exited, stopMs)) === null) this.kill();
+    if ((await within(this.exited, stopMs)) === null) await this.kill();
     await this.exited;
   }
 
-  kill(): void {
-    this.#dying = [...this.#dying, ...killTree(this.identity)];
+  async kill(): Promise<void> {
+    this.#dying.push(...(await killTree(this.identity)));
   }
 
   pause(): Promise<void> {
     return stopTree(this.identity);
   }
 
-  resume(): void {
-    continueTree(this.identity);
+  resume(): Promise<void> {
+    return continueTree(this.identity);
   }
 
   async #cleanUp(why: string): Promise<void> {
@@ -256,7 +257,7 @@ export class ServerProcess implements NodeProcess {
     void this.#start.admitClients?.(false);
     this.#ended.abort(new BootError(why, null));
     this.#prober?.control.close();
-    for (const one of this.#dying) killIdentity(one, 'SIGKILL');
+    await withProcesses(() => this.#dying.map((one) => killIdentity(one, 'SIGKILL')));
     await waitGone(this.#dying, stopMs);
     if (this.#running !== null) await this.#world.recipe.cleanUp?.(this.#running.dir).catch(console.error);
   }

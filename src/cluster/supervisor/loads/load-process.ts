@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { errorFromWire, ReplabError } from '../../control/errors/errors.ts';
 import type { FromLoad, ToLoad } from '../../control/load-message.ts';
 import type { LoadPlan } from '../../control/load-plan.ts';
-import { identify, markVariable, type ProcessIdentity } from '../../os/process-identity.ts';
+import { identifyChild, markVariable, type ProcessIdentity } from '../../os/process-identity.ts';
 import { paths } from '../../state/state-dir.ts';
 import { entryFile } from '../../os/entries.ts';
 import { lastWords } from '../../servers/process/log-tail.ts';
@@ -52,7 +52,7 @@ export function startLoadProcess({ dir, cluster, mark, plan, withinMs }: LoadPro
       env: { ...process.env, [markVariable]: mark },
     });
     child.on('error', () => {});
-    const identity = child.pid === undefined ? null : identify(child.pid);
+    const identity = identifyChild(child);
     const facts = { cluster, workload: plan.workload, log: logFile };
     if (identity === null) {
       child.kill('SIGKILL');

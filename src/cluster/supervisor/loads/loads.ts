@@ -7,6 +7,7 @@ import { within } from '../../os/poll.ts';
 import { makePrivateDir, paths } from '../../state/state-dir.ts';
 import { startLoadProcess, type LoadProcess } from './load-process.ts';
 import type { RunningCluster } from '../cluster.ts';
+import { whenIdentified } from '../../os/process-identity.ts';
 
 interface LoadsDependencies extends Pick<RunningCluster, 'dir' | 'events' | 'record' | 'reaper'> {
   readonly cluster: string;
@@ -84,8 +85,9 @@ export class Loads {
     const process = startLoadProcess({ dir, cluster, mark, plan, withinMs });
     this.#processes.add(process);
     reaper.watch(process.identity);
-    this.#note();
     void process.exited.then(() => this.#gone(process));
+    await whenIdentified(process.identity);
+    this.#note();
     const { id, event } = await process.acknowledged;
     return { changed: true, event, id, pid: process.identity.pid };
   }

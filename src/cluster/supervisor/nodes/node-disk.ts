@@ -14,6 +14,7 @@ import { diskOf, incarnationOf, noDisk, type DiskId, type NodeId } from '../../.
 import { toDiskError } from '../../servers/disks/disk-failure.ts';
 import type { NodeHits } from './node-hits.ts';
 import type { RunningCluster } from '../cluster.ts';
+import { withProcesses } from '../../os/process-view.ts';
 
 export interface DiskDependencies extends Pick<RunningCluster, 'dir' | 'record' | 'runner'> {
   readonly cluster: string;
@@ -204,9 +205,9 @@ export async function turnTo(
 }
 
 /** Pauses a process if it runs, so that its disk can be copied. Returns a function that resumes it. */
-export async function freeze(process: NodeProcess | null): Promise<() => void> {
-  const state = process?.state() ?? null;
-  if (process === null || state === null || state === 'paused') return () => {};
+export async function freeze(process: NodeProcess | null): Promise<() => Promise<void>> {
+  const state = process && (await withProcesses(() => process.state()));
+  if (process === null || state === null || state === 'paused') return async () => {};
   await process.pause();
   return () => process.resume();
 }

@@ -6,6 +6,7 @@ import type { NodeDisk } from './node-disk.ts';
 import { unchanged, whyNotBooted, type Acted, type NodeDependencies } from './node-dependencies.ts';
 import type { SerialQueue } from '../../../lib/serial-queue.ts';
 import { within } from '../../os/poll.ts';
+import { whenIdentified } from '../../os/process-identity.ts';
 
 /** A node has this long to finish its turn and close its store. */
 const haltMs = 5000;
@@ -107,7 +108,7 @@ export class NodeLifecycle {
     const process = this.#process;
     if (process?.control === undefined || this.state !== 'starting') return null;
     this.#expectsEnd = true;
-    process.kill();
+    void process.kill();
     return {
       ...unchanged,
       changed: true,
@@ -124,7 +125,7 @@ export class NodeLifecycle {
     const { address } = this.#world.record.now;
     // Otherwise the kernel's FIN could pass the proxy before it has silenced the connection.
     if (address?.behaviour === 'silent' || address?.replicaBehaviour === 'silent') await unreachable;
-    process.kill();
+    await process.kill();
     const lost = keeps ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
     await Promise.all([unreachable, process.exited]);
     if (lostUnsynced !== null) this.#storage.countDeath(lostUnsynced);
@@ -141,7 +142,7 @@ export class NodeLifecycle {
    * halt.
    */
   async halt(process: NodeProcess): Promise<NodeProcess | null> {
-    process.resume();
+    await process.resume();
     if (await process.halt(haltMs)) return process;
     if (process.state() === null) await process.exited;
     else await this.die(process, true, null);
@@ -157,7 +158,10 @@ export class NodeLifecycle {
 
   async #boot(process: NodeProcess): Promise<NodeReady> {
     try {
-      if (process.identity !== null) await this.#world.record.started(this.#id, process.identity);
+      if (process.identity !== null) {
+        if (!(await whenIdentified(process.identity))) throw new Error('`ps` did not list its process');
+        await this.#world.record.started(this.#id, process.identity);
+      }
       const ready = await within(
         process.boot(this.#world.init(this.#id, this.#storage.id)),
         this.#world.runner.bootMs,
@@ -169,7 +173,7 @@ export class NodeLifecycle {
       return ready;
     } catch (error) {
       this.#expectsEnd = true;
-      process.kill();
+      await process.kill();
       await process.exited;
       const { cluster, record } = this.#world;
       throw whyNotBooted(error, { cluster, node: this.#id, starting: record.now.phase === 'starting' });
@@ -211,7 +215,7 @@ export class NodeLifecycle {
     if (process === null) return false;
     this.#expectsEnd = true;
     if (graceMs > 0) await within(process.stop(), graceMs);
-    process.kill();
+    await process.kill();
     await process.exited;
     return process.identity !== null;
   }

@@ -18,6 +18,7 @@ import {
   type NodeDependencies,
 } from './node-dependencies.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
+import { withProcesses } from '../../os/process-view.ts';
 
 /** A node with its disk and at most one process at a time. Its actions run one after the other. */
 export class ManagedNode {
@@ -132,7 +133,7 @@ export class ManagedNode {
   pause(forMs: number | null): Promise<Acted> {
     return this.#turns.run(async () => {
       const process = this.#running();
-      if (process.state() === 'paused') return unchanged;
+      if ((await withProcesses(() => process.state())) === 'paused') return unchanged;
       await process.pause();
       this.#pauseEnds.set(nameOf(process), forMs === null ? null : performance.now() + forMs);
       return {
@@ -144,7 +145,7 @@ export class ManagedNode {
   }
 
   resume(): Promise<Acted> {
-    return this.#turns.run(() => Promise.resolve(this.#resume(this.#running())));
+    return this.#turns.run(() => this.#resume(this.#running()));
   }
 
   /** Saves a copy of the disk. If the process runs, it is frozen meanwhile. */
@@ -153,7 +154,7 @@ export class ManagedNode {
       const from = performance.now();
       const process = this.process?.state() === 'paused' ? null : this.process;
       const thaw = await freeze(process);
-      const copy = await this.storage.copyAs(name).finally(thaw);
+      const copy = await this.storage.copyAs(name).finally((): unknown => thaw());
       const frozenMs = process === null ? 0 : Math.round(performance.now() - from);
       // When the cluster goes down, frozen processes resume, so the copy may be inconsistent.
       this.#turns.refuseIfClosed();
@@ -243,15 +244,15 @@ export class ManagedNode {
         : await this.storage.prepareDeath();
       return { lost, removeFormer: await turnTo(next === null ? [] : [next], this.#world) };
     } catch (error) {
-      thaw();
+      await thaw();
       throw error;
     }
   }
 
-  #resume(process: NodeProcess): Acted {
+  async #resume(process: NodeProcess): Promise<Acted> {
     this.#pauseEnds.set(nameOf(process), null);
-    if (process.state() !== 'paused') return unchanged;
-    process.resume();
+    if ((await withProcesses(() => process.state())) !== 'paused') return unchanged;
+    await process.resume();
     return { ...unchanged, changed: true, event: this.#lifecycle.emit('resumed', {}) };
   }
 

@@ -40,6 +40,7 @@ import type { Attachment } from '../../state/attachment.ts';
 import { migrateCluster, type MigrationWatch } from './migrate-cluster.ts';
 import { keepKnownOptions } from '../nodes/attached.ts';
 import type { SupervisorKind } from '../supervisor-kind.ts';
+import { withProcesses } from '../../os/process-view.ts';
 
 /** The directory of a cluster, which this process has locked. */
 export interface Claim {
@@ -92,10 +93,11 @@ export async function claimCluster(
     const kind = await loadKind(existing?.spec ?? spec!);
     // The reaper may have died with the supervisor.
     if (existing?.reaper !== undefined) await cleanUpServers(dir, existing, kind.hosting);
-    const next =
+    const next = await withProcesses(() =>
       existing === null
         ? freshRecord(dir, kind, spec!, attached)
-        : takenOver(dir, kind, existing, spec, settings);
+        : takenOver(dir, kind, existing, spec, settings),
+    );
     // This comes before the first write, so that data which it refuses stay as they are.
     const migrated = existing !== null && (await migrateCluster(dir, existing, next, kind.hosting, watch));
     const record = openRecordFile(dir, next, lock);

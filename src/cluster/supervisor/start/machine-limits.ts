@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { maxNodes } from '../../../model/spec.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { tryOr } from '../../../lib/try-or.ts';
+import { readProcFile } from '../../os/proc.ts';
 
 /** The limits of the system for this process and its children. Null: no limit, or not known. */
 export interface MachineLimits {
@@ -64,7 +63,7 @@ export function maxNodesFor({ openFiles, processes }: MachineLimits): number {
  * to the hard one.
  */
 export function readLimits(): MachineLimits {
-  const text = tryOr(() => readFileSync('/proc/self/limits', 'utf8'), null);
+  const text = readProcFile('self/limits');
   if (text === null) return { openFiles: null, processes: null };
   const limit = (name: string): number | null => {
     const found = new RegExp(`^${name} +(\\d+)`, 'm').exec(text);

@@ -1,16 +1,21 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { identify, type ProcessIdentity } from '../../os/process-identity.ts';
+import { identify, whenIdentified, type ProcessIdentity } from '../../os/process-identity.ts';
 import { entryFile } from '../../os/entries.ts';
 import { parentDeathCommand } from '../../os/parent-death.ts';
 import type { RecordFile } from '../record-file.ts';
 import type { EngineHosting } from '../supervisor-kind.ts';
+import { withProcesses } from '../../os/process-view.ts';
 
 /** Starts the reaper that the cluster's engine needs. Commands wait for one that cleans up, so the record names it. */
-export function startClusterReaper(dir: string, record: RecordFile, hosting: EngineHosting): Reaper {
+export async function startClusterReaper(
+  dir: string,
+  record: RecordFile,
+  hosting: EngineHosting,
+): Promise<Reaper> {
   if (hosting.cleanUp === undefined) return startReaper();
   const reaper = startReaper(dir);
-  const identity = reaper.pid === null ? null : identify(reaper.pid);
+  const identity = await withProcesses(() => (reaper.pid === null ? null : identify(reaper.pid)));
   if (identity !== null) record.tryChange({ reaper: identity });
   return reaper;
 }
@@ -41,7 +46,7 @@ function startReaper(serversDir: string | null = null): Reaper {
   child.stdin.on('error', () => {});
   child.unref();
   const tell = (sign: '+' | '-', identity: ProcessIdentity): void => {
-    child.stdin.write(`${sign} ${JSON.stringify(identity)}\n`);
+    void whenIdentified(identity).then(() => child.stdin.write(`${sign} ${JSON.stringify(identity)}\n`));
   };
   return {
     pid: child.pid ?? null,

@@ -8,6 +8,7 @@ import { shardsOf } from '../../../replication/shard.ts';
 import type { ManagedNode } from '../nodes/node.ts';
 import type { NodeHits } from '../nodes/node-hits.ts';
 import type { RunningCluster } from '../cluster.ts';
+import { refreshForRound } from '../../os/process-view.ts';
 
 /** The answers of all nodes to one probe. Probes do not use the links, so no fault affects them. */
 export interface Round {
@@ -160,6 +161,7 @@ export class Sampler {
    * has a new reference since the last round, the others are asked again.
    */
   async #run(): Promise<Round> {
+    await refreshForRound();
     const { nodes, observer } = this.#options;
     const beginnings = this.#beginnings;
     const before = this.#references;

@@ -34,6 +34,7 @@ import { fitStandbySlots } from './slots.ts';
 import type { PgSuspectRead } from '../../../wire/postgres/reads/repeatable.ts';
 import type { Repeated } from '../../../wire/reads/read.ts';
 import { PgReadRepeater } from './read-repeater.ts';
+import { withProcesses } from '../../../cluster/os/process-view.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
 /** The time that running transactions get to end before a switchover closes their connections. */
@@ -177,8 +178,7 @@ export class PhysicalControl implements LeaderControl {
     const line = this.#lines.steps;
     // The postmaster passes a reload on to the process that replays only after this connection has got it.
     const [row] = await line.query("select pid from pg_stat_activity where backend_type = 'startup'");
-    const replayer = row === undefined ? null : identify(Number(row['pid']));
-    if (replayer !== null) killIdentity(replayer, 'SIGHUP');
+    if (row !== undefined) await signalBackend(Number(row['pid']), 'SIGHUP');
     if (applyDelay === 'paused' || this.#applyDelay === 'paused')
       await line.query(
         `select pg_wal_replay_${applyDelay === 'paused' ? 'pause' : 'resume'}() where pg_is_in_recovery()`,
@@ -209,8 +209,7 @@ export class PhysicalControl implements LeaderControl {
     const [waiting] = await this.#lines.steps.query<{ pid: string }>(
       "select pid from pg_stat_wal_receiver where status = 'waiting'",
     );
-    const receiver = waiting === undefined ? null : identify(Number(waiting.pid));
-    if (receiver !== null) killIdentity(receiver, 'SIGTERM');
+    if (waiting !== undefined) await signalBackend(Number(waiting.pid), 'SIGTERM');
   }
 
   #resign(): Promise<'restart'> {
@@ -296,4 +295,11 @@ export class PhysicalControl implements LeaderControl {
     if (source === this.#source) this.#needsCopy = needsCopy;
     this.#nextCheck = performance.now() + checkMs;
   }
+}
+
+function signalBackend(pid: number, signal: NodeJS.Signals): Promise<void> {
+  return withProcesses(() => {
+    const backend = identify(pid);
+    if (backend !== null) killIdentity(backend, signal);
+  });
 }

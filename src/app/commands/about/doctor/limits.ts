@@ -5,8 +5,20 @@ import {
   type MachineLimits,
 } from '../../../../cluster/supervisor/start/machine-limits.ts';
 import type { Check, MachineFinding } from './check.ts';
+import { hasProc } from '../../../../cluster/os/proc.ts';
+import { doClosedPortsRefuse, noRefusal } from '../../../../cluster/os/loopback.ts';
 
-export const limitsCheck: Check = { title: 'Limits', look: () => [limitsFinding(readLimits())] };
+export const limitsCheck: Check = {
+  title: 'Limits',
+  async look() {
+    const limits: MachineFinding = hasProc()
+      ? limitsFinding(readLimits())
+      : { level: 'note', what: 'replab cannot read the limits on open files and processes on this system.' };
+    if (await doClosedPortsRefuse()) return [limits];
+    const what = `A drill cannot pass \`crash\` or \`restart\`, because ${noRefusal.reason}.`;
+    return [limits, { level: 'note', what, fix: `To change that, ${noRefusal.fix}.` }];
+  },
+};
 
 /** A lab needs at least this many nodes. */
 const fewest = 3;

@@ -9,6 +9,13 @@ export const processesCheck: Check = {
   title: 'Processes',
   async look({ root }) {
     const strays = await strayProcesses(root);
+    if (strays === null)
+      return [
+        {
+          level: 'note',
+          what: `replab cannot look for stray processes: \`ps\` fails, or cannot show the path ${root}.`,
+        },
+      ];
     if (strays.length === 0) return [{ level: 'ok', what: 'No process runs without its cluster.' }];
     return strays.map(({ identity, what }): MachineFinding => {
       const { pid } = identity;
