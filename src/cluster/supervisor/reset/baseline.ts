@@ -67,7 +67,7 @@ async function copyDisks(cluster: RunningCluster, progress: Progress): Promise<v
   const copies = await Promise.allSettled(
     nodes.map(({ id, storage }) => fillSaved(cluster, id, (to) => runner.disk.copy(storage.dir, to, null))),
   );
-  for (const thaw of thaws) thaw();
+  await Promise.all(thaws.map((thaw) => thaw()));
   for (const copy of copies) if (copy.status === 'rejected') throw copy.reason;
   await Promise.all(nodes.map((node) => node.start()));
   await catchUp(cluster, false, progress);
