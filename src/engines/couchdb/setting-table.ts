@@ -54,6 +54,11 @@ export const couchRows: readonly SettingRow[] = [
   secretRow('chttpd_auth.secret', 'a session of a client works at every node', (node) =>
     deriveSecret(node, 'session'),
   ),
+  {
+    name: 'chttpd_auth_lockout.mode',
+    value: 'off',
+    why: 'from 3.4 on, five wrong passwords of a client would lock out replab too',
+  },
   { name: 'cluster.q', value: 1, why: 'one shard for each database is enough for one machine' },
   { name: 'log.level', value: 'warning', why: 'the default logs each request, also the probes of replab' },
   { name: 'log.writer', value: 'stderr', ...sharedReserves.log, owned: sharedReserves.log.instead },
