@@ -8,6 +8,8 @@ export interface DroppedRow {
   readonly table: string | null;
   /** The columns as text: of the new row, or as many of a deleted row as the log has. Long values are shortened. */
   readonly values: Readonly<Record<string, string | null>>;
+  /** Of a Redis command: its arguments in order, including keys. A shortened list ends with `…`. */
+  readonly arguments?: readonly string[];
   /** The columns whose values replab cannot decode. */
   readonly unread?: readonly string[];
 }
@@ -34,6 +36,7 @@ export interface FailoverDrop extends DroppedTail {
 
 const maxDroppedRows = 10_000;
 const maxCharacters = 200;
+const maxArguments = 21;
 
 export function createUnknownTail(unknown: string): DroppedTail {
   return { count: 0, rows: [], unknown };
@@ -49,7 +52,10 @@ export class TailBuilder {
     if (this.#count > maxDroppedRows) return;
     const row = decode();
     const values = Object.entries(row.values).map(([name, text]) => [name, text && shorten(text)] as const);
-    this.#rows.push({ ...row, values: Object.fromEntries(values) });
+    const words = row.arguments
+      ?.slice(0, maxArguments + 1)
+      .map((word, i) => (i < maxArguments ? shorten(word) : '…'));
+    this.#rows.push({ ...row, values: Object.fromEntries(values), ...(words && { arguments: words }) });
   }
 
   finish(unknown: string | null = null): DroppedTail {

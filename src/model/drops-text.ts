@@ -52,15 +52,14 @@ function pickRows(rows: readonly DroppedRow[], max: number): readonly DroppedRow
   return rows.filter((row) => picked.has(row));
 }
 
-function describeRow({ action, table, values, unread = [] }: DroppedRow): string {
+function describeRow({ action, table, values, arguments: logged, unread = [] }: DroppedRow): string {
   if (action === 'schema') return 'a change of the schema';
   const show = (text: string | null): string =>
     text !== null && /^(?!null$)[\w.:@-]+$/.test(text) ? text : JSON.stringify(text);
+  const { database, ...others } = values;
   const words =
     table === null
-      ? Object.entries(values).map(([name, text]) =>
-          name === 'database' ? `(database ${text})` : show(text),
-        )
+      ? [...(logged ?? Object.values(others)).map(show), ...(database ? [`(database ${database})`] : [])]
       : [
           table,
           ...Object.entries(values).map(([name, text]) => `${name}=${show(text)}`),

@@ -10,6 +10,11 @@ const keyIndexes = new Map([
   ...['flushall', 'flushdb', 'function', 'script', 'swapdb'].map((name) => [name, -1] as const),
 ]);
 
+/** The commands that write a string and have further arguments, with the index of the value of their first key. */
+const valueIndexes = new Map(
+  Object.entries({ set: 1, mset: 1, msetnx: 1, msetex: 2, setex: 2, psetex: 2, setrange: 2 }),
+);
+
 /** The commands of an append-only file or a replication stream, with one character for each byte. */
 export async function* decodeCommands(source: AsyncIterable<Buffer>): AsyncGenerator<RedisCommand> {
   const feed = new ByteFeed();
@@ -38,10 +43,12 @@ export async function* decodeCommands(source: AsyncIterable<Buffer>): AsyncGener
 }
 
 export function describeWrite(command: RedisCommand, database: string | null): DroppedRow {
-  const [name, ...rest] = command.map((bytes) => printBytes(bytes));
+  const [name, ...logged] = command.map((bytes) => printBytes(bytes));
   const action = name!.toLowerCase();
   const keyIndex = keyIndexes.get(action) ?? 0;
-  const [key] = keyIndex < 0 ? [] : rest.splice(keyIndex, 1);
+  const key = logged[keyIndex];
+  const valueIndex = valueIndexes.get(action);
+  const rest = logged.filter((_, i) => (valueIndex === undefined ? i !== keyIndex : i === valueIndex));
   const words = rest.map((word) =>
     rest.length > 1 && /^$|[\s']/.test(word) ? `'${word.replaceAll("'", "\\'")}'` : word,
   );
@@ -50,7 +57,7 @@ export function describeWrite(command: RedisCommand, database: string | null): D
     ...(rest.length > 0 && { value: words.join(' ') }),
     ...(database !== null && { database }),
   };
-  return { action, table: null, values };
+  return { action, table: null, values, arguments: logged };
 }
 
 /** Bytes that are no text get the escapes of redis-cli. */

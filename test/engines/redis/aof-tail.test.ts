@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
-import { decodeCommands } from '../../../src/engines/redis/aof-commands.ts';
+import { decodeCommands, describeWrite } from '../../../src/engines/redis/aof-commands.ts';
+import { describeDrops } from '../../../src/model/drops-text.ts';
+import { plainStyle } from '../../../src/lib/style.ts';
 import { AofMarks } from '../../../src/engines/redis/aof-tail.ts';
 import type { RedisLine } from '../../../src/engines/redis/connection.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
@@ -66,11 +68,29 @@ test('the commands have their real keys, also after Redis 8 has added offsets to
     count: 3,
     unknown: null,
     rows: [
-      { action: 'xgroup', table: null, values: { key: 's', value: 'CREATE g 0' } },
-      { action: 'msetex', table: null, values: { key: 'k', value: '1 v' } },
-      { action: 'flushdb', table: null, values: { value: 'async' } },
+      {
+        action: 'xgroup',
+        table: null,
+        values: { key: 's', value: 'CREATE g 0' },
+        arguments: ['CREATE', 's', 'g', '0'],
+      },
+      { action: 'msetex', table: null, values: { key: 'k', value: 'v' }, arguments: ['1', 'k', 'v'] },
+      { action: 'flushdb', table: null, values: { value: 'async' }, arguments: ['async'] },
     ],
   });
+});
+
+test.each([
+  ['SET,k,a b,PXAT,17', 'a b', 'set k "a b" PXAT 17'],
+  ['SET,k,,NX', '', 'set k "" NX'],
+  ['MSET,k,1,j,2', '1', 'mset k 1 j 2'],
+  ['SETRANGE,k,3,v', 'v', 'setrange k 3 v'],
+  ['HSET,k,f,a b', "f 'a b'", 'hset k f "a b"'],
+])('a dropped %s keeps its arguments apart', (command, value, line) => {
+  const row = describeWrite(command.split(','), null);
+  expect(row.values).toEqual({ key: 'k', value });
+  const drop = { count: 1, rows: [row], unknown: null, event: 1, from: null, to: null };
+  expect(describeDrops([{ ...drop, acknowledged: 'yes' }], 1, 80, plainStyle)[1]).toBe(`  ${line}`);
 });
 
 test('a file that may lack writes does not prove that none was dropped', async () => {
