@@ -56,10 +56,12 @@ export async function chooseInstallation(
   env: NodeJS.ProcessEnv,
   choice: ServerChoice,
   last?: string,
+  accepts?: (installation: Installation) => boolean | Promise<boolean>,
 ): Promise<Installation | null> {
   const fitting: Installation[] = [];
   for await (const one of walkInstallations(database, env, last)) {
     if (!includesChoice(database, choice, nameInstallation(database, one))) continue;
+    if ((await accepts?.(one)) === false) continue;
     if (choice.version === null || one.server === last) return one;
     fitting.push(one);
   }

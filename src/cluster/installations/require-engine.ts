@@ -15,29 +15,54 @@ import {
 } from '../servers/server-choice.ts';
 
 /**
- * `word`: the value of `--engine`. Throws `not-installed` if the machine lacks that server, and `kept-differs` if the kept
- * data are of another major version.
+ * `word`: the value of `--engine`. Kept data get their own major version if the word allows that, and else a server that
+ * can open them. Throws `not-installed` if the machine lacks the server, and `kept-differs` if the word names an unfit one.
  */
 export async function requireInstallation(
   { name, database }: Engine,
   env: NodeJS.ProcessEnv,
   word: string | null = null,
-  kept: ClusterRecord | null = null,
+  kept: (ClusterRecord & { readonly dir: string }) | null = null,
 ): Promise<Installation | undefined> {
   if (database === null || kept?.attached !== undefined) return undefined;
   const asked = readChoice(word ?? name);
   const own = kept && (await findKeptVersion(database, kept, env));
   const choice = own !== null && includesChoice(database, asked, own) ? own : asked;
-  if (own !== null && !includesChoice(database, own, choice)) {
-    const facts = { field: 'engine', kept: formatChoice(own), asked: formatChoice(asked) };
-    throw new ReplabError('kept-differs', { cluster: kept!.spec.name, ...facts });
+  const isOwn = (other: ServerChoice): boolean => own === null || includesChoice(database, own, other);
+  const data = kept && { dir: kept.dir, options: kept.spec.options, writer: own };
+  const opens = (server: Installation): boolean | Promise<boolean> =>
+    (data && database.opensKept?.(server, data)) ?? isOwn(nameMajorVersion(database, server));
+  for (const wanted of new Set([choice, asked])) {
+    const installation = await chooseInstallation(database, env, wanted, kept?.serverProgram, opens);
+    if (installation !== null) return installation;
   }
-  const installation = await chooseInstallation(database, env, choice, kept?.serverProgram);
-  if (installation !== null) return installation;
+  const cluster = kept?.spec.name ?? null;
+  const detail = `No installed ${formatChoice(choice)} can read the data of cluster ${cluster}`;
+  if (!isOwn(choice)) {
+    const facts = { field: 'engine', kept: formatChoice(own!), asked: formatChoice(asked) };
+    throw new ReplabError('kept-differs', { cluster, detail, ...facts });
+  }
+  if ((await chooseInstallation(database, env, choice, kept?.serverProgram)) !== null) {
+    const advice = `Install the server that wrote them, or a newer version of it, and run \`replab up -c ${cluster}\`.`;
+    throw new ReplabError('unsupported', { cluster, detail, advice });
+  }
   throw new ReplabError('not-installed', {
     ...listInstallFacts(database, choice, env),
-    ...(own !== null && { cluster: kept!.spec.name }),
+    ...(own !== null && { cluster }),
   });
+}
+
+/** The note for kept data that get another major version or product; null if they keep theirs. */
+export async function describeServerChange(
+  database: Database,
+  kept: ClusterRecord,
+  installation: Installation,
+): Promise<string | null> {
+  const own = await findKeptVersion(database, kept, process.env);
+  const before = own === null ? kept.serverProgram : formatChoice(own);
+  if (before === undefined || before === formatChoice(nameMajorVersion(database, installation))) return null;
+  const { title } = findProduct(database, installation.variant);
+  return `${title} ${installation.version} has opened the kept data of ${before}, which may no longer be able to read them.`;
 }
 
 /** Earlier releases recorded only the program. Null if that is gone too, so that the user's word decides. */

@@ -127,9 +127,19 @@ export interface Database extends Product {
   readonly variant?: Product;
   /** How many numbers of a version name its major version: 1 for PostgreSQL 18, and 2 for MariaDB 10.11. */
   readonly majorParts: 1 | 2;
+  /** Whether this server can open kept data. Absent: only the major version that wrote them can. */
+  opensKept?(server: Installation, kept: KeptData): boolean | Promise<boolean>;
   readonly search: ServerSearch;
   /** The installation that runs if the user names no version; null if there is none. */
   find(env: Readonly<Record<string, string | undefined>>): Promise<Installation | null>;
+}
+
+export interface KeptData {
+  /** The directory of the cluster, with all its disks. */
+  readonly dir: string;
+  readonly options: ModeOptions;
+  /** The product and major version that ran last; null if that is not known. */
+  readonly writer: { readonly product: string; readonly version: string | null } | null;
 }
 
 /** Tells installations/find.ts where the servers of an engine may be, and which of them are usable. */

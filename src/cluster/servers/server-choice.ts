@@ -1,5 +1,5 @@
 /** The words that choose among the installations of an engine: `postgres`, `postgres@18`, `valkey@9.1`. */
-import type { Database, Installation, Product } from './kind.ts';
+import type { Database, Installation, KeptData, Product } from './kind.ts';
 
 export interface ServerChoice {
   /** The name of an engine, or of its variant. */
@@ -32,7 +32,7 @@ export function nameInstallation(database: Database, { variant, version }: Insta
   return { product: variant ?? database.name, version };
 }
 
-/** The words for all installations that can open the data of this one. */
+/** The words for all installations of the same major version. */
 export function nameMajorVersion(database: Database, installation: Installation): ServerChoice {
   const version = installation.version.split('.').slice(0, database.majorParts).join('.');
   return { ...nameInstallation(database, installation), version };
@@ -46,6 +46,11 @@ export function includesChoice({ name }: Product, wide: ServerChoice, narrow: Se
 
 export function isOlderVersion(version: string, other: string): boolean {
   return compareVersions({ version }, { version: other }) > 0;
+}
+
+/** The `opensKept` of a server that upgrades the files of earlier versions by itself. */
+export function opensOlderData({ version }: Installation, { writer }: KeptData): boolean {
+  return !isOlderVersion(version, writer?.version ?? version);
 }
 
 /** Sorts the newest first. */

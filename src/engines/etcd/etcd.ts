@@ -1,5 +1,6 @@
 import { inspectLoneServer, listKegs } from '../../cluster/servers/process/find-program.ts';
 import { nameSecretHost } from './secret-host.ts';
+import { opensOlderData } from '../../cluster/servers/server-choice.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { parseDuration } from '../../lib/duration.ts';
 import { electionTimeout, fixedWordOption, wordOption } from '../../replication/options/shared-options.ts';
@@ -91,6 +92,7 @@ export const etcdEngine = defineServerEngine({
   drops: 'nothing, because an election drops no commit',
   modes: { 'single-leader': etcdLeaderMode },
   majorParts: 2,
+  opensKept: opensOlderData,
   search: { names: ['etcd'], versionedDirs: listKegs('etcd'), inspect: inspectLoneServer },
   loadSettingTable: async () => (await import('./setting-table.ts')).etcdSettingTable,
   loadDriver: async () => (await import('./driver.ts')).openEtcdDriver,

@@ -1,6 +1,7 @@
 import { listKegs, readProgramVersion } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/drivers/sql-operations.ts';
+import { opensOlderData } from '../../cluster/servers/server-choice.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { electionTimeout } from '../../replication/options/shared-options.ts';
@@ -65,6 +66,7 @@ export const mariadbEngine = defineServerEngine({
     'multi-leader': meshMode,
   },
   majorParts: 2,
+  opensKept: opensOlderData,
   search: { names: ['mariadbd'], versionedDirs: listKegs('mariadb'), inspect: inspectServer },
   dumps: {
     what: 'SQL, or a dump of mariadb-dump',

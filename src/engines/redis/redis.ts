@@ -36,6 +36,7 @@ export const redisEngine = defineServerEngine({
   filters: redisFilters,
   modes: { 'single-leader': redisLeaderMode },
   majorParts: 1,
+  opensKept: async (server, kept) => (await import('./rdb-format.ts')).readsRedisData(server, kept),
   search: {
     names: ['redis-server', 'valkey-server'],
     versionedDirs: [...listKegs('redis'), ...listKegs('valkey')],

@@ -155,7 +155,7 @@ test('without an installer it exits 7, and a lab cannot install or remove', asyn
 });
 
 test.skipIf(!(await isEngineInstalled('redis')))(
-  'a kept Redis cluster reopens with its own major version',
+  'a kept Redis cluster prefers its own major version, and else takes one that can read it',
   slow,
   async () => {
     const [cache, project, stateHome] = [tempDir(), tempDir(), tempDir()];
@@ -186,9 +186,9 @@ test.skipIf(!(await isEngineInstalled('redis')))(
       exit: 8,
       stderr: expect.stringContaining('Cluster c1 uses it'),
     });
-    expect(await replab('up', '--engine', 'redis@91')).toMatchObject({
+    expect(await replab('up', '--engine', 'valkey')).toMatchObject({
       exit: 8,
-      stderr: expect.stringContaining('redis@90, not redis@91'),
+      stderr: expect.stringContaining('redis@90, not valkey'),
     });
 
     // Earlier releases recorded only the program.
@@ -206,6 +206,15 @@ test.skipIf(!(await isEngineInstalled('redis')))(
     });
     for (const version of ['90.2.0', '91.0.0']) plant(version);
     expect(await findVersion()).toBe('90.2.0');
+    expect(await replab('up', '--engine', 'redis@91')).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining('Redis 91.0.0 has opened the kept data of redis@90'),
+    });
+    await ok('down', '--keep');
+    expect(await findVersion()).toBe('91.0.0');
+    rmSync(join(cache, 'replab/engines'), { recursive: true });
+    plant('92.0.0');
+    expect(await findVersion()).toBe('92.0.0');
     await ok('down');
     expect(await findVersion('--engine', 'redis', '--nodes', '1')).toBe('default');
   },

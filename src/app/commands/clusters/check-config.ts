@@ -25,7 +25,7 @@ export async function addServerConfig(
   spec: ClusterSpec,
   kept: ClusterRecord | null,
   given: readonly GivenConfig[],
-  engineWord: string | null = null,
+  chosen?: Installation,
 ): Promise<ClusterSpec> {
   const table = await engine.loadSettingTable?.();
   if (table === undefined || kept?.attached !== undefined) throw refuseEngine(engine);
@@ -38,7 +38,7 @@ export async function addServerConfig(
     config[prefix + name] = one.value;
   }
   refuseSharedValues(table, config);
-  const installation = (await requireInstallation(engine, process.env, engineWord, kept))!;
+  const installation = chosen ?? (await requireInstallation(engine, process.env))!;
   // The last stands for the nodes that `node add` makes.
   const sets = new Map(
     [...spec.nodes, 'later'].map((id) => [JSON.stringify(pickNodeConfig(config, id)), id]),

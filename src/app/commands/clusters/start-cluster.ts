@@ -25,7 +25,7 @@ import { checkNamedUrls } from './env-option.ts';
 import { dealtBy, regionsFor } from './regions.ts';
 import { readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
 import { findEngine, nameDefaultMode, requireKind, refuseNewerKind } from '../../../engines/engines.ts';
-import { requireInstallation } from '../../../cluster/installations/require-engine.ts';
+import { describeServerChange, requireInstallation } from '../../../cluster/installations/require-engine.ts';
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';
@@ -55,14 +55,20 @@ export async function startCluster(
   isForProgram: boolean = asksForBaseline(options),
 ): Promise<StartedCluster> {
   const running = summarizeClusters(context.root).find((one) => one.name === name && one.state === 'up');
-  const read = readRecord(clusterDir(context.root, name));
+  const dir = clusterDir(context.root, name);
+  const read = readRecord(dir);
   const kept = read.type === 'record' ? read.record : null;
   // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
   if (running !== undefined) throw refuseRunning(running, kept !== null && isRunByFirstRelease(kept));
   const program = chooseProgram(context, options, kept?.spec ?? null);
   const chosen = program === null ? options : { ...options, engine: programEngineName };
   const kind = chooseKind(name, chosen, kept?.spec ?? null);
-  const installation = await requireInstallation(kind.engine, process.env, options.engine, kept);
+  const installation = await requireInstallation(
+    kind.engine,
+    process.env,
+    options.engine,
+    kept && { ...kept, dir },
+  );
   const preset = expandPreset(options.preset, kind, 'up');
   const given = { ...preset, ...pickModeOptions(options) };
   const { nodes, durability, shards, regions, latency } = options;
@@ -79,7 +85,7 @@ export async function startCluster(
       plain ?? kept!.spec,
       kept,
       options.config,
-      options.engine,
+      installation,
     )) ?? plain;
   const baseline =
     asksForBaseline(options) || options.isResetOften === true
@@ -107,6 +113,9 @@ export async function startCluster(
     throw configs?.blameServerConfig(error) ?? error;
   });
   try {
+    const note =
+      kept && installation && (await describeServerChange(kind.engine.database!, kept, installation));
+    if (note) context.announce(note);
     const set = await withSettings(context, launched, given);
     const snapshot = (await baseline?.make(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);

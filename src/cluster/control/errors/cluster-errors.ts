@@ -213,7 +213,7 @@ export const clusterErrors = {
     refused,
     (f) => `The kept data of cluster ${f.cluster} do not fit these options.`,
     (f) =>
-      `The cluster was created with ${f.field} ${f.kept}, not ${f.asked}${f.origin ? ` (${f.origin})` : ''}.`,
+      `The cluster ${f.detail ? 'last ran' : 'was created'} with ${f.field} ${f.kept}, not ${f.asked}${f.origin ? ` (${f.origin})` : ''}.${f.detail ? ` ${f.detail}.` : ''}`,
     (f) =>
       `Start it as it was: \`replab up${c(f)}${f.origin ? ' --file none' : ''}\`. Or remove its data first: \`replab down${c(f)}\`.`,
   ),

@@ -36,7 +36,7 @@ export const installErrors = {
     (f) =>
       [
         f.cluster
-          ? `The kept data of cluster ${f.cluster} need this major version.`
+          ? `The kept data of cluster ${f.cluster} need this major version: no other installed server can read them.`
           : 'The command needs it.',
         f.onlyIn
           ? `REPLAB_ENGINE_PATH is set, so replab looks only in ${f.onlyIn}.`
