@@ -160,6 +160,12 @@ export interface Methods {
     };
     item: { readonly progress: string };
   };
+  /** `stale`: the living nodes whose Sentinel does not name the leader. `canLearn`: waiting helps one of them. */
+  sentinels: {
+    params: Record<string, never>;
+    result: { readonly stale: readonly NodeId[]; readonly canLearn: boolean };
+    item: never;
+  };
   skip: {
     params: { readonly node: NodeId };
     /** `halted`: why the node has halted again. All three are null if it had not halted. */

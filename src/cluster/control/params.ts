@@ -68,6 +68,7 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   'load-start': { plan, withinMs: jsonInteger },
   'load-stop': { id: textOrNull },
   drops: {},
+  sentinels: {},
   gate: {
     rule: v.nullable(
       v.object({

@@ -13,6 +13,8 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
   readonly elect?: ((to: NodeId | null) => Promise<void>) | undefined;
   /** Whether this node still works on an election, which can outlast the promotion. `leads`: it is the newest leader. */
   readonly isElecting?: ((leads: boolean) => Promise<boolean>) | undefined;
+  /** Whether the Sentinel of this node sends clients to that leader. Absent if the node has none. */
+  readonly namesLeader?: ((leader: NodeId) => Promise<boolean>) | undefined;
   /** With `elect`, a leader first sends the rest of its log to the next one. */
   readonly handsOver?: true;
   /** With `elect`, a server with an empty disk starts only after others, which have data, have admitted it. */

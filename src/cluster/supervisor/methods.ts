@@ -78,6 +78,7 @@ export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): H
       return { changed: true, event, node: id, name, bytes, frozenMs, disk: diskName(node.disk) };
     },
     promote: (params, call) => whileUp().then(() => cluster.operator.promote(params, call)),
+    sentinels: async () => (await cluster.operator.askSentinels?.()) ?? { stale: [], canLearn: false },
     skip: ({ node }) => whileUp().then(() => skipAt(cluster, node)),
     set: ({ settings, expected }) => whileUp().then(() => cluster.operator.set(settings, expected)),
     address: ({ behaviour, of }) =>

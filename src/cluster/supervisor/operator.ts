@@ -32,6 +32,7 @@ export interface ClusterOperator {
   set(settings: SettingTexts, expected?: SettingTexts): Promise<Methods['set']['result']>;
   /** For modes whose replicas do not catch up by themselves. */
   repair?(nodes: readonly NodeId[], call: ChangeCall): Promise<Methods['repair']['result']>;
+  askSentinels?(): Promise<Methods['sentinels']['result']>;
   /** For modes whose followers halt at an entry that they cannot apply. */
   skip?(node: NodeId): Promise<Methods['skip']['result']>;
   /** For real engines: the role in which the server of a node starts. Throws if it must not start now. */

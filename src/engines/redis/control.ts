@@ -39,6 +39,7 @@ export class RedisControl implements LeaderControl {
   readonly handsOver = true;
   readonly steps: FailoverSteps | undefined;
   readonly isElecting: LeaderControl['isElecting'];
+  readonly namesLeader: LeaderControl['namesLeader'];
   readonly elect: LeaderControl['elect'];
   readonly baseline: BaselineControl = {
     exportTo: (dir) => exportRedisBaseline(this.#slowLine, this.#own!.dir, dir),
@@ -64,6 +65,7 @@ export class RedisControl implements LeaderControl {
     this.#sentinel = sentinel;
     this.elect = sentinel === null ? undefined : (to) => sentinel.elect(to);
     this.isElecting = sentinel === null ? undefined : (leads) => sentinel.isElecting(leads);
+    this.namesLeader = sentinel?.namesLeader.bind(sentinel);
     this.steps = sentinel !== null || view.isAttached ? undefined : this.#listSteps();
   }
 

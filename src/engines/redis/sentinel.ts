@@ -8,7 +8,7 @@ import { pollUntil } from '../../cluster/os/poll.ts';
 import type { ServerNode, ServerSetting, ServerView } from '../../cluster/servers/server.ts';
 import { listItems, readScalar, RedisConnection, RedisLine } from './connection.ts';
 import { parseRedisInfo } from './info.ts';
-import { writeRedisConfig } from './files.ts';
+import { findRedisPort, writeRedisConfig } from './files.ts';
 import { readRedisMs } from './mode.ts';
 import { isRedisMaster } from './log-point.ts';
 import { majorityOf } from '../../replication/quorum.ts';
@@ -130,6 +130,11 @@ export class SentinelControl {
       master.get('flags')!.includes('failover_in_progress') ||
       (leads && master.get('port') !== this.#serverPort)
     );
+  }
+
+  /** Some clients ask for SENTINEL MASTERS, which changes later than GET-MASTER-ADDR-BY-NAME. */
+  async namesLeader(leader: NodeId): Promise<boolean> {
+    return Number((await this.#readMaster()).get('port')) === findRedisPort(this.#view.readSetting(), leader);
   }
 
   /** The port by which the Sentinels know this node's server. */

@@ -142,7 +142,14 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     const { ok, json } = await redis('--failover', 'sentinel');
     await ok('pause', 'n1');
     const first = await json<{ node: string }>('failover', '--kill-old');
-    expect(first).toMatchObject({ replaced: 'n1', killed: true });
+    expect(first).toMatchObject({ replaced: 'n1', killed: true, staleSentinels: [] });
+    for (const node of ['n2', 'n3']) {
+      const url = await ok('url', node, '--sentinel');
+      const fields = listItems(await (await connect(url)).call(['SENTINEL', 'MASTER', 'replab'])).map(
+        readScalar,
+      );
+      await (await connect(url, fields[fields.indexOf('port') + 1]!)).call(['SET', 'x', '0']);
+    }
     const client = await connect(await ok('url', first.node));
     expect(await json('failover')).toMatchObject({
       replaced: first.node,
@@ -160,6 +167,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     await ok('isolate', 'n1');
     await until('a new leader', async () => ['n2', 'n3'].includes((await readLeader(replab)) ?? ''), slowly);
     const leader = (await readLeader(replab))!;
+    expect(await ok('wait', 'leader')).toMatch(/^.*\nthe Sentinel of n1 does not name this leader.*\n$/);
     const url = await ok('url', leader, '--sentinel');
     const countOpened = async () =>
       (await replab.json<Snapshot>('status')).addressConnections!.openedToNodes!;

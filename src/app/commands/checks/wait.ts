@@ -1,5 +1,6 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
+import { awaitSentinels, describeStaleSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { selectNodes, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, lagTrouble, troubleIn } from '../../../cluster/client/trouble.ts';
@@ -91,6 +92,8 @@ export const waitCommand = defineCommand({
           ...(isMet ? {} : wayOut(cluster.kind, args.condition, asked, snapshot, missing)),
         });
       }
+      const staleSentinels =
+        args.condition === 'leader' ? await awaitSentinels(cluster, snapshot, cutoffAtMs) : null;
       return {
         kind: 'document',
         json: {
@@ -101,9 +104,13 @@ export const waitCommand = defineCommand({
           rounds,
           round: snapshot.seq,
           event: snapshot.events,
+          ...(staleSentinels && { staleSentinels }),
         },
         text: (style) =>
-          `${describeResult(cluster.kind, args.condition, seen(snapshot))} ${style.dim(`after ${formatDuration(waitedMs)}`)}${passedOver(args.condition, nodes, snapshot)}`,
+          [
+            `${describeResult(cluster.kind, args.condition, seen(snapshot))} ${style.dim(`after ${formatDuration(waitedMs)}`)}${passedOver(args.condition, nodes, snapshot)}`,
+            ...describeStaleSentinels(staleSentinels).map((line) => style.caution(line)),
+          ].join('\n'),
       };
     });
   },

@@ -3,6 +3,7 @@ import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findMissingMajority } from '../../../modes/single-leader/client/election-trouble.ts';
 import { listLost } from '../../../modes/single-leader/client/losses.ts';
+import { awaitSentinels, describeStaleSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
@@ -13,6 +14,7 @@ type Promotion = Methods['promote'];
 
 /** Runs `promote`, `failover` or `switchover`. The node may be a selector. */
 export function changeLeader(context: Context, asked: Promotion['params']): Promise<CommandResult> {
+  const endMs = performance.now() + context.timeoutMs;
   return withCluster(context, async (cluster) => {
     const snapshot = await cluster.freshSnapshot();
     const shard = checkedShard(asked.shard ?? 0, snapshot);
@@ -36,6 +38,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
             `${answer.node} will step down again: quorum failover needs a majority of the nodes, even after --force`,
             'bring the other nodes back, and then repeat this command',
           ];
+    const staleSentinels = await awaitSentinels(cluster, snapshot, endMs);
     return {
       kind: 'document',
       json: {
@@ -43,6 +46,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         cluster: cluster.name,
         ...answer,
         lost: losses.lost,
+        ...(staleSentinels && { staleSentinels }),
       },
       text: (style) => {
         const where = shardCount(snapshot) === 1 ? '' : ` shard ${shard} in`;
@@ -53,7 +57,9 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
           ...(from === null
             ? []
             : [`${from} handed over${heldMs === null ? '' : `, and writes ${held} ${heldMs} ms`}`]),
-          ...[...warnings, ...risks, ...losses.lines].map((line) => style.caution(line)),
+          ...[...warnings, ...describeStaleSentinels(staleSentinels), ...risks, ...losses.lines].map((line) =>
+            style.caution(line),
+          ),
           formatEventNumber(answer.event, style),
         ].join('\n');
       },

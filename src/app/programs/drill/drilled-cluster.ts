@@ -8,6 +8,7 @@ import type { AddressBehaviour, AddressConnections } from '../../../model/addres
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
+import { awaitSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ScenarioStop } from './verdicts.ts';
@@ -89,6 +90,7 @@ export class DrilledCluster {
     }
     const { kind } = this.#cluster;
     await awaitCondition(this.#cluster, conditionIn(kind, 'leader').create(this.followers, kind));
+    await awaitSentinels(this.#cluster, this.#before);
   }
 
   /** Promotes the follower that has most connections of the program, unless Sentinels choose. */
@@ -104,6 +106,7 @@ export class DrilledCluster {
       node: mayChoose ? busiest!.to : null,
       force: false,
     });
+    await awaitSentinels(this.#cluster, snapshot);
   }
 
   async requireReadOnly(node: NodeId): Promise<void> {

@@ -3,6 +3,8 @@ import { tryOr } from '../../../lib/try-or.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { LeaderRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { Methods } from '../../../cluster/control/message.ts';
+import { within } from '../../../cluster/os/poll.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
@@ -28,6 +30,28 @@ export function recordFollower(dependencies: OperatorDependencies, disk: number)
   const before = readLeaderRecord(dependencies);
   if (!before.former.includes(disk)) return;
   dependencies.record.change({ writers: { ...before, former: before.former.filter((one) => one !== disk) } });
+}
+
+/** A Sentinel learns of a new leader from any other one that it reaches. */
+export async function askSentinels(
+  dependencies: OperatorDependencies,
+): Promise<Methods['sentinels']['result']> {
+  const { node: leader } = readLeaderRecord(dependencies);
+  const living = dependencies.nodes.filter(({ process }) => process?.control);
+  const answers = await Promise.all(
+    living.map(async ({ process, state }) => {
+      const naming = state === 'running' && (process!.control as LeaderControl).namesLeader?.(leader);
+      return await within(Promise.resolve(naming ?? true), 300).catch(() => false);
+    }),
+  );
+  const stale = living.filter((_, i) => !answers[i]);
+  const sources = living.filter(({ id }, i) => answers[i] === true || id === leader);
+  const hearsSource = (node: NodeId): boolean =>
+    sources.some(({ id }) => id === node || dependencies.faults.linksPass(id, node));
+  return {
+    stale: stale.map(({ id }) => id),
+    canLearn: stale.some(({ id, state }) => state === 'running' && hearsSource(id)),
+  };
 }
 
 /** Decides the role in which a server starts. */

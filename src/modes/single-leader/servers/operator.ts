@@ -15,7 +15,13 @@ import { epochOfServer, pollServers, snapshotOfRound, type RoundSnapshot } from 
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';
-import { planServerStart, readLeaderRecord, recordLeader, refuseLeaderDisk } from './chosen-leader.ts';
+import {
+  askSentinels,
+  planServerStart,
+  readLeaderRecord,
+  recordLeader,
+  refuseLeaderDisk,
+} from './chosen-leader.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { messageOf } from '../../../lib/text.ts';
 import type { EventName } from '../../../replication/events/event.ts';
@@ -48,6 +54,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
     planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
     refuseOtherDisk: (node) => refuseLeaderDisk(dependencies, node),
     promote,
+    askSentinels: () => askSentinels(dependencies),
     settleDrops: (rejoining) => keeper.drops.settle(rejoining),
     skip: (node) => skipAtFollower(dependencies, node),
     members: createServerMembers(dependencies, promote),
