@@ -19,6 +19,8 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
   readonly handsOver?: true;
   /** With `elect`, a server with an empty disk starts only after others, which have data, have admitted it. */
   readonly needsAdmission?: true;
+  /** Until the next election, a leader relies on what each follower has confirmed. A follower with an older disk aborts. */
+  readonly remembersProgress?: true;
   /** Absent if the supervisor cannot change the leader. */
   readonly steps?: FailoverSteps | undefined;
   /** Called on the leader before a new node starts, and before a removed one stops. `readSetting()` has both. */

@@ -74,7 +74,7 @@ export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): H
       await whileUp();
       const node = cluster.roster.requireNode(id);
       if (action === 'restore') cluster.operator.refuseOtherDisk?.(id, name);
-      const { event, bytes, frozenMs } = await node[action](name);
+      const { event, bytes, frozenMs } = await node[action](name, () => cluster.operator.afterRestore?.());
       return { changed: true, event, node: id, name, bytes, frozenMs, disk: diskName(node.disk) };
     },
     promote: (params, call) => whileUp().then(() => cluster.operator.promote(params, call)),

@@ -39,6 +39,8 @@ export interface ClusterOperator {
   planStart?(node: NodeId, control: ServerControl): Pick<ServerNode, 'source' | 'leads'>;
   /** Throws if the node could not start again with its saved disk of this name. */
   refuseOtherDisk?(node: NodeId, name: string): void;
+  /** Called while a node is down, after it has got a saved disk. */
+  afterRestore?(): Promise<void>;
   /**
    * For real engines: saves what failovers have dropped, and returns what the disk has refused. `rejoining`: a node that
    * is about to give up its log.

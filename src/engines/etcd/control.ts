@@ -21,6 +21,7 @@ const memberNodes = new Map<string, NodeId>();
 
 export class EtcdControl implements LeaderControl {
   readonly needsAdmission = true;
+  readonly remembersProgress = true;
   readonly handsOver = true;
   readonly baseline: BaselineControl = {
     exportTo: (dir) => this.#use((gateway) => exportEtcdBaseline(gateway, dir)),

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
+import { markIncarnation } from '../../cluster/servers/disks/disk-incarnation.ts';
 import { startPause } from '../../cluster/os/growing-pause.ts';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { withEtcdGateway } from './gateway.ts';
@@ -73,6 +74,7 @@ async function describeRestart(node: ServerNode): Promise<object> {
 
 async function describeNewDisk(node: ServerNode): Promise<object> {
   const { members } = node.readSetting();
+  await markIncarnation(node);
   await writeFile(join(node.dir, 'peer-url'), findPeerUrl(node, node.id));
   if (!node.isFirstStart && members.length > 1)
     return {

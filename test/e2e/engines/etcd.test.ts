@@ -27,6 +27,21 @@ async function awaitCandidacy({ json }: Shell): Promise<void> {
 }
 
 describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }, () => {
+  test('a follower catches up from a saved disk, unless that is from before a reset', async () => {
+    const { ok, say } = await etcd();
+    await ok('disk', 'n2', 'save', 'old');
+    await ok('put', 'x', '1');
+    await ok('wait', 'caught-up');
+    await ok('disk', 'n2', 'restore', 'old');
+    await ok('wait', 'caught-up', 'n2');
+    expect(await ok('get', 'x', '--read', 'n2')).toBe('1\n');
+    await ok('reset');
+    expect(await say(['disk', 'n2', 'restore', 'old'])).toMatchObject({
+      exit: 8,
+      stderr: expect.stringContaining('A reset'),
+    });
+  });
+
   test('a follower passes writes on; when it is cut off, it refuses them and has only old local reads', async () => {
     const replab = await etcd();
     const { ok, say, json } = replab;

@@ -165,7 +165,7 @@ export class ManagedNode {
   }
 
   /** Gives the node a disk from a saved copy. If its process runs, the node stops and starts again. */
-  restore(name: string): Promise<DiskActed> {
+  restore(name: string, whileDown?: () => Promise<void> | undefined): Promise<DiskActed> {
     return this.#turns.run(async () => {
       const process = this.process;
       const { next, bytes } = await this.storage.prepareCopy(name);
@@ -173,6 +173,7 @@ export class ManagedNode {
       if (process !== null) await this.#lifecycle.stop(process);
       await removeFormer();
       const event = this.#lifecycle.emit('disk-restored', { name, disk: diskName(this.disk), bytes });
+      await whileDown?.();
       if (process !== null) await this.#lifecycle.start();
       return { event, bytes, frozenMs: 0 };
     });

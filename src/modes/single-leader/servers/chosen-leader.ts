@@ -5,6 +5,8 @@ import type { LeaderRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { within } from '../../../cluster/os/poll.ts';
+import { readDiskIncarnation } from '../../../cluster/servers/disks/disk-incarnation.ts';
+import { paths } from '../../../cluster/state/state-dir.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { readConfiguration } from '../../../cluster/supervisor/configuration.ts';
@@ -104,5 +106,22 @@ export function refuseLeaderDisk(dependencies: OperatorDependencies, id: NodeId)
     cluster: spec.name,
     detail: `${id} is the leader. If it led with an older disk, its followers would discard their data`,
     advice: `Let another node lead first: \`replab switchover -c ${spec.name}\`.`,
+  });
+}
+
+/** After a reset, Raft uses the same terms and indexes for other entries, so the servers could not tell the logs apart. */
+export function refuseOtherHistory(
+  { nodes, record, spec }: OperatorDependencies,
+  id: NodeId,
+  name: string,
+): void {
+  const saved = readDiskIncarnation(paths.savedDisk(record.dir, id, name));
+  const others = nodes.filter((node) => node.id !== id && node.process !== null);
+  if (saved === null || others.length === 0) return;
+  if (others.some(({ storage }) => (readDiskIncarnation(storage.dir) ?? saved) === saved)) return;
+  throw new ReplabError('unsupported', {
+    cluster: spec.name,
+    detail: `A reset lies between the copy ${name} of ${id} and the data of the running nodes`,
+    advice: 'Stop all nodes, restore a copy from the same time on each, and then start them.',
   });
 }

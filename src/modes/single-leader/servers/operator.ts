@@ -11,7 +11,13 @@ import {
   type LeaderChange,
 } from './change-leader.ts';
 import { LeaderLossDetector, type LeaderLoss } from './detector.ts';
-import { epochOfServer, pollServers, snapshotOfRound, type RoundSnapshot } from './round-snapshot.ts';
+import {
+  epochOfServer,
+  pollAllServers,
+  pollServers,
+  snapshotOfRound,
+  type RoundSnapshot,
+} from './round-snapshot.ts';
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';
@@ -21,6 +27,7 @@ import {
   readLeaderRecord,
   recordLeader,
   refuseLeaderDisk,
+  refuseOtherHistory,
 } from './chosen-leader.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { messageOf } from '../../../lib/text.ts';
@@ -52,7 +59,11 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
     },
     chooseSavedDisk: (node, saved) => (node === dependencies.nodes[0]!.id ? saved[0]! : null),
     planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
-    refuseOtherDisk: (node) => refuseLeaderDisk(dependencies, node),
+    refuseOtherDisk(node, name) {
+      refuseLeaderDisk(dependencies, node);
+      refuseOtherHistory(dependencies, node, name);
+    },
+    afterRestore: () => renewTerm(dependencies, promote),
     promote,
     askSentinels: () => askSentinels(dependencies),
     settleDrops: (rejoining) => keeper.drops.settle(rejoining),
@@ -81,6 +92,25 @@ async function awaitFirstLeader(dependencies: OperatorDependencies): Promise<Rou
     10_000,
     ({ leader }) => leader !== null && (!hasBegun || leader.id === first),
   );
+}
+
+/** Makes a leader forget the progress of its followers: it hands over, and takes over again. */
+async function renewTerm(
+  dependencies: OperatorDependencies,
+  promote: ClusterOperator['promote'],
+): Promise<void> {
+  const { leader: old } = await pollAllServers(dependencies);
+  if (old?.control.remembersProgress !== true) return;
+  try {
+    for (const node of [null, old.id]) await promote({ way: 'switchover', node, force: false });
+  } catch {
+    // A leader without a successor has no majority, and soon steps down.
+    await pollServers(
+      dependencies,
+      followMs,
+      ({ leader }) => leader?.status.epochNumber !== old.status.epochNumber,
+    );
+  }
 }
 
 /** Runs the changes of the leader one after the other. Between them, it acts on each round of probes. */
