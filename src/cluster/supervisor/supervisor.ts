@@ -146,7 +146,7 @@ export class Supervisor implements Lifecycle {
       const lost = this.#endIfLost();
       // A node that `down` ends during its start has not failed.
       const isEnded =
-        this.#goingDown !== null && error instanceof ReplabError && error.code === 'node-failed';
+        this.#goingDown !== null && error instanceof ReplabError && failedStarts.includes(error.code);
       const cause = isEnded ? new ReplabError('stopping', { cluster: this.#cluster.spec.name }) : error;
       const why = this.claim.kept ? cause : whyNotMade(cause, this.#cluster);
       // A value with which a server does not start must not stay with kept data.
@@ -205,8 +205,9 @@ export class Supervisor implements Lifecycle {
   }
 }
 
+const failedStarts: readonly ErrorCode[] = ['node-failed', 'server-failed'];
 /** The advice of these errors is only for a cluster that exists. After a failed start it does not. */
-const ofNodes: readonly ErrorCode[] = ['node-failed', 'not-ready', 'not-taken-over', 'store-unusable'];
+const ofNodes: readonly ErrorCode[] = [...failedStarts, 'not-ready', 'not-taken-over', 'store-unusable'];
 
 /** A new cluster does not get ready with less free space than this for each node. */
 const neededKiB = 256;
@@ -224,7 +225,7 @@ function whyNotMade(error: unknown, { dir, spec }: Pick<RunningCluster, 'dir' | 
   if (crash === null && !ofNodes.includes(error.code)) return error;
   const detail = crash ?? (error.code === 'not-ready' ? describeError(error).why : summarizeError(error));
   const room = roomIn(dirname(dir), neededKiB * spec.nodes.length);
-  const failed = error.code === 'node-failed' && { failedNode: String(error.facts.node) };
+  const failed = failedStarts.includes(error.code) && { failedNode: String(error.facts.node) };
   return new ReplabError('not-ready', { cluster: spec.name, detail, ...failed, ...room }, { cause: error });
 }
 

@@ -130,6 +130,7 @@ export const clusterAdvice: Readonly<
   'reader-failed': { forPeople: 'the log says what is wrong' },
   'supervisor-failed': { forPeople: 'the log says what is wrong' },
   'node-failed': { notMade: 'a node that ends by itself while it starts' },
+  'server-failed': { forPeople: 'the log says what is wrong' },
   'store-unusable': [
     { before: damageStore, line: 'start n2' },
     {

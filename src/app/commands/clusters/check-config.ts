@@ -59,8 +59,8 @@ export async function addServerConfig(
 export function blameServerConfig(error: unknown): unknown {
   if (!(error instanceof ReplabError)) return error;
   const { code, facts } = error;
-  if ((code !== 'node-failed' && !('failedNode' in facts)) || 'freeKiB' in facts) return error;
-  const detail = code === 'node-failed' ? summarizeError(error) : String(facts.detail);
+  if ((code !== 'server-failed' && !('failedNode' in facts)) || 'freeKiB' in facts) return error;
+  const detail = code === 'server-failed' ? summarizeError(error) : String(facts.detail);
   return usageError('up', `The cluster does not start with these values of --config. ${detail}`);
 }
 

@@ -264,6 +264,15 @@ export const clusterErrors = {
     (f) => detail(f, 'Its process ended before it was ready.'),
     (f) => `See \`replab logs${c(f)} ${f.node}\`.`,
   ),
+  'server-failed': row<'starting'>(
+    refused,
+    (f) => `Node ${f.node} did not start.`,
+    (f) => detail(f, 'Its server ended before it was ready.'),
+    (f) =>
+      f.starting === true
+        ? `See \`replab logs${c(f)} ${f.node}\`.`
+        : `See \`replab logs${c(f)} ${f.node}\`. If its data are the cause, and other nodes have them too, give it an empty disk: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
+  ),
   'store-unusable': row<CauseFact | 'starting' | 'path'>(
     refused,
     (f) => `Node ${f.node} cannot use its data files.`,

@@ -6,6 +6,7 @@ import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import type { ShutDownOrder } from '../../../replication/protocol.ts';
 import type { Proxy } from '../../proxy/host.ts';
 import type { DiskDependencies } from './node-disk.ts';
+import { InvariantError } from '../../../lib/assert.ts';
 import { messageOf } from '../../../lib/text.ts';
 import type { ErrorFacts } from '../../control/errors/facts.ts';
 import type { RunningCluster } from '../cluster.ts';
@@ -48,10 +49,12 @@ export interface DiskActed {
   readonly frozenMs: number;
 }
 
-export function whyNotBooted(error: unknown, facts: ErrorFacts<'starting'>): ReplabError {
+/** `isServer`: the node is a database server, whose failure is no bug in replab. */
+export function whyNotBooted(error: unknown, isServer: boolean, facts: ErrorFacts<'starting'>): ReplabError {
   if (error instanceof ReplabError) return error;
   const store = error instanceof BootError ? error.store : null;
-  const failure = isPortShortage(error) ? 'no-free-port' : 'node-failed';
+  const isBug = !isServer || [TypeError, RangeError, InvariantError].some((type) => error instanceof type);
+  const failure = isPortShortage(error) ? 'no-free-port' : isBug ? 'node-failed' : 'server-failed';
   const code = store === null ? failure : codeOfStoreError(store);
   const detail = messageOf(error);
   return new ReplabError(code, { ...facts, detail }, { cause: error });

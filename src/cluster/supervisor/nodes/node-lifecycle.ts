@@ -176,7 +176,8 @@ export class NodeLifecycle {
       await process.kill();
       await process.exited;
       const { cluster, record } = this.#world;
-      throw whyNotBooted(error, { cluster, node: this.#id, starting: record.now.phase === 'starting' });
+      const facts = { cluster, node: this.#id, starting: record.now.phase === 'starting' };
+      throw whyNotBooted(error, process.control !== undefined, facts);
     }
   }
 
