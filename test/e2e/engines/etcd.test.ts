@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/drivers/login.ts';
@@ -28,13 +28,20 @@ async function awaitCandidacy({ json }: Shell): Promise<void> {
 
 describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }, () => {
   test('a follower catches up from a saved disk, unless that is from before a reset', async () => {
-    const { ok, say } = await etcd();
+    const replab = await etcd();
+    const { ok, say } = replab;
     await ok('disk', 'n2', 'save', 'old');
     await ok('put', 'x', '1');
     await ok('wait', 'caught-up');
     await ok('disk', 'n2', 'restore', 'old');
     await ok('wait', 'caught-up', 'n2');
     expect(await ok('get', 'x', '--read', 'n2')).toBe('1\n');
+    await ok('kill', 'n3');
+    writeFileSync(globSync(locateOnlyCluster(replab, '**/n3/*/data/member/snap/db'))[0]!, 'damaged');
+    expect(await say(['start', 'n3'])).toMatchObject({
+      exit: 8,
+      stderr: expect.stringContaining('n3 --wipe'),
+    });
     await ok('reset');
     expect(await say(['disk', 'n2', 'restore', 'old'])).toMatchObject({
       exit: 8,

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import { decodeCommands, describeWrite } from '../../../src/engines/redis/aof-commands.ts';
 import { describeDrops } from '../../../src/model/drops-text.ts';
-import { plainStyle } from '../../../src/lib/style.ts';
+import { plain } from '../../../src/lib/style.ts';
 import { AofMarks } from '../../../src/engines/redis/aof-tail.ts';
 import type { RedisLine } from '../../../src/engines/redis/connection.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
@@ -90,7 +90,7 @@ test.each([
   const row = describeWrite(command.split(','), null);
   expect(row.values).toEqual({ key: 'k', value });
   const drop = { count: 1, rows: [row], unknown: null, event: 1, from: null, to: null };
-  expect(describeDrops([{ ...drop, acknowledged: 'yes' }], 1, 80, plainStyle)[1]).toBe(`  ${line}`);
+  expect(describeDrops([{ ...drop, acknowledged: 'yes' }], 1, 80, plain)[1]).toBe(`  ${line}`);
 });
 
 test('a file that may lack writes does not prove that none was dropped', async () => {

@@ -62,6 +62,7 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
       return handlers['load-start'](params, call);
     },
     drops: handlers.drops,
+    sentinels: handlers.sentinels,
     'load-end': handlers['load-end'],
     'load-stop': handlers['load-stop'],
     'end-digests': handlers['end-digests'],

@@ -91,6 +91,9 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     for (const node of ['n1', 'n2', 'n3']) {
       const http = await openHttp(own, node);
       expect(await http('GET', `/${database}/x`)).toMatchObject({ body: { value: '1' } });
+      expect(await http('GET', '/_node/_local/_config/chttpd_auth_lockout')).toMatchObject({
+        body: { mode: 'off' },
+      });
       const { exit, stderr } = await say(['put', 'large', 'x'.repeat(6000), '--at', node]);
       expect({ exit, stderr }).toEqual({ exit: 8, stderr: expect.stringContaining('413') });
     }
