@@ -208,7 +208,7 @@ test.skipIf(!(await isEngineInstalled('redis')))(
     expect(await findVersion()).toBe('90.2.0');
     expect(await replab('up', '--engine', 'redis@91')).toMatchObject({
       exit: 0,
-      stderr: expect.stringContaining('Redis 91.0.0 has opened the kept data of redis@90'),
+      stdout: expect.stringContaining('Redis 91.0.0 has opened the kept data of redis@90'),
     });
     await ok('down', '--keep');
     expect(await findVersion()).toBe('91.0.0');

@@ -42,6 +42,8 @@ export interface StartedCluster extends Launched {
   readonly kind: ClusterKind;
   readonly verified: VerifiedLinks | null;
   readonly init: InitReport | null;
+  /** The note for kept data that another server has opened. */
+  readonly serverChange: string | null | undefined;
 }
 
 /**
@@ -113,14 +115,20 @@ export async function startCluster(
     throw configs?.blameServerConfig(error) ?? error;
   });
   try {
-    const note =
+    const serverChange =
       kept && installation && (await describeServerChange(kind.engine.database!, kept, installation));
-    if (note) context.announce(note);
     const set = await withSettings(context, launched, given);
     const snapshot = (await baseline?.make(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
     const lagged = await startLag(context, launched.client, kind, launched.spec);
-    return { ...launched, snapshot: lagged ?? snapshot, kind, verified, init: baseline?.report ?? null };
+    return {
+      ...launched,
+      snapshot: lagged ?? snapshot,
+      kind,
+      verified,
+      serverChange,
+      init: baseline?.report ?? null,
+    };
   } catch (error) {
     baseline?.close();
     await endStarted(context, launched);

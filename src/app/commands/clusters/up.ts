@@ -96,7 +96,18 @@ export const upCommand = defineCommand({
   },
 });
 
-function jsonOf({ dir, kept, migrated, reaped, spec, event, verified, init, snapshot }: StartedCluster) {
+function jsonOf({
+  dir,
+  kept,
+  migrated,
+  reaped,
+  spec,
+  event,
+  verified,
+  init,
+  serverChange,
+  snapshot,
+}: StartedCluster) {
   return {
     schema: 'replab.up/1',
     cluster: spec.name,
@@ -107,12 +118,13 @@ function jsonOf({ dir, kept, migrated, reaped, spec, event, verified, init, snap
     dir,
     verified,
     ...(init && { init }),
+    ...(serverChange && { serverChange }),
     snapshot,
   };
 }
 
 function upText(
-  { kind, spec, kept, migrated, reaped, verified, snapshot }: StartedCluster,
+  { kind, spec, kept, migrated, reaped, verified, serverChange, snapshot }: StartedCluster,
   style: Style,
 ): string {
   const warnings = kind.descriptor.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
@@ -123,6 +135,7 @@ function upText(
     ...(warning === undefined ? [] : [style.caution(warning)]),
     ...warnings.map((line) => style.caution(line)),
     ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),
+    ...(serverChange ? [style.caution(serverChange)] : []),
     ...(migrated
       ? [style.caution('replab has migrated them, so their earlier release cannot open them.')]
       : []),
