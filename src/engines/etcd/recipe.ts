@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
-import { markIncarnation } from '../../cluster/servers/disks/disk-incarnation.ts';
+import { markIncarnation, memberFile } from '../../cluster/servers/disks/disk-incarnation.ts';
 import { startPause } from '../../cluster/os/growing-pause.ts';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { withEtcdGateway } from './gateway.ts';
@@ -38,6 +38,7 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
     const hasData = existsSync(join(node.dir, 'data', 'member', 'wal'));
     if (!hasData) await rm(join(node.dir, 'data'), { recursive: true, force: true });
     const start = hasData ? await describeRestart(node) : await describeNewDisk(node);
+    if (!hasData) await writeFile(join(node.dir, memberFile), randomUUID());
     await writeFile(file, JSON.stringify({ ...describeServer(node), ...start }, null, 2), { mode: 0o600 });
     // With a file, etcd ignores the ETCD_* variables, and `ps` does not show the secret host name.
     return { server: [node.installation.server, '--config-file', file] };

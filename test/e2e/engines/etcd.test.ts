@@ -27,7 +27,7 @@ async function awaitCandidacy({ json }: Shell): Promise<void> {
 }
 
 describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }, () => {
-  test('a follower catches up from a saved disk, unless that is from before a reset', async () => {
+  test('a follower catches up from a saved disk, unless that is from before a wipe or reset', async () => {
     const replab = await etcd();
     const { ok, say } = replab;
     await ok('disk', 'n2', 'save', 'old');
@@ -36,12 +36,15 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }
     await ok('disk', 'n2', 'restore', 'old');
     await ok('wait', 'caught-up', 'n2');
     expect(await ok('get', 'x', '--read', 'n2')).toBe('1\n');
-    await ok('kill', 'n3');
-    writeFileSync(globSync(locateOnlyCluster(replab, '**/n3/*/data/member/snap/db'))[0]!, 'damaged');
-    expect(await say(['start', 'n3'])).toMatchObject({
+    await ok('kill', 'n2');
+    writeFileSync(globSync(locateOnlyCluster(replab, '**/n2/*/data/member/snap/db'))[0]!, 'damaged');
+    expect(await say(['start', 'n2'])).toMatchObject({
       exit: 8,
-      stderr: expect.stringContaining('n3 --wipe'),
+      stderr: expect.stringContaining('n2 --wipe'),
     });
+    await ok('kill', 'n2', '--wipe');
+    await ok('start', 'n2');
+    expect((await say(['disk', 'n2', 'restore', 'old'])).stderr).toContain('A wipe');
     await ok('reset');
     expect(await say(['disk', 'n2', 'restore', 'old'])).toMatchObject({
       exit: 8,

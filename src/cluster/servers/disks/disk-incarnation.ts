@@ -10,11 +10,18 @@ import type { ServerNode } from '../server.ts';
 
 const incarnationFile = 'life';
 
+/** Holds a random id, on engines where each empty disk joins as a new member. */
+export const memberFile = 'member-id';
+
 export const oldDiskHarm = 'is from before a reset, and could hide the newer data on all nodes';
 
 /** Null for a disk without a mark, such as a new one. */
 export function readDiskIncarnation(dir: string): string | null {
   return tryOr(() => readFileSync(join(dir, incarnationFile), 'utf8'), null);
+}
+
+export function readDiskMember(dir: string): string | null {
+  return tryOr(() => readFileSync(join(dir, memberFile), 'utf8'), null);
 }
 
 export async function markIncarnation({ dir, readSetting }: ServerNode): Promise<void> {

@@ -5,7 +5,7 @@ import type { LeaderRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { within } from '../../../cluster/os/poll.ts';
-import { readDiskIncarnation } from '../../../cluster/servers/disks/disk-incarnation.ts';
+import { readDiskIncarnation, readDiskMember } from '../../../cluster/servers/disks/disk-incarnation.ts';
 import { paths } from '../../../cluster/state/state-dir.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
@@ -109,19 +109,26 @@ export function refuseLeaderDisk(dependencies: OperatorDependencies, id: NodeId)
   });
 }
 
-/** After a reset, Raft uses the same terms and indexes for other entries, so the servers could not tell the logs apart. */
+/** After a reset, Raft uses the same terms and indexes for other entries. After a wipe, the copy is of a removed member. */
 export function refuseOtherHistory(
   { nodes, record, spec }: OperatorDependencies,
   id: NodeId,
   name: string,
 ): void {
-  const saved = readDiskIncarnation(paths.savedDisk(record.dir, id, name));
+  const [copy, own] = [
+    paths.savedDisk(record.dir, id, name),
+    nodes.find((node) => node.id === id)!.storage.dir,
+  ];
+  const saved = readDiskIncarnation(copy);
   const others = nodes.filter((node) => node.id !== id && node.process !== null);
   if (saved === null || others.length === 0) return;
-  if (others.some(({ storage }) => (readDiskIncarnation(storage.dir) ?? saved) === saved)) return;
+  const wasReset = others.every(({ storage }) => (readDiskIncarnation(storage.dir) ?? saved) !== saved);
+  const wasReplaced =
+    readDiskIncarnation(own) === saved && ![null, readDiskMember(copy)].includes(readDiskMember(own));
+  if (!wasReset && !wasReplaced) return;
   throw new ReplabError('unsupported', {
     cluster: spec.name,
-    detail: `A reset lies between the copy ${name} of ${id} and the data of the running nodes`,
+    detail: `A ${wasReset ? 'reset' : 'wipe'} lies between the copy ${name} of ${id} and the data of the running nodes`,
     advice: 'Stop all nodes, restore a copy from the same time on each, and then start them.',
   });
 }
