@@ -54,10 +54,11 @@ export async function requireInstallation(
 
 /** The note for kept data that get another major version or product; null if they keep theirs. */
 export async function describeServerChange(
-  database: Database,
-  kept: ClusterRecord,
-  installation: Installation,
+  { database }: Engine,
+  kept: ClusterRecord | null,
+  installation: Installation | undefined,
 ): Promise<string | null> {
+  if (database === null || kept === null || installation === undefined) return null;
   const own = await findKeptVersion(database, kept, process.env);
   const before = own === null ? kept.serverProgram : formatChoice(own);
   if (before === undefined || before === formatChoice(nameMajorVersion(database, installation))) return null;

@@ -43,7 +43,7 @@ export interface StartedCluster extends Launched {
   readonly verified: VerifiedLinks | null;
   readonly init: InitReport | null;
   /** The note for kept data that another server has opened. */
-  readonly serverChange: string | null | undefined;
+  readonly serverChange: string | null;
 }
 
 /**
@@ -80,15 +80,9 @@ export async function startCluster(
   const plain = await specOf(context, { name, ...kind }, kept, asked, given);
   checkNamedUrls(options.env, kind.engine, (plain ?? kept!.spec).nodes);
   const configs = options.config.length === 0 ? null : await import('./check-config.ts');
+  const base = plain ?? kept!.spec;
   const spec =
-    (await configs?.addServerConfig(
-      context,
-      kind.engine,
-      plain ?? kept!.spec,
-      kept,
-      options.config,
-      installation,
-    )) ?? plain;
+    (await configs?.addServerConfig(context, kind.engine, base, kept, options.config, installation)) ?? plain;
   const baseline =
     asksForBaseline(options) || options.isResetOften === true
       ? await (
@@ -115,20 +109,13 @@ export async function startCluster(
     throw configs?.blameServerConfig(error) ?? error;
   });
   try {
-    const serverChange =
-      kept && installation && (await describeServerChange(kind.engine.database!, kept, installation));
+    const serverChange = await describeServerChange(kind.engine, kept, installation);
     const set = await withSettings(context, launched, given);
     const snapshot = (await baseline?.make(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
     const lagged = await startLag(context, launched.client, kind, launched.spec);
-    return {
-      ...launched,
-      snapshot: lagged ?? snapshot,
-      kind,
-      verified,
-      serverChange,
-      init: baseline?.report ?? null,
-    };
+    const init = baseline?.report ?? null;
+    return { ...launched, snapshot: lagged ?? snapshot, kind, verified, serverChange, init };
   } catch (error) {
     baseline?.close();
     await endStarted(context, launched);
