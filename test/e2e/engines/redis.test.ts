@@ -181,5 +181,9 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
       await master.call(['SET', 'x', '2']);
     };
     await until('the write of the app', async () => (await ask(), (await ok('get', 'x')) === '2\n'), slowly);
+    expect(await replab.json('failover', '--kill-old')).toMatchObject({
+      node: leader === 'n2' ? 'n3' : 'n2',
+      staleSentinels: ['n1'],
+    });
   });
 });

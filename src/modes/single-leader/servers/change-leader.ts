@@ -269,15 +269,21 @@ async function awaitElection(
   const lost = world.nodes.find(
     ({ id }) => id === readLeaderRecord(world).node && findServer(first, id) === null,
   );
-  const isChanged = ({ leader }: RoundSnapshot): boolean =>
-    leader !== null && leader.id !== old?.id && leader.id === (node ?? leader.id);
+  // A deposed leader that is cut off still claims its epoch. It is no successor, and cannot choose one.
+  const claimed = first.servers.filter(({ status }) => status.leads).map((one) => epochOfServer(first, one));
+  const isChanged = (now: RoundSnapshot): boolean =>
+    now.leader !== null &&
+    now.leader.id !== old?.id &&
+    now.leader.id === (node ?? now.leader.id) &&
+    !claimed.includes(epochOfServer(now, now.leader));
   const isDecided = isChanged(await outwaitElection(world, first));
   const event = isDecided
     ? world.events.last
     : world.events.append(node, 'promote', { handover: !killsOld && change.way !== 'failover' });
   const killed =
     killsOld && (await (old?.node ?? lost)?.kill({ process: false, wipe: false }))?.changed === true;
-  const asked = (killsOld ? null : old) ?? first.servers.find(({ id }) => id !== old?.id);
+  const others = first.servers.filter(({ id }) => id !== old?.id);
+  const asked = (killsOld ? null : old) ?? others.find(({ status }) => !status.leads) ?? others[0];
   if (asked === undefined) throw new ReplabError('no-follower', { cluster: world.spec.name });
   const failure = await finishStep(isDecided ? Promise.resolve() : asked.control.elect!(node)).then(
     () => null,
