@@ -95,11 +95,7 @@ export async function startCluster(
     spec: options.lag === null ? spec : addLag(spec ?? kept!.spec, options.lag),
     installation,
     bound: true,
-    address: {
-      behaviour: options.address ?? undefined,
-      replicaBehaviour: options['replica-address'] ?? undefined,
-      port: options.port ?? undefined,
-    },
+    address: pickAddressOptions(options),
     settings: given,
     isRecorded: options.recording === 'on',
     signal: context.signal,
@@ -121,6 +117,14 @@ export async function startCluster(
     await endStarted(context, launched);
     throw error;
   }
+}
+
+function pickAddressOptions(options: StartValues) {
+  return {
+    behaviour: options.address ?? undefined,
+    replicaBehaviour: options['replica-address'] ?? undefined,
+    port: options.port ?? undefined,
+  };
 }
 
 export function asksForBaseline({ init, setup }: StartValues): boolean {
