@@ -1,3 +1,5 @@
+import { formatJson } from '../lib/exact-json.ts';
+
 /** The body of a message in Maelstrom's protocol, which the user's own nodes speak. */
 export type Body = Readonly<Record<string, unknown>>;
 
@@ -22,5 +24,5 @@ export function encodeText(text: string): string | number {
 }
 
 export function decodeText(value: unknown): string {
-  return typeof value === 'string' ? value : JSON.stringify(value ?? null);
+  return typeof value === 'string' ? value : formatJson(value);
 }

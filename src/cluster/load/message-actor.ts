@@ -1,5 +1,6 @@
 import { assert } from '../../lib/assert.ts';
 import { quoteStart } from '../../lib/controls.ts';
+import { formatJson } from '../../lib/exact-json.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { MessageCall } from '../../verify/workloads/workload.ts';
@@ -49,7 +50,7 @@ export function createMessageActor(
     }
     const answer = take(exchange.body);
     if (answer !== undefined) return { ...empty, answer };
-    const detail = `it answered \`${body.type}\` with ${quoteStart(JSON.stringify(exchange.body))}, but ${expected}`;
+    const detail = `it answered \`${body.type}\` with ${quoteStart(formatJson(exchange.body))}, but ${expected}`;
     throw new ReplabError('program-mistake', { cluster: name, node, detail });
   };
   return {

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
 import { createRng } from '../../lib/rng.ts';
-import { joinWithAnd } from '../../lib/text.ts';
+import { joinWithAnd, messageOf } from '../../lib/text.ts';
 import type { Body } from '../../model/message-body.ts';
 import { Counters } from '../../node/process/counters.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
@@ -14,8 +14,9 @@ import type { PortAnswer } from './client-wire.ts';
 import { isClientName } from './clients.ts';
 import { KnownState } from './known-state.ts';
 import type { NodeTotals, ProgramNetwork } from './network.ts';
-import { abridgeBody, parseEnvelope, programLimits, type Envelope } from './protocol.ts';
+import { abridgeBody, describeTooDeep, parseEnvelope, programLimits, type Envelope } from './protocol.ts';
 import { quoteStart } from '../../lib/controls.ts';
+import { formatJson } from '../../lib/exact-json.ts';
 
 const clock = { now: () => performance.now(), wall: () => Date.now(), timerMs: (ms: number) => ms };
 /** An older message says nothing about the present speed of the links. */
@@ -61,6 +62,7 @@ export class ProgramAdapter {
     this.#port = new ProgramPort({
       clients: network.clients,
       known: this.#known,
+      guard: (work) => this.#guard(work),
       send: (src, body) => {
         if (body.type === 'topology') this.#totals.topology = body;
         this.deliver({ src, dest: init.self, body });
@@ -88,7 +90,7 @@ export class ProgramAdapter {
 
   deliver(envelope: Envelope): void {
     if (this.#stdin.writableLength > programLimits.unreadBytes) this.#counters.count('queue-full');
-    else this.#write(JSON.stringify({ id: this.#network.nextId(), ...envelope }));
+    else this.#write(formatJson({ id: this.#network.nextId(), ...envelope }));
   }
 
   /** Sends a line of standard output on its way. Returns the reason why the program must end, as a clause, or null. */
@@ -97,6 +99,9 @@ export class ProgramAdapter {
     if (typeof envelope === 'string') return envelope;
     const { dest, body } = envelope;
     const { self, members } = this.#init;
+    const isToPeer = dest !== self && members.includes(dest);
+    const tooDeep = isToPeer ? null : describeTooDeep('it printed a message', line);
+    if (tooDeep !== null) return tooDeep;
     if (isClientName(dest)) {
       this.#noteMistake(this.#network.clients.takeReply(envelope, line));
       return null;
@@ -105,7 +110,7 @@ export class ProgramAdapter {
       return `it wrote to ${dest} when the services held their limit of ${programLimits.serviceBytes / 2 ** 20} MiB: ${quoteStart(line)}`;
     this.#totals.sent += 1;
     if (dest === self) this.deliver(envelope);
-    else if (members.includes(dest)) {
+    else if (isToPeer) {
       const message: CustomMessage = {
         class: 'custom',
         line: 'id' in envelope ? line : `{"id":${this.#network.nextId()},${line.trimStart().slice(1)}`,
@@ -123,8 +128,11 @@ export class ProgramAdapter {
     return null;
   }
 
-  notePrinted(line: string): void {
-    this.#noteMistake(this.#known.notePrinted(line));
+  /** Takes a state line. Returns the reason why the program must end, as a clause, or null. */
+  notePrinted(line: string): string | null {
+    const tooDeep = describeTooDeep('it printed a state line', line);
+    if (tooDeep === null) this.#noteMistake(this.#known.notePrinted(line));
+    return tooDeep;
   }
 
   report(): { readonly status: CustomStatus; readonly dropped: Readonly<Record<string, number>> } {
@@ -132,8 +140,9 @@ export class ProgramAdapter {
     const { sent, sentToServices } = this.#totals;
     const { sentMs, passedMs } = this.#lastHop;
     const hopMs = clock.now() - passedMs < recentMs ? Math.max(0, Math.round(passedMs - sentMs)) : 0;
+    const known = this.#guard(() => this.#known.report()) ?? new KnownState().report();
     const own = { sent, sentToServices, hopMs, mistake: this.#mistake, pending: this.#port.pending };
-    const status = { ...this.#known.report(), ...own, suspects: [], stopped: null };
+    const status = { ...known, ...own, suspects: [], stopped: null };
     return { status, dropped: this.#counters.all() };
   }
 
@@ -173,6 +182,16 @@ export class ProgramAdapter {
       setImmediate(() => stdin.uncork());
     }
     stdin.write(`${line}\n`);
+  }
+
+  /** Probes and clients use what the program printed earlier. An exception then counts against the node, and gives null. */
+  #guard<T>(work: () => T): T | null {
+    try {
+      return work();
+    } catch (error) {
+      this.#noteMistake(`it printed something that replab cannot take (${messageOf(error)})`);
+      return null;
+    }
   }
 
   /** Only the first mistake of a process is an event, because a program repeats its mistakes. */

@@ -1,16 +1,18 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { isJsonObject, tryExactJson } from '../../lib/exact-json.ts';
+import { formatJson, isJsonObject, tryExactJson } from '../../lib/exact-json.ts';
 import type { Body } from '../../model/message-body.ts';
 import { listenLocally } from '../../node/process/receiver.ts';
 import type { ClientLine, PortAnswer } from './client-wire.ts';
 import type { ProgramClient, ProgramClients } from './clients.ts';
 import type { KnownState } from './known-state.ts';
 import { readLines } from './lines.ts';
-import { programLimits } from './protocol.ts';
+import { describeTooDeep, programLimits } from './protocol.ts';
 
 interface ServedNode {
   readonly clients: ProgramClients;
   readonly known: KnownState;
+  /** Null if `work` has thrown. */
+  guard<T>(work: () => T): T | null;
   /** Writes a request to the program. */
   send(client: string, body: Body): void;
 }
@@ -49,7 +51,7 @@ export class ProgramPort {
   }
 
   #accept(socket: Socket): void {
-    const { clients, known, send } = this.#node;
+    const { clients, known, guard, send } = this.#node;
     const waiting = new Set<Waiting>();
     let anonymous: ProgramClient | undefined;
     this.#connections.set(socket, waiting);
@@ -63,7 +65,9 @@ export class ProgramPort {
       const asked = tryExactJson(line);
       if (!isClientLine(asked)) return void socket.destroy();
       const write = (answer: PortAnswer): void =>
-        void socket.write(`${JSON.stringify({ id: asked.id, ...answer })}\n`);
+        void socket.write(`${formatJson({ id: asked.id, ...answer })}\n`);
+      const tooDeep = describeTooDeep('it cannot take a request', line);
+      if (tooDeep !== null) return write({ mistake: tooDeep });
       if ('isLook' in asked) return write({ known: known.listValues() });
       const client =
         asked.as === undefined ? (anonymous ??= clients.findClient()) : clients.findClient(asked.as);
@@ -78,7 +82,12 @@ export class ProgramPort {
       waiting.add(request);
       send(client.name, body);
     };
-    readLines(socket, programLimits.lineBytes, { onLine, onTooLong: () => socket.destroy() });
+    readLines(socket, programLimits.lineBytes, {
+      onLine(line) {
+        if (guard(() => onLine(line)) === null) socket.destroy();
+      },
+      onTooLong: () => socket.destroy(),
+    });
   }
 }
 

@@ -10,6 +10,7 @@ import { zeroPosition } from '../../replication/log/position.ts';
 import type { KeyWriteOp, Result } from '../../replication/requests/request.ts';
 import { ProgramMessenger, reportMistake } from './messenger.ts';
 import { quoteStart } from '../../lib/controls.ts';
+import { formatJson } from '../../lib/exact-json.ts';
 
 /** Translates `get`, `put` and `cas` to the requests of the workload lin-kv. */
 export class ProgramConnection implements NodeConnection {
@@ -43,9 +44,7 @@ async function read(key: string, send: Send): Promise<Exchange> {
     return hasCode(exchange, errorCodes.noSuchKey) ? succeed({ kind: 'value', value: null }) : exchange;
   const { value } = exchange.body;
   if (value === undefined)
-    return reportMistake(
-      `it answered \`read\` without "value": ${quoteStart(JSON.stringify(exchange.body))}`,
-    );
+    return reportMistake(`it answered \`read\` without "value": ${quoteStart(formatJson(exchange.body))}`);
   return succeed({ kind: 'value', value: value === null ? null : decodeText(value) });
 }
 

@@ -5,11 +5,14 @@ import { decodeText, errorCodes, type Body } from '../../model/message-body.ts';
 import type { CustomStatus, Told } from '../../replication/custom/status.ts';
 import { isNodeName } from '../../replication/node-id.ts';
 import { quoteStart } from '../../lib/controls.ts';
+import { programLimits } from './protocol.ts';
 
 /** A line on standard error that begins with this tells replab the state of the node. */
 export const stateMark = 'replab:';
 
 const maxAnswers = 1000;
+/** A longer line is hashed when it arrives, because a probe would hash those of all nodes without a pause. */
+const longCharacters = 256 * 1024;
 const writeReplies: ReadonlySet<unknown> = new Set(['write_ok', 'cas_ok', 'add_ok', 'broadcast_ok']);
 
 interface Field {
@@ -36,12 +39,20 @@ const fields: Readonly<Record<keyof Told | 'values', Field>> = {
   values: { expected: 'an object', accepts: isJsonObject },
 };
 
+/** The values stay in their line, because as objects they can take thirty times the memory. */
+interface Printed {
+  readonly line: string;
+  readonly atMs: number;
+  summary?: Pick<CustomStatus, 'keys' | 'digest'>;
+}
+
 /** All that replab knows of one process without asking it: its marked lines, and its answers to clients. */
 export class KnownState {
   #told: Told = { role: null, leader: null, epoch: null, position: null };
-  #printed: { readonly values: Body; readonly atMs: number; digest?: number } | null = null;
+  #printed: Printed | null = null;
   #positionMs = Infinity;
   #writtenMs = -Infinity;
+  #answerCharacters = 0;
   readonly #answers = new Map<string, { readonly value: string | null; readonly atMs: number }>();
 
   /** Takes a marked line. A field that it lacks keeps its value. Returns the mistake in it as a clause, or null. */
@@ -58,8 +69,8 @@ export class KnownState {
     const { values, ...told } = given;
     this.#told = { ...this.#told, ...told };
     if (told.position !== undefined) this.#positionMs = told.position === null ? Infinity : performance.now();
-    if (values !== undefined)
-      this.#printed = values === null ? null : { values: values as Body, atMs: performance.now() };
+    if (values !== undefined) this.#printed = values === null ? null : { line, atMs: performance.now() };
+    if (isJsonObject(values) && line.length > longCharacters) this.#printed!.summary = summarize(values);
     return null;
   }
 
@@ -69,21 +80,21 @@ export class KnownState {
     const shown = findShownValue(request, reply);
     if (shown === undefined) return;
     const key = request.key === undefined ? 'read' : decodeText(request.key);
-    this.#answers.delete(key);
-    this.#answers.set(key, { value: shown === null ? null : decodeText(shown), atMs: performance.now() });
-    if (this.#answers.size > maxAnswers) this.#answers.delete(this.#answers.keys().next().value!);
+    const value = shown === null ? null : decodeText(shown);
+    this.#forgetAnswer(key);
+    this.#answerCharacters += value?.length ?? 0;
+    for (const oldest of this.#answers.keys()) {
+      if (this.#answers.size < maxAnswers && this.#answerCharacters <= programLimits.lineBytes) break;
+      this.#forgetAnswer(oldest);
+    }
+    this.#answers.set(key, { value, atMs: performance.now() });
   }
 
   report(): Told & Pick<CustomStatus, 'keys' | 'digest' | 'isOutdated'> {
     const [printed, isOutdated] = [this.#printed, this.#isOutdated()];
     if (printed === null) return { ...this.#told, keys: 0, digest: null, isOutdated };
-    printed.digest ??= hash48(formatCanonicalJson(printed.values));
-    return {
-      ...this.#told,
-      keys: Object.keys(printed.values).length,
-      digest: printed.digest,
-      isOutdated,
-    };
+    printed.summary ??= summarize(parseValues(printed));
+    return { ...this.#told, ...printed.summary, isOutdated };
   }
 
   listValues(): KnownValues {
@@ -95,18 +106,35 @@ export class KnownState {
       );
       return { source: 'answered', pairs };
     }
-    const pairs = Object.entries(printed.values).map(([key, value]) => {
+    const pairs = Object.entries(parseValues(printed)).map(([key, value]) => {
       // The text "1" keeps its quotes, so that it differs from the number.
-      const text =
-        typeof value === 'string' && tryExactJson(value) === undefined ? value : formatCanonicalJson(value);
+      const text = typeof value === 'string' && !isJsonText(value) ? value : formatCanonicalJson(value);
       return [key, text, measureAge(printed.atMs)] as const;
     });
     return { source: 'printed', pairs, isOutdated: this.#isOutdated() };
   }
 
+  #forgetAnswer(key: string): void {
+    this.#answerCharacters -= this.#answers.get(key)?.value?.length ?? 0;
+    this.#answers.delete(key);
+  }
+
   #isOutdated(): boolean {
     return Math.min(this.#positionMs, this.#printed?.atMs ?? Infinity) < this.#writtenMs;
   }
+}
+
+/** The pattern spares most texts a failed parse, whose exception is slow. */
+function isJsonText(text: string): boolean {
+  return /^\s*(?:["[{]|(?:[\d.e+-]+|true|false|null)\s*$)/i.test(text) && tryExactJson(text) !== undefined;
+}
+
+function summarize(values: Body): NonNullable<Printed['summary']> {
+  return { keys: Object.keys(values).length, digest: hash48(formatCanonicalJson(values)) };
+}
+
+function parseValues({ line }: Printed): Body {
+  return (tryExactJson(line.slice(stateMark.length)) as { readonly values: Body }).values;
 }
 
 function confirmsWrite({ txn }: Body, { type }: Body): boolean {

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 
 export interface LineHandlers {
   /** Gets each line without its end. */
@@ -7,7 +8,12 @@ export interface LineHandlers {
   onTooLong(start: string): void;
 }
 
-/** Reads lines of at most `mostBytes`. Returns a function that gives the text after the last line's end. */
+/** After this much work on one chunk, other work gets a turn. A short line can be costly, as the read of a large value. */
+const turnMs = 50;
+/** All readers of the process then rest together. Else a command would wait for a costly line of each node. */
+let resting: Promise<unknown> | null = null;
+
+/** Reads lines of at most `maxBytes`. Returns a function that gives the text after the last line's end. */
 export function readLines(stream: Readable, maxBytes: number, handlers: LineHandlers): () => string {
   let pieces: Buffer[] = [];
   let bytes = 0;
@@ -20,7 +26,13 @@ export function readLines(stream: Readable, maxBytes: number, handlers: LineHand
     handlers.onTooLong(Buffer.concat(pieces, Math.min(maxBytes, 1024)).toString());
     pieces = [];
   };
+  const postpone = (unread: Buffer, until: Promise<unknown>): void => {
+    stream.pause().unshift(unread);
+    void until.then(() => stream.resume());
+  };
   stream.on('data', (chunk: Buffer) => {
+    if (resting !== null) return postpone(chunk, resting);
+    const startMs = performance.now();
     for (let at = 0; at < chunk.length && !stream.destroyed;) {
       const end = chunk.indexOf('\n', at);
       add(chunk.subarray(at, end === -1 ? undefined : end));
@@ -28,6 +40,11 @@ export function readLines(stream: Readable, maxBytes: number, handlers: LineHand
       const line = bytes > maxBytes ? null : join();
       [pieces, bytes, at] = [[], 0, end + 1];
       if (line !== null) handlers.onLine(line.endsWith('\r') ? line.slice(0, -1) : line);
+      const workedMs = performance.now() - startMs;
+      if (workedMs < turnMs) continue;
+      resting = setTimeout(Math.min(workedMs / 10, 200)).then(() => (resting = null));
+      const afterOthers = resting.then(() => setImmediate());
+      return postpone(chunk.subarray(at), afterOthers);
     }
   });
   return join;

@@ -4,7 +4,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { isClientName, ProgramClients } from './clients.ts';
 import { programLimits, type Envelope } from './protocol.ts';
 import { createServices, type Service } from './services.ts';
-import { formatCanonicalJson } from '../../lib/exact-json.ts';
+import { formatCanonicalJson, formatJson } from '../../lib/exact-json.ts';
 
 /** A node whose program runs now. */
 export interface Member {
@@ -75,7 +75,7 @@ export class ProgramNetwork {
     const service = this.#services.get(dest);
     if (service === undefined) return false;
     const reply = { src: dest, dest: src, body: { ...service(body, src), in_reply_to: body.msg_id } };
-    if (isClientName(src)) this.clients.takeReply(reply, JSON.stringify(reply));
+    if (isClientName(src)) this.clients.takeReply(reply, formatJson(reply));
     else this.members.get(src)?.deliver(reply);
     return true;
   }

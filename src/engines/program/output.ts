@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Readable } from 'node:stream';
+import { getHeapStatistics, queryObjects } from 'node:v8';
 import { quoteStart, escapeControls } from '../../lib/controls.ts';
 import { TokenBucket } from '../../lib/token-bucket.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -17,6 +18,8 @@ export interface OutputHandlers {
 
 const tailLines = 12;
 const tailCharacters = 200;
+/** Shorter lines cannot fill the memory, so their nodes are not blamed for it. */
+const shortCharacters = 1000;
 const mebibyte = 1024 * 1024;
 
 /** Reads the two outputs of a program within its limits, and writes its standard error to the node's log. */
@@ -58,7 +61,9 @@ export class ProgramOutput {
   #keep(line: string): void {
     if (this.#log !== null) this.#unlogged += `${line}\n`;
     if (line.trim() === '') return;
-    if (this.#tail.push(line.slice(0, tailCharacters)) > tailLines) this.#tail.shift();
+    // Without the copy, the slice would keep the whole line in memory.
+    if (this.#tail.push(Buffer.from(line.slice(0, tailCharacters)).toString()) > tailLines)
+      this.#tail.shift();
   }
 
   #writeLog(): void {
@@ -79,6 +84,15 @@ export class ProgramOutput {
   }
 }
 
+/** Lines within all limits can still add up, as the tokens of many clients do. No `catch` helps once the heap is full. */
+function isHeapFull(): boolean {
+  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+  if (used < 0.6 * limit) return false;
+  // Garbage must not count, and this query collects it first.
+  queryObjects(ProgramOutput);
+  return getHeapStatistics().used_heap_size > 0.5 * limit;
+}
+
 function readLimited(
   stream: Readable,
   name: string,
@@ -94,6 +108,8 @@ function readLimited(
   };
   return readLines(stream, lineBytes, {
     onLine(line) {
+      if (line.length > shortCharacters && isHeapFull())
+        return end(`it printed more than replab can keep in memory, such as ${quoteStart(line)}`);
       const now = performance.now();
       if (lines.take(now) && bytes.take(now, line.length)) return onLine(line);
       const limit = `${linesPerS.toLocaleString('en-US')} lines or ${bytesPerS / mebibyte} MiB`;

@@ -2,6 +2,7 @@
 import type { Body } from '../../model/message-body.ts';
 import { isJsonObject, tryExactJson } from '../../lib/exact-json.ts';
 import { quoteStart } from '../../lib/controls.ts';
+import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { count } from '../../lib/text.ts';
 
 export interface Envelope {
@@ -15,6 +16,8 @@ export const programLimits = {
   /** As in Maelstrom. */
   initMs: 10_000,
   lineBytes: 4 * 1024 * 1024,
+  /** The levels of nesting in a line. A message to another node may have more, because it travels as text. */
+  depth: 5000,
   /** A program may print these amounts in each second, on each of its two outputs. */
   linesPerS: 20_000,
   bytesPerS: 32 * 1024 * 1024,
@@ -25,6 +28,13 @@ export const programLimits = {
   /** While a program leaves this much unread, the requests of clients and the answers of services get lost. */
   unreadBytes: 8 * 1024 * 1024,
 } as const;
+
+/** `subject` begins the clause, as in `it printed a message`. Null if the line is within the limit of nesting. */
+export function describeTooDeep(subject: string, line: string): string | null {
+  const { depth } = programLimits;
+  if (line.length <= depth || !isJsonDeeperThan(line, depth)) return null;
+  return `${subject} with more than ${depth.toLocaleString('en-US')} levels of nesting: ${quoteStart(line)}`;
+}
 
 /** Reads a line of standard output. A text says what is wrong with it, as a clause that begins with `it`. */
 export function parseEnvelope(line: string): Envelope | string {

@@ -1,5 +1,6 @@
 /** The stores that Maelstrom offers to nodes as further destinations. They live in the supervisor's memory. */
-import { formatCanonicalJson, parseExactJson } from '../../lib/exact-json.ts';
+import { formatCanonicalJson, formatJson, parseExactJson } from '../../lib/exact-json.ts';
+import { hash48 } from '../../lib/hash.ts';
 import type { Rng } from '../../lib/rng.ts';
 import { errorCodes, type Body } from '../../model/message-body.ts';
 
@@ -35,7 +36,7 @@ function refuse(code: number, text: string): Step {
 }
 
 function refuseType({ type }: Body): Step {
-  return refuse(errorCodes.unsupported, `this service has no request of the type ${JSON.stringify(type)}`);
+  return refuse(errorCodes.unsupported, `this service has no request of the type ${formatJson(type)}`);
 }
 
 function applyRequest(body: Body, stored: Stored | undefined): Step {
@@ -72,10 +73,11 @@ function createSequential(rng: Rng): Service {
   const store = new Map<string, Stored>();
   /** The latest writes, the oldest first, each with the value that it replaced. */
   const undo: { readonly key: string; readonly before: Stored | undefined }[] = [];
-  const seenBy = new Map<string, number>();
+  /** By a hash of the sender, because a program can put any text into `src`. */
+  const seenBy = new Map<number, number>();
   let newest = 0;
-  return (body, sender) => {
-    const key = formatCanonicalJson(body.key);
+  return (body, src) => {
+    const [key, sender] = [formatCanonicalJson(body.key), hash48(src)];
     const oldest = Math.max(seenBy.get(sender) ?? 0, newest - undo.length);
     const state = oldest + rng.below(newest - oldest + 1);
     const later = undo.slice(undo.length - (newest - state)).find((one) => one.key === key);

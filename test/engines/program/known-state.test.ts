@@ -83,3 +83,9 @@ test('a text and a number with the same digits differ', () => {
 test.for(['replab: leader', 'replab: {"term": 1}', 'replab: {"epoch": "3"}'])('%s is a mistake', (line) => {
   expect(new KnownState().notePrinted(line)).toContain(`in \`${line}\``);
 });
+
+test('of large answers, only the newest stay', () => {
+  const [known, value] = [new KnownState(), 'x'.repeat(1_500_000)];
+  for (const key of 'abccc') known.noteAnswer({ type: 'read', key }, { type: 'read_ok', value }, 0);
+  expect(known.listValues().pairs.map(([key]) => key)).toEqual(['b', 'c']);
+});

@@ -1,6 +1,7 @@
+import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { readLines } from '../../../src/engines/program/lines.ts';
 
 test.for([1, 2, 3, 7, 100])('lines are the same in chunks of %i bytes', async (size) => {
@@ -15,4 +16,18 @@ test.for([1, 2, 3, 7, 100])('lines are the same in chunks of %i bytes', async (s
     await setImmediate();
   }
   expect([...seen, readRest()]).toEqual(['größe', '', 'too long: 0123456789', '0123456789', 'rest']);
+});
+
+test('costly lines leave turns to other work, and keep their order', async () => {
+  const [stream, seen] = [new PassThrough(), [] as string[]];
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => seen.length * 1000);
+  onTestFinished(() => clock.mockRestore());
+  const onLine = (line: string) => {
+    seen.push(line);
+    void setImmediate().then(() => seen.push('turn'));
+  };
+  readLines(stream, 10, { onLine, onTooLong: () => {} });
+  stream.write('a\nb\nc');
+  await once(stream.end('d\n'), 'end');
+  expect(seen.slice(0, 5)).toEqual(['a', 'turn', 'b', 'turn', 'cd']);
 });
