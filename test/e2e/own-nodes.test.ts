@@ -92,7 +92,7 @@ describe('a mistake', () => {
     ['crash', 'stopped', /n0 .*exit code 1 after it printed `RangeError: the log is too short`/],
     ['flood', 'stopped', /n0 .*more than 20,000 lines or 32 MiB a second on standard output/],
     ['endless', 'stopped', /n0 .*more than 4 MiB on standard output without a line break: `x{160}…`/],
-    ['deep', 'stopped', /n0 .*a line that replab cannot take/],
+    ['deep', 'stopped', /n0 .*a message with more than 5,000 levels of nesting/],
     ['unnamed', 'running', /n0 .*answered `write` without "in_reply_to".*"type":"write_ok"/],
     ['misnumbered', 'running', /n0 .*with a wrong "in_reply_to".*777/],
     ['hoards', 'stopped', /n0 .*the services held their limit of 64 MiB/],
@@ -134,6 +134,11 @@ test('up gets the error of a program that has ended before up has connected', as
   const env = { NODE_OPTIONS: `--import "${join(import.meta.dirname, 'fixtures/late-connect.ts')}"` };
   const { exit, stderr } = await shell().run(['up', '--nodes', '1', '--program', 'true'], { env });
   expect([exit, stderr]).toEqual([8, expect.stringContaining('a node must read its input')]);
+});
+
+test.for(['--config=a=1', '--preset=consensus'])('%s does not fit a program', async (option) => {
+  const { exit, stderr } = await shell().say(['up', '--program', program, option]);
+  expect([exit, stderr]).toEqual([3, expect.stringContaining(`${option.split('=')[0]} does not fit`)]);
 });
 
 test('kept data run their program again, and no child outlives a killed supervisor', async () => {

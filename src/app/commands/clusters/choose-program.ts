@@ -20,6 +20,8 @@ export function chooseProgram(
     engine: options.engine !== null,
     mode: options.mode !== null,
     durability: options.durability === 'full',
+    preset: options.preset !== null,
+    config: options.config.length > 0,
     init: options.init.length > 0,
     setup: options.setup !== null,
   };

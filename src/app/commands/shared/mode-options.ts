@@ -137,7 +137,7 @@ export function checkGivenOptions(
       const other = replicationModes.find(({ options }) => options.some(({ name }) => name === mistake.name));
       if (!replicationModes.some((listed) => listed === mode) || other === undefined)
         throw usage(
-          `The engine ${engine} has no option --${mistake.name} in the mode ${mode.name}. It has ${mode.options.map(({ name }) => `--${name}`).join(', ')}.`,
+          `The engine ${engine} has no option --${mistake.name} in the mode ${mode.name}. It has ${mode.options.map(({ name }) => `--${name}`).join(', ') || 'none'}.`,
         );
       throw usage(
         `The mode ${mode.name} has no option --${mistake.name}. It belongs to --mode ${other.name}.`,

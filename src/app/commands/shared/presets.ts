@@ -1,5 +1,5 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { defaultEngine } from '../../../model/spec.ts';
+import { defaultEngine, programEngineName } from '../../../model/spec.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
@@ -36,7 +36,7 @@ export function expandPreset(
   if (preset !== undefined) return preset.settings;
   const own = mode.presets.map((one) => one.name).join(', ') || 'none';
   const message =
-    engine.name === defaultEngine
+    engine.name === defaultEngine || engine.name === programEngineName
       ? `The mode ${mode.name} has no preset ${JSON.stringify(name)}; it has ${own}.`
       : `The engine ${engine.name} has no preset ${JSON.stringify(name)} in the mode ${mode.name}; it has ${own}. \`replab engines ${engine.name}\` lists its settings.`;
   throw usageError(command, message);
