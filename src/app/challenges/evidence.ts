@@ -5,11 +5,13 @@ import type { ClusterConnection } from '../../cluster/client/cluster-connection.
 import { readFileEnd } from '../../cluster/os/file-part.ts';
 import { makePrivateDir, paths } from '../../cluster/state/state-dir.ts';
 import { copyRecording } from '../../cluster/recording/read-recording.ts';
+import { escapeInLines } from '../../lib/controls.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 
 const tailBytes = 2000;
 const tailLines = 12;
+const printedBytes = 32 * 1024 * 1024;
 const maxKept = 10;
 
 /** A name with a dot at its start is no cluster. */
@@ -41,9 +43,16 @@ export function keepEvidence(
   return kept;
 }
 
+function readLog(dir: string, node: NodeId, maxBytes: number): string {
+  return tryOr(() => readFileEnd(paths.nodeLog(dir, node), 0, maxBytes).bytes.toString(), '');
+}
+
+export function formatLog(dir: string, node: NodeId): string {
+  return `Standard error of ${node}:\n${escapeInLines(readLog(dir, node, printedBytes)) || '(empty)\n'}`;
+}
+
 export function readLogTail(dir: string, node: NodeId): readonly string[] {
-  const text = tryOr(() => readFileEnd(paths.nodeLog(dir, node), 0, tailBytes).bytes.toString(), '');
-  const lines = text.replaceAll('\t', '  ').split('\n');
+  const lines = readLog(dir, node, tailBytes).replaceAll('\t', '  ').split('\n');
   return lines
     .filter((line) => line.trim() !== '' && !line.startsWith('replab ended the program'))
     .slice(-tailLines);

@@ -24,6 +24,8 @@ export interface Command {
   readonly options: Readonly<Record<string, Option<unknown>>>;
   /** The options that most users need, which `--help` lists. If absent, it lists all. */
   readonly mainOptions?: readonly string[];
+  /** Options of another tool, with their dashes, each with the error message that says what to do instead. */
+  readonly refusedOptions?: ReadonlyMap<string, string>;
   /** `options` include those of all modes and engines, or of one mode, which help shows in groups. */
   readonly takesModeOptions?: true | ModeName;
   /** Options also come from replab.yaml, or from the file that the option `file` names. */

@@ -100,6 +100,14 @@ describe.concurrent('challenge', () => {
     expect(readFileSync(junit, 'utf8')).toMatch(/failures="0"[^]*name="convergence"/);
   });
 
+  test("the options of Maelstrom's tutorial name the nodes, repeat the run and print the logs", async () => {
+    const flags = '-w echo --nodes n1 --time-limit 1 --log-stderr --test-count 2'.split(' ');
+    const logging = ['sh', '-c', 'echo hello >&2; exec "$@"', 'sh', ...node, 'echo'];
+    const { exit, stderr } = await own.run(['challenge', ...flags, '--', ...logging]);
+    expect(stderr.match(/Standard error of .*\n.*/g)).toEqual(Array(2).fill('Standard error of n0:\nhello'));
+    expect([exit, stderr]).toEqual([0, expect.stringContaining('All 2 runs have passed.')]);
+  });
+
   test('a node that refuses every second request still gives its final reads', async () => {
     expect(await judge('g-set', two, 'moody')).toMatchObject({ exit: 0, sentence: null });
   });
@@ -155,6 +163,15 @@ test('kafka is refused by name', async () => {
   expect(stderr).toContain('no checker for the offsets of the workload kafka');
   expect(exit).toBe(3);
 });
+
+test.for(['--latency-dist exponential', '--key-count=2', '-n n1', '--rate 0'])(
+  '%s is refused by name',
+  async (flags) => {
+    const { exit, stderr } = await own.say(['challenge', 'echo', ...flags.split(' '), '--', ...node]);
+    expect([exit, stderr]).toEqual([3, expect.stringContaining(`Maelstrom's ${flags.split(/[ =]/)[0]} `)]);
+    expect(stderr).not.toContain('Did you mean');
+  },
+);
 
 test('Ctrl-C leaves no process, also of a paused node', async () => {
   const { env, start } = shell();

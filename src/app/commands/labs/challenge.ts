@@ -10,10 +10,15 @@ import { maelstromWorkloads } from '../../../verify/workloads/messages/message-w
 import { verdictExits } from '../checks/check.ts';
 import { refuseProgramInLab } from '../clusters/setup-command.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
-import { optional, several, text, withCompletion } from '../params.ts';
+import { flag, optional, several, text, withCompletion } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
-import { earnPass, listCourse, showPage } from './challenge/course.ts';
-import { buildChallenge, maelstromOptions, type MaelstromValues } from './challenge/options.ts';
+import { earnPass, listCourse, repeatAttempt, showPage } from './challenge/course.ts';
+import {
+  buildChallenge,
+  maelstromOptions,
+  refusedOptions,
+  type MaelstromValues,
+} from './challenge/options.ts';
 import {
   describeChallenge,
   drawWitness,
@@ -51,9 +56,11 @@ export const challengeCommand = defineCommand({
     },
     bin: withCompletion(files, text('FILE', 'your program, in place of COMMAND')),
     ...maelstromOptions,
+    'log-stderr': flag('print the standard error of all nodes after each run'),
     junit: withCompletion(files, text('FILE', 'write the result as JUnit XML')),
     report: withCompletion(files, text('FILE', 'write an HTML report to this file, even if the run passes')),
   },
+  refusedOptions,
   mainOptions: ['nodes', 'time-limit', 'rate', 'nemesis', 'report'],
   examples: [
     { run: 'replab challenge', does: 'list the challenges, with your progress' },
@@ -76,7 +83,9 @@ export const challengeCommand = defineCommand({
       throw usageError('challenge', `Give ${words[0]} or -w ${options.workload}, not both.`);
     const ofCourse = courseChallenges.find((one, i) => one.name === name || String(i + 1) === name);
     const refuseOptions = (names: readonly string[], why: string): void => {
-      const given = Object.entries(options).find(([one, value]) => value !== null && names.includes(one));
+      const given = Object.entries(options).find(
+        ([one, value]) => value !== null && value !== false && names.includes(one),
+      );
       if (given !== undefined) throw usageError('challenge', `--${given[0]} does not fit: ${why}.`);
     };
     if (ofCourse !== undefined)
@@ -99,14 +108,18 @@ export const challengeCommand = defineCommand({
     const { createChallengeHost } = await import('./challenge/create-host.ts');
     const attempt = (seed: number): Promise<FinishedChallenge> => {
       const again = formatRepeat(context, seed, name, command);
-      return attemptChallenge(createChallengeHost(context, program, seed), { challenge, report, again });
+      const host = createChallengeHost(context, program, seed, options['log-stderr']);
+      return attemptChallenge(host, { challenge, report, again });
     };
+    const runs = options['test-count'] ?? 1;
     const { finished, ...recorded } =
       ofCourse === undefined
-        ? { finished: await attempt(context.rng.seed) }
+        ? { finished: await repeatAttempt(runs, context.rng.seed, attempt) }
         : await earnPass(context, program, attempt);
     if (junit !== null) replaceUserFile('challenge', junit, formatChallengeJunit(finished));
-    return { ...toDocument(finished), ...recorded };
+    const allPassed = runs > 1 &&
+      finished.verdict === 'passed' && { note: () => `All ${runs} runs have passed.` };
+    return { ...toDocument(finished), ...allPassed, ...recorded };
   },
 });
 
@@ -147,7 +160,9 @@ function chooseCommand(name: string, command: readonly string[], bin: string | n
 /** The repeated run must not replace the files of this one. */
 function formatRepeat({ typed }: Context, seed: number, name: string, command: readonly string[]): string {
   const options = Object.entries(typed?.options ?? {})
-    .filter(([option]) => !['workload', 'junit', 'report', 'seed'].includes(option))
+    .filter(
+      ([option]) => !['workload', 'junit', 'report', 'seed', 'test-count', 'log-stderr'].includes(option),
+    )
     .flatMap(([option, values]) => values.flatMap((value) => [`--${option}`, value]));
   const words = [
     name,

@@ -50,17 +50,27 @@ export function showPage({ name, lab }: CourseChallenge): DocumentResult {
   return { kind: 'document', json, text: () => markdown, isMarkdown: true };
 }
 
+/** Returns the first run that does not pass, or else the last. */
+export async function repeatAttempt(
+  runs: number,
+  seed: number,
+  attempt: (seed: number) => Promise<FinishedChallenge>,
+): Promise<FinishedChallenge> {
+  let finished = await attempt(seed);
+  for (let done = 1; done < runs && finished.verdict === 'passed'; done += 1)
+    finished = await attempt(seed + done);
+  return finished;
+}
+
 /** One run can miss a race, so a pass needs several. A given seed repeats one run, and earns no pass. */
 export async function earnPass(
   { root, isSeedGiven, rng: { seed } }: Context,
   program: string,
   attempt: (seed: number) => Promise<FinishedChallenge>,
 ): Promise<{ readonly finished: FinishedChallenge } & Pick<DocumentResult, 'note' | 'next'>> {
-  let finished = await attempt(seed);
+  const finished = await repeatAttempt(isSeedGiven === true ? 1 : runsPerPass, seed, attempt);
   if (finished.verdict === 'passed' && isSeedGiven === true)
     return { finished, note: () => `This was one run. A pass takes ${runsPerPass}: leave out --seed.` };
-  for (let done = 1; done < runsPerPass && finished.verdict === 'passed'; done += 1)
-    finished = await attempt(seed + done);
   if (finished.verdict !== 'passed') return { finished };
   const { name } = finished.challenge;
   const problem = savePass(root, name, { program, seed, at: new Date().toISOString() });

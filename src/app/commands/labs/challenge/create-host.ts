@@ -1,4 +1,5 @@
 import { createChoiceRng } from '../../../../lib/choice-rng.ts';
+import { formatLog } from '../../../challenges/evidence.ts';
 import type { ChallengeHost } from '../../../challenges/host.ts';
 import { withOwnCluster } from '../../checks/own-cluster.ts';
 import type { Context } from '../../command.ts';
@@ -8,7 +9,12 @@ import { withCluster } from '../../shared/with-cluster.ts';
 const maxDrawn = 20_000;
 
 /** `program` is a shell command. */
-export function createChallengeHost(outer: Context, program: string, seed: number): ChallengeHost {
+export function createChallengeHost(
+  outer: Context,
+  program: string,
+  seed: number,
+  printsLogs: boolean,
+): ChallengeHost {
   const context = { ...outer, rng: createChoiceRng(seed) };
   return {
     ...context,
@@ -20,7 +26,12 @@ export function createChallengeHost(outer: Context, program: string, seed: numbe
         use(own) {
           // The load records its end also after an interruption, so the connection must stay open.
           const { signal: _, ...uninterrupted } = own;
-          return withCluster(uninterrupted, use);
+          return withCluster(uninterrupted, (cluster) =>
+            use(cluster).finally(() => {
+              if (printsLogs)
+                for (const node of cluster.spec.nodes) context.announce(formatLog(cluster.dir, node));
+            }),
+          );
         },
       }),
     async writePage(dir, file, verdict) {

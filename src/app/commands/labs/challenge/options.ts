@@ -39,12 +39,19 @@ function wordList<T extends string>(
   return withCompletion(fixed(...words), parsedOption(placeholder, `${summary}: ${words.join(', ')}`, parse));
 }
 
+const nodeCount = integer('N', `the number of nodes; the default is ${usual.nodes}`, 1, maxNodes);
+
 /** The options of `maelstrom test`, with its names and units. */
 export const maelstromOptions = {
-  'node-count': integer('N', `the number of nodes; the default is ${usual.nodes}`, 1, maxNodes),
-  nodes: integer('N', 'the number of nodes; an alias of --node-count', 1, maxNodes),
+  'node-count': nodeCount,
+  nodes: parsedOption(
+    'N|NAMES',
+    'as --node-count; of a list such as n1,n2, only the length counts',
+    (given) => nodeCount.parse(/^n\d+(?:, *n\d+)*$/.test(given) ? String(given.split(',').length) : given),
+  ),
+  'test-count': integer('N', 'run up to N times with different seeds, until a run does not pass', 1, 1000),
   'time-limit': decimal('SECONDS', `how long the workload runs; the default is ${usual.seconds}`, 1, 3600),
-  rate: decimal('N', `total requests per second; the default is ${usual.ratePerS}`, 0.1, 10_000),
+  rate: decimal('N', `total requests per second; the default is ${usual.ratePerS}`, 0, 10_000),
   concurrency: parsedOption(
     'N|Kn',
     `the number of clients, or K per node; the default is ${usual.clientsPerNode}n`,
@@ -71,7 +78,7 @@ export const maelstromOptions = {
     fixed('total'),
     parsedOption('total|SHARE', 'the fraction of requests that must succeed, such as 0.9', (given) => {
       if (given === 'total') return 1;
-      if (!/^(?:0?\.\d+|1(?:\.0+)?)$/.test(given))
+      if (!/^(?:0?\.\d+|[01](?:\.0+)?)$/.test(given))
         throw new UsageError('total, or a share from 0 to 1 such as 0.9');
       return Number(given);
     }),
@@ -83,6 +90,24 @@ export const maelstromOptions = {
   ),
   topology: choice('SHAPE', 'the topology suggested to broadcast nodes; the default is grid', topologyNames),
 } as const;
+
+/** The other options of `maelstrom test`, with what to do instead. */
+export const refusedOptions: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    '--latency-dist':
+      '--latency is constant. For varying delays, use `replab link` with --jitter on a cluster of `replab up --program COMMAND`',
+    '--key-count': `a challenge uses ${usual.keys} keys at a time. For another number, use \`replab load\` with --keys on a cluster of \`replab up --program COMMAND\``,
+    '--max-txn-length --max-writes-per-key': "transactions always have Maelstrom's defaults",
+    '--log-net-send --log-net-recv': '--report run.html draws the messages',
+    '--logging-json': '--json prints the result as JSON',
+    '--leave-db-running': '`replab up --program COMMAND` starts nodes that keep running',
+    '-n --node --nodes-file': 'the nodes are n0, n1 and so on, and --node-count sets their number',
+    '--username --password --no-ssh --ssh-private-key --strict-host-key-checking':
+      'all nodes run on this machine',
+  }).flatMap(([flags, instead]) =>
+    flags.split(' ').map((flag) => [flag, `Maelstrom's ${flag} is not supported. Leave it out: ${instead}.`]),
+  ),
+);
 
 export type MaelstromValues = ValuesOf<typeof maelstromOptions>;
 
@@ -98,6 +123,8 @@ export function buildChallenge(workload: MessageWorkload, options: MaelstromValu
   const forMs = Math.round((options['time-limit'] ?? usual.seconds) * 1000);
   const mistakes = {
     '--nodes and --node-count mean the same, but have different values.': (options.nodes ?? nodes) !== nodes,
+    "A challenge judges requests, so --rate is at least 0.1. In place of Maelstrom's --rate 0, start idle nodes with `replab up --program COMMAND`, and read `replab logs n0`.":
+      ratePerS < 0.1,
     'A partition needs two nodes or more.': nemeses.includes('partition') && nodes < 2,
     [`--concurrency gives ${clients} clients; a challenge has at most ${maxClients}.`]: clients > maxClients,
     [`--rate and --time-limit give more than ${maxOperations} requests, which is the limit.`]:
