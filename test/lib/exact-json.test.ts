@@ -1,6 +1,6 @@
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatCanonicalJson, formatJson, parseExactJson } from '../../src/lib/exact-json.ts';
+import { fc } from '../support/property.ts';
 
 test('any JSON beside a large integer is written as it came', () => {
   fc.assert(
