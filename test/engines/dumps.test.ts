@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { PgDumpStatement } from '../../src/engines/postgres/dump/split.ts';
 import { readDump as read, type ReadDump } from './read-dump.ts';
 
@@ -136,8 +136,19 @@ test('a statement or a row may be longer than a window, up to the limit of its e
   expect(await read('postgres', `select 1;\nselect '${long};`)).toContain('2: a quote or a comment');
   expect(await read('redis', `ping\nconfig set a "${long}"`)).toContain('2: config writes no data');
   expect(await read('postgres', `copy (select '${long}') to program 'id'`)).toContain('1: a lab cannot use');
-  await expect(read('replab', `select 1;\nselect '${long}'`)).rejects.toMatchObject({
+  const longest = `select '${'x'.repeat(9 * 2 ** 20 - 9)}'`;
+  expect(await read('replab', longest)).toMatchObject({ texts: { length: 1 } });
+  await expect(read('replab', `select 1;\n${longest}a`)).rejects.toMatchObject({
     code: 'over-limit',
-    given: { source: 'The statement in f, line 2,', detail: 'An SQL string has at most 8 MiB' },
+    given: {
+      source: 'The statement in f, line 2,',
+      detail: 'A statement for the built-in nodes has at most 9 MiB',
+    },
   });
+});
+
+test('a large file loads without a temporary directory', async () => {
+  vi.stubEnv('TMPDIR', '/dev/null/none');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await read('replab', `a;${' '.repeat(5e6)}b`)).toMatchObject({ texts: ['a', 'b'] });
 });

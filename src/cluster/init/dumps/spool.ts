@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { messageOf } from '../../../lib/text.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { tooLarge } from '../../user-files/read.ts';
 import type { DumpText } from './contract.ts';
@@ -13,10 +14,11 @@ const memoryBytes = 4 * 2 ** 20;
 /**
  * Keeps the files of one command, so that a pipe can be read twice, and a file cannot change after its check. Beyond a
  * few megabytes it uses a temporary file. That file has no name, so it goes away also if the process is killed.
+ * If it cannot be created, all bytes stay in memory.
  */
 export class Spool {
   /** The first bytes; once the file exists, the space for a read. */
-  readonly #memory = Buffer.allocUnsafeSlow(memoryBytes);
+  #memory = Buffer.allocUnsafeSlow(memoryBytes);
   #fd: number | null = null;
   #length = 0;
 
@@ -43,11 +45,14 @@ export class Spool {
   }
 
   #append(bytes: Buffer): void {
-    if (this.#fd === null && this.#length + bytes.length > memoryBytes) {
+    if (this.#fd === null && this.#length + bytes.length > this.#memory.length) {
       const path = join(tmpdir(), `replab-dump-${randomUUID()}`);
-      this.#fd = openSync(path, 'wx+', 0o600);
-      unlinkSync(path);
-      writeFileSync(this.#fd, this.#memory.subarray(0, this.#length));
+      this.#fd = tryOr(() => openSync(path, 'wx+', 0o600), null);
+      if (this.#fd === null) this.#memory = Buffer.concat([this.#memory], 2 * (this.#length + bytes.length));
+      else {
+        unlinkSync(path);
+        writeFileSync(this.#fd, this.#memory.subarray(0, this.#length));
+      }
     }
     if (this.#fd === null) bytes.copy(this.#memory, this.#length);
     else writeFileSync(this.#fd, bytes);

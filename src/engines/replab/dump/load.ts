@@ -11,6 +11,7 @@ import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { summarizeSql, type SqlAnswer } from '../../../cluster/client/sql.ts';
 import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
+import { respBounds } from '../../../wire/resp/command-parser.ts';
 import { carryWriteCounters, type WriteCounters } from './write-counters.ts';
 
 export interface SqliteDumpStatement extends DumpStatement {
@@ -27,6 +28,8 @@ export interface SqliteDump extends Dump {
   readonly clearsSequences: boolean;
   readonly warnings: readonly string[];
 }
+
+export const statementLimit = { what: 'A statement for the built-in nodes', bytes: respBounds.argumentBytes };
 
 /** A node does nothing else during a request, so a larger one could look like its failure. */
 const requestBytes = 64 * 1024;
@@ -93,19 +96,18 @@ async function writeBatch(
   target: DumpTarget,
 ): Promise<WriteCounters | null> {
   const texts = batch.map(({ text }) => decodeDumpText(text));
+  const carrying = counters && carryWriteCounters(texts, counters).join('\n;');
+  const carries = carrying !== null && Buffer.byteLength(carrying) <= statementLimit.bytes;
   try {
-    const answer = await write(
-      target,
-      (counters === null ? texts : carryWriteCounters(texts, counters)).join('\n;'),
-    );
+    const answer = await write(target, carries ? carrying : texts.join('\n;'));
     target.countRows(answer.changed);
     for (const warning of answer.warnings) target.warn(warning);
-    if (counters !== null && answer.more)
-      throw new DumpError(
-        batch[0]!.at,
-        'the queries from here on return so many rows that replab cannot keep last_insert_rowid()',
+    if (carries && !answer.more) return answer.statements.at(-1)!.rows[0] as WriteCounters;
+    if (counters !== null)
+      target.warn(
+        'last_insert_rowid() and changes() restart at 0 after a very large statement or query result.',
       );
-    return counters && (answer.statements.at(-1)!.rows[0] as WriteCounters);
+    return counters && ['0', '0'];
   } catch (error) {
     if (!hasErrorCode(error, 'sql-error', 'sql-not-allowed', 'sql-time-limit', 'too-large')) throw error;
     const detail = String(error.given.detail ?? error.message).replace(/ \(statement 1\)$/, '');

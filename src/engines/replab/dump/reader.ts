@@ -7,10 +7,10 @@ import {
 import { DumpCursor } from '../../../cluster/init/dumps/cursor.ts';
 import { refuseClientCommand, refuseOpenTransaction } from '../../../cluster/init/dumps/sentences.ts';
 import { measureStatement, readStatement } from '../../../cluster/init/dumps/text.ts';
-import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
+import { describeSize } from '../../../lib/input-limits.ts';
 import { outlineSql } from '../../../lib/sql/split.ts';
 import { sqliteGrammar } from '../../../lib/sql/sqlite.ts';
-import { loadSqliteDumps, type SqliteDump, type SqliteDumpStatement } from './load.ts';
+import { loadSqliteDumps, statementLimit, type SqliteDump, type SqliteDumpStatement } from './load.ts';
 
 const beginning = /^begin\b/;
 const ending = /^(?:commit|end)\b/;
@@ -36,7 +36,7 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
       [count, last, lastAt] = [count + 1, outline, statement.at];
       if (count === 1) first = outline;
       isOfNode ||= ownTable.test(statement.text);
-      if (kind !== 'sql' || ownTable.test(statement.text)) others += 1;
+      if (kind !== 'sql') others += 1;
       isOpen = beginning.test(outline) || (isOpen && !ending.test(outline));
       readsWriteCounters ||= /\b(?:last_insert_rowid|changes)\b/i.test(statement.text);
       clearsSequences =
@@ -63,18 +63,21 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
   },
 };
 
-function* splitSqliteDump(cursor: DumpCursor, isOfNode = false): Generator<SqliteDumpStatement> {
+function* splitSqliteDump(cursor: DumpCursor, isKnownOfNode = false): Generator<SqliteDumpStatement> {
+  let isOfNode = isKnownOfNode;
   while (cursor.skipComments(sqliteGrammar)) {
     const command = /^[.\\][a-z!]+/i.exec(cursor.peek())?.[0];
     if (command !== undefined)
       throw refuseClientCommand(cursor.at, command, command.startsWith('.') ? 'the sqlite3 shell' : 'psql');
     const statement = cursor.takeStatement(sqliteGrammar);
     const { at } = statement;
-    if (measureStatement(statement) > inputLimits.sql.bytes)
-      throw new DumpLimitError(at, describeSize(inputLimits.sql));
-    const text = readStatement(statement);
+    const isTooLong = measureStatement(statement) > statementLimit.bytes;
+    const text = isTooLong ? statement.text : readStatement(statement);
     const outline = outlineSql(text, sqliteGrammar, 80);
-    if (text !== '') yield { at, text, outline, kind: classify({ at, text }, outline, isOfNode) };
+    isOfNode ||= ownTable.test(text);
+    const kind = classify({ at, text }, outline, isOfNode);
+    if (isTooLong && kind !== 'left-out') throw new DumpLimitError(at, describeSize(statementLimit));
+    if (text !== '') yield { at, text, outline, kind };
   }
 }
 
@@ -85,7 +88,9 @@ function classify(
 ): SqliteDumpStatement['kind'] {
   if (/^insert into sqlite_(?:schema|master)\b/.test(outline))
     throw new DumpError(at, 'this creates a virtual table, and the built-in nodes cannot replicate those');
-  if (/^insert into '?(?:main\.)?sqlite_sequence'? ?(?:\( ?name ?, ?seq ?\) ?)?values\b/.test(outline))
+  if (
+    /^insert into '?(?:main\.)?sqlite_sequence'? ?(?:\( ?'?name'? ?, ?'?seq'? ?\) ?)?values\b/.test(outline)
+  )
     return 'counter';
   if (/^insert into '?(?:main\.)?sqlite_sequence\b/.test(outline))
     throw new DumpError(at, 'the built-in nodes take rows of sqlite_sequence only as VALUES (name, seq)');
