@@ -8,8 +8,8 @@ const sparseMs = 5000;
 
 export interface ProgressLine {
   say(line: string): void;
-  /** Prints lines that stay, at once. */
-  announce(text: string): void;
+  /** Prints lines that stay, at once. An essential text appears once, even if progress is disabled. */
+  announce(text: string, isEssential?: boolean): void;
   /** Ends the progress; on a terminal, clears its line. */
   end(): void;
 }
@@ -26,6 +26,7 @@ interface Stream {
  */
 export function createProgress(stream: Stream, enabled: boolean, isSparse = false): ProgressLine {
   const skipsLines = isSparse && stream.isTTY !== true;
+  const essentials = new Set<string>();
   let latest: string | null = null;
   let shown: string | null = null;
   let open = false;
@@ -53,11 +54,12 @@ export function createProgress(stream: Stream, enabled: boolean, isSparse = fals
       if (latest === null) clear();
       if (!skipsLines) show();
     },
-    announce(text) {
-      if (!enabled) return;
+    announce(text, isEssential = false) {
+      if (isEssential ? essentials.has(text) : !enabled) return;
+      if (isEssential) essentials.add(text);
       const columns = stream.isTTY === true ? (stream.columns ?? 0) : 0;
-      // A text of several lines has its own layout.
-      const lines = columns < 40 || text.includes('\n') ? [text] : fold(text, columns);
+      // A text of several lines has its own layout, and an essential one may contain a line to paste.
+      const lines = columns < 40 || isEssential || text.includes('\n') ? [text] : fold(text, columns);
       stream.write(
         `${shown !== null && stream.isTTY === true ? '\r\u001B[K' : ''}${escapeInLines(lines.join('\n'))}\n\n`,
       );

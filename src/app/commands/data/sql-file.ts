@@ -96,7 +96,7 @@ async function runStored(
   }
   if ('file' in read) {
     const { dump, warnings } = read.file;
-    for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`));
+    for (const warning of warnings) context.announce(escapeControls(`warning: ${warning}`), true);
     const result = await runChecked(context, user, read.file, dump.fitsRequest ? asked : null, input);
     if (warnings.length === 0) return result;
     const { warnings: later = [] } = result.json as { readonly warnings?: readonly string[] };
