@@ -33,6 +33,8 @@ export interface DumpFile extends NamedText {
   readonly programAt: number | undefined;
   /** Sentences about lines that may not do what their author meant. */
   readonly warnings: readonly string[];
+  /** Those of `warnings` that may explain a failure: the file's tool would have sent another text. */
+  readonly toolWarnings?: readonly string[];
 }
 
 export interface DumpRoute {
@@ -91,7 +93,7 @@ export async function readDump(
   const addUpPart = (read: ReadDump): ReadDump =>
     named.text === whole.text ? read : { ...read, upPart: named.text };
   try {
-    const { text, optsOut } = await keepUpPart(spool, whole, rules);
+    const { text, optsOut, toolWarnings } = await keepUpPart(spool, whole, rules);
     [named, mayBeRequest] = [{ ...whole, text }, true];
     const file = await checkDump(host, reader, named, {
       config,
@@ -101,7 +103,7 @@ export async function readDump(
     mayBeRequest = false;
     if (!host.startsPrograms && file.programAt !== undefined)
       throw new DumpError(file.programAt, 'a lab cannot use this statement, because it starts a program');
-    return addUpPart({ file });
+    return addUpPart({ file: { ...file, toolWarnings, warnings: [...toolWarnings, ...file.warnings] } });
   } catch (error) {
     return addUpPart({ refusal: locateDumpError(named, error), mayBeRequest });
   }

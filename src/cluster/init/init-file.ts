@@ -10,6 +10,9 @@ import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpLocation }
 import { nameInput } from '../user-files/input.ts';
 import { adviseTool } from './init-folder.ts';
 
+/** The advice of a load that has failed for its connection, and not for a statement. */
+export const connectionAdvice = 'The line may be right. Start again.';
+
 /** Reads the file before the cluster starts. Throws if the kind cannot load it. */
 export async function readInitFile(
   host: InitHost,
@@ -95,14 +98,13 @@ export async function loadInitFiles(
     others: nodes.map(({ id }) => id).filter((id) => id !== node),
     region: null,
     findAddress: (wanted) => nodes.find(({ id }) => id === wanted)?.address.direct,
-    refuse: (location, isOfLine) =>
-      refuseInitFile(
-        cluster.kind,
-        location,
-        isOfLine
-          ? adviseForLayout(cluster.kind, layout, location, true)
-          : 'The line may be right. Start again.',
-      ),
+    refuse(location, isOfLine) {
+      const causes = files.find(({ source }) => source === location.source)?.toolWarnings ?? [];
+      const advice = [...causes, adviseForLayout(cluster.kind, layout, location, causes.length === 0)]
+        .join(' ')
+        .trim();
+      return refuseInitFile(cluster.kind, location, isOfLine ? advice : connectionAdvice);
+    },
   });
   for (const warning of warnings) host.announce(escapeControls(`warning: ${warning}`));
 }

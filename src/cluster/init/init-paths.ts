@@ -5,24 +5,102 @@ import type { Spool } from './dumps/spool.ts';
 import { describeError, hasErrorCode, ReplabError } from '../control/errors/errors.ts';
 import type { ClusterKind } from '../servers/kind.ts';
 import { escapeControls } from '../../lib/controls.ts';
+import { joinWithAnd } from '../../lib/text.ts';
 import type { InitHost } from './host.ts';
 import type { DumpFile } from './dump-file.ts';
-import { loadInitFiles, readInitFile } from './init-file.ts';
-import { listInitFiles, type InitFiles } from './init-folder.ts';
+import { connectionAdvice, loadInitFiles, readInitFile } from './init-file.ts';
+import {
+  folderRules,
+  listInitFiles,
+  type FolderReport,
+  type FolderRule,
+  type InitFiles,
+} from './init-folder.ts';
 
 /** The checked files of one `--init`. */
-export interface InitPath extends Omit<InitFiles, 'sessions'> {
+interface InitPath {
+  readonly listed: InitFiles;
   /** One list for each connection. */
   readonly sessions: readonly (readonly DumpFile[])[];
 }
 
-export async function readInitPath(
+interface Attempt {
+  readonly rule: FolderRule;
+  readonly paths: readonly InitPath[];
+}
+
+type InitSetting = { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>;
+
+/**
+ * Checks the files, and returns the function that loads them. If either step fails, the next of `folderRules` gets an
+ * attempt. If all fail, the first error counts.
+ */
+export async function readInitPaths(
   host: InitHost,
   spool: Spool,
-  path: string,
-  { kind, config }: { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>,
+  given: readonly string[],
+  setting: InitSetting,
+): Promise<(cluster: ClusterConnection) => Promise<readonly FolderReport[]>> {
+  const options = { paths: given, sql: setting.kind.engine.sql, initFile: host.initFile };
+  const say = (message: string): void => host.announce(escapeControls(message));
+  const rules = [...folderRules];
+  const tried = new Set<string>();
+  // A pipe can be read only once.
+  const reads = new Map<string, Promise<InitPath>>();
+  let failure: ReplabError | undefined;
+  let first: readonly InitFiles[] | undefined;
+  const readNext = async (): Promise<Attempt> => {
+    const rule = rules.shift();
+    if (rule === undefined) throw failure!;
+    try {
+      const lists = given.map((path) => listInitFiles(path, rule, options));
+      const keys = lists.map(({ sessions }, i) => JSON.stringify([i, sessions]));
+      if (first === undefined) lists.flatMap(({ messages }) => messages).forEach(say);
+      first ??= lists;
+      lists.flatMap(({ downWarnings = [] }) => downWarnings).forEach(say);
+      const paths: InitPath[] = [];
+      for (const [i, key] of keys.entries()) {
+        if (!reads.has(key)) reads.set(key, readInitPath(host, spool, lists[i]!, setting));
+        paths.push(await reads.get(key)!);
+      }
+      const isNew = !tried.has(keys.join());
+      tried.add(keys.join());
+      if (isNew) return { rule, paths };
+    } catch (error) {
+      if (host.signal.aborted || !(error instanceof ReplabError)) throw error;
+      failure ??= error;
+    }
+    return await readNext();
+  };
+  const load = async (
+    cluster: ClusterConnection,
+    { rule, paths }: Attempt,
+  ): Promise<readonly FolderReport[]> => {
+    try {
+      for (const { sessions, listed } of paths)
+        for (const files of sessions) await loadInitFiles(host, cluster, files, listed.layout);
+    } catch (error) {
+      if (!hasErrorCode(error, 'init-failed', 'over-limit')) throw error;
+      if (hasErrorCode(error, 'init-failed') && error.given.advice === connectionAdvice) throw error;
+      failure = rule === 'narrow-by-name' ? joinFailures(failure!, error) : (failure ?? error);
+      const next = await readNext();
+      await cluster.request('reset', { empty: true }, { signal: host.signal });
+      return await load(cluster, next);
+    }
+    const lists = paths.map(({ listed }) => listed);
+    if (failure !== undefined) say(describeFallback(rule, first!, lists, failure));
+    return lists.flatMap(({ report }) => report ?? []);
+  };
+  const attempt = await readNext();
+  return (cluster) => load(cluster, attempt);
+}
+
+async function readInitPath(
+  host: InitHost,
+  spool: Spool,
+  listed: InitFiles,
+  { kind, config }: InitSetting,
 ): Promise<InitPath> {
-  const listed = listInitFiles(host, path, kind.engine.sql);
   const sessions: DumpFile[][] = [];
   for (const session of listed.sessions) {
     const files: DumpFile[] = [];
@@ -32,55 +110,29 @@ export async function readInitPath(
     }
     sessions.push(files);
   }
-  return { ...listed, sessions };
+  return { listed, sessions };
 }
 
-/**
- * Returns the paths in the form in which they have loaded. Numbered files that fail in the order of their numbers may
- * be plain scripts, which releases ran in the order of their names. So that order gets a second attempt.
- */
-export async function loadInitPaths(
-  host: InitHost,
-  cluster: ClusterConnection,
-  paths: readonly InitPath[],
-): Promise<readonly InitPath[]> {
-  const load = async (wanted: readonly InitPath[]): Promise<readonly InitPath[]> => {
-    for (const { sessions, layout } of wanted)
-      for (const files of sessions) await loadInitFiles(host, cluster, files, layout);
-    return wanted;
-  };
-  try {
-    return await load(paths);
-  } catch (error) {
-    const doubtful = paths.filter(({ layout }) => layout?.mayGoByName === true);
-    if (!hasErrorCode(error, 'init-failed') || doubtful.length === 0) throw error;
-    await cluster.request('reset', { empty: true }, { signal: host.signal });
-    const loaded = await load(paths.map((path) => (doubtful.includes(path) ? sortByName(path) : path))).catch(
-      (later: unknown) =>
-        Promise.reject(hasErrorCode(later, 'init-failed') ? joinFailures(error, later) : later),
-    );
-    for (const { report } of doubtful)
-      host.announce(
-        escapeControls(
-          `warning: replab has reset the cluster, and has applied the files of ${report!.path} in the order of their names, which sqlx would not do. The order of their numbers failed at ${describeError(error).what}`,
-        ),
-      );
-    return loaded;
-  }
+function describeFallback(
+  rule: FolderRule,
+  first: readonly InitFiles[],
+  loaded: readonly InitFiles[],
+  failure: ReplabError,
+): string {
+  const listNames = (lists: readonly InitFiles[]): Set<string> =>
+    new Set(lists.flatMap(({ sessions }) => sessions.flat().map(({ name }) => name)));
+  const [before, after] = [listNames(first), listNames(loaded)];
+  const changes = [
+    ...(rule === 'narrow' ? [] : ['as plain scripts in the order of their names']),
+    ...[...after.difference(before)].map((name) => `with ${name}`),
+    ...[...before.difference(after)].map((name) => `without ${name}`),
+  ];
+  return `warning: --init has loaded the files ${joinWithAnd(changes) || 'that are not named as skipped'}, because its first attempt failed: ${describeError(failure).what}`;
 }
 
-/** Each file of such a folder has its own connection. */
-function sortByName({ report, sessions, ...rest }: InitPath): InitPath {
-  return {
-    ...rest,
-    report: { ...report!, applied: report!.applied.toSorted() },
-    sessions: sessions.toSorted(([a], [b]) => (a!.source < b!.source ? -1 : 1)),
-  };
-}
-
-function joinFailures(byNumber: ReplabError<'init-failed'>, byName: ReplabError): ReplabError {
+function joinFailures(byNumber: ReplabError, byName: ReplabError): ReplabError {
   const [first, second] = [describeError(byNumber).what, describeError(byName).what];
-  if (first === second) return byNumber;
+  if (first === second || !hasErrorCode(byNumber, 'init-failed')) return byNumber;
   const advice = `That is in the order of the numbers. In the order of the names, the load fails at ${second} Correct the line for the order that you mean.`;
   return new ReplabError('init-failed', { ...byNumber.given, advice });
 }

@@ -1,29 +1,29 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { listInitFiles } from '../../../src/cluster/init/init-folder.ts';
+import { listInitFiles, type FolderRule } from '../../../src/cluster/init/init-folder.ts';
 import { readDump, type ReadDump } from '../../engines/read-dump.ts';
 import { tempDir } from '../../support/until.ts';
 
 type Files = readonly (string | readonly [string, string])[];
 
 /** `order` has a space between the files of one connection, and a bar between connections. */
-function list(files: Files, inner = '') {
+function list(files: Files, inner = '', rule: FolderRule = 'full') {
   const root = tempDir();
   for (const [name, text] of files.map((file) => (typeof file === 'string' ? [file, ''] : file))) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
   }
-  const said: string[] = [];
-  const { sessions, report, layout } = listInitFiles(
-    { announce: (sentence) => void said.push(sentence) },
-    join(root, inner),
-    {},
-  );
+  const path = join(root, inner);
+  const { sessions, report, layout, messages, downWarnings } = listInitFiles(path, rule, {
+    paths: [path],
+    sql: {},
+  });
   const order = sessions.map((one) => one.map(({ name }) => name).join(' ')).join('|');
   return {
     order: order.replaceAll(`${root}/`, ''),
-    said: said.join('\n'),
+    said: [...downWarnings!, ...messages].join('\n'),
+    root,
     files: sessions.flat(),
     report,
     layout,
@@ -122,14 +122,10 @@ test.for<readonly [string, Files]>([
 });
 
 test.for<readonly [Files, string]>([
-  [[['1_a.sql', goose], '2_b.go'], '2_b.go is a migration in code'],
-  [['V1__a.sql', 'V2__B.java'], 'V2__B.java is a migration in code'],
-  [['V1__a.sql', 'afterMigrate.sh'], 'afterMigrate.sh is a migration in code'],
-  [['V1__a.sql', 'afterConnect.sql'], 'afterConnect.sql is a callback'],
   [['V1__a.sql', ['V1__a.sql.conf', 'shouldExecute=${env}==test']], 'V1__a.sql.conf has a condition'],
   [['mysql/V1__a.sql', 'postgres/V1.0__a.sql'], 'V1.0__a.sql have the same version'],
   [['1_a.up.sql', '1_a.down.sql', '01_b.up.sql'], '1_a.up.sql have the same version'],
-  [['1_a.up.json'], '1_a.up.json is a migration that is not SQL'],
+  [['1_a.up.json'], 'no up migration in SQL'],
   [['1_a.down.sql'], 'but no up migration'],
   [['1_a/migration.sql', '2_b/migration.ts'], '2_b has no migration.sql, but only migration.ts'],
   [[journal('0000_a')], 'lists 0000_a.sql, which does not exist'],
@@ -144,7 +140,7 @@ test('a folder that may not load as its tool would gets a warning', () => {
   expect(list(['1_a_up.sql', '2_a_down.sql']).said).toMatch(/^warning: .*2_a_down\.sql.* down migration/);
   expect(list(['1_a.sql', '2_b.js']).said).toMatch(/warning: --init skips .*2_b\.js/);
   expect(list(['2_a.sql', '10_b.sql', 'seed.sql']).said).toMatch(/^warning: .*10_b\.sql before 2_a\.sql/);
-  expect(list(['seed.sql', 'migrations/1_a.sql']).said).toMatch(/ give --init \S+\/migrations\.$/);
+  expect(list(['seed.sql', 'migrations/1_a.sql']).said).toMatch(/ --init \S+\/migrations`\.$/);
   const project = ['src/main/resources/db/V1__a.sql', 'src/main/java/db/V2__B.java'];
   expect(list(project, 'src/main/resources/db').said).toMatch(
     /warning: .*V2__B\.java looks like a migration in code/,
@@ -193,12 +189,96 @@ test.for([
 });
 
 test.for([
-  ["a;\nselect '${user}';", { hasPlaceholders: true }, '2: ${user} is a placeholder'],
-  [`${goose}-- +goose ENVSUB ON\nselect '$HOME';`, {}, '3: $HOME is a placeholder'],
-  [`a;\n${goose}`, { markedBy: 'goose' }, '1: goose needs the line `-- +goose Up`'],
-  [`${dbmate}a;\n-- migrate:down\nb;\n${dbmate}\\! id`, {}, '6: \\! is a command'],
-] as const)('a refusal names the line of a migration: %j', async ([text, rules, refusal]) => {
-  expect(await readDump('postgres', text, rules)).toContain(refusal);
+  [
+    "a;\nb '${user}';",
+    { hasPlaceholders: true },
+    ['a', "b '${user}'"],
+    '2: Flyway would replace the placeholder ${user}',
+  ],
+  [
+    `${goose}-- +goose ENVSUB ON\nb '$HOME';`,
+    {},
+    ["b '$HOME'"],
+    '3: goose would replace the placeholder $HOME',
+  ],
+  ['a;\n-- +goose Down\nb;', { markedBy: 'goose' }, ['a'], 'lacks the line `-- +goose Up`'],
+] as const)(
+  'a file that its tool would change or refuse loads with a warning: %j',
+  async ([text, rules, texts, warning]) => {
+    expect(await readDump('postgres', text, rules)).toMatchObject({
+      texts,
+      fileWarnings: [expect.stringContaining(warning)],
+    });
+  },
+);
+
+test('a refusal names the line of a migration', async () => {
+  expect(await readDump('postgres', `${dbmate}a;\n-- migrate:down\nb;\n${dbmate}\\! id`)).toContain(
+    '6: \\! is a command',
+  );
+});
+
+test.for<readonly [Files, string, RegExp]>([
+  [['a.SQL', 'b.sql.GZ', 'undo.SQL'], 'a.SQL|b.sql.GZ', /undo\.SQL, which looks like a down/],
+  [['1_a.sql', '2_b.SQL'], '1_a.sql|2_b.SQL', /applies 2 files/],
+  [
+    ['V10__b.SQL', 'V2__a.Sql.GZ', 'afterMigrate.SQL'],
+    'V2__a.Sql.GZ V10__b.SQL afterMigrate.SQL',
+    /applies 3 files/,
+  ],
+  [['1_a.UP.SQL', '1_a.DOWN.SQL'], '1_a.UP.SQL', /leaves out 1_a\.DOWN/],
+  [['1_a.up.SQL', '2_b.UP.SQL'], '1_a.up.SQL', /2_b\.UP\.SQL, .* lower-case/],
+  [
+    [
+      ['1_a.sql', goose],
+      ['2_b.SQL', goose],
+    ],
+    '1_a.sql',
+    /2_b\.SQL, .* lower-case/,
+  ],
+  [[['1_a.sql', goose], '2_b.go'], '1_a.sql', /warning: .*2_b\.go, which only its tool/],
+  [['V1__a.sql', 'V2__B.java'], 'V1__a.sql', /warning: .*java, which only its tool/],
+  [
+    ['V1__a.sql', 'afterEachMigrateStatement.sql'],
+    'V1__a.sql',
+    /warning: .*Statement\.sql, which only its tool/,
+  ],
+  [['V1__a.sql', 'afterHours.sql'], 'V1__a.sql', /warning: .*afterHours\.sql, which is no migration/],
+  [
+    ['V1__a.sql', 'V2__b.sql', ['V2__b.sql.conf', 'shouldExecute=false']],
+    'V1__a.sql',
+    /leaves out V2__b\.sql/,
+  ],
+])('the tool decides which names count: %j', ([files, order, said]) => {
+  expect(list(files)).toMatchObject({ order, said: expect.stringMatching(said) });
+});
+
+test("Flyway's callbacks run in its order", () => {
+  const inner =
+    'beforeMigrate.sql V1__a.sql afterVersioned.sql beforeRepeatables.sql R__a.sql afterMigrateApplied.sql afterMigrate.sql';
+  const all = `afterConnect.sql beforeValidate.sql afterValidate.sql createSchema.sql beforeCreateSchema.sql ${inner} afterMigrateOperationFinish.sql`;
+  expect(list(all.split(' ')).order).toBe(all);
+  expect(list([...all.split(' '), 'V2__b.SQL'], '', 'narrow').order).toBe(inner);
+});
+
+test('as plain scripts, migrations still lose their down parts', () => {
+  const files: Files = ['1_a.up.sql', '1_a.down.sql', 'U1__a.sql', ['2_b.sql', '-- +goose Down\n']];
+  expect(list(files, '', 'plain')).toMatchObject({
+    order: '1_a.up.sql|2_b.sql',
+    files: [{}, { markedBy: 'goose' }],
+  });
+});
+
+test('the warning for a skipped file has all paths, and ends when the user follows it', () => {
+  const { root } = list(['db/V1__a.sql', 'db/my seed.sql']);
+  const [db, seed, last] = [`${root}/db`, `${root}/db/my seed.sql`, `${root}/z.sql`];
+  symlinkSync('.', join(db, 'loop'));
+  const say = (paths: string[], initFile?: string) =>
+    listInitFiles(db, 'full', { paths, initFile, sql: {} }).messages.join('\n');
+  expect(say([db, last])).toContain(`\`--init ${db} --init '${seed}' --init ${last}\``);
+  expect(say([db], `${root}/replab.yaml`)).toContain('`init: ["db", "db/my seed.sql"]`');
+  expect(say([db, seed])).not.toContain('warning');
+  expect(listInitFiles(seed, 'plain', { paths: [db, seed], sql: {} }).sessions).toEqual([]);
 });
 
 test('the down part of another tool runs with a warning, and a mark in the data stays data', async () => {

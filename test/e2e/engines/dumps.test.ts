@@ -208,6 +208,41 @@ test('numbered scripts that need the order of their names get it, with a warning
   expect(await say(['sql', 'select b from t, u'])).toMatchObject({ exit: 0 });
 });
 
+test('folders that releases loaded still load, and -q hides no warning about their data', slow, async () => {
+  const { run: replab, say } = shell();
+  const start = (files: Record<string, string>) =>
+    replab([
+      'run',
+      '-q',
+      '--nodes',
+      '1',
+      '--init',
+      saveFolder(files),
+      '--',
+      'replab',
+      'sql',
+      'select * from t',
+    ]);
+  const rows = `select value from json_each('[${'0,'.repeat(10_000)}0]')`;
+  const schema = { 'V1__a.sql': `create table t (changes); insert into t values ('\${name}'); ${rows}` };
+  expect(await start({ ...schema, 'V1__b.sql': 'select 1', 'U1__a.sql': 'drop table t' })).toMatchObject({
+    exit: 0,
+    stdout: expect.stringContaining('${name}'),
+    stderr: expect.stringMatching(/Flyway would replace.*restart at 0.*as plain scripts.*the same version/s),
+  });
+  expect(await start({ ...schema, 'beforeValidate.sql': 'delete from flyway_schema_history' })).toMatchObject(
+    {
+      exit: 0,
+      stderr: expect.stringMatching(/without \S+beforeValidate\.sql, because .* no such table/),
+    },
+  );
+  const broken = saveFolder({ 'V1__a.sql': 'create table ${name} (a)' });
+  expect(await say(['up', '--json', '--nodes', '1', '--init', broken])).toMatchObject({
+    exit: 8,
+    stdout: expect.stringContaining('Flyway would replace the placeholder ${name}'),
+  });
+});
+
 /** Each file works only in one transaction, or only in several. */
 const transactionFiles = {
   'a.sql': `create type mood as enum ('ok'); create table notes (id serial, note text, mood mood); create schema other;

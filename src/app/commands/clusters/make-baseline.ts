@@ -11,7 +11,7 @@ import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
 import { Spool } from '../../../cluster/init/dumps/spool.ts';
 import type { DumpSetting } from '../../../cluster/init/dumps/contract.ts';
 import type { FolderReport } from '../../../cluster/init/init-folder.ts';
-import { loadInitPaths, readInitPath, type InitPath } from '../../../cluster/init/init-paths.ts';
+import { readInitPaths } from '../../../cluster/init/init-paths.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 
@@ -23,7 +23,7 @@ const haltedMs = 3000;
 /** The field `init` of `up --json` and `run --json`. */
 export interface InitReport {
   readonly folders: readonly FolderReport[];
-  /** The notes and warnings that the command prints without `--json`. A warning begins with `warning: `. */
+  /** The notes and warnings that the command prints. A warning begins with `warning: `. */
   readonly messages: readonly string[];
 }
 
@@ -53,36 +53,34 @@ export async function planBaseline(
     const make: BaselinePlan['make'] = async (name) => {
       context.announce(
         `replab skips ${skipped}, because ${name} has kept data. ${saved}. To begin anew, first run \`replab down -c ${name}\`.`,
+        init.length > 0,
       );
       return null;
     };
     return { report: null, make, close() {} };
   }
   const spool = new Spool();
-  const paths: InitPath[] = [];
   const [folders, messages]: [FolderReport[], string[]] = [[], []];
   // Many files of a folder can have the same warning.
   const announce = (message: string): void => {
     if (messages.includes(message)) return;
     messages.push(message);
-    context.announce(message);
+    context.announce(message, message.startsWith('warning: '));
   };
-  const host = { ...context, announce, engine: findEngine(kind.engine.name)! };
-  try {
-    for (const path of init) paths.push(await readInitPath(host, spool, path, { kind, config }));
-  } catch (error) {
+  const initFile = context.typed?.options['init']?.length ? undefined : context.optionsFile;
+  const host = { ...context, announce, initFile, engine: findEngine(kind.engine.name)! };
+  const load = await readInitPaths(host, spool, init, { kind, config }).catch((error: unknown) => {
     spool.close();
     throw error;
-  }
+  });
   const make: BaselinePlan['make'] = async (name) => {
     const own = { ...context, cluster: name };
     const cluster = await openClusterOf(own);
     try {
-      for (const { report } of await loadInitPaths(host, cluster, paths))
-        if (report !== undefined) folders.push(report);
+      folders.push(...(await load(cluster)));
       spool.close();
       // The command may read from a follower.
-      if (paths.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
+      if (init.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
       if (setup !== null) await runSetupCommand(own, cluster, setup, env);
       await awaitAllNodes(own, cluster);
       if (prepare !== undefined) await prepare(cluster).then(() => awaitAllNodes(own, cluster));

@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isScalar, visit } from 'yaml';
+import { MigrationRefusal } from '../../../cluster/init/migrations/folder.ts';
 import { findMigrationLayout } from '../../../cluster/init/migrations/layouts.ts';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readUserFile } from '../../../cluster/user-files/read.ts';
@@ -111,6 +112,13 @@ function parseImage(image: string): string | null {
 function readMigrations(path: string): readonly Detected[] {
   const names = readdirSync(path).filter((name) => !name.startsWith('.'));
   const layout = findMigrationLayout(path, names.toSorted());
+  const [code] = layout?.unsupported ?? [];
+  if (code !== undefined)
+    throw new MigrationRefusal(
+      path + code,
+      'is a migration in code or a callback, which replab cannot run',
+      layout!.tool,
+    );
   if (layout === null || layout.sessions.flat().length === 0) return [];
   // Numbered SQL files among migrations in code, such as Django's, are only a part of the schema.
   const hasCode = [...names, ...readdirSync(dirname(path))].some((name) =>

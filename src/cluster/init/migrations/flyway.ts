@@ -3,6 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import { compareText } from '../../../lib/text.ts';
 import {
   listFiles,
+  lowerSqlName,
   padNumber,
   readHead,
   MigrationRefusal,
@@ -15,27 +16,42 @@ import {
 const tool = 'Flyway';
 const levels = 12;
 const typical = /^(?:[VB]\d+(?:[._]\d+)*|R)__/;
-const versioned = /^([VB])(\d+(?:[._]\d+)*)(?:__.*)?\.sql(?:\.gz)?$/;
-const code = /\.(?:java|kt|groovy|scala|class|ps1|bat|cmd|sh|bash|py|js|json)$/;
-/** The events of `flyway migrate` that succeeds. */
-const callback =
-  /^(before(?:Connect|Migrate|EachMigrate(?:Statement)?|Repeatables)|after(?:Connect|Migrate(?:Applied)?|EachMigrate(?:Statement)?|Versioned))(?:__.*)?\.\w+$/;
+const versioned = /^([VB])(\d+(?:[._]\d+)*)(?:__.*)?\.[Ss][Qq][Ll](?:\.[Gg][Zz])?$/;
+const code = /\.(?:java|kt|groovy|scala|class|ps1|bat|cmd|sh|bash|py|js|json)$/i;
+/** The events that `flyway migrate` fires before `beforeMigrate`, in their order. */
+const openingEvents = [
+  'afterConnect',
+  'beforeValidate',
+  'afterValidate',
+  'createSchema',
+  'beforeCreateSchema',
+];
+const migrateEvent =
+  /^(?:(?:before|after)(?:Each)?Migrate|afterVersioned|beforeRepeatables|afterMigrateApplied)$/;
+const lastEvent = 'afterMigrateOperationFinish';
+const unsupportedEvent = /^(?:beforeConnect|(?:before|after)EachMigrateStatement)$/;
 
-export function findFlywayLayout(folder: string, top: readonly string[]): MigrationLayout | null {
+export function findFlywayLayout(
+  folder: string,
+  top: readonly string[],
+  isNarrow: boolean,
+): MigrationLayout | null {
   // Beside other SQL, a folder of migrations further down is not what the user has named.
-  const candidates = top.some((name) => sqlName.test(name)) ? top : listFiles(folder, levels);
+  const candidates = top.some((name) => lowerSqlName.test(name)) ? top : listFiles(folder, levels);
   if (!candidates.some((name) => typical.test(basename(name)))) return null;
   const names = listFiles(folder, levels);
-  for (const name of names) checkFile(join(folder, name));
-  const sql = names.filter((name) => sqlName.test(name));
+  const sql = names.filter(
+    (name) =>
+      (isNarrow ? lowerSqlName.test(name) && !isOuterCallback(name) : sqlName.test(name)) &&
+      readSetting(folder, name, 'shouldExecute') !== 'false',
+  );
   const toMigration = (name: string): Migration => readMigration(folder, name);
   const on = (event: string): readonly Migration[] =>
-    sortByDescription(sql.filter((name) => callback.exec(basename(name))?.[1] === event)).map(toMigration);
+    sortByDescription(sql.filter((name) => findEvent(name) === event)).map(toMigration);
+  const resetFirst = (steps: readonly Migration[]): readonly Migration[] =>
+    steps.map((step, i) => ({ ...step, resetsSession: i === 0 }));
   const withCallbacks = (name: string): readonly Migration[] =>
-    [...on('beforeEachMigrate'), toMigration(name), ...on('afterEachMigrate')].map((step, i) => ({
-      ...step,
-      resetsSession: i === 0,
-    }));
+    resetFirst([...on('beforeEachMigrate'), toMigration(name), ...on('afterEachMigrate')]);
   const repeatable = sortByDescription(sql.filter((name) => basename(name).startsWith('R__')));
   return {
     tool,
@@ -43,14 +59,16 @@ export function findFlywayLayout(folder: string, top: readonly string[]): Migrat
     names,
     sessions: [
       [
-        on('beforeMigrate'),
+        ...[...openingEvents, 'beforeMigrate'].map(on).map(resetFirst),
         ...listVersioned(folder, sql).map(withCallbacks),
         [...on('afterVersioned'), ...(repeatable.length > 0 ? on('beforeRepeatables') : [])],
         ...repeatable.map(withCallbacks),
-        [...on('afterMigrateApplied'), ...on('afterMigrate')],
+        [...on('afterMigrateApplied'), ...on('afterMigrate'), ...on(lastEvent)],
       ].flat(),
     ],
-    unused: /(?:^|\/)(?:[UVB]\d[\d._]*__|before[A-Z]|after[A-Z])[^/]*$|\.conf$/,
+    unused:
+      /(?:^|\/)(?:[UVB]\d[\d._]*__|(?:before|after)(?:Each)?(?:Clean|Info|Undo|Repair|Baseline|Repeatables|\w+Error))[^/]*$|\.conf$/,
+    unsupported: names.filter(isUnsupported),
     warnings: listCodeElsewhere(folder).map(
       (path) =>
         `${path} looks like a migration in code, which replab cannot run. If the schema needs it, run Flyway itself with --setup.`,
@@ -58,13 +76,17 @@ export function findFlywayLayout(folder: string, top: readonly string[]): Migrat
   };
 }
 
-function checkFile(path: string): void {
-  const name = basename(path);
-  const event = callback.exec(name)?.[1];
-  if (code.test(name) && (typical.test(name) || event !== undefined))
-    throw new MigrationRefusal(path, 'is a migration in code, which replab cannot run', tool);
-  if (sqlName.test(name) && /Connect|Statement/.test(event ?? ''))
-    throw new MigrationRefusal(path, 'is a callback that replab cannot run at its event', tool);
+function findEvent(name: string): string {
+  return basename(name).replace(/__.*|\.\w+$/, '');
+}
+
+function isOuterCallback(name: string): boolean {
+  return [...openingEvents, lastEvent].includes(findEvent(name));
+}
+
+function isUnsupported(name: string): boolean {
+  const runs = typical.test(basename(name)) || migrateEvent.test(findEvent(name)) || isOuterCallback(name);
+  return unsupportedEvent.test(findEvent(name)) || (runs && code.test(name));
 }
 
 /** On an empty database, the newest baseline takes the place of all versions up to its own. */
@@ -97,15 +119,20 @@ function sortByDescription(names: readonly string[]): readonly string[] {
 }
 
 /** A file `NAME.conf` has the settings of one migration. */
+function readSetting(folder: string, name: string, setting: string): string | undefined {
+  return new RegExp(String.raw`^\s*(?:flyway\.)?${setting}\s*[=:]\s*(.*?)\s*$`, 'm')
+    .exec(readHead(join(folder, `${name}.conf`)))?.[1]!
+    .toLowerCase();
+}
+
 function readMigration(folder: string, name: string): Migration {
-  const path = join(folder, `${name}.conf`);
-  const settings = readHead(path);
-  const read = (setting: string): string | undefined =>
-    new RegExp(String.raw`^\s*(?:flyway\.)?${setting}\s*[=:]\s*(.*?)\s*$`, 'm')
-      .exec(settings)?.[1]!
-      .toLowerCase();
+  const read = (setting: string): string | undefined => readSetting(folder, name, setting);
   if ((read('shouldExecute') ?? 'true') !== 'true')
-    throw new MigrationRefusal(path, 'has a condition, which replab does not evaluate', tool);
+    throw new MigrationRefusal(
+      join(folder, `${name}.conf`),
+      'has a condition, which replab does not evaluate',
+      tool,
+    );
   return {
     name,
     asTransaction: read('executeInTransaction') !== 'false',

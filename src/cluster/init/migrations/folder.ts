@@ -1,5 +1,5 @@
 /** What the layouts of all tools for migrations share. */
-import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryOr } from '../../../lib/try-or.ts';
 import { headBytes, type LineRules } from './up-part.ts';
@@ -26,20 +26,33 @@ export interface MigrationLayout {
   readonly isGuess?: true;
   /** As plain scripts, the files would have another order, and only the name of the folder speaks against that. */
   readonly mayGoByName?: boolean;
+  /** Migrations and callbacks that the tool would run, but replab cannot. */
+  readonly unsupported?: readonly string[];
   readonly warnings?: readonly string[];
 }
 
-export const sqlName = /\.sql(?:\.gz)?$/;
+export const sqlName = /\.sql(?:\.gz)?$/i;
+export const lowerSqlName = /\.sql(?:\.gz)?$/;
+
+export function hasUpperExtension(name: string): boolean {
+  return sqlName.test(name) && !lowerSqlName.test(name);
+}
 
 /** The paths in a folder, with up to `levels` parts, without hidden ones. That of a folder that cannot be read ends with a slash. */
-export function listFiles(folder: string, levels: number): readonly string[] {
+export function listFiles(
+  folder: string,
+  levels: number,
+  parents: readonly string[] = [],
+): readonly string[] {
+  const real = tryOr(() => realpathSync(folder), folder);
+  if (parents.includes(real)) return [];
   return tryOr(() => readdirSync(folder), [])
     .filter((name) => !name.startsWith('.') && name !== 'node_modules')
     .toSorted()
     .flatMap((name) => {
       const path = join(folder, name);
       if (levels === 1 || !tryOr(() => statSync(path).isDirectory(), false)) return [name];
-      const inner = listFiles(path, levels - 1).map((one) => `${name}/${one}`);
+      const inner = listFiles(path, levels - 1, [...parents, real]).map((one) => `${name}/${one}`);
       return inner.length > 0 ? inner : [tryOr(() => readdirSync(path) && name, `${name}/`)];
     });
 }

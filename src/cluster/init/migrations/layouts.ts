@@ -5,7 +5,9 @@ import { tryOr } from '../../../lib/try-or.ts';
 import { checkJsonDepth, readUserFile } from '../../user-files/read.ts';
 import { findFlywayLayout } from './flyway.ts';
 import {
+  hasUpperExtension,
   listFiles,
+  lowerSqlName,
   padNumber,
   readHead,
   MigrationRefusal,
@@ -14,12 +16,12 @@ import {
   type Migration,
   type MigrationLayout,
 } from './folder.ts';
+import type { LineRules } from './up-part.ts';
 
 /** `top` has the entries of the folder itself. */
-type FindLayout = (folder: string, top: readonly string[]) => MigrationLayout | null;
+type FindLayout = (folder: string, top: readonly string[], isNarrow: boolean) => MigrationLayout | null;
 
 const numbered = /^(\d+)_/;
-const inCode = 'is a migration in code, which replab cannot run';
 
 const findDrizzleJournal: FindLayout = (folder) => {
   const [tool, journal, names] = ['Drizzle', 'meta/_journal.json', listFiles(folder, 2)];
@@ -88,10 +90,9 @@ const findGoose: FindLayout = (folder, top) => {
   const mark = /^--[ \t]*\+goose[ \t]+up\b|"github\.com\/pressly\/goose/im;
   const versioned = top.filter((name) => /^0*[1-9]\d*_.*(?:\.sql|(?<!_test)\.go)$/.test(name));
   if (!versioned.some((name) => mark.test(readHead(join(folder, name))))) return null;
-  const code = versioned.find((name) => name.endsWith('.go'));
-  if (code !== undefined) throw new MigrationRefusal(join(folder, code), inCode, 'goose');
-  const sessions = [sortByNumber(folder, 'goose', versioned, { markedBy: 'goose' })];
-  return { tool: 'goose', table: 'goose_db_version', names: top, sessions };
+  const { sql = [], go = [] } = Object.groupBy(versioned, (name) => (name.endsWith('.go') ? 'go' : 'sql'));
+  const sessions = [sortByNumber(folder, 'goose', sql, { markedBy: 'goose' })];
+  return { tool: 'goose', table: 'goose_db_version', names: top, sessions, unsupported: go };
 };
 
 /** dbmate sorts by name, so `10` comes before `2`. */
@@ -104,20 +105,24 @@ const findDbmate: FindLayout = (folder, top) => {
 
 /** golang-migrate and sqlx name their pairs of files alike. Only sqlx also has migrations without a down part. */
 const findPairs: FindLayout = (folder, top) => {
-  const paired = top.filter((name) => /^\d+_.*\.(?:up|down)\.\w+(?:\.gz)?$/.test(name));
-  const unused = /\.down\.\w+(?:\.gz)?$/;
+  const paired = top.filter((name) => /^\d+_.*\.(?:up|down)\.\w+(?:\.gz)?$/i.test(name));
+  const unused = /\.down\.\w+(?:\.gz)?$/i;
   // Without a down part, the names alone must not cost a folder of scripts any of its files.
   if (paired.length === 0 || !(paired.some((name) => unused.test(name)) || isAllNumbered(top))) return null;
-  const code = paired.find((name) => /\.up\.(?!\w*sql|sqlite)\w+$/.test(name));
-  if (code !== undefined)
-    throw new MigrationRefusal(join(folder, code), 'is a migration that is not SQL', 'its tool');
-  const single = top.filter((name) => numbered.test(name) && sqlName.test(name) && !paired.includes(name));
+  const unsupported = paired.filter((name) => /\.up\.(?!\w*sql|sqlite)\w+$/i.test(name));
+  const ups = paired.filter((name) => !unused.test(name) && !unsupported.includes(name));
+  // golang-migrate needs `.up.` in lower case, and sqlx `.sql`. If no file suits either, their rules do not apply.
+  const exact = ups.filter((name) => name.includes('.up.') || lowerSqlName.test(name));
+  const single = top.filter(
+    (name) => numbered.test(name) && lowerSqlName.test(name) && !paired.includes(name),
+  );
   const tool = single.length > 0 ? 'sqlx' : 'golang-migrate or sqlx';
   return {
     tool,
     table: single.length > 0 ? '_sqlx_migrations' : 'schema_migrations or _sqlx_migrations',
     names: top,
-    sessions: [sortByNumber(folder, tool, [...paired.filter((name) => !unused.test(name)), ...single])],
+    sessions: [sortByNumber(folder, tool, [...(exact.length > 0 ? exact : ups), ...single])],
+    unsupported,
     unused,
   };
 };
@@ -127,10 +132,11 @@ const findPairs: FindLayout = (folder, top) => {
  * numbers overrule the order of the names only with another sign of migrations.
  */
 const findSqlx: FindLayout = (folder, top) => {
-  const sql = top.filter((name) => sqlName.test(name));
-  if (sql.length === 0 || !isAllNumbered(top)) return null;
-  const steps = sortByNumber(folder, 'sqlx', sql);
   const hasCargo = /^[^#\n]*\bsqlx\b/m.test(readHead(join(resolve(folder), '../Cargo.toml')));
+  const seen = top.filter((name) => !hasCargo || !hasUpperExtension(name));
+  const sql = seen.filter((name) => sqlName.test(name));
+  if (sql.length === 0 || !isAllNumbered(seen)) return null;
+  const steps = sortByNumber(folder, 'sqlx', sql);
   const mayGoByName = !hasCargo && steps.some(({ name }, i) => name !== sql[i]);
   if (mayGoByName && !isNamedForSqlx(resolve(folder))) return null;
   const sessions = steps.map(({ name }) => [{ name }]);
@@ -154,19 +160,30 @@ const layouts = [
   findSqlx,
 ];
 
-/** Null for any other folder. Throws MigrationRefusal. */
-export function findMigrationLayout(folder: string, top: readonly string[]): MigrationLayout | null {
+/** Null for any other folder. Throws MigrationRefusal. With `isNarrow`, Flyway gets only the files that 0.3.0 ran. */
+export function findMigrationLayout(
+  folder: string,
+  top: readonly string[],
+  isNarrow = false,
+): MigrationLayout | null {
   for (const find of layouts) {
-    const layout = find(folder, top);
+    const layout = find(folder, top, isNarrow);
     if (layout !== null) return layout;
   }
   return null;
 }
 
+/** For a migration that runs as a plain script: its down part still must not run, and a placeholder still gets its warning. */
+export function guessLineRules(path: string): LineRules {
+  const mark = /^--[ \t]*(?:(\+goose)[ \t]+|migrate:)down\b/im.exec(readHead(path));
+  if (mark !== null) return { markedBy: mark[1] === undefined ? 'dbmate' : 'goose' };
+  return /^(?:[VB][\d._]+|R)__/.test(basename(path)) ? { hasPlaceholders: true } : {};
+}
+
 /** Whether each script is plain SQL, and has a number of its own. */
 function isAllNumbered(top: readonly string[]): boolean {
-  const scripts = top.filter((name) => /\.(?:sql|sql\.gz|sh)$/.test(name));
-  const versions = new Set(scripts.map((name) => /^0*(\d+)_.*\.sql$/.exec(name)?.[1]));
+  const scripts = top.filter((name) => sqlName.test(name) || name.endsWith('.sh'));
+  const versions = new Set(scripts.map((name) => /^0*(\d+)_.*\.sql$/i.exec(name)?.[1]));
   return !versions.has(undefined) && versions.size === scripts.length;
 }
 
@@ -190,7 +207,7 @@ function listInSubfolders(
 ): readonly string[] {
   const inner = new Map(top.map((name) => [name, listFiles(join(folder, name), 1)]));
   const found = top.filter((name) => inner.get(name)!.includes(file));
-  if (found.length === 0 || (!isSure && top.some((name) => sqlName.test(name)))) return [];
+  if (found.length === 0 || (!isSure && top.some((name) => lowerSqlName.test(name)))) return [];
   const other = top.find((name) => /^\d/.test(name) && inner.get(name)!.length > 0 && !found.includes(name));
   if (other !== undefined)
     throw new MigrationRefusal(

@@ -1,7 +1,7 @@
 /** The rules that tools for migrations apply to the lines of a file, before a database sees it. */
-import { DumpError, type DumpText } from '../dumps/contract.ts';
+import type { DumpText } from '../dumps/contract.ts';
 import { DumpCursor } from '../dumps/cursor.ts';
-import { decodeDumpText } from '../dumps/text.ts';
+import { decodeDumpText, findDumpLine } from '../dumps/text.ts';
 import type { Spool } from '../dumps/spool.ts';
 import type { NamedText } from '../dumps/unpack.ts';
 
@@ -19,6 +19,8 @@ export interface UpPart {
   readonly text: DumpText;
   /** A mark in the file says that it must not be one transaction. */
   readonly optsOut: boolean;
+  /** Sentences about lines that the tool would treat differently. */
+  readonly toolWarnings: readonly string[];
 }
 
 const upLines = { goose: '-- +goose Up', dbmate: '-- migrate:up' } as const;
@@ -35,9 +37,10 @@ const anyDownMark =
   /^[ \t]*(?:(?:--|#|\/\*)[^\w\n]*(?:(?:goose|migrat\w+)[^\w\n]+)?(?:downs?|undo|downgrade|rollback|revert)(?:[ \t]+migration\b.*|[ \t]*[-:(].*|[^\w\n]*$)|--[ \t]*(?:\+goose +|\+migrate +|migrate:)down\b.*|---- create above.*)/gim;
 /** The tools read lines, and know no dialect. */
 const leadingComments = /^(?:\s|--.*|#.*|\/\*[^]*?\*\/)*/;
+const maxPlaceholders = 5;
 export const headBytes = 64 * 1024;
 
-/** Leaves out the down parts of a file that begins with a mark. Throws DumpError. */
+/** Leaves out the down parts of a file that begins with a mark, or whose tool is known. */
 export async function keepUpPart(
   spool: Spool,
   { source, text }: NamedText,
@@ -48,14 +51,18 @@ export async function keepUpPart(
   const before = head.slice(0, first?.index);
   // A mark further down may stand in a string or a comment.
   const isMarked = first !== null && leadingComments.exec(before)![0] === before;
-  const mark = isMarked ? Object.values(markLines).find((one) => one.test(first[0])) : undefined;
-  if (!isMarked && rules.markedBy !== undefined)
-    throw new DumpError(
-      0,
-      `${rules.markedBy} needs the line \`${upLines[rules.markedBy]}\` before the first statement`,
+  const { markedBy, hasPlaceholders = false, hasBreakpoints = false } = rules;
+  const mark = isMarked
+    ? Object.values(markLines).find((one) => one.test(first[0]))
+    : markedBy && markLines[markedBy];
+  const placeholders = new Set<string>();
+  const toolWarnings: string[] = [];
+  if (!isMarked && markedBy !== undefined)
+    toolWarnings.push(
+      `${source} lacks the line \`${upLines[markedBy]}\` before its first statement, which ${markedBy} needs. replab runs all but its down part.`,
     );
   const marks = { isDown: false, fillsVariables: false, optsOut: head.startsWith('-- no-transaction') };
-  if (!isMarked && rules.hasBreakpoints !== true && rules.hasPlaceholders !== true) return { text, ...marks };
+  if (mark === undefined && !hasBreakpoints && !hasPlaceholders) return { text, toolWarnings, ...marks };
   const edit = (line: string, at: number): string => {
     const [, word, rest = ''] = mark?.exec(line.replace(/^\xEF\xBB\xBF/, '').toLowerCase()) ?? [];
     if (word === 'up' || word === 'down') marks.isDown = word === 'down';
@@ -66,25 +73,19 @@ export async function keepUpPart(
     if (word === 'down' || word === 'statementend') return ';';
     if (marks.isDown) return '';
     const [variable] =
-      (rules.hasPlaceholders === true && /\$\{[^}]{0,80}\}?/.exec(line)) ||
+      (hasPlaceholders && /\$\{[^}]{0,80}\}?/.exec(line)) ||
       (marks.fillsVariables && !line.startsWith('--') && /\$(?:\{[^}]{0,80}\}?|\w+|\$)/.exec(line)) ||
       [];
-    if (variable !== undefined) throw refusePlaceholder(at, variable, rules);
-    return rules.hasBreakpoints === true ? line.replaceAll('--> statement-breakpoint', ';') : line;
+    if (variable !== undefined && !placeholders.has(variable) && placeholders.size < maxPlaceholders) {
+      placeholders.add(variable);
+      toolWarnings.push(
+        `${source}, line ${findDumpLine(text, at)}: ${hasPlaceholders ? 'Flyway' : 'goose'} would replace the placeholder ${decodeDumpText(variable)}, but replab loads it as text.`,
+      );
+    }
+    return hasBreakpoints ? line.replaceAll('--> statement-breakpoint', ';') : line;
   };
   const kept = await spool.store(source, (write) => Promise.resolve(editLines(text, edit, write)));
-  return { text: kept, optsOut: marks.optsOut };
-}
-
-function refusePlaceholder(at: number, variable: string, { hasPlaceholders }: LineRules): DumpError {
-  const way =
-    hasPlaceholders === true
-      ? ' (if it is plain text, write placeholderReplacement=false into a file beside this one, with .conf added to its name)'
-      : '';
-  return new DumpError(
-    at,
-    `${decodeDumpText(variable)} is a placeholder, which only its tool can fill${way}`,
-  );
+  return { text: kept, optsOut: marks.optsOut, toolWarnings };
 }
 
 function editLines(
