@@ -31,6 +31,7 @@ export const inputLimits = {
   certificate: { what: 'A certificate, key or password file', bytes: 4 * mib },
   lab: { what: 'A lab', bytes: mib, depth: 32 },
   options: { what: 'An options file', bytes: 64 * kib, depth: 8 },
+  optionValues: { what: 'The command line that an options file stands for', bytes: mib },
   project: { what: 'A Compose file, package.json or Procfile', bytes: 256 * kib, depth: 32 },
   accepted: { what: 'A file of accepted results', bytes: 4 * mib, depth: 8 },
   expression: { what: 'An expression', bytes: 64 * kib, depth: 200 },
@@ -39,6 +40,12 @@ export const inputLimits = {
   rule: { what: 'A sink rule file', bytes: 16 * mib },
   recording: { what: 'A recording file', bytes: 511 * mib, depth: 200 },
 } as const satisfies Record<string, InputLimit | NestingLimit>;
+
+/** The memory of the YAML parser grows with the tokens of a text. This many stay below 300 MB. */
+export const maxYamlTokens = 450_000;
+
+/** The longest time for reading the Markdown of a lab, and for one call of a sink rule. */
+export const maxComputeMs = 10_000;
 
 /** The limits of one command: its words in a script or a lab, its lines in a lab, and `expect-exit` around it. */
 export const commandLimits = { words: 50_000, lines: 1000, depth: 32 } as const;

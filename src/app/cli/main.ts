@@ -129,6 +129,10 @@ function fail(thrown: unknown): void {
 /** Ends the process after all output is written, which a slow pipe can delay. */
 function exit(code: number): void {
   process.exitCode = code;
+  interrupts.onFirst = (error) => exit(exitCodeOf(error));
+  // After a signal, a reader that has stalled must not keep the process.
+  if (code === exitCodes.interrupted || code === exitCodes.terminated)
+    setTimeout(() => process.exit(code), 2000);
   process.stdout.write('', () =>
     process.stderr.write('', () =>
       process.exit(isErrorLost && code === exitCodes.ok ? exitCodes.internal : code),

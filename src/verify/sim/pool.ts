@@ -21,7 +21,10 @@ export async function* runSeeds(
   workerUrl: URL = defaultWorkerUrl(),
 ): AsyncGenerator<SimProgress> {
   const seeds = request.seeds ?? 1;
-  const pool = jobs > 1 && seeds > 1 ? new Pool(request, Math.min(jobs, seeds), workerUrl) : null;
+  // With many nodes or steps, one seed would keep signals from the main thread for minutes.
+  const mayBeLong = request.nodes !== undefined || request.steps !== undefined;
+  const pool =
+    (jobs > 1 && seeds > 1) || mayBeLong ? new Pool(request, Math.min(jobs, seeds), workerUrl) : null;
   try {
     for (let seed = request.seed; seed < request.seed + seeds; seed += 1) {
       yield { type: 'begin', seed, options: optionsOf(request, seed) };

@@ -12,6 +12,7 @@ import { readLine, shellUsageError } from './line.ts';
 import { createPrompt } from './prompt.ts';
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { splitScript } from './script.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
@@ -67,7 +68,12 @@ async function runScript({ keepGoing }: ShellResult, options: ShellOptions): Pro
   const { host, output } = options;
   const script = decodeUserText(await host.stdin(inputLimits.script), 'Standard input');
   let failed: number | null = null;
+  const betweenLines = new AbortController();
   for (const { text, line: number } of splitScript(script)) {
+    options.interrupts.onFirst = (error) => betweenLines.abort(error);
+    // Lines that never wait would keep signals from their handler.
+    await nextTurn();
+    betweenLines.signal.throwIfAborted();
     const ran = await runLine(text, options);
     const line = ran === 'more' ? failLine(shellUsageError('A quote is not closed.'), output) : ran;
     if (line.leaves) return line.code ?? failed ?? exitCodes.ok;

@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import type { Row } from '../../../replication/log/entry.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { computeWithin } from '../../../cluster/os/time-limit.ts';
+import { maxComputeMs } from '../../../lib/input-limits.ts';
 import { explainUnreadable } from '../../../cluster/user-files/read.ts';
 import { importUserModule } from './import-module.ts';
 import { isDocument, ownPrefix, type SinkDocument } from './store-transaction.ts';
@@ -36,6 +38,8 @@ export interface SinkRule {
 type RuleFunction = 'map' | 'resolve';
 type Exported = Partial<Record<RuleFunction, (input: object) => unknown>>;
 
+const tooSlow = (): Error => new Error(`it did not return within ${maxComputeMs / 1000}s`);
+
 /** Without a file, and for a function that the file lacks: a row is its own document, and the incoming row wins. */
 export async function loadSinkRule(file: string | null): Promise<SinkRule> {
   const fail = (detail: string): ReplabError => new ReplabError('bad-rule', { file, detail });
@@ -44,7 +48,8 @@ export async function loadSinkRule(file: string | null): Promise<SinkRule> {
     let answer: unknown;
     try {
       // The copies keep the sink's data from the rule, and give the answer the form that the store will return.
-      answer = parseJson(JSON.stringify(await exported[name]!(structuredClone(input))) ?? 'false');
+      const given = computeWithin(maxComputeMs, () => exported[name]!(structuredClone(input)), tooSlow);
+      answer = parseJson(JSON.stringify(await given) ?? 'false');
     } catch (error) {
       throw fail(`its function ${name} failed for ${about}: ${String(error)}`);
     }
