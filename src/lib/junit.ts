@@ -37,6 +37,12 @@ export function formatJunit(name: string, suites: readonly JunitSuite[]): string
   ].join('\n');
 }
 
+export function formatUnfinishedJunit(name: string): string {
+  const problem = { element: 'error', text: `${name} did not finish. See its output.` } as const;
+  const cases = [{ classname: name, name: 'finishes', ms: 0, problem }];
+  return formatJunit(name, [{ name, ms: 0, properties: {}, cases }]);
+}
+
 function formatSuite({ name, file, ms, properties, cases }: JunitSuite): readonly string[] {
   const skipped = countCases(cases, 'skipped') || undefined;
   const listed = Object.entries(properties).flatMap(([key, value]) =>

@@ -1,9 +1,9 @@
-import { writeFileSync } from 'node:fs';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../commands/command.ts';
 import { ownLabs } from '../commands/shared/lab-names.ts';
 import { pushed } from '../commands/shared/streams.ts';
-import { ReplabError, userFileError } from '../../cluster/control/errors/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/errors/exit-codes.ts';
+import { beginJunitFile, writeUserFile } from '../../cluster/user-files/replace.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { exactDuration } from '../../lib/duration.ts';
 import { listLabDirs, removeLabDir } from '../../cluster/state/lab-dirs.ts';
@@ -87,6 +87,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
     case 'step':
       return stepResult(await prepareOne(asked, context, aid), asked, context, aid);
     case 'run': {
+      if (asked.junit !== null) beginJunitFile('lab', asked.junit);
       const opened = asked.all ? openAll(dir ?? ownLabs()) : openEach(names, (name) => openLab(dir, name));
       const checked = await checkEach(
         spreadOverEngines(opened, engines, asked.all ? findLabOn : requireLabOn),
@@ -95,8 +96,6 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
       warn(aid, checked.labs.flatMap(noteSkippedParts));
       requireLabs(checked, dir ?? ownLabs());
       await requireLabEngines(checked.labs);
-      // Fails before the labs run, and not after them, if the report cannot be written.
-      if (asked.junit !== null) writeReport(asked.junit, '');
       const report = await openLabReport(asked.report, context, asked.scene);
       await removeAbandonedRuns(context.root);
       return runResult(checked, report, asked, context, aid);
@@ -238,8 +237,10 @@ function runResult(
       onNews: (news) => printer.news(news),
     });
     const results = [...wrong, ...ran];
-    if (asked.junit !== null) writeReport(asked.junit, junitOf(results));
     exit = exitOf[worst(results.map(({ verdict }) => verdict))];
+    // The labs that passed before an interruption must not look like a whole run.
+    if (asked.junit !== null && !(context.signal.aborted && exit === exitCodes.ok))
+      await writeUserFile('lab', asked.junit, junitOf(results), context.signal);
     const written = (await report?.write()) ?? null;
     if (written !== null && !asked.tap) push({ json: null, text: () => written });
     printer.end(results);
@@ -307,14 +308,6 @@ function againOf(
     ...['--seed', String(rng.seed)],
   ];
   return [called, 'lab run', wordFor(lab), ...words].join(' ');
-}
-
-function writeReport(path: string, text: string): void {
-  try {
-    writeFileSync(path, text);
-  } catch (error) {
-    throw userFileError('lab', path, error);
-  }
 }
 
 /** All results as one document. */

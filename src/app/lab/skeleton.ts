@@ -1,8 +1,10 @@
-import { existsSync, writeFileSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DocumentResult } from '../commands/command.ts';
 import { labNames, ownLabs, findLabFile } from '../commands/shared/lab-names.ts';
-import { ReplabError, userFileError } from '../../cluster/control/errors/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { replaceUserFile } from '../../cluster/user-files/replace.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { labNameFault } from './catalogue.ts';
 import { advise } from '../../lib/advice.ts';
@@ -17,12 +19,8 @@ export function newLab(dir: string | null, name: string): DocumentResult {
   const path = findLabFile(dir ?? '.', name);
   // `lab run NAME` would run the one that comes with replab.
   const taken = dir === null && labNames(ownLabs()).includes(name) ? join(ownLabs(), `${name}.md`) : path;
-  if (existsSync(taken)) throw new ReplabError('lab-exists', { path: taken });
-  try {
-    writeFileSync(path, labTemplate, { flag: 'wx' });
-  } catch (error) {
-    throw userFileError('lab', path, error);
-  }
+  if (tryOr(() => lstatSync(taken), null) !== null) throw new ReplabError('lab-exists', { path: taken });
+  replaceUserFile('lab', path, labTemplate);
   const run = advise('lab', null, ['run', dir === null ? name : quoteWord(path)]);
   return {
     kind: 'document',

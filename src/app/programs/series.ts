@@ -11,11 +11,11 @@ import {
 } from '../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import { clusterDir } from '../../cluster/state/state-dir.ts';
-import { replaceUserFile } from '../../cluster/user-files/replace.ts';
+import { writeUserFile } from '../../cluster/user-files/replace.ts';
 import type { Variables } from '../../cluster/servers/client-variables.ts';
 import { awaitAll } from '../../lib/await-all.ts';
 import type { PageRun } from '../page/page-data.ts';
-import { locateAccepted, type AcceptOptions } from './accepted.ts';
+import type { AcceptOptions } from './accepted.ts';
 import type { ProgramSetting } from './captured-run.ts';
 import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost } from './host.ts';
 
@@ -66,10 +66,6 @@ export class Series {
         name,
         `The cluster ${taken} exists, and a ${name} would erase its data. Leave out -c, or give a new name.`,
       );
-    if (options.junit !== null && resolve(options.junit) === resolve(locateAccepted(host, options)))
-      throw usageError(name, `--junit would replace the accepted results in ${options.junit}.`);
-    // This also removes an old result, which a CI server would show if the cluster does not start.
-    if (options.junit !== null) replaceUserFile(name, options.junit, '');
   }
 
   readonly hidePasswords = (text: string): string =>
@@ -141,7 +137,8 @@ export class Series {
     buildPage: () => Partial<PageRun>,
   ): Promise<readonly string[]> {
     const { junit, report } = this.#options;
-    if (junit !== null) await this.#writeOrWarn(() => replaceUserFile(this.#name, junit, formatJunit()));
+    if (junit !== null)
+      await this.#writeOrWarn(() => writeUserFile(this.#name, junit, formatJunit(), this.signal));
     const pages: string[] = [];
     for (const file of report)
       if (await this.#writeOrWarn(() => main.writePage(file, buildPage()))) pages.push(resolve(file));

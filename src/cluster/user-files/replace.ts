@@ -1,18 +1,112 @@
-import { existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+/** Writes the files that a user names, so that a full disk or an interruption leaves the old file or the whole new one. */
+import * as fs from 'node:fs';
+import { dirname, isAbsolute } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { formatUnfinishedJunit } from '../../lib/junit.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import { usageError, userFileError } from '../control/errors/errors.ts';
 
-/** Replaces a file that the user has named in one step, so that a full disk or an interruption leaves the old one. */
-export function replaceUserFile(command: string, file: string, text: string, mode = 0o666): void {
-  const target = existsSync(file) ? realpathSync(file) : file;
-  // A rename would also replace a device, such as /dev/null.
-  if (existsSync(target) && !statSync(target).isFile())
-    throw usageError(command, `${file} is no regular file.`);
-  const unfinished = `${target}.${process.pid}.tmp`;
+/** Throws before the work, and not after it, if the file cannot be written. It does not touch the file. */
+export function requireWritable(command: string, file: string): void {
+  if (tryOr(() => fs.statSync(file).isDirectory(), file.endsWith('/')))
+    throw usageError(command, `${file} is a folder. Name a file.`);
+  if (tryOr(() => fs.accessSync(file, fs.constants.W_OK), false) !== false) return;
+  const target = findTarget(command, file);
+  // The slash refuses a file in the place of the folder.
+  explainFailure(command, file, () =>
+    fs.accessSync(target === null ? file : `${dirname(target)}/`, fs.constants.W_OK),
+  );
+}
+
+/** Replaces an earlier result, which a CI server would show if this run ends without one. */
+export function beginJunitFile(command: string, file: string): void {
+  requireWritable(command, file);
+  const target = findTarget(command, file);
+  if (target === null) return;
   try {
-    writeFileSync(unfinished, text, { mode });
-    renameSync(unfinished, target);
+    replaceUserFile(command, file, formatUnfinishedJunit(`replab ${command}`));
   } catch (error) {
-    if (existsSync(unfinished)) rmSync(unfinished);
+    tryOr(() => fs.rmSync(target), null);
+    throw error;
+  }
+}
+
+/** Like `replaceUserFile`, but also takes a pipe or a device. It never blocks on one, so a signal can end the wait. */
+export async function writeUserFile(
+  command: string,
+  file: string,
+  text: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if (findTarget(command, file) !== null) return replaceUserFile(command, file, text);
+  let fd: number | undefined;
+  try {
+    for (let rest = Buffer.from(text); fd === undefined || rest.length > 0;) {
+      try {
+        fd ??= fs.openSync(file, fs.constants.O_WRONLY | fs.constants.O_TRUNC | fs.constants.O_NONBLOCK);
+        rest = rest.subarray(fs.writeSync(fd, rest));
+      } catch (error) {
+        const lacksReader = hasCode(error, 'ENXIO') && fs.statSync(file).isFIFO();
+        if (!lacksReader && !hasCode(error, 'EAGAIN')) throw userFileError(command, file, error);
+        signal.throwIfAborted();
+        await sleep(5);
+      }
+    }
+  } finally {
+    if (fd !== undefined) fs.closeSync(fd);
+  }
+}
+
+/** Replaces a regular file in one step. Without `mode`, it keeps its permissions. */
+export function replaceUserFile(command: string, file: string, text: string, mode?: number): void {
+  const target = findTarget(command, file);
+  if (target === null) throw usageError(command, `${file} is no regular file.`);
+  const draft = `${dirname(target)}/.replab-${crypto.randomUUID()}.tmp`;
+  const old = fs.statSync(target, { throwIfNoEntry: false });
+  try {
+    fs.writeFileSync(draft, text, { mode: mode ?? old?.mode, flag: 'wx' });
+    if (old !== undefined) {
+      tryOr(() => fs.chmodSync(draft, mode ?? old.mode), null);
+      tryOr(() => fs.chownSync(draft, old.uid, old.gid), null);
+    }
+    fs.renameSync(draft, target);
+  } catch (error) {
+    tryOr(() => fs.rmSync(draft), null);
+    if (old === undefined || !hasCode(error, 'EACCES', 'EPERM', 'EROFS', 'EBUSY'))
+      throw userFileError(command, file, error);
+    explainFailure(command, file, () => overwrite(target, text));
+  }
+}
+
+/** For a mount point, or a file in a read-only folder. The old content keeps its blocks, so a full disk can take it back. */
+function overwrite(file: string, text: string): void {
+  const old = fs.readFileSync(file);
+  try {
+    fs.writeFileSync(file, text, { flag: 'r+' });
+    fs.truncateSync(file, Buffer.byteLength(text));
+  } catch (error) {
+    fs.truncateSync(file, old.length);
+    fs.writeFileSync(file, old, { flag: 'r+' });
+    throw error;
+  }
+}
+
+/** Follows symbolic links, also to a missing file. Null for a pipe, a device, or a descriptor such as /dev/stdout. */
+function findTarget(command: string, file: string): string | null {
+  const found = explainFailure(command, file, () => fs.statSync(file, { throwIfNoEntry: false }));
+  if (found?.isFile() === false || /^\/(?:dev|proc\/\w+)\/fd\//.test(file)) return null;
+  const link = tryOr(() => fs.readlinkSync(file), null);
+  return link === null ? file : findTarget(command, isAbsolute(link) ? link : `${dirname(file)}/${link}`);
+}
+
+function explainFailure<T>(command: string, file: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
     throw userFileError(command, file, error);
   }
+}
+
+function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  return codes.includes((error as NodeJS.ErrnoException).code ?? '');
 }

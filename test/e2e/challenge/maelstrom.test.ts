@@ -120,11 +120,16 @@ describe.concurrent('challenge', () => {
     ]);
   });
 
-  test('a missing program leaves no earlier result in the JUnit file', async () => {
+  test('a missing program leaves no earlier result in the JUnit file, and the earlier page', async () => {
     const junit = join(dir, 'old.xml');
     writeFileSync(junit, '<testsuites failures="0"/>');
-    expect((await own.run(['challenge', 'echo', '--junit', junit, '--bin', './missing'])).exit).toBe(7);
-    expect(readFileSync(junit, 'utf8')).toBe('');
+    const page = join(dir, 'old.html');
+    writeFileSync(page, 'old');
+    expect(
+      (await own.run(['challenge', 'echo', '--junit', junit, '--report', page, '--bin', './missing'])).exit,
+    ).toBe(7);
+    expect(readFileSync(junit, 'utf8')).toMatch(/errors="1".*did not finish/s);
+    expect(readFileSync(page, 'utf8')).toBe('old');
   });
 
   test('too few requests decide nothing', async () => {

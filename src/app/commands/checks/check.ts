@@ -1,14 +1,14 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { realpathSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { decodeUserText, tooLarge, checkJsonDepth } from '../../../cluster/user-files/read.ts';
+import { requireWritable, writeUserFile } from '../../../cluster/user-files/replace.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { checkers } from '../../../verify/checkers/checkers.ts';
 import { kinds } from '../../../verify/checkers/subject.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { ReplabError, userFileError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, manualHistory, paths } from '../../../cluster/state/state-dir.ts';
 import { historyFormats, readHeader } from '../../../verify/history/read-history.ts';
 import type { Value } from '../../../verify/history/value.ts';
@@ -96,6 +96,7 @@ export const checkCommand = defineCommand({
   async run(context, { args, options }) {
     const given = args.history === '-' ? '-' : historyFile(context, args.history);
     const file = given === '-' ? 'standard input' : given;
+    if (options.export !== null) requireWritable('check', options.export);
     const recorded = await bytesOf(context, given);
     const initial = options.initial === null ? undefined : (parseJson(options.initial) as Value);
     warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
@@ -127,8 +128,8 @@ export const checkCommand = defineCommand({
       },
       nameInput(given),
     );
-    if (options.export !== null) await writeOut(options.export, exported!);
-    const isByHand = basename(file, '.ndjson') === manualHistory && options.as === null;
+    if (options.export !== null) await writeUserFile('check', options.export, exported!, context.signal);
+    const isByHand = basename(file).replace(/\.ndjson$/i, '') === manualHistory && options.as === null;
     return {
       kind: 'document',
       json: { schema: 'replab.check/1', ...report, exported: options.export },
@@ -176,14 +177,6 @@ async function unpack(bytes: Buffer, file: string): Promise<Buffer> {
     if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE')
       throw tooLarge(`${nameInput(file)}, when decompressed,`, inputLimits.history);
     throw usageError('check', `${nameInput(file)} cannot be decompressed: ${codeOf(error)}.`);
-  }
-}
-
-async function writeOut(file: string, exported: string): Promise<void> {
-  try {
-    await writeFile(file, exported);
-  } catch (error) {
-    throw userFileError('check', file, error);
   }
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
+import { beginJunitFile, writeUserFile } from '../../../cluster/user-files/replace.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { quoteLiterally, quoteWord } from '../../../lib/shell-words.ts';
 import type { Challenge } from '../../../verify/challenges/challenge.ts';
@@ -101,7 +101,7 @@ export const challengeCommand = defineCommand({
     }
     refuseProgramInLab(context, 'challenge', '`challenge`');
     const { report, junit } = options;
-    await clearFiles(report, junit);
+    await prepareFiles(report, junit);
     const challenge = ofCourse ?? chooseWorkload(name, options);
     const program = chooseCommand(name, command, options.bin);
     const { attemptChallenge } = await import('../../challenges/attempt.ts');
@@ -116,7 +116,8 @@ export const challengeCommand = defineCommand({
       ofCourse === undefined
         ? { finished: await repeatAttempt(runs, context.rng.seed, attempt) }
         : await earnPass(context, program, attempt);
-    if (junit !== null) replaceUserFile('challenge', junit, formatChallengeJunit(finished));
+    if (junit !== null)
+      await writeUserFile('challenge', junit, formatChallengeJunit(finished), context.signal);
     const allPassed = runs > 1 &&
       finished.verdict === 'passed' && { note: () => `All ${runs} runs have passed.` };
     return { ...toDocument(finished), ...allPassed, ...recorded };
@@ -124,12 +125,12 @@ export const challengeCommand = defineCommand({
 });
 
 /** A wrong path fails before the run, and no old result stays for a CI server to show. */
-async function clearFiles(report: string | null, junit: string | null): Promise<void> {
+async function prepareFiles(report: string | null, junit: string | null): Promise<void> {
   if (junit !== null && !/\.xml$/i.test(junit))
     throw usageError('challenge', `The name of the file of --junit ends in .xml, and ${junit} does not.`);
   if (report !== null)
     (await import('../status/report-file.ts')).requireReportFiles('challenge', [report], null);
-  for (const file of [junit, report]) if (file !== null) replaceUserFile('challenge', file, '');
+  if (junit !== null) beginJunitFile('challenge', junit);
 }
 
 function chooseWorkload(name: string, options: MaelstromValues): Challenge {

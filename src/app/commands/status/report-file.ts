@@ -1,14 +1,14 @@
-import { accessSync, constants, existsSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import packageJson from '../../../../package.json' with { type: 'json' };
-import { usageError, userFileError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { renderPage, renderSlide } from '../../page/render-page.ts';
 import { findOpeningScene, findScene, listScenes, numberScene, placeScenes } from '../../page/scenes.ts';
-import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
+import { replaceUserFile, requireWritable } from '../../../cluster/user-files/replace.ts';
 
 interface WrittenReport {
   readonly bytes: number;
@@ -28,10 +28,10 @@ export function requireReportFiles(command: string, files: readonly string[], sc
     const option = command === 'lab' ? '--report' : '-o';
     throw usageError(command, `--scene needs a slide: \`${option} slide.svg\`. A page has all scenes.`);
   }
-  for (const file of files) requireWritable(command, file);
+  for (const file of files) requireReportFile(command, file);
 }
 
-function requireWritable(command: string, file: string): void {
+function requireReportFile(command: string, file: string): void {
   if (existsSync(file) && statSync(file).isDirectory())
     throw usageError(command, `${file} is a folder. Name a file, such as ${join(file, 'run.html')}.`);
   // A slip such as `-o notes.md` must not replace another kind of file.
@@ -44,12 +44,7 @@ function requireWritable(command: string, file: string): void {
       `The name of a page ends in .html, and that of a slide in .svg. ${file} does neither.${advice}`,
     );
   }
-  try {
-    // The slash refuses a file in the place of the folder.
-    accessSync(`${dirname(file)}/`, constants.W_OK);
-  } catch (error) {
-    throw userFileError(command, file, error);
-  }
+  requireWritable(command, file);
 }
 
 /** Writes a page of all runs, or a slide of the first. Throws `usage` if that has no such scene. */

@@ -1,5 +1,8 @@
 /** `run`, `sweep` and `drill` start a cluster that exists only for a program of the user. */
 import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path';
+import { beginJunitFile } from '../../../cluster/user-files/replace.ts';
+import { locateAccepted, type AcceptOptions } from '../../programs/accepted.ts';
 import { recordOrThrow } from '../../../cluster/state/attach.ts';
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
@@ -37,12 +40,16 @@ export async function hostProgram(
   context: Context,
   command: ProgramCommand,
   typed: readonly string[],
-  options: ProgramValues,
+  options: ProgramValues & AcceptOptions & { readonly junit?: string | null },
 ): Promise<ProgramHost> {
   const { fileCommand } = context;
   // Without -e, only the last line of a script would decide its exit code.
   const argv = fileCommand === undefined ? typed : ['sh', '-ec', signalTraps + fileCommand];
   if (argv.length === 0) throw usageError(command, describeMissing(context, command));
+  const { junit = null } = options;
+  if (junit !== null && resolve(junit) === resolve(locateAccepted(context, options)))
+    throw usageError(command, `--junit would replace the accepted results in ${junit}.`);
+  if (junit !== null) beginJunitFile(command, junit);
   await checkProgram(context, command, argv[0]!, options);
   return {
     ...context,

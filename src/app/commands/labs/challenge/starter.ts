@@ -1,8 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { lstatSync, readFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { usageError, userFileError } from '../../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../../cluster/control/errors/errors.ts';
 import { ownFile } from '../../../../cluster/os/own-files.ts';
+import { replaceUserFile } from '../../../../cluster/user-files/replace.ts';
+import { tryOr } from '../../../../lib/try-or.ts';
 import { advise } from '../../../../lib/advice.ts';
 import { quoteLiterally } from '../../../../lib/shell-words.ts';
 import { courseChallenges } from '../../../../verify/challenges/course.ts';
@@ -23,20 +25,19 @@ function findNode(): string {
 }
 
 export function writeStarter(files: readonly string[]): DocumentResult {
-  const [path = 'node.ts', ...more] = files;
-  const found = languages.get(extname(path));
+  const [given = 'node.ts', ...more] = files;
+  const extension = extname(given).toLowerCase();
+  // Node.js runs TypeScript only if the extension is in lower case.
+  const path = given.replace(/\.ts$/i, '.ts');
+  const found = languages.get(extension);
   if (found === undefined || more.length > 0)
     throw usageError(
       'challenge',
       '`challenge new` takes one file: node.ts for TypeScript, or node.py for Python.',
     );
-  const starter = readFileSync(ownFile(`docs/challenges/starter${extname(path)}`));
-  try {
-    writeFileSync(path, starter, { flag: 'wx' });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw userFileError('challenge', path, error);
+  if (tryOr(() => lstatSync(path), null) !== null)
     throw usageError('challenge', `${path} exists already, and stays as it is. Name another file.`);
-  }
+  replaceUserFile('challenge', path, readFileSync(ownFile(`docs/challenges/starter${extension}`), 'utf8'));
   const { language, findRunner } = found;
   const program = [findRunner(), path.replace(/^-/, './-')].map(quoteLiterally).join(' ');
   const first = courseChallenges[0]!.name;
