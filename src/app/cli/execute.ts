@@ -19,6 +19,7 @@ import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { rootOfCluster } from '../../cluster/state/lab-cluster.ts';
 import { saveResult } from '../../cluster/state/saved-results.ts';
 import { stateRoot } from '../../cluster/state/state-dir.ts';
+import { matchExtension } from '../../cluster/user-files/read.ts';
 import { createChoiceRng, type ChoiceRng } from '../../lib/choice-rng.ts';
 import { textWidth } from '../../lib/fold.ts';
 import { documentOf, errorDocumentOf, itemsDocument, type ResultDocument } from './document.ts';
@@ -185,7 +186,8 @@ class Line {
     if (command.readsOptionsFile !== true) return null;
     const usual =
       this.host.findsOptionsFile === true && this.host.isOfLab !== true ? ['replab.yaml', 'replab.yml'] : [];
-    const path = parsed.given['file']?.[0] ?? usual.find((name) => existsSync(name)) ?? 'none';
+    const path =
+      parsed.given['file']?.[0] ?? usual.map(matchExtension).find((name) => existsSync(name)) ?? 'none';
     return path === 'none'
       ? null
       : (await import('./options-file.ts')).applyOptionsFile(command, parsed, path);

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { matchExtension } from '../../cluster/user-files/read.ts';
 import { findSpelled, lowerAscii, respellWords } from '../../lib/spelling.ts';
 import type { Arg, Option } from './command.ts';
 import { wordsOfPlaceholder } from './shared/completes.ts';
@@ -117,7 +118,10 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
   [
     'lab.names',
     (typed, { before: [action] }) =>
-      action === 'grade' || action === 'new' || /[./]/.test(typed) || existsSync(`${typed}.md`)
+      action === 'grade' ||
+      action === 'new' ||
+      /[./]/.test(typed) ||
+      existsSync(matchExtension(`${typed}.md`))
         ? typed
         : lowerAscii(typed).replaceAll(/[_ ]/g, '-'),
   ],

@@ -1,5 +1,6 @@
 /** The rules for every file that a user gives: its limits and its encoding. */
-import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, constants, existsSync, fstatSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { decodeFile, type DecodeOptions } from '../../lib/decode-file.ts';
 import {
   describeDepth,
@@ -9,7 +10,17 @@ import {
   type NestingLimit,
 } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import { describeError, explainReadError, ReplabError } from '../control/errors/errors.ts';
+
+/** For a file that replab looks for by name: its path, in whichever case its extension is. The file may not exist. */
+export function matchExtension(path: string): string {
+  if (existsSync(path)) return path;
+  const found = tryOr(() => readdirSync(dirname(path)), []).find(
+    (name) => name.replace(/\.\w+$/, (extension) => extension.toLowerCase()) === basename(path),
+  );
+  return found === undefined ? path : join(dirname(path), found);
+}
 
 /** `source`: the path, or `Standard input`. */
 export function decodeUserText(bytes: Uint8Array, source: string, options: DecodeOptions = {}): string {

@@ -1,6 +1,7 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { explainReadError, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { matchExtension } from '../../../cluster/user-files/read.ts';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { ownFile } from '../../../cluster/os/own-files.ts';
@@ -32,8 +33,7 @@ export function labNames(dir: string): readonly string[] {
 
 /** The path of a lab in a folder, in whichever case its extension is. The file may not exist. */
 export function findLabFile(dir: string, name: string): string {
-  const paths = ['md', 'MD', 'Md', 'mD'].map((extension) => join(dir, `${name}.${extension}`));
-  return paths.find((path) => existsSync(path)) ?? paths[0]!;
+  return matchExtension(join(dir, `${name}.md`));
 }
 
 /**

@@ -39,7 +39,9 @@ export const reportCommand = defineCommand({
       const ofScene = options.scene === null ? '' : ` --scene ${options.scene}`;
       if (/\.(html?|svg)$/i.test(word))
         return `Did you mean \`replab report${ofCluster} -o ${quoteWord(word)}${ofScene}\`?`;
-      const named = options.output ?? `${basename(word, '.md')}.${options.scene === null ? 'html' : 'svg'}`;
+      const named =
+        options.output ??
+        `${basename(word).replace(/\.md$/i, '')}.${options.scene === null ? 'html' : 'svg'}`;
       return adviseOnLab(word, `--report ${quoteWord(named)}${ofScene}`);
     });
     // Help and completion load this command too, and should not have to load the code that draws.

@@ -2,6 +2,7 @@
 import { lstatSync } from 'node:fs';
 import { stringify } from 'yaml';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { matchExtension } from '../../../cluster/user-files/read.ts';
 import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
 import { advise } from '../../../lib/advice.ts';
 import { escapeControls } from '../../../lib/controls.ts';
@@ -60,7 +61,9 @@ const template: readonly TemplateEntry[] = [
 ];
 
 export function writeProjectFile(): DocumentResult {
-  const existing = [path, 'replab.yml'].find((name) => lstatSync(name, { throwIfNoEntry: false }));
+  const existing = [path, 'replab.yml']
+    .map(matchExtension)
+    .find((name) => lstatSync(name, { throwIfNoEntry: false }));
   if (existing !== undefined)
     throw usageError(
       'init',
