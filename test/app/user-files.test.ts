@@ -25,6 +25,9 @@ import { inputLimits } from '../../src/lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../src/lib/nesting.ts';
 import { splitWords } from '../../src/lib/shell-words.ts';
 import { listUnusedRegions, parseLatency } from '../../src/model/latency.ts';
+import { evaluate, parse } from '../../src/cluster/client/expectation/ast.ts';
+import { locateAccepted } from '../../src/app/programs/accepted.ts';
+import { writeStarter } from '../../src/app/commands/labs/challenge/starter.ts';
 import { tempDir } from '../support/until.ts';
 import { findEngine } from '../../src/engines/engines.ts';
 import { restoreEvent } from '../../src/model/event.ts';
@@ -251,5 +254,19 @@ describe('input that is left out is named', () => {
     const events = readRecordedEvents(dirname(save('events.ndjson', line)), gaps);
     expect(events.map(restoreEvent)).toMatchObject([{ name: 'cut', fields: { id: 'f1' } }]);
     expect(gaps).toEqual(['replab does not understand 1 event, so faults and states may be missing.']);
+  });
+});
+
+test('the case of the extension of accepted results and of a starter makes no difference', () => {
+  const dir = dirname(save('replab.accepted.YAML', 'version: 1'));
+  const path = locateAccepted({ optionsFile: join(dir, 'replab.yaml') }, { accept: false, accepted: null });
+  expect(readFileSync(path, 'utf8')).toBe('version: 1');
+  expect(writeStarter([join(dir, 'node.PY')]).json).toMatchObject({ language: 'Python' });
+});
+
+test('a regular expression that backtracks without end is stopped', { timeout: 60_000 }, async () => {
+  expect(await evaluate(parse('$contains($, /(A+)+$/i)'), `${'a'.repeat(60)}b`)).toEqual({
+    ok: false,
+    reason: '/(A+)+$/ takes more than 5s',
   });
 });

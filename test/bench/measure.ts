@@ -57,6 +57,8 @@ export const gnuTime = '/usr/bin/time';
 
 export interface ProcessCost {
   readonly ms: number;
+  /** User and system time. */
+  readonly cpuMs: number;
   /** The peak of the process, or of its largest child. */
   readonly mb: number;
   readonly exit: number | undefined;
@@ -69,10 +71,18 @@ export async function measureProcess(
   file: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
+  cwd = '.',
 ): Promise<ProcessCost> {
   const { ms, value } = await timed(() =>
-    execa(gnuTime, ['-f', '%M', file, ...args], { env, extendEnv: false, stdin: 'ignore', reject: false }),
+    execa(gnuTime, ['-f', '%M %U %S', file, ...args], {
+      cwd,
+      env,
+      extendEnv: false,
+      stdin: 'ignore',
+      reject: false,
+    }),
   );
   const { exitCode: exit, stdout, stderr } = value;
-  return { ms, mb: (Number(stderr.split('\n').at(-1)) * 1024) / 1e6, exit, stdout, stderr };
+  const [kib, user, system] = stderr.split('\n').at(-1)!.split(' ').map(Number);
+  return { ms, cpuMs: (user! + system!) * 1000, mb: (kib! * 1024) / 1e6, exit, stdout, stderr };
 }

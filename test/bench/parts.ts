@@ -25,6 +25,7 @@ import { sweepCost, sweepJobs } from './sweep.ts';
 import { tapCost } from './taps.ts';
 import { watch } from './watch.ts';
 import { writes } from './writes.ts';
+import { yamlCost } from './yaml.ts';
 
 type Part = (bench: Bench, runs: number) => Promise<readonly Figure[]>;
 
@@ -50,6 +51,7 @@ export const parts = {
   cut,
   delay,
   watch,
+  yaml: yamlCost,
   page: pageCost,
   recording: recordingCost,
   'recording-idle': idleRecordingCost,

@@ -1,6 +1,12 @@
 import { answerBounds } from '../../src/app/lab/exercises/answer-lines.ts';
 import { exactDuration, waitable, longestForMs } from '../../src/lib/duration.ts';
-import { commandLimits, formatLimit, inputLimits } from '../../src/lib/input-limits.ts';
+import {
+  commandLimits,
+  formatLimit,
+  inputLimits,
+  maxComputeMs,
+  maxYamlTokens,
+} from '../../src/lib/input-limits.ts';
 import { maxNodes } from '../../src/model/spec.ts';
 import { maxHoldMs, maxSqlMemoryBytes, maxVersionBytes } from '../../src/replication/requests/limits.ts';
 import { maxShards } from '../../src/replication/shard.ts';
@@ -20,6 +26,8 @@ import { sqlTimeLimit } from '../../src/replication/options/shared-options.ts';
 
 /** The limits that are not a row of `inputLimits`. */
 const others: readonly (readonly string[])[] = [
+  ['A YAML file or block', `${maxYamlTokens} tokens`],
+  ['Reading the Markdown of a lab; one call of a sink rule', exactDuration(maxComputeMs)],
   ['A value in multi-leader mode', formatLimit(maxVersionBytes)],
   [
     'A command in a script or a lab',

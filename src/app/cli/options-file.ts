@@ -39,9 +39,8 @@ export async function applyOptionsFile(
   const options = Object.fromEntries(owners.toReversed().flatMap((one) => Object.entries(one.options)));
   const run = { ...owners[0]!, options };
   const all = readFileEntries(path).map((entry) => checkEntry(run, [command, ...owners], path, entry));
-  const twice = all.find(
-    ({ name }, at) => !run.options[name]?.repeats && all.findIndex((one) => one.name === name) < at,
-  );
+  const singles = all.filter(({ name }) => !run.options[name]?.repeats);
+  const twice = singles.find(({ name }, at) => singles.findIndex((one) => one.name === name) < at);
   if (twice !== undefined) throw mistakeInFile(path, twice.line, `${twice.name} takes only one value.`);
   const used = all.filter((entry) => entry.takers.includes(command) && !isOverridden(run, entry, typed));
   const names = [...new Set(used.map(({ name }) => name))];
@@ -97,7 +96,7 @@ function checkEntry(run: Command, readers: readonly Command[], path: string, ent
     return { ...entry, name, takers: having, words: state === 'on' ? [`--${name}`] : [] };
   }
   const words = [`--${name}=${anchorValue(run, name, entry.value, dirname(path))}`];
-  const mistakes = having.map((one) => findMistake(one, words));
+  const mistakes = having.map((one) => findMistake(one, name, words));
   if (!mistakes.includes(null)) throw refuse(mistakes[0]!);
   return { ...entry, name, words, takers: having.filter((_, at) => mistakes[at] === null) };
 }
@@ -121,9 +120,9 @@ function checkCommandEntry(readers: readonly Command[], path: string, entry: Fil
   };
 }
 
-function findMistake(command: Command, words: readonly string[]): string | null {
+function findMistake(command: Command, name: string, words: readonly string[]): string | null {
   try {
-    parseWords({ ...command, args: {} }, words);
+    parseWords({ ...command, args: {}, options: { [name]: command.options[name]! } }, words);
     return null;
   } catch (error) {
     if (error instanceof ReplabError) return describeError(error).what;

@@ -1,7 +1,7 @@
 import { isMap, isScalar, isSeq } from 'yaml';
 import type { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { mistakeInYaml, readUserYaml } from '../../cluster/user-files/yaml.ts';
-import { inputLimits } from '../../lib/input-limits.ts';
+import { describeSize, inputLimits } from '../../lib/input-limits.ts';
 
 /** One value of an option in replab.yaml, as it would stand after its flag. */
 export interface FileEntry {
@@ -21,6 +21,7 @@ export function mistakeInFile(path: string, line: number, message: string): Repl
 export function readFileEntries(path: string): readonly FileEntry[] {
   const { document, lineOf, textOf } = readUserYaml('up', path, inputLimits.options);
   const { contents } = document;
+  let length = 0;
   const listValues = (
     node: unknown,
     keys: readonly string[],
@@ -30,7 +31,11 @@ export function readFileEntries(path: string): readonly FileEntry[] {
       return node.items.flatMap((item) => listValues(item, keys, lineOf(item)));
     if (isMap(node))
       return node.items.flatMap(({ key, value }) => listValues(value, [...keys, textOf(key)], lineOf(key)));
-    return [{ value: keys.length === 0 ? textOf(node) : `${keys.join(':')}=${textOf(node)}`, line }];
+    const value = keys.length === 0 ? textOf(node) : `${keys.join(':')}=${textOf(node)}`;
+    length += value.length;
+    if (length > inputLimits.optionValues.bytes)
+      throw mistakeInFile(path, line, `${describeSize(inputLimits.optionValues)}.`);
+    return [{ value, line }];
   };
   if (contents === null || (isScalar(contents) && contents.value === '')) return [];
   if (!isMap(contents))

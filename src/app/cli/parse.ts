@@ -62,9 +62,7 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
   }
   for (const [name, { placeholder, short, repeats }] of Object.entries(command.options)) {
     const flag = flagOf(name, placeholder, short);
-    parser.addOption(
-      repeats ? flag.argParser((one, before: string[] | undefined) => [...(before ?? []), one]) : flag,
-    );
+    parser.addOption(repeats ? flag.argParser((one, all: string[] = []) => (all.push(one), all)) : flag);
   }
   for (const [name, { placeholder, short }] of globalsOfCommand(command)) {
     parser.addOption(flagOf(name, placeholder, short));

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { Document, isMap, isScalar, isSeq, Scalar, YAMLSeq, type YAMLMap } from 'yaml';
 import type { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { decodeUserText, tooLarge } from '../../cluster/user-files/read.ts';
 import { replaceUserFile } from '../../cluster/user-files/replace.ts';
-import { mistakeInYaml, readUserYaml, type UserYaml } from '../../cluster/user-files/yaml.ts';
+import { mistakeInYaml, parseUserYaml, readUserYaml, type UserYaml } from '../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 
 /** The names under which each section has the two fields that say what was tried. */
@@ -44,18 +45,28 @@ export class AcceptedFile {
   readonly #command: string;
   readonly #path: string;
   readonly #section: AcceptedSection;
+  readonly #words: AcceptedWords;
   readonly #yaml: UserYaml;
   readonly #nodes = new Map<AcceptedEntry, YAMLMap>();
   #hasChanged = false;
 
-  /** Throws `usage`, with the line of the mistake. */
-  constructor(command: string, path: string, section: AcceptedSection, words: AcceptedWords) {
+  /** Throws `usage`, with the line of the mistake. `yaml` stands in for the content of the file. */
+  constructor(
+    command: string,
+    path: string,
+    section: AcceptedSection,
+    words: AcceptedWords,
+    yaml?: UserYaml,
+  ) {
     this.#command = command;
     this.#path = path;
     this.#section = section;
-    this.#yaml = existsSync(path)
-      ? readUserYaml(command, path, inputLimits.accepted)
-      : { document: new Document(''), lineOf: () => 1, textOf: String };
+    this.#words = words;
+    this.#yaml =
+      yaml ??
+      (existsSync(path)
+        ? readUserYaml(command, path, inputLimits.accepted)
+        : { document: new Document(''), lineOf: () => 1, textOf: String });
     const { document } = this.#yaml;
     if (isBlank(document.contents)) {
       document.contents = document.createNode({});
@@ -125,11 +136,17 @@ export class AcceptedFile {
     document.setSchema('1.2', { schema: 'core' });
     document.set('version', version);
     document.set(this.#section, list);
-    replaceUserFile(
-      this.#command,
-      this.#path,
-      document.toString({ lineWidth: 0, flowCollectionPadding: false }),
-    );
+    const text = document.toString({ lineWidth: 0, flowCollectionPadding: false });
+    this.#readBack(Buffer.from(text));
+    replaceUserFile(this.#command, this.#path, text);
+  }
+
+  /** Throws if the next run would refuse this content. */
+  #readBack(bytes: Buffer): AcceptedFile {
+    const name = `The new content of ${this.#path}`;
+    if (bytes.length > inputLimits.accepted.bytes) throw tooLarge(name, inputLimits.accepted);
+    const yaml = parseUserYaml(this.#command, name, decodeUserText(bytes, name), inputLimits.accepted);
+    return new AcceptedFile(this.#command, name, this.#section, this.#words, yaml);
   }
 
   #listInLine(texts: readonly string[]): YAMLSeq {

@@ -1,7 +1,9 @@
 /** Decides which results a team has accepted. docs/accepting.md has the rules. */
-import { accessSync, constants, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { usageError, userFileError } from '../../cluster/control/errors/errors.ts';
+import { usageError } from '../../cluster/control/errors/errors.ts';
+import { matchExtension } from '../../cluster/user-files/read.ts';
+import { requireWritable } from '../../cluster/user-files/replace.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { hideUrlPasswords } from '../../lib/url-password.ts';
 import type { AcceptedEntry, AcceptedResult, AcceptedSection, AcceptedWords } from './accepted-file.ts';
@@ -33,7 +35,7 @@ export function locateAccepted(
   { optionsFile }: Pick<ProgramHost, 'optionsFile'>,
   { accepted }: AcceptOptions,
 ): string {
-  return accepted ?? join(dirname(optionsFile ?? '.'), 'replab.accepted.yaml');
+  return accepted ?? matchExtension(join(dirname(optionsFile ?? '.'), 'replab.accepted.yaml'));
 }
 
 /** Throws `usage`, so call it before the cluster starts. */
@@ -46,32 +48,35 @@ export async function openAccepted(
 ): Promise<AcceptedResults> {
   const owner = section === 'stale-reads' ? 'run' : section;
   const path = locateAccepted(host, { accept, accepted });
+  if (accept && path === 'none')
+    throw usageError(owner, '--accept needs a file to write, but --accepted is none.');
   if (accept) requireWritable(owner, path);
   else if (path === 'none' || (accepted === null && !existsSync(path)))
     return { path, find: () => undefined, listCommands: () => [], listGone: () => [], save() {} };
   else if (!existsSync(path))
     throw usageError(owner, `--accepted names ${path}, but there is no such file. --accept makes it.`);
   const { AcceptedFile } = await import('./accepted-file.ts');
-  let file = new AcceptedFile(owner, path, section, allowed);
+  // The parsed YAML is many times larger than its entries, so only these stay in memory.
+  let { entries } = new AcceptedFile(owner, path, section, allowed);
   const line = command.map((word) => quoteWord(hideUrlPasswords(word))).join(' ');
   const isOwn = (entry: AcceptedEntry): boolean => entry.command === line || entry.command === '';
-  const listSame = (result: AcceptedResult): readonly AcceptedEntry[] => {
+  const listSame = (result: AcceptedResult, among: readonly AcceptedEntry[]): readonly AcceptedEntry[] => {
     const key = identify(result);
     // A statement belongs to one program, but all programs share the scenarios of a drill.
-    return file.entries.filter((entry) => identify(entry) === key && (section !== 'drill' || isOwn(entry)));
+    return among.filter((entry) => identify(entry) === key && (section !== 'drill' || isOwn(entry)));
   };
-  const find = (result: AcceptedResult): AcceptedEntry | undefined =>
-    listSame(result).find((entry) =>
+  const find = (result: AcceptedResult, among: readonly AcceptedEntry[]): AcceptedEntry | undefined =>
+    listSame(result, among).find((entry) =>
       listLocations(result).every((location) => entry.places?.includes(location)),
     );
   return {
     path,
-    find,
+    find: (result) => find(result, entries),
     listCommands: (result) =>
-      file.entries.flatMap((entry) => (identify(entry) === identify(result) ? entry.command : [])),
+      entries.flatMap((entry) => (identify(entry) === identify(result) ? entry.command : [])),
     listGone(present, wasTried, isWhole) {
       const keys = new Set(present.map(identify));
-      return file.entries.filter(
+      return entries.filter(
         (entry) =>
           !keys.has(identify(entry)) &&
           isOwn(entry) &&
@@ -80,12 +85,12 @@ export async function openAccepted(
     },
     save(added, gone) {
       // A person or another command may have changed the file during the run.
-      const before = file;
-      file = new AcceptedFile(owner, path, section, allowed);
-      for (const entry of gone.flatMap(listSame).filter(isOwn)) file.remove(entry);
+      const file = new AcceptedFile(owner, path, section, allowed);
+      const goneKeys = new Set(gone.map(identify));
+      for (const entry of file.entries) if (isOwn(entry) && goneKeys.has(identify(entry))) file.remove(entry);
       for (const result of added) {
-        if (find(result) !== undefined) continue;
-        const own = listSame(result).find(isOwn);
+        if (find(result, file.entries) !== undefined) continue;
+        const own = listSame(result, file.entries).find(isOwn);
         const locations = [...new Set([...(own?.places ?? []), ...listLocations(result)])].toSorted();
         if (own !== undefined) file.setLocations(own, locations);
         else
@@ -97,28 +102,19 @@ export async function openAccepted(
             reason: '',
           });
       }
-      try {
-        file.write();
-      } catch (error) {
-        file = before;
-        throw error;
-      }
+      file.write();
+      entries = file.entries;
     },
   };
 }
 
-function requireWritable(command: string, path: string): void {
-  if (path === 'none') throw usageError(command, '--accept needs a file to write, but --accepted is none.');
-  try {
-    // The slash refuses a file in the place of the folder.
-    accessSync(`${dirname(path)}/`, constants.W_OK);
-  } catch (error) {
-    throw userFileError(command, path, error);
-  }
-}
+/** Each lookup compares a result with all entries. */
+const identities = new WeakMap<AcceptedResult, string>();
 
-function identify({ statement, trap = '', result }: AcceptedResult): string {
-  return [normalize(statement), trap, result].join('\n');
+function identify(entry: AcceptedResult): string {
+  if (!identities.has(entry))
+    identities.set(entry, [normalize(entry.statement), entry.trap, entry.result].join('\n'));
+  return identities.get(entry)!;
 }
 
 function normalize(statement: string): string {

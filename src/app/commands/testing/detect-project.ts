@@ -96,7 +96,7 @@ function readCompose(path: string): readonly Detected[] {
 
 /** `docker.io/bitnami/postgresql:${TAG:-16.4}` is `postgres@16`. Null for an image that is no engine. */
 function parseImage(image: string): string | null {
-  const expanded = image.replaceAll(/\$\{\w+:?-([^}]*)\}/g, '$1');
+  const expanded = image.replaceAll(/\$\{\w+:?-([^}]{0,255})\}/g, '$1');
   const [name = '', tag = ''] = expanded.split('@')[0]!.split('/').at(-1)!.split(':');
   const word = name
     .replace(/^(?:postgis|pgvector|timescaledb)(?:-ha)?$/, 'postgres')
@@ -122,7 +122,7 @@ function readMigrations(path: string): readonly Detected[] {
   if (layout === null || layout.sessions.flat().length === 0) return [];
   // Numbered SQL files among migrations in code, such as Django's, are only a part of the schema.
   const hasCode = [...names, ...readdirSync(dirname(path))].some((name) =>
-    /^\d.*\.(?:[cm]?[jt]s|py|rb|php|exs|go)$/.test(name),
+    /^\d.*\.(?:[cm]?[jt]s|py|rb|php|exs|go)$/i.test(name),
   );
   if (layout.isGuess === true && hasCode) return [];
   const source = layout.isGuess === true ? 'numbered SQL files' : `${layout.tool} migrations`;

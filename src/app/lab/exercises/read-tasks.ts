@@ -1,15 +1,13 @@
 import { marked, type Tokens } from 'marked';
-import { parse, YAMLParseError } from 'yaml';
-import * as v from 'valibot';
+import { isAlias, isMap, isScalar, isSeq, visit } from 'yaml';
 import { readCommandLines } from '../parse/command-lines.ts';
-import { checkYamlDepth } from '../parse/lab-syntax.ts';
+import { nameYamlKey, parseLabYaml } from '../parse/lab-syntax.ts';
 import { hintsOf, type CommandLine, type LabPart, type Section, type MarkFlaw } from '../lab.ts';
 import { mistake } from '../parse/mistake.ts';
 import { putOnEngine } from '../parse/on-engine.ts';
 import { answerBounds, limitableCommands, limitableOptions } from './answer-lines.ts';
 import { defaultTaskLimits, describeTaskLimits, type LabTask, type TaskLimits } from './task.ts';
 import { findSpelled } from '../../../lib/spelling.ts';
-import { jsonObject } from '../../../cluster/control/json-schemas.ts';
 
 /** The start of a heading such as `Task: …` or `Task 2: …`. */
 export const taskHeading = /^task(?: \d+)?:\s*/i;
@@ -126,7 +124,6 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
       line + 1 + text.split('\n').findIndex((one) => one.split(':')[0]!.trim() === field),
       expected,
     );
-  checkYamlDepth(file, line + 1, text);
   const { allow, forbid, commands, seconds, ...others } = parseLimits(file, line + 1, text);
   const [other] = Object.keys(others);
   if (other !== undefined)
@@ -134,7 +131,9 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
   const names = (field: string, value: unknown): readonly string[] | null => {
     if (value === undefined) return null;
     const known = [...limitableCommands, ...(field === 'forbid' ? limitableOptions : [])];
-    const found = Array.isArray(value) ? value.map((name) => findSpelled(String(name), known)) : [null];
+    const found = Array.isArray(value)
+      ? [...new Set(value)].map((name) => findSpelled(String(name), known))
+      : [null];
     if (found.every((name) => name !== null)) return found;
     const more = field === 'forbid' ? ' A command can have one option, as in `kill --wipe`.' : '';
     throw wrong(
@@ -155,15 +154,25 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
   };
 }
 
+/** Reads scalars and lists of them. The parser's own conversion searches the whole document for each alias. */
 function parseLimits(file: string, line: number, text: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = parse(text, { prettyErrors: false });
-    if (v.is(jsonObject, value)) return value;
-  } catch (error) {
-    // An alias without an anchor, or too many aliases, give a ReferenceError.
-    if (!(error instanceof YAMLParseError || error instanceof ReferenceError)) throw error;
-    const before = text.slice(0, error instanceof YAMLParseError ? error.pos[0] : 0);
-    throw mistake(file, line + before.split('\n').length - 1, `The limits are no YAML: ${error.message}.`);
-  }
-  throw mistake(file, line, 'Expected limits such as `commands: 5`, one on each line.');
+  const { document, lineOf } = parseLabYaml(file, line, text, 'The limits are no YAML');
+  const anchors = new Map<string | undefined, unknown>();
+  const aliased = new Map<unknown, unknown>();
+  visit(document, {
+    Node(_, node) {
+      if (!isAlias(node)) anchors.set(node.anchor, node);
+      else if (anchors.has(node.source)) aliased.set(node, anchors.get(node.source));
+      else throw mistake(file, lineOf(node), `The limits are no YAML: Unresolved alias *${node.source}.`);
+    },
+  });
+  if (!isMap(document.contents))
+    throw mistake(file, line, 'Expected limits such as `commands: 5`, one on each line.');
+  const follow = (node: unknown): unknown => aliased.get(node) ?? node;
+  const toScalar = (node: unknown): unknown => (isScalar(node) ? node.value : null);
+  const toValue = (node: unknown): unknown =>
+    isSeq(node) ? node.items.map(follow).map(toScalar) : toScalar(node);
+  // There are four limits, so the first five fields show a wrong one.
+  const fields = document.contents.items.slice(0, 5);
+  return Object.fromEntries(fields.map(({ key, value }) => [nameYamlKey(key), toValue(follow(value))]));
 }

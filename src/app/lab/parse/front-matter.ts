@@ -1,9 +1,10 @@
-import { isMap, isScalar, isSeq, LineCounter, parseDocument, visit, type Node, type YAMLMap } from 'yaml';
+import { isMap, isScalar, isSeq, visit, type Node, type YAMLMap } from 'yaml';
+import type { ParsedYaml } from '../../../cluster/user-files/parse-yaml.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import { defaultEngine } from '../../../model/spec.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { modeNames } from '../../../replication/modes.ts';
-import { checkYamlDepth } from './lab-syntax.ts';
+import { nameYamlKey, parseLabYaml } from './lab-syntax.ts';
 import type { FrontMatter, Lab, LabMeasure } from '../lab.ts';
 import { mistake } from './mistake.ts';
 import { respellAs } from '../../commands/spellings.ts';
@@ -37,7 +38,6 @@ export function readFront(file: string, source: string): Front {
   const [whole, above = '', inner = ''] = match;
   // Empty lines above the front matter count in the numbers of its lines.
   const yaml = above.replaceAll(/[^\n]/g, '') + inner;
-  checkYamlDepth(file, 2, yaml);
   const reader = new FrontReader(file, yaml);
   const front = reader.read();
   return {
@@ -50,21 +50,16 @@ export function readFront(file: string, source: string): Front {
 
 class FrontReader {
   readonly unreadFields: Lab['unreadFields'][number][] = [];
-  private readonly counter = new LineCounter();
   private readonly file: string;
-  private readonly yaml: string;
+  private readonly yaml: ParsedYaml;
 
   constructor(file: string, yaml: string) {
     this.file = file;
-    this.yaml = yaml;
+    this.yaml = parseLabYaml(file, 2, yaml, 'The front matter is no YAML');
   }
 
   read(): FrontMatter {
-    const document = parseDocument(this.yaml, { lineCounter: this.counter, prettyErrors: false });
-    const [error] = document.errors;
-    if (error !== undefined) {
-      throw mistake(this.file, this.lineAt(error.pos[0]), `The front matter is no YAML: ${error.message}.`);
-    }
+    const { document } = this.yaml;
     visit(document, {
       // The releases accept anything in the fields of `ddia` that they do not read.
       Pair: (_, { key }) => (isScalar(key) && key.value === 'ddia' ? visit.SKIP : undefined),
@@ -76,7 +71,8 @@ class FrontReader {
       },
     });
     const root = document.contents;
-    if (!isMap(root)) throw mistake(this.file, 2, 'Expected fields such as `title: …` in the front matter.');
+    if (!isMap<Node>(root))
+      throw mistake(this.file, 2, 'Expected fields such as `title: …` in the front matter.');
     for (const { key } of root.items) this.checkName(key);
     return {
       title: this.title(root),
@@ -95,7 +91,7 @@ class FrontReader {
   }
 
   private checkName(key: Node): void {
-    const name = String(isScalar(key) ? key.value : key);
+    const name = nameYamlKey(key);
     if (fields.some((field) => field === name)) return;
     const guess = didYouMean(closestWord(name, fields));
     throw this.wrong(key, `There is no field ${name}; expected ${fields.join(', ')}.${guess}`);
@@ -121,7 +117,7 @@ class FrontReader {
     if (!isMap(node)) throw this.wrong(node, expected);
     return node.items.map(({ key, value }) => {
       if (!isScalar(key) || !isScalar(value) || value.value === null) throw this.wrong(key as Node, expected);
-      return { name: String(key.value), expression: value.source!, line: this.lineAt(key.range![0]) };
+      return { name: String(key.value), expression: value.source!, line: this.yaml.lineOf(key) };
     });
   }
 
@@ -143,9 +139,9 @@ class FrontReader {
     const node = nodeOf(root, 'ddia');
     if (node === null) return null;
     for (const { key } of isMap<Node>(node) ? node.items : []) {
-      const name = String(key);
+      const name = nameYamlKey(key);
       if (name !== 'first' && name !== 'second')
-        this.unreadFields.push({ name: `ddia.${name}`, line: this.lineAt(key.range?.[0] ?? 0) });
+        this.unreadFields.push({ name: `ddia.${name}`, line: this.yaml.lineOf(key) });
     }
     const [first, second] = isMap(node) ? [node.get('first'), node.get('second')] : [];
     if (typeof first === 'number' && typeof second === 'number') return { first, second };
@@ -181,12 +177,7 @@ class FrontReader {
   }
 
   private wrong(node: Node, expected: string): Error {
-    return mistake(this.file, this.lineAt(node.range?.[0] ?? 0), expected);
-  }
-
-  /** The line in the file, where the first `---` is line 1. */
-  private lineAt(offset: number): number {
-    return this.counter.linePos(offset).line + 1;
+    return mistake(this.file, this.yaml.lineOf(node), expected);
   }
 }
 

@@ -1,7 +1,9 @@
 /** Reads the Markdown and YAML of a lab within the limit of nesting, because their parsers recurse. */
 import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
-import { findTooDeepYaml } from '../../../cluster/user-files/yaml.ts';
-import { describeDepth, inputLimits } from '../../../lib/input-limits.ts';
+import { isScalar } from 'yaml';
+import { computeWithin } from '../../../cluster/os/time-limit.ts';
+import { parseYaml, type ParsedYaml } from '../../../cluster/user-files/parse-yaml.ts';
+import { describeDepth, inputLimits, maxComputeMs } from '../../../lib/input-limits.ts';
 import { mistake } from './mistake.ts';
 
 const tooDeep = `is nested too deeply. ${describeDepth(inputLimits.lab)}.`;
@@ -28,13 +30,35 @@ export function lexMarkdown(file: string, line: number, markdown: string): reado
       return descend(text, () => super.inlineTokens(text, tokens));
     }
   }
-  return new ShallowLexer().lex(markdown);
+  return computeWithin(
+    maxComputeMs,
+    () => new ShallowLexer().lex(markdown),
+    () =>
+      mistake(
+        file,
+        line,
+        `The Markdown takes more than ${maxComputeMs / 1000}s to read. Shorten its paragraphs.`,
+      ),
+  );
 }
 
 /** `line`: where the text begins in the file. Throws `bad-lab`. */
-export function checkYamlDepth(file: string, line: number, yaml: string): void {
-  const at = findTooDeepYaml(yaml, inputLimits.lab.depth);
-  if (at !== null) throw mistake(file, line + at, `The YAML ${tooDeep}`);
+export function parseLabYaml(file: string, line: number, yaml: string, ifInvalid: string): ParsedYaml {
+  return parseYaml(yaml, {
+    schema: 'core',
+    limit: inputLimits.lab,
+    firstLine: line,
+    refuse(at, { code, message }) {
+      if (code !== 'RESOURCE_EXHAUSTION') return mistake(file, at, `${ifInvalid}: ${message}.`);
+      const isDeep = message === describeDepth(inputLimits.lab);
+      return mistake(file, at, `The YAML ${isDeep ? tooDeep : `is too large. ${message}.`}`);
+    },
+  });
+}
+
+/** The text of a key that is a list or a map would double in length with each level. */
+export function nameYamlKey(key: unknown): string {
+  return isScalar(key) ? String(key.value) : '[…]';
 }
 
 /**

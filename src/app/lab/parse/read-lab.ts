@@ -1,5 +1,6 @@
 import type { Token, Tokens } from 'marked';
 import { ExpressionError, parse } from '../../../cluster/client/expectation/ast.ts';
+import { withTightHeap } from '../../../cluster/user-files/tight-heap.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { readCommandLines } from './command-lines.ts';
 import { readTasks, taskHeading } from '../exercises/read-tasks.ts';
@@ -31,6 +32,10 @@ const judgedAnswer = /^(.*\S)\s*<!--(.+?)-->\s*$/s;
  * one. Throws `bad-lab`: the file, the line, what was expected.
  */
 export function readLab(name: string, file: string, text: string, engine: string | null = null): Lab {
+  return withTightHeap(text.length, () => parseLab(name, file, text, engine));
+}
+
+function parseLab(name: string, file: string, text: string, engine: string | null): Lab {
   // Some editors begin a file with a byte order mark.
   const source = text.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
   const { front, unreadFields, body, bodyLine } = readFront(file, source);
