@@ -26,7 +26,7 @@ const fitting = (tokens: number): number => (maxYamlTokens - 100) / tokens;
 const shapes: Readonly<Record<keyof typeof readers, readonly Shape[]>> = {
   accepted: [
     ['10 × usual', 'version: 1\nsweep:\n', entry, '', 200, /missing/],
-    ['most entries', 'version: 1\nsweep:\n', entry, '', fitting(43), /missing/],
+    ['most entries', 'version: 1\nsweep:\n', entry, '', fitting(44), /missing/],
     ['most keys', 'version: 1\n', 'k@: 1\n', '', fitting(5), /no section/],
     ['most pairs', 'version: 1\nx: [', ':,', ']', fitting(3), /no section/],
     ['one quoted text', 'version: 1\nx: "', 'aaaaaaaa', '"', Infinity, /no section/],

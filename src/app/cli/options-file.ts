@@ -96,7 +96,10 @@ function checkEntry(run: Command, readers: readonly Command[], path: string, ent
     return { ...entry, name, takers: having, words: state === 'on' ? [`--${name}`] : [] };
   }
   const words = [`--${name}=${anchorValue(run, name, entry.value, dirname(path))}`];
-  const mistakes = having.map((one) => findMistake(one, name, words));
+  // The commands share most options, and a list can have thousands of values.
+  const owners = new Map(having.map((one) => [one.options[name], one]));
+  const found = new Map([...owners].map(([option, one]) => [option, findMistake(one, name, words)]));
+  const mistakes = having.map((one) => found.get(one.options[name]));
   if (!mistakes.includes(null)) throw refuse(mistakes[0]!);
   return { ...entry, name, words, takers: having.filter((_, at) => mistakes[at] === null) };
 }

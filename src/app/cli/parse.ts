@@ -62,7 +62,7 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
   }
   for (const [name, { placeholder, short, repeats }] of Object.entries(command.options)) {
     const flag = flagOf(name, placeholder, short);
-    parser.addOption(repeats ? flag.argParser((one, all: string[] = []) => (all.push(one), all)) : flag);
+    parser.addOption(repeats ? flag.argParser(appendValue) : flag);
   }
   for (const [name, { placeholder, short }] of globalsOfCommand(command)) {
     parser.addOption(flagOf(name, placeholder, short));
@@ -79,6 +79,11 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
   const input = inputOf(command, parser);
   const given = Object.fromEntries(Object.keys(command.options).map((name) => [name, givenOf(parser, name)]));
   return { input, words, given, globals: globalsOf(command, parser) };
+}
+
+function appendValue(value: string, values: string[] = []): string[] {
+  values.push(value);
+  return values;
 }
 
 function flagOf(name: string, placeholder: string | null, short: string | null = null): Flag {

@@ -18,6 +18,8 @@ interface YamlRules {
   readonly refuse: (line: number, error: YAMLParseError) => Error;
 }
 
+const maxDirectiveLength = 256;
+
 /** The parser's own `!!omap` compares each key with all others. */
 const omapAsList: CollectionTag = { tag: 'tag:yaml.org,2002:omap', collection: 'seq' };
 
@@ -41,6 +43,9 @@ function* readTokens(source: string, limit: NestingLimit, lines: LineCounter): G
   for (const lexeme of new Lexer().lex(source)) {
     const { offset } = parser;
     for (const token of parser.next(lexeme)) {
+      // Each tag gets its own copy of the prefix that a %TAG directive defines.
+      if (token.type === 'directive' && token.source.length > maxDirectiveLength)
+        fail(offset, 'RESOURCE_EXHAUSTION', `A directive has at most ${maxDirectiveLength} characters`);
       yield token;
       if (token.type === 'error') return;
     }

@@ -1,4 +1,5 @@
 import type { DocumentResult } from '../../commands/command.ts';
+import { withTightHeap } from '../../../cluster/user-files/tight-heap.ts';
 import { fold } from '../../../lib/fold.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';
 import type { LabAid } from '../aid.ts';
@@ -21,7 +22,7 @@ export function describeLab(
     json: { schema: 'replab.lab/1', name, file, engine, ...front, sections, source } as {
       readonly schema: string;
     },
-    text: () => readable(pageOf({ ...lab, sections }, width)),
+    text: () => withTightHeap(source.length, () => readable(pageOf({ ...lab, sections }, width))),
     next: [advise('lab', null, [lab.tasks.length === 0 ? 'run' : 'solve', wordFor(lab)])],
   };
 }
