@@ -18,7 +18,7 @@ type Shape = readonly [name: string, head: string, item: string, tail: string, c
 
 const entry =
   "  - statement: insert into t@ values (*)\n    trap: lose-reply\n    result: written twice\n    places: [visits]\n    command: npm test\n    reason: ''\n";
-const front = '---\ntitle: Shown\nminutes: 1\n';
+const front = '---\ntitle: a\nminutes: 1\n';
 const task = '## Task: a\n\n```replab\nup\n```\n\n```replab goal\nexpect true\n```\n\n```yaml limits\n';
 const wholeTask = `${task}commands: 1\n\`\`\`\n\n`;
 const fitting = (tokens: number): number => (maxYamlTokens - 100) / tokens;
@@ -33,14 +33,14 @@ const shapes: Readonly<Record<keyof typeof readers, readonly Shape[]>> = {
     ['too many tokens', 'version: 1\nx: [', 'a,', ']', Infinity, /YAML tokens/],
   ],
   options: [
-    ['10 × usual', 'env:\n', '  NAME@: value\n', '', 100, /missing/],
+    ['10 × usual', 'env:\n', '  NAME@: leader\n', '', 100, /missing/],
     ['most values', 'init: [', 'a,', ']', Infinity, /missing/],
   ],
   lab: [
-    ['10 × usual', `${front}---\n`, wholeTask, '', 30, /Shown/],
+    ['10 × usual', `${front}---\n`, wholeTask, '', 30, /solve/],
     ['most keys in the front matter', front, 'k@: 1\n', '---\n', fitting(5), /no field/],
-    ['most aliases in a task', `${front}---\n${task}allow: [`, '&a@ put,*a@,', ']\n```', fitting(8), /Shown/],
-    ['most tasks', `${front}---\n`, wholeTask, '', Infinity, /Shown/],
+    ['most aliases in a task', `${front}---\n${task}allow: [`, '&a@ put,*a@,', ']\n```', fitting(8), /solve/],
+    ['most tasks', `${front}---\n`, wholeTask, '', Infinity, /solve/],
   ],
   project: [
     ['10 × usual', 'services:\n', '  s@:\n    image: redis:7\n    ports: [6379]\n', '', 200, /redis@7/],
