@@ -13,6 +13,7 @@ import { antiEntropyCost, quorumLevels, siblingGrowth } from './leaderless.ts';
 import { logKindCost } from './log-kinds.ts';
 import type { Figure } from './measure.ts';
 import { offlineCatchUp, topologyCost } from './multi-leader.ts';
+import { ownLineCost } from './own-lines.ts';
 import { pageCost } from './page.ts';
 import { idleRecordingCost, recordingCost } from './recording.ts';
 import { replicatedWrites } from './replicated.ts';
@@ -58,6 +59,7 @@ export const parts = {
   check: checkCost,
   checkers,
   challenge: challengeCost,
+  'own-lines': ownLineCost,
   quorums: quorumLevels,
   'anti-entropy': antiEntropyCost,
   topologies: topologyCost,

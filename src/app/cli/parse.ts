@@ -175,7 +175,10 @@ function describeMistake(
       return `${flag} needs a value: ${value}.`;
     }
     case 'commander.unknownOption':
-      return `There is no option ${named}.${didYouMean(meantOption(named, optionsOf(command)) ?? meantByValue(command, named, given))}`;
+      return (
+        command.refusedOptions?.get(named.split('=')[0]!) ??
+        `There is no option ${named}.${didYouMean(meantOption(named, optionsOf(command)) ?? meantByValue(command, named, given))}`
+      );
     default:
       return sentence(message);
   }

@@ -16,6 +16,7 @@ import type {
 } from '../../cluster/servers/node-runner.ts';
 import { continueTree, killTree, stopTree } from '../../cluster/os/process-tree.ts';
 import { reportServer } from '../../cluster/servers/process/server-process.ts';
+import { formatJson } from '../../lib/exact-json.ts';
 import { messageOf } from '../../lib/text.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { NodeProgram } from '../../model/spec.ts';
@@ -101,7 +102,7 @@ export class ProgramProcess implements NodeProcess {
     if (answer === null) this.#fail(await this.#explainSilence(greeted));
     else if ('mistake' in answer) this.#fail(answer.mistake);
     else if ('body' in answer && answer.body.type === 'error')
-      this.#fail(`it answered \`init\` with ${quoteStart(JSON.stringify(answer.body))}`);
+      this.#fail(`it answered \`init\` with ${quoteStart(formatJson(answer.body))}`);
     return answer !== null && 'body' in answer && this.#fault === null;
   }
 
@@ -170,7 +171,7 @@ export class ProgramProcess implements NodeProcess {
     return continueTree(this.identity);
   }
 
-  /** Whatever a program prints, the supervisor must go on. JSON that is nested too deeply, for example, throws. */
+  /** Whatever a program prints, the supervisor must go on. */
   #guard(line: string, take: (adapter: ProgramAdapter) => string | null | void): void {
     if (this.#adapter === null || this.#isKilled) return;
     try {
