@@ -47,11 +47,11 @@ export interface InitFiles {
 
 /**
  * The ways to read a folder. Each later one is a fallback that keeps the folders of a release loading.
- * - `narrow` (0.3.0) skips extensions in upper case, and Flyway's outer callbacks.
- * - `narrow-by-name` (0.3.0) also sorts numbered files by name, if they may be plain scripts.
+ * - `required` (0.3.0) skips the optional callbacks of a layout.
+ * - `by-name` (0.3.0) also sorts numbered files by name, if they may be plain scripts.
  * - `plain` (0.2.0) knows no tool, but skips down migrations.
  */
-export const folderRules = ['full', 'narrow', 'narrow-by-name', 'plain'] as const;
+export const folderRules = ['full', 'required', 'by-name', 'plain'] as const;
 export type FolderRule = (typeof folderRules)[number];
 
 interface InitOptions extends Pick<InitHost, 'initFile'> {
@@ -78,12 +78,13 @@ export function listInitFiles(path: string, rule: FolderRule, options: InitOptio
   }
   const top = entries.filter((name) => !name.startsWith('.')).toSorted();
   const isPlain = rule === 'plain' && top.some(isPlainScript);
-  const seen = top.filter((name) =>
-    hasUpperExtension(name) ? rule === 'full' : !isPlain || !sureDownName.test(name),
-  );
-  const layout = isPlain ? null : findLayout(path, seen, rule !== 'full', options.sql);
-  const byName = layout === null || (rule === 'narrow-by-name' && layout.mayGoByName === true);
-  const files = byName ? listScripts(path, seen, isPlain) : layout.sessions;
+  const seen = top.filter((name) => !isPlain || !sureDownName.test(name));
+  const layout = isPlain ? null : findLayout(path, seen, options.sql);
+  const byName = layout === null || (rule === 'by-name' && layout.mayGoByName === true);
+  const runs = ({ name }: Migration): boolean => rule === 'full' || layout?.optional?.includes(name) !== true;
+  const files = byName
+    ? listScripts(path, seen, isPlain)
+    : layout.sessions.map((session) => session.filter(runs));
   const sessions = files.map((session) => session.map((file) => ({ ...file, name: join(path, file.name) })));
   const applied = new Set(files.flat().map(({ name }) => name));
   const leftOut = (layout?.names ?? top).filter((name) => !applied.has(name));
@@ -100,19 +101,14 @@ export function listInitFiles(path: string, rule: FolderRule, options: InitOptio
 }
 
 function isPlainScript(name: string): boolean {
-  return lowerSqlName.test(name) && !sureDownName.test(name) && !name.startsWith('.');
+  return sqlName.test(name) && !sureDownName.test(name) && !name.startsWith('.');
 }
 
-function findLayout(
-  path: string,
-  top: readonly string[],
-  isNarrow: boolean,
-  sql: SqlDialect,
-): MigrationLayout | null {
+function findLayout(path: string, top: readonly string[], sql: SqlDialect): MigrationLayout | null {
   const refuse = (sentence: string): Error => usageError('up', escapeControls(sentence));
   let layout: MigrationLayout | null;
   try {
-    layout = findMigrationLayout(path, top, isNarrow);
+    layout = findMigrationLayout(path, top);
   } catch (error) {
     if (!(error instanceof MigrationRefusal)) throw error;
     throw refuse(

@@ -1,4 +1,5 @@
 /** Reads and loads all that the `--init` options of one command name. */
+import { normalize } from 'node:path';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import type { DumpSetting } from './dumps/contract.ts';
 import type { Spool } from './dumps/spool.ts';
@@ -57,6 +58,8 @@ export async function readInitPaths(
       const keys = lists.map(({ sessions }, i) => JSON.stringify([i, sessions]));
       if (first === undefined) lists.flatMap(({ messages }) => messages).forEach(say);
       first ??= lists;
+      // A fallback must not succeed by omitting the migration that has failed.
+      if (rule === 'plain' && !listNames(first).isSubsetOf(listNames(lists))) throw failure!;
       lists.flatMap(({ downWarnings = [] }) => downWarnings).forEach(say);
       const paths: InitPath[] = [];
       for (const [i, key] of keys.entries()) {
@@ -82,7 +85,7 @@ export async function readInitPaths(
     } catch (error) {
       if (!hasErrorCode(error, 'init-failed', 'over-limit')) throw error;
       if (hasErrorCode(error, 'init-failed') && error.given.advice === connectionAdvice) throw error;
-      failure = rule === 'narrow-by-name' ? joinFailures(failure!, error) : (failure ?? error);
+      failure = rule === 'by-name' ? joinFailures(failure!, error) : (failure ?? error);
       const next = await readNext();
       await cluster.request('reset', { empty: true }, { signal: host.signal });
       return await load(cluster, next);
@@ -113,17 +116,19 @@ async function readInitPath(
   return { listed, sessions };
 }
 
+function listNames(lists: readonly InitFiles[]): ReadonlySet<string> {
+  return new Set(lists.flatMap(({ sessions }) => sessions.flat().map(({ name }) => normalize(name))));
+}
+
 function describeFallback(
   rule: FolderRule,
   first: readonly InitFiles[],
   loaded: readonly InitFiles[],
   failure: ReplabError,
 ): string {
-  const listNames = (lists: readonly InitFiles[]): Set<string> =>
-    new Set(lists.flatMap(({ sessions }) => sessions.flat().map(({ name }) => name)));
   const [before, after] = [listNames(first), listNames(loaded)];
   const changes = [
-    ...(rule === 'narrow' ? [] : ['as plain scripts in the order of their names']),
+    ...(rule === 'required' ? [] : ['as plain scripts in the order of their names']),
     ...[...after.difference(before)].map((name) => `with ${name}`),
     ...[...before.difference(after)].map((name) => `without ${name}`),
   ];

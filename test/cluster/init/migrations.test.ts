@@ -258,7 +258,7 @@ test("Flyway's callbacks run in its order", () => {
     'beforeMigrate.sql V1__a.sql afterVersioned.sql beforeRepeatables.sql R__a.sql afterMigrateApplied.sql afterMigrate.sql';
   const all = `afterConnect.sql beforeValidate.sql afterValidate.sql createSchema.sql beforeCreateSchema.sql ${inner} afterMigrateOperationFinish.sql`;
   expect(list(all.split(' ')).order).toBe(all);
-  expect(list([...all.split(' '), 'V2__b.SQL'], '', 'narrow').order).toBe(inner);
+  expect(list(all.split(' '), '', 'required').order).toBe(inner);
 });
 
 test('as plain scripts, migrations still lose their down parts', () => {

@@ -236,10 +236,11 @@ test('folders that releases loaded still load, and -q hides no warning about the
       stderr: expect.stringMatching(/without \S+beforeValidate\.sql, because .* no such table/),
     },
   );
-  const broken = saveFolder({ 'V1__a.sql': 'create table ${name} (a)' });
+  const broken = saveFolder({ 'V1__a.sql': 'select 1', 'later/V2__b.SQL': 'create table ${name} (a)' });
   expect(await say(['up', '--json', '--nodes', '1', '--init', broken])).toMatchObject({
     exit: 8,
     stdout: expect.stringContaining('Flyway would replace the placeholder ${name}'),
+    stderr: '',
   });
 });
 

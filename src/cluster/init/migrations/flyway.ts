@@ -31,19 +31,13 @@ const migrateEvent =
 const lastEvent = 'afterMigrateOperationFinish';
 const unsupportedEvent = /^(?:beforeConnect|(?:before|after)EachMigrateStatement)$/;
 
-export function findFlywayLayout(
-  folder: string,
-  top: readonly string[],
-  isNarrow: boolean,
-): MigrationLayout | null {
+export function findFlywayLayout(folder: string, top: readonly string[]): MigrationLayout | null {
   // Beside other SQL, a folder of migrations further down is not what the user has named.
   const candidates = top.some((name) => lowerSqlName.test(name)) ? top : listFiles(folder, levels);
   if (!candidates.some((name) => typical.test(basename(name)))) return null;
   const names = listFiles(folder, levels);
   const sql = names.filter(
-    (name) =>
-      (isNarrow ? lowerSqlName.test(name) && !isOuterCallback(name) : sqlName.test(name)) &&
-      readSetting(folder, name, 'shouldExecute') !== 'false',
+    (name) => sqlName.test(name) && readSetting(folder, name, 'shouldExecute') !== 'false',
   );
   const toMigration = (name: string): Migration => readMigration(folder, name);
   const on = (event: string): readonly Migration[] =>
@@ -69,6 +63,7 @@ export function findFlywayLayout(
     unused:
       /(?:^|\/)(?:[UVB]\d[\d._]*__|(?:before|after)(?:Each)?(?:Clean|Info|Undo|Repair|Baseline|Repeatables|\w+Error))[^/]*$|\.conf$/,
     unsupported: names.filter(isUnsupported),
+    optional: sql.filter(isOuterCallback),
     warnings: listCodeElsewhere(folder).map(
       (path) =>
         `${path} looks like a migration in code, which replab cannot run. If the schema needs it, run Flyway itself with --setup.`,

@@ -28,6 +28,8 @@ export interface MigrationLayout {
   readonly mayGoByName?: boolean;
   /** Migrations and callbacks that the tool would run, but replab cannot. */
   readonly unsupported?: readonly string[];
+  /** Callbacks that often maintain the tool's own table, which replab does not create. */
+  readonly optional?: readonly string[];
   readonly warnings?: readonly string[];
 }
 

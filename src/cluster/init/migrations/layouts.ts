@@ -19,7 +19,7 @@ import {
 import type { LineRules } from './up-part.ts';
 
 /** `top` has the entries of the folder itself. */
-type FindLayout = (folder: string, top: readonly string[], isNarrow: boolean) => MigrationLayout | null;
+type FindLayout = (folder: string, top: readonly string[]) => MigrationLayout | null;
 
 const numbered = /^(\d+)_/;
 
@@ -160,14 +160,10 @@ const layouts = [
   findSqlx,
 ];
 
-/** Null for any other folder. Throws MigrationRefusal. With `isNarrow`, Flyway gets only the files that 0.3.0 ran. */
-export function findMigrationLayout(
-  folder: string,
-  top: readonly string[],
-  isNarrow = false,
-): MigrationLayout | null {
+/** Null for any other folder. Throws MigrationRefusal. */
+export function findMigrationLayout(folder: string, top: readonly string[]): MigrationLayout | null {
   for (const find of layouts) {
-    const layout = find(folder, top, isNarrow);
+    const layout = find(folder, top);
     if (layout !== null) return layout;
   }
   return null;
