@@ -230,7 +230,7 @@ class Line {
         takeSignals: this.host.interrupts.take ?? (() => () => {}),
         logLine: (cluster) => void (this.running && appendLine(this.running, this.root(), () => cluster)),
         progress: progress.say,
-        announce: progress.announce,
+        announce: this.output.json ? () => {} : progress.announce,
         show: (text) => {
           const { output } = this;
           progress.say('');

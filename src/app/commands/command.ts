@@ -144,7 +144,7 @@ export interface Context extends InputSource {
   logLine(cluster: string): void;
   /** Reports in one line what the command does now. It is shown if that takes long. An empty line removes it. */
   progress(line: string): void;
-  /** Prints text on standard error at once, for facts that the user needs before the result. `--quiet` and `--json` hide it unless it is essential. */
+  /** Prints text on standard error at once, for facts that the user needs before the result. `--json` hides it, and so does `--quiet` unless it is essential. */
   announce(text: string, isEssential?: boolean): void;
   /** Prints a finished part of the result on standard output. With `--json`, only the result itself is printed. */
   show(text: DocumentResult['text']): void;

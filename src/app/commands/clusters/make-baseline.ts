@@ -20,7 +20,7 @@ const spreadMs = 600_000;
 /** A subscriber that has halted tries again within this time. */
 const haltedMs = 3000;
 
-/** The field `init` of `up --json` and `run --json`. */
+/** The field `init` in the JSON of `up`, `run`, `drill` and `sweep`. */
 export interface InitReport {
   readonly folders: readonly FolderReport[];
   /** The notes and warnings that the command prints. A warning begins with `warning: `. */

@@ -118,9 +118,9 @@ export const challengeCommand = defineCommand({
         : await earnPass(context, program, attempt);
     if (junit !== null)
       await writeUserFile('challenge', junit, formatChallengeJunit(finished), context.signal);
-    const allPassed = runs > 1 &&
-      finished.verdict === 'passed' && { note: () => `All ${runs} runs have passed.` };
-    return { ...toDocument(finished), ...allPassed, ...recorded };
+    if (runs > 1 && finished.verdict === 'passed')
+      return { ...toDocument(finished), note: () => `All ${runs} runs have passed.` };
+    return { ...toDocument(finished), ...recorded };
   },
 });
 

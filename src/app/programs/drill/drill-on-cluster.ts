@@ -97,6 +97,7 @@ async function publishDrill(
     failures: countFailures(report),
     ...report,
     leftUp: leftUp !== null,
+    ...(main.init && { init: main.init }),
     report: pages.at(-1) ?? null,
   };
   return {

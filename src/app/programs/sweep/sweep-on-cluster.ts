@@ -97,6 +97,7 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
     command,
     ...listSweepFields(report),
     leftUp,
+    ...(main.init && { init: main.init }),
     report: pages.at(-1) ?? null,
   };
   return {
