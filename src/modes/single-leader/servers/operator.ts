@@ -11,28 +11,17 @@ import {
   type LeaderChange,
 } from './change-leader.ts';
 import { LeaderLossDetector, type LeaderLoss } from './detector.ts';
-import {
-  epochOfServer,
-  pollAllServers,
-  pollServers,
-  snapshotOfRound,
-  type RoundSnapshot,
-} from './round-snapshot.ts';
+import { epochOfServer, pollServers, snapshotOfRound, type RoundSnapshot } from './round-snapshot.ts';
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';
-import {
-  askSentinels,
-  planServerStart,
-  readLeaderRecord,
-  recordLeader,
-  refuseLeaderDisk,
-  refuseOtherHistory,
-} from './chosen-leader.ts';
+import { planServerStart, readLeaderRecord, recordLeader } from './chosen-leader.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { messageOf } from '../../../lib/text.ts';
 import type { EventName } from '../../../replication/events/event.ts';
 import { DropLedger } from './drop-ledger.ts';
+import { askSentinels } from './ask-sentinels.ts';
+import { refuseLeaderDisk, refuseOtherHistory, renewTerm } from './restore-disk.ts';
 
 /** After a promotion, the command waits this long for the other nodes to follow. */
 const followMs = 15_000;
@@ -92,25 +81,6 @@ async function awaitFirstLeader(dependencies: OperatorDependencies): Promise<Rou
     10_000,
     ({ leader }) => leader !== null && (!hasBegun || leader.id === first),
   );
-}
-
-/** Makes a leader forget the progress of its followers: it hands over, and takes over again. */
-async function renewTerm(
-  dependencies: OperatorDependencies,
-  promote: ClusterOperator['promote'],
-): Promise<void> {
-  const { leader: old } = await pollAllServers(dependencies);
-  if (old?.control.remembersProgress !== true) return;
-  try {
-    for (const node of [null, old.id]) await promote({ way: 'switchover', node, force: false });
-  } catch {
-    // A leader without a successor has no majority, and soon steps down.
-    await pollServers(
-      dependencies,
-      followMs,
-      ({ leader }) => leader?.status.epochNumber !== old.status.epochNumber,
-    );
-  }
 }
 
 /** Runs the changes of the leader one after the other. Between them, it acts on each round of probes. */
