@@ -1,6 +1,7 @@
 import { snapshotShape } from '../../../model/snapshot-shape.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { ExpressionError, parse, evaluate } from './ast.ts';
+import { ExpressionError, parse } from './ast.ts';
+import { evaluate } from './evaluate.ts';
 import { checkPaths } from './check-paths.ts';
 import { type ExpectationVerdict, judgeExpression } from './judge.ts';
 import { type ValueShape, scalar, unknownShape } from '../../../lib/shape.ts';

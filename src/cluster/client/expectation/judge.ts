@@ -1,4 +1,5 @@
-import { evaluate, type Node } from './ast.ts';
+import type { Node } from './ast.ts';
+import { evaluate } from './evaluate.ts';
 
 /** Null: the truth is unknown, because the expression needs a value that is not known. */
 export type Truth = boolean | null;
