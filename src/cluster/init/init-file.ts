@@ -8,7 +8,7 @@ import { escapeControls } from '../../lib/controls.ts';
 import type { InitHost } from './host.ts';
 import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpLocation } from './dump-file.ts';
 import { nameInput } from '../user-files/input.ts';
-import { adviseTool } from './init-folder.ts';
+import { adviseTool } from './folder-messages.ts';
 
 /** The advice of a load that has failed for its connection, and not for a statement. */
 export const connectionAdvice = 'The line may be right. Start again.';

@@ -10,13 +10,8 @@ import { joinWithAnd } from '../../lib/text.ts';
 import type { InitHost } from './host.ts';
 import type { DumpFile } from './dump-file.ts';
 import { connectionAdvice, loadInitFiles, readInitFile } from './init-file.ts';
-import {
-  folderRules,
-  listInitFiles,
-  type FolderReport,
-  type FolderRule,
-  type InitFiles,
-} from './init-folder.ts';
+import { folderRules, listInitFiles, type FolderRule, type InitFiles } from './init-folder.ts';
+import type { FolderReport } from './folder-messages.ts';
 
 /** The checked files of one `--init`. */
 interface InitPath {

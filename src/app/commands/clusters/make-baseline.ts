@@ -10,7 +10,7 @@ import type { Context } from '../command.ts';
 import { openClusterOf, relayProgress } from '../shared/with-cluster.ts';
 import { Spool } from '../../../cluster/init/dumps/spool.ts';
 import type { DumpSetting } from '../../../cluster/init/dumps/contract.ts';
-import type { FolderReport } from '../../../cluster/init/init-folder.ts';
+import type { FolderReport } from '../../../cluster/init/folder-messages.ts';
 import { readInitPaths } from '../../../cluster/init/init-paths.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';

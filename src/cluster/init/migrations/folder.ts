@@ -35,6 +35,8 @@ export interface MigrationLayout {
 
 export const sqlName = /\.sql(?:\.gz)?$/i;
 export const lowerSqlName = /\.sql(?:\.gz)?$/;
+export const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
+export const sureDownName = /^U\d[\d._]*__|^\d+_.*\.down\.sql/i;
 
 export function hasUpperExtension(name: string): boolean {
   return sqlName.test(name) && !lowerSqlName.test(name);
