@@ -11,7 +11,7 @@ import type { InitHost } from './host.ts';
 import type { DumpFile } from './dump-file.ts';
 import { connectionAdvice, loadInitFiles, readInitFile } from './init-file.ts';
 import { folderRules, listInitFiles, type FolderRule, type InitFiles } from './init-folder.ts';
-import type { FolderReport } from './folder-messages.ts';
+import type { FolderReport, InitOptions } from './folder-messages.ts';
 
 /** The checked files of one `--init`. */
 interface InitPath {
@@ -25,12 +25,10 @@ interface Attempt {
   readonly paths: readonly InitPath[];
 }
 
+type ReadPath = (listed: InitFiles) => Promise<InitPath>;
 type InitSetting = { readonly kind: ClusterKind } & Pick<DumpSetting, 'config'>;
 
-/**
- * Checks the files, and returns the function that loads them. If either step fails, the next of `folderRules` gets an
- * attempt. If all fail, the first error counts.
- */
+/** Checks the files, and returns the function that loads them. */
 export async function readInitPaths(
   host: InitHost,
   spool: Spool,
@@ -38,59 +36,88 @@ export async function readInitPaths(
   setting: InitSetting,
 ): Promise<(cluster: ClusterConnection) => Promise<readonly FolderReport[]>> {
   const options = { paths: given, sql: setting.kind.engine.sql, initFile: host.initFile };
-  const say = (message: string): void => host.announce(escapeControls(message));
-  const rules = [...folderRules];
-  const tried = new Set<string>();
-  // A pipe can be read only once.
-  const reads = new Map<string, Promise<InitPath>>();
-  let failure: ReplabError | undefined;
-  let first: readonly InitFiles[] | undefined;
-  const readNext = async (): Promise<Attempt> => {
-    const rule = rules.shift();
-    if (rule === undefined) throw failure!;
-    try {
-      const lists = given.map((path) => listInitFiles(path, rule, options));
-      const keys = lists.map(({ sessions }, i) => JSON.stringify([i, sessions]));
-      if (first === undefined) lists.flatMap(({ messages }) => messages).forEach(say);
-      first ??= lists;
-      // A fallback must not succeed by omitting the migration that has failed.
-      if (rule === 'plain' && !listNames(first).isSubsetOf(listNames(lists))) throw failure!;
-      lists.flatMap(({ downWarnings = [] }) => downWarnings).forEach(say);
-      const paths: InitPath[] = [];
-      for (const [i, key] of keys.entries()) {
-        if (!reads.has(key)) reads.set(key, readInitPath(host, spool, lists[i]!, setting));
-        paths.push(await reads.get(key)!);
+  const attempts = new InitAttempts(host, options, (listed) => readInitPath(host, spool, listed, setting));
+  const first = await attempts.readNext();
+  return (cluster) => attempts.load(cluster, first);
+}
+
+/** Tries `folderRules` in their order, until the files of one pass the check and load. If all fail, the first error counts. */
+class InitAttempts {
+  readonly #host: InitHost;
+  readonly #options: InitOptions;
+  readonly #read: ReadPath;
+  readonly #rulesLeft: FolderRule[] = [...folderRules];
+  /** A pipe can be read only once, so attempts share the paths on which their rules agree. */
+  readonly #reads = new Map<string, Promise<InitPath>>();
+  readonly #tried = new Set<string>();
+  /** The first choice of files, which the user has been told of. */
+  #announced: readonly InitFiles[] | undefined;
+  #failure: ReplabError | undefined;
+
+  constructor(host: InitHost, options: InitOptions, read: ReadPath) {
+    [this.#host, this.#options, this.#read] = [host, options, read];
+  }
+
+  /** Throws the failure if no rule is left. */
+  async readNext(): Promise<Attempt> {
+    while (this.#rulesLeft.length > 0) {
+      const rule = this.#rulesLeft.shift()!;
+      try {
+        const lists = this.#chooseFiles(rule);
+        if (lists !== null) return { rule, paths: await this.#readFiles(lists) };
+      } catch (error) {
+        if (this.#host.signal.aborted || !(error instanceof ReplabError)) throw error;
+        this.#failure ??= error;
       }
-      const isNew = !tried.has(keys.join());
-      tried.add(keys.join());
-      if (isNew) return { rule, paths };
-    } catch (error) {
-      if (host.signal.aborted || !(error instanceof ReplabError)) throw error;
-      failure ??= error;
     }
-    return await readNext();
-  };
-  const load = async (
-    cluster: ClusterConnection,
-    { rule, paths }: Attempt,
-  ): Promise<readonly FolderReport[]> => {
+    throw this.#failure!;
+  }
+
+  async load(cluster: ClusterConnection, { rule, paths }: Attempt): Promise<readonly FolderReport[]> {
     try {
       for (const { sessions, listed } of paths)
-        for (const files of sessions) await loadInitFiles(host, cluster, files, listed.layout);
+        for (const files of sessions) await loadInitFiles(this.#host, cluster, files, listed.layout);
     } catch (error) {
       if (!hasErrorCode(error, 'init-failed', 'over-limit')) throw error;
       if (hasErrorCode(error, 'init-failed') && error.given.advice === connectionAdvice) throw error;
-      failure = rule === 'by-name' ? joinFailures(failure!, error) : (failure ?? error);
-      const next = await readNext();
-      await cluster.request('reset', { empty: true }, { signal: host.signal });
-      return await load(cluster, next);
+      this.#failure = rule === 'by-name' ? joinFailures(this.#failure!, error) : (this.#failure ?? error);
+      const next = await this.readNext();
+      await cluster.request('reset', { empty: true }, { signal: this.#host.signal });
+      return await this.load(cluster, next);
     }
     const lists = paths.map(({ listed }) => listed);
-    if (failure !== undefined) say(describeFallback(rule, first!, lists, failure));
+    if (this.#failure !== undefined)
+      this.#say([describeFallback(rule, this.#announced!, lists, this.#failure)]);
     return lists.flatMap(({ report }) => report ?? []);
-  };
-  const attempt = await readNext();
-  return (cluster) => load(cluster, attempt);
+  }
+
+  /** Null if the rule is not worth an attempt. */
+  #chooseFiles(rule: FolderRule): readonly InitFiles[] | null {
+    const lists = this.#options.paths.map((path) => listInitFiles(path, rule, this.#options));
+    if (this.#announced === undefined) this.#say(lists.flatMap(({ messages }) => messages));
+    this.#announced ??= lists;
+    // A fallback must not succeed by omitting the migration that has failed.
+    if (rule === 'plain' && !listNames(this.#announced).isSubsetOf(listNames(lists))) return null;
+    this.#say(lists.flatMap(({ downWarnings = [] }) => downWarnings));
+    const key = JSON.stringify(lists.map(({ sessions }) => sessions));
+    if (this.#tried.has(key)) return null;
+    this.#tried.add(key);
+    return lists;
+  }
+
+  async #readFiles(lists: readonly InitFiles[]): Promise<readonly InitPath[]> {
+    const paths: InitPath[] = [];
+    for (const [i, listed] of lists.entries()) {
+      const key = JSON.stringify([i, listed.sessions]);
+      if (!this.#reads.has(key)) this.#reads.set(key, this.#read(listed));
+      paths.push(await this.#reads.get(key)!);
+    }
+    return paths;
+  }
+
+  #say(messages: readonly string[]): void {
+    for (const message of messages) this.#host.announce(escapeControls(message));
+  }
 }
 
 async function readInitPath(
