@@ -1,9 +1,10 @@
-import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics } from 'node:v8';
+import { limitHeapGrowth } from '../user-files/heap-growth.ts';
 
 const maxYoungBytes = 16 * 2 ** 20;
 const pollMs = 10;
 let running = 0;
-let isHeld = false;
+let release: (() => void) | null = null;
 
 /**
  * A stream of statements makes V8 double its young generation up to 128 MB, although little of it lives. Only a flag at
@@ -17,19 +18,16 @@ export async function withSmallHeap<T>(work: () => Promise<T>): Promise<T> {
   } finally {
     clearInterval(timer);
     running -= 1;
-    if (running === 0) hold(false);
+    if (running === 0) {
+      release?.();
+      release = null;
+    }
   }
 }
 
 /** For a long step of the work, in which no timer runs. */
 export function checkSmallHeap(): void {
-  if (running === 0 || isHeld) return;
+  if (running === 0 || release !== null) return;
   const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
-  if ((young?.space_size ?? 0) >= maxYoungBytes) hold(true);
-}
-
-/** V8 refuses cached bytecode while a flag differs, so a small file must change none. */
-function hold(wanted: boolean): void {
-  if (wanted !== isHeld) setFlagsFromString(`--semi-space-growth-factor=${wanted ? 1 : 2}`);
-  isHeld = wanted;
+  if ((young?.space_size ?? 0) >= maxYoungBytes) release = limitHeapGrowth('young');
 }

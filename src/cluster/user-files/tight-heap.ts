@@ -1,19 +1,14 @@
-import { setFlagsFromString } from 'node:v8';
+import { limitHeapGrowth } from './heap-growth.ts';
 
-let isTight = false;
+const shortCharacters = 2 ** 17;
 
-/**
- * Runs synchronous work on a text of this length. By default, V8 would let the heap grow to several times its live data.
- * V8 refuses cached bytecode while a flag differs, so a short text changes none.
- */
+/** Runs synchronous work on a text of this length, and keeps the heap close to its live data if the text is long. */
 export function withTightHeap<T>(length: number, work: () => T): T {
-  if (isTight || length <= 2 ** 17) return work();
-  isTight = true;
-  setFlagsFromString('--semi-space-growth-factor=1 --heap-growing-percent=50');
+  if (length <= shortCharacters) return work();
+  const releases = [limitHeapGrowth('young'), limitHeapGrowth('old')];
   try {
     return work();
   } finally {
-    isTight = false;
-    setFlagsFromString('--semi-space-growth-factor=2 --heap-growing-percent=0');
+    for (const release of releases) release();
   }
 }

@@ -1,9 +1,10 @@
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { CheckReport, CheckRequest } from '../../../verify/checkers/check-report.ts';
 import type { FromChecker, ToChecker } from './check-worker.ts';
 import type { Context } from '../command.ts';
+import { limitHeapGrowth } from '../../../cluster/user-files/heap-growth.ts';
 
 /**
  * Checks a history in a thread, so that progress and Ctrl-C work meanwhile. The thread takes the bytes away from the
@@ -28,7 +29,8 @@ export async function checkInThread(
     execArgv: [],
     resourceLimits: { maxYoungGenerationSizeMb: 24 },
   });
-  if (isLarge) countLargeChecks(1);
+  // No option of a thread limits this growth.
+  const releaseHeap = isLarge ? limitHeapGrowth('old') : null;
   const { promise, resolve, reject } = Promise.withResolvers<Extract<FromChecker, { type: 'done' }>>();
   worker.on('message', (message: FromChecker) => {
     if (message.type === 'progress') context.progress(message.line);
@@ -50,24 +52,12 @@ export async function checkInThread(
     return await promise;
   } finally {
     context.signal.removeEventListener('abort', abort);
-    if (isLarge) countLargeChecks(-1);
+    releaseHeap?.();
     await worker.terminate();
   }
 }
 
 const largeBytes = 8 * 2 ** 20;
-let largeChecks = 0;
-
-/**
- * V8 lets a heap grow to four times its live data before it collects the garbage. No option of a thread changes that,
- * so a lower limit holds for the whole process while large checks run. 0 is V8's own rule. A program that uses the
- * library keeps the limit that it was started with.
- */
-function countLargeChecks(change: 1 | -1): void {
-  largeChecks += change;
-  if (process.execArgv.some((flag) => /^--heap[-_]growing[-_]percent/.test(flag))) return;
-  setFlagsFromString(`--heap-growing-percent=${largeChecks > 0 ? 50 : 0}`);
-}
 
 /** The text, and the values that are read from it. */
 const minBytesPerLetter = 3;
