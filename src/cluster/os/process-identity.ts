@@ -61,7 +61,7 @@ export function stopBeforeKill(identity: ProcessIdentity): void {
   killIdentity(identity, 'SIGSTOP');
 }
 
-function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
+export function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
   return (exitCode ?? signalCode) !== null;
 }
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { identifyChild, markVariable } from '../../cluster/os/process-identity.ts';
+import { hasExited, identifyChild, markVariable } from '../../cluster/os/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../node/store/disk-files.ts';
 import type { NodeRunner } from '../../cluster/servers/node-runner.ts';
 import { entryFile } from '../../cluster/os/entries.ts';
@@ -25,9 +25,7 @@ export const replabRunner: NodeRunner = {
     startedAhead.delete(logFile);
     // If it has ended, its `exit` event is over. A new process then shows the cause.
     const { child, identity, logStart } =
-      early !== undefined && (early.child.exitCode ?? early.child.signalCode) === null
-        ? early
-        : spawnNode(node, logFile, mark);
+      early !== undefined && !hasExited(early.child) ? early : spawnNode(node, logFile, mark);
     return new ReplabProcess(child, identity, { logFile, logStart, onEvent, onShutDown });
   },
 };

@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { within } from '../../cluster/os/poll.ts';
 import {
+  hasExited,
   processStateOf,
   type ProcessIdentity,
   type ProcessState,
@@ -72,7 +73,7 @@ export class ReplabProcess implements NodeProcess {
   }
 
   async probe(deadlineMs: number): Promise<NodeReport | null> {
-    if (this.#ended) return null;
+    if (hasExited(this.#child)) return null;
     const end = performance.now() + deadlineMs;
     if (this.#probes.size >= maxUnansweredProbes) await this.#probes.waitForAnswer(deadlineMs);
     if (this.#probes.size >= maxUnansweredProbes) return null;
@@ -108,7 +109,7 @@ export class ReplabProcess implements NodeProcess {
   }
 
   state(): ProcessState | null {
-    return this.#ended ? null : processStateOf(this.identity);
+    return hasExited(this.#child) ? null : processStateOf(this.identity);
   }
 
   async stop(): Promise<void> {
@@ -126,15 +127,11 @@ export class ReplabProcess implements NodeProcess {
   }
 
   async pause(): Promise<void> {
-    if (!this.#ended) await stopTree(this.identity);
+    if (!hasExited(this.#child)) await stopTree(this.identity);
   }
 
   async resume(): Promise<void> {
-    if (!this.#ended) await continueTree(this.identity);
-  }
-
-  get #ended(): boolean {
-    return this.#child.exitCode !== null || this.#child.signalCode !== null;
+    if (!hasExited(this.#child)) await continueTree(this.identity);
   }
 
   /** Kills a node that sends an invalid message, so that the supervisor does not fail with it. */
@@ -195,7 +192,7 @@ export class ReplabProcess implements NodeProcess {
 
   #signal(signal: NodeJS.Signals): void {
     // The system does not reuse the pid of a child before its exit has been reported here.
-    if (!this.#ended) this.#child.kill(signal);
+    if (!hasExited(this.#child)) this.#child.kill(signal);
   }
 
   async #exitsWithin(ms: number): Promise<boolean> {

@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
+import { hasExited } from '../../../cluster/os/process-identity.ts';
 import { fetchProcessTable, readProcessTable, type ProcessRow } from '../../../cluster/os/process-table.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
@@ -82,7 +83,7 @@ export class ProgramTree {
   }
 
   #findIn(table: readonly ProcessRow[], skipsMarkOf?: ReadonlySet<string>): readonly number[] {
-    const { pid: root, exitCode, signalCode } = this.#root;
+    const root = this.#root.pid;
     const ourGroup = table.find(({ pid }) => pid === process.pid)?.group;
     const rows = table.filter(
       (row) =>
@@ -91,7 +92,7 @@ export class ProgramTree {
         ],
     );
     // The pid of the root cannot go to another process before Node.js has seen its exit.
-    const found = new Set(root !== undefined && (exitCode ?? signalCode) === null ? [root] : []);
+    const found = new Set(root !== undefined && !hasExited(this.#root) ? [root] : []);
     for (const { pid, group, key, readVariables } of rows)
       if (
         this.#seen.has(key) ||

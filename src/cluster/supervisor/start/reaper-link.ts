@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { identify, whenIdentified, type ProcessIdentity } from '../../os/process-identity.ts';
+import { hasExited, identify, whenIdentified, type ProcessIdentity } from '../../os/process-identity.ts';
 import { entryFile } from '../../os/entries.ts';
 import { parentDeathCommand } from '../../os/parent-death.ts';
 import type { RecordFile } from '../record-file.ts';
@@ -54,7 +54,7 @@ function startReaper(serversDir: string | null = null): Reaper {
     ended: (identity) => tell('-', identity),
     async close() {
       child.stdin.end();
-      if (child.exitCode === null && child.signalCode === null) await exited;
+      if (!hasExited(child)) await exited;
     },
   };
 }
