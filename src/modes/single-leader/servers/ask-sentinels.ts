@@ -5,6 +5,8 @@ import type { OperatorDependencies } from '../../../cluster/supervisor/operator.
 import type { NodeId } from '../../../replication/node-id.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 
+const answerMs = 300;
+
 /** A Sentinel learns of a new leader from any other one that it reaches. */
 export async function askSentinels(
   dependencies: OperatorDependencies,
@@ -13,8 +15,10 @@ export async function askSentinels(
   const living = dependencies.nodes.filter(({ process }) => process?.control);
   const answers = await Promise.all(
     living.map(async ({ process, state }) => {
-      const naming = state === 'running' && (process!.control as LeaderControl).namesLeader?.(leader);
-      return await within(Promise.resolve(naming ?? true), 300).catch(() => false);
+      if (state !== 'running') return false;
+      const { namesLeader } = process!.control as LeaderControl;
+      if (namesLeader === undefined) return true;
+      return await within(namesLeader(leader), answerMs).catch(() => false);
     }),
   );
   const stale = living.filter((_, i) => !answers[i]);

@@ -28,17 +28,15 @@ export function refuseOtherHistory(
   id: NodeId,
   name: string,
 ): void {
-  const [copy, own] = [
-    paths.savedDisk(record.dir, id, name),
-    nodes.find((node) => node.id === id)!.storage.dir,
-  ];
+  const copy = paths.savedDisk(record.dir, id, name);
+  const own = nodes.find((node) => node.id === id)!.storage.dir;
   const saved = readDiskIncarnation(copy);
   const others = nodes.filter((node) => node.id !== id && node.process !== null);
   if (saved === null || others.length === 0) return;
   const wasReset = others.every(({ storage }) => (readDiskIncarnation(storage.dir) ?? saved) !== saved);
-  const wasReplaced =
-    readDiskIncarnation(own) === saved && ![null, readDiskMember(copy)].includes(readDiskMember(own));
-  if (!wasReset && !wasReplaced) return;
+  const member = readDiskMember(own);
+  const wasWiped = readDiskIncarnation(own) === saved && member !== null && member !== readDiskMember(copy);
+  if (!wasReset && !wasWiped) return;
   throw new ReplabError('unsupported', {
     cluster: spec.name,
     detail: `A ${wasReset ? 'reset' : 'wipe'} lies between the copy ${name} of ${id} and the data of the running nodes`,
