@@ -26,7 +26,7 @@ export interface FolderReport {
   readonly leftOut: readonly string[];
 }
 
-export interface InitOptions extends Pick<InitHost, 'initFile'> {
+export interface InitOptions extends Pick<InitHost, 'pathsGivenIn'> {
   /** The values of all `--init` options. */
   readonly paths: readonly string[];
   readonly sql: SqlDialect;
@@ -82,7 +82,7 @@ function describeSkip(
   folder: string,
   name: string,
   why: string,
-  { paths, initFile }: InitOptions,
+  { paths, pathsGivenIn }: InitOptions,
 ): readonly string[] {
   const skipped = join(folder, name);
   if (paths.some((path) => resolve(path) === resolve(skipped))) return [];
@@ -92,12 +92,12 @@ function describeSkip(
     return [warning];
   const last = paths.findLastIndex((path) => path === folder || resolve(path, '..') === resolve(folder));
   const all = paths.toSpliced(last + 1, 0, skipped);
-  if (initFile === undefined)
+  if (pathsGivenIn === undefined)
     return [
       `${warning} To load it too, use \`${all.map((path) => `--init ${quoteWord(path)}`).join(' ')}\`.`,
     ];
-  const values = all.map((path) => JSON.stringify(relative(dirname(initFile), path) || '.'));
-  return [`${warning} To load it too, use \`init: [${values.join(', ')}]\` in ${initFile}.`];
+  const values = all.map((path) => JSON.stringify(relative(dirname(pathsGivenIn), path) || '.'));
+  return [`${warning} To load it too, use \`init: [${values.join(', ')}]\` in ${pathsGivenIn}.`];
 }
 
 export function describeScripts(

@@ -13,7 +13,7 @@ export interface DumpEngine extends Engine {
 /** What this folder needs from a command. The members after `engine` are those of its `Context`. */
 export interface InitHost extends InputSource {
   /** The replab.yaml whose `init:` gave the paths. */
-  readonly initFile?: string | undefined;
+  readonly pathsGivenIn?: string | undefined;
   readonly engine: DumpEngine;
   readonly timeoutMs: number;
   readonly startsPrograms: boolean;

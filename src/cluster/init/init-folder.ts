@@ -104,7 +104,7 @@ function findLayout(path: string, top: readonly string[], sql: SqlDialect): Migr
 function listScripts(
   path: string,
   top: readonly string[],
-  isFallback: boolean,
+  guessesLineRules: boolean,
 ): readonly (readonly Migration[])[] {
   // Releases skipped a file such as `rollback.SQL`, and running it would destroy the data that they loaded.
   const sql = top.filter((name) => (downName.test(name) ? lowerSqlName : sqlName).test(name));
@@ -119,5 +119,5 @@ function listScripts(
       ),
     );
   }
-  return sql.map((name) => [{ name, ...(isFallback && guessLineRules(join(path, name))) }]);
+  return sql.map((name) => [{ name, ...(guessesLineRules && guessLineRules(join(path, name))) }]);
 }

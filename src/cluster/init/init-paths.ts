@@ -35,7 +35,7 @@ export async function readInitPaths(
   given: readonly string[],
   setting: InitSetting,
 ): Promise<(cluster: ClusterConnection) => Promise<readonly FolderReport[]>> {
-  const options = { paths: given, sql: setting.kind.engine.sql, initFile: host.initFile };
+  const options = { paths: given, sql: setting.kind.engine.sql, pathsGivenIn: host.pathsGivenIn };
   const attempts = new InitAttempts(host, options, (listed) => readInitPath(host, spool, listed, setting));
   const first = await attempts.readNext();
   return (cluster) => attempts.load(cluster, first);

@@ -273,8 +273,8 @@ test('the warning for a skipped file has all paths, and ends when the user follo
   const { root } = list(['db/V1__a.sql', 'db/my seed.sql']);
   const [db, seed, last] = [`${root}/db`, `${root}/db/my seed.sql`, `${root}/z.sql`];
   symlinkSync('.', join(db, 'loop'));
-  const say = (paths: string[], initFile?: string) =>
-    listInitFiles(db, 'full', { paths, initFile, sql: {} }).messages.join('\n');
+  const say = (paths: string[], pathsGivenIn?: string) =>
+    listInitFiles(db, 'full', { paths, pathsGivenIn, sql: {} }).messages.join('\n');
   expect(say([db, last])).toContain(`\`--init ${db} --init '${seed}' --init ${last}\``);
   expect(say([db], `${root}/replab.yaml`)).toContain('`init: ["db", "db/my seed.sql"]`');
   expect(say([db, seed])).not.toContain('warning');

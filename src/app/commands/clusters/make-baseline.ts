@@ -67,8 +67,8 @@ export async function planBaseline(
     messages.push(message);
     context.announce(message, message.startsWith('warning: '));
   };
-  const initFile = context.typed?.options['init']?.length ? undefined : context.optionsFile;
-  const host = { ...context, announce, initFile, engine: findEngine(kind.engine.name)! };
+  const pathsGivenIn = context.typed?.options['init']?.length ? undefined : context.optionsFile;
+  const host = { ...context, announce, pathsGivenIn, engine: findEngine(kind.engine.name)! };
   const load = await readInitPaths(host, spool, init, { kind, config }).catch((error: unknown) => {
     spool.close();
     throw error;
