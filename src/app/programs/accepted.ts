@@ -108,7 +108,7 @@ export async function openAccepted(
   };
 }
 
-/** Each lookup compares a result with all entries. */
+/** Caches `identify`, because each lookup calls it for all entries. */
 const identities = new WeakMap<AcceptedResult, string>();
 
 function identify(entry: AcceptedResult): string {

@@ -41,8 +41,10 @@ export function identifyChild(child: ChildProcess): ProcessIdentity | null {
   if (child.pid === undefined) return null;
   if (hasProc()) return identify(child.pid);
   const identity = { pid: child.pid, startTime: pendingStart };
-  const complete = (): void => void (hasExited(child) || Object.assign(identity, identify(identity.pid)));
-  ownChildren.set(identity, { child, identified: withProcesses(complete), heldState: null });
+  const identified = withProcesses(() => {
+    if (!hasExited(child)) Object.assign(identity, identify(identity.pid));
+  });
+  ownChildren.set(identity, { child, identified, heldState: null });
   return identity;
 }
 
@@ -51,6 +53,7 @@ const pendingStart = 'pending';
 /** False if `ps` has failed, so that no later command could find the process by this identity. */
 export async function whenIdentified(identity: ProcessIdentity): Promise<boolean> {
   await ownChildren.get(identity)?.identified;
+  // A child that has exited early stays pending too. `ps` has worked if it has listed this process.
   return identity.startTime !== pendingStart || recall(process.pid) !== undefined;
 }
 

@@ -44,7 +44,7 @@ export async function findSocketOwner(end: PortPair, readRoots: () => ProcessRoo
   return owner;
 }
 
-/** Sentinels open dozens of connections at once, and give up on slow ones. */
+/** Callers share these reads, because Sentinels open dozens of connections at once, and give up on slow ones. */
 const shareSocketTable = shareRuns(readSocketTable);
 const shareChildren = shareRuns(() => withProcesses(listChildren));
 

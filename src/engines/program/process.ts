@@ -172,7 +172,7 @@ export class ProgramProcess implements NodeProcess {
   }
 
   /** Whatever a program prints, the supervisor must go on. */
-  #guard(line: string, take: (adapter: ProgramAdapter) => string | null | void): void {
+  #guard(line: string, take: (adapter: ProgramAdapter) => string | null): void {
     if (this.#adapter === null || this.#isKilled) return;
     try {
       const fault = take(this.#adapter);

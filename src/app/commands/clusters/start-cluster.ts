@@ -7,6 +7,7 @@ import { summarizeClusters, type ClusterSummary } from '../../../cluster/state/a
 import { hasErrorCode, ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../cluster/state/take-down.ts';
+import type { AddressChoice } from '../../../model/address.ts';
 import {
   programEngineName,
   type ClusterSpec,
@@ -78,9 +79,9 @@ export async function startCluster(
   const database = options.database ?? usual ?? null;
   const asked = { database, nodes, durability, shards, regions, latency, program };
   const plain = await specOf(context, { name, ...kind }, kept, asked, given);
-  checkNamedUrls(options.env, kind.engine, (plain ?? kept!.spec).nodes);
-  const configs = options.config.length === 0 ? null : await import('./check-config.ts');
   const base = plain ?? kept!.spec;
+  checkNamedUrls(options.env, kind.engine, base.nodes);
+  const configs = options.config.length === 0 ? null : await import('./check-config.ts');
   const spec =
     (await configs?.addServerConfig(context, kind.engine, base, kept, options.config, installation)) ?? plain;
   const baseline =
@@ -119,7 +120,7 @@ export async function startCluster(
   }
 }
 
-function pickAddressOptions(options: StartValues) {
+function pickAddressOptions(options: StartValues): AddressChoice {
   return {
     behaviour: options.address ?? undefined,
     replicaBehaviour: options['replica-address'] ?? undefined,

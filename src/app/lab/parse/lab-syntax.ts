@@ -56,7 +56,7 @@ export function parseLabYaml(file: string, line: number, yaml: string, ifInvalid
   });
 }
 
-/** The text of a key that is a list or a map would double in length with each level. */
+/** A list or a map as a key is not spelled out, because its text would double in length with each level. */
 export function nameYamlKey(key: unknown): string {
   return isScalar(key) ? String(key.value) : '[…]';
 }

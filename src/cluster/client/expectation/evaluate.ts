@@ -9,7 +9,8 @@ const evaluationMs = 5000;
 /** JSONata checks its limit only between steps, and one match can backtrack for years. */
 class LimitedRegExp extends RegExp {
   override exec(text: string): RegExpExecArray | null {
-    // The limit costs more than a usual match. Without a repeated group, each choice multiplies the steps by at most the length.
+    // `computeWithin` costs more than a usual match, so a match with a low bound on its steps runs without it.
+    // Unless a group repeats, each quantifier or `|` multiplies the steps by at most the length of the text.
     const steps = /\)[*+{]/.test(this.source)
       ? Infinity
       : (text.length + 2) ** this.source.split(/[*+?{|]/).length;
@@ -35,7 +36,7 @@ export async function evaluate(node: Node, input: unknown): Promise<Evaluated> {
   } catch (error) {
     return { ok: false, reason: describeJsonataError(error) };
   } finally {
-    // A signal has waited meanwhile, and the next part may take as long again.
+    // Signal handlers cannot run during an evaluation, so they get a turn after a slow one.
     if (performance.now() - beganMs > 200) await sleep(50);
   }
 }

@@ -10,6 +10,7 @@ import { decodeDumpText } from '../../../cluster/init/dumps/text.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { summarizeSql, type SqlAnswer } from '../../../cluster/client/sql.ts';
 import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';
+import type { InputLimit } from '../../../lib/input-limits.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { respBounds } from '../../../wire/resp/command-parser.ts';
 import { carryWriteCounters, type WriteCounters } from './write-counters.ts';
@@ -29,7 +30,10 @@ export interface SqliteDump extends Dump {
   readonly warnings: readonly string[];
 }
 
-export const statementLimit = { what: 'A statement for the built-in nodes', bytes: respBounds.argumentBytes };
+export const statementLimit: InputLimit = {
+  what: 'A statement for the built-in nodes',
+  bytes: respBounds.argumentBytes,
+};
 
 /** A node does nothing else during a request, so a larger one could look like its failure. */
 const requestBytes = 64 * 1024;
