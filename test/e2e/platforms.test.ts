@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { reservePorts } from '../../src/cluster/servers/process/reserve-ports.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
@@ -93,7 +94,7 @@ describe.runIf(process.platform === 'linux')('on a simulated macOS', slow, () =>
   test('a lab and a challenge pass', async () => {
     const { ok } = macShell();
     expect(await ok('lab run leader-follower --ci')).toContain('leader-follower');
-    expect(await ok('challenge echo --time-limit 1 -- node -e', echoNode)).toMatch(/pass/i);
+    expect(await ok('challenge echo --time-limit 3 -- node -e', echoNode)).toMatch(/pass/i);
   });
 
   test.skipIf(!hasClients)('run, sweep and drill judge a program', async () => {
@@ -160,8 +161,9 @@ test.for(loopbacks)(
       socket.destroy();
     });
     onTestFinished(() => void database.close());
-    await once(database.listen({ host, port: 0 }), 'listening');
-    const { port } = database.address() as AddressInfo;
+    // While nothing listens, the kernel could give a port of its own choice to another test.
+    const port = (await reservePorts(1))[0]!;
+    await once(database.listen({ host, port }), 'listening');
     const up = ['up', '--nodes', '1', '--port', String(port)];
     const refusal = { exit: 8, stderr: expect.stringContaining('The port is in use') };
     expect(await own.say(up)).toMatchObject(refusal);

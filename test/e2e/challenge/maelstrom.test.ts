@@ -101,7 +101,7 @@ describe.concurrent('challenge', () => {
   });
 
   test("the options of Maelstrom's tutorial name the nodes, repeat the run and print the logs", async () => {
-    const flags = '-w echo --nodes n1 --time-limit 1 --log-stderr --test-count 2'.split(' ');
+    const flags = '-w echo --nodes n1 --time-limit 2 --log-stderr --test-count 2'.split(' ');
     const logging = ['sh', '-c', 'echo hello >&2; exec "$@"', 'sh', ...node, 'echo'];
     const { exit, stderr } = await own.run(['challenge', ...flags, '--', ...logging]);
     expect(stderr.match(/Standard error of .*\n.*/g)).toEqual(Array(2).fill('Standard error of n0:\nhello'));

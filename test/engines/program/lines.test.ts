@@ -15,6 +15,8 @@ test.for([1, 2, 3, 7, 100])('lines are the same in chunks of %i bytes', async (s
     stream.write(bytes.subarray(at, at + size));
     await setImmediate();
   }
+  // After a stall of this process, the reader rests before it goes on.
+  await once(stream.end(), 'end');
   expect([...seen, readRest()]).toEqual(['größe', '', 'too long: 0123456789', '0123456789', 'rest']);
 });
 
