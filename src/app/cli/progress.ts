@@ -58,8 +58,8 @@ export function createProgress(stream: Stream, enabled: boolean, isSparse = fals
       if (isEssential ? essentials.has(text) : !enabled) return;
       if (isEssential) essentials.add(text);
       const columns = stream.isTTY === true ? (stream.columns ?? 0) : 0;
-      // A text of several lines has its own layout, and an essential one may contain a line to paste.
-      const lines = columns < 40 || isEssential || text.includes('\n') ? [text] : fold(text, columns);
+      // A text of several lines has its own layout, and options to paste must stay on one line.
+      const lines = columns < 40 || /\n|`(?:--)?init/.test(text) ? [text] : fold(text, columns);
       stream.write(
         `${shown !== null && stream.isTTY === true ? '\r\u001B[K' : ''}${escapeInLines(lines.join('\n'))}\n\n`,
       );

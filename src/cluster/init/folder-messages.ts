@@ -67,7 +67,7 @@ export function describeLayout(
     ...stray.flatMap((name) => {
       const why =
         tool !== 'Flyway' && hasUpperExtension(name) ? ': that tool needs a lower-case extension' : '';
-      return describeSkip(path, name, `is no migration of ${tool}${why}`, options);
+      return describeSkip(path, name, `is not a ${tool} migration${why}`, options);
     }),
     ...unsupported.map(
       (name) =>

@@ -1,10 +1,12 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
   downName,
   listFiles,
   lowerSqlName,
+  maxLevels,
   MigrationRefusal,
+  padVersion,
   sqlName,
   sureDownName,
   type Migration,
@@ -50,11 +52,12 @@ export function listInitFiles(path: string, rule: FolderRule, options: InitOptio
   if (entries === null) {
     // The user may have added a file that the folder's tool skips. As a plain script, it must not run twice.
     const isInFolder = options.paths.some((folder) => resolve(folder) === resolve(path, '..'));
-    const isCovered = rule === 'plain' && isInFolder && isPlainScript(basename(path)) && existsSync(path);
+    const isCovered =
+      rule === 'plain' && isInFolder && listPlainScripts(dirname(path)).includes(basename(path));
     return { sessions: isCovered ? [] : [[{ name: path }]], messages: [] };
   }
   const top = entries.filter((name) => !name.startsWith('.')).toSorted();
-  const isPlain = rule === 'plain' && top.some(isPlainScript);
+  const isPlain = rule === 'plain' && listPlainScripts(path).length > 0;
   const seen = top.filter((name) => !isPlain || !sureDownName.test(name));
   const layout = isPlain ? null : findLayout(path, seen, options.sql);
   const byName = layout === null || (rule === 'by-name' && layout.mayGoByName === true);
@@ -77,8 +80,19 @@ export function listInitFiles(path: string, rule: FolderRule, options: InitOptio
   return { sessions, layout, report, downWarnings, messages: describeLayout(layout, report, options) };
 }
 
-function isPlainScript(name: string): boolean {
-  return sqlName.test(name) && !sureDownName.test(name) && !name.startsWith('.');
+/**
+ * Empty if plain scripts would give wrong data: a subfolder may have migrations, only Flyway knows when a file runs, or
+ * the names sort differently from the versions.
+ */
+function listPlainScripts(path: string): readonly string[] {
+  const names = listFiles(path, maxLevels);
+  const scripts = names.filter((name) => sqlName.test(name) && !sureDownName.test(name));
+  const versions = scripts.flatMap((name) => /^V?(\d+(?:[._]\d+)*)/.exec(name)?.[1] ?? []);
+  const isUnfit =
+    names.some((name) => /\/$|\.sql\.conf$/.test(name)) ||
+    scripts.some((name) => /\/|^(?:(?:before|after)[A-Z]|R__|B[\d._]+__)/.test(name)) ||
+    versions.slice(1).some((version, i) => padVersion(version) < padVersion(versions[i]!));
+  return isUnfit ? [] : scripts;
 }
 
 function findLayout(path: string, top: readonly string[], sql: SqlDialect): MigrationLayout | null {

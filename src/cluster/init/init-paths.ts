@@ -41,7 +41,10 @@ export async function readInitPaths(
   return (cluster) => attempts.load(cluster, first);
 }
 
-/** Tries `folderRules` in their order, until the files of one pass the check and load. If all fail, the first error counts. */
+/**
+ * Tries `folderRules` in their order, until the files of one pass the check and load. If all fail, the error is that of
+ * the tool's order, without the optional callbacks.
+ */
 class InitAttempts {
   readonly #host: InitHost;
   readonly #options: InitOptions;
@@ -80,7 +83,8 @@ class InitAttempts {
     } catch (error) {
       if (!hasErrorCode(error, 'init-failed', 'over-limit')) throw error;
       if (hasErrorCode(error, 'init-failed') && error.given.advice === connectionAdvice) throw error;
-      this.#failure = rule === 'by-name' ? joinFailures(this.#failure!, error) : (this.#failure ?? error);
+      if (rule === 'by-name') this.#failure = joinFailures(this.#failure!, error);
+      else if (rule !== 'plain') this.#failure = error;
       const next = await this.readNext();
       await cluster.request('reset', { empty: true }, { signal: this.#host.signal });
       return await this.load(cluster, next);
@@ -148,13 +152,13 @@ function describeFallback(
   loaded: readonly InitFiles[],
   failure: ReplabError,
 ): string {
-  const [before, after] = [listNames(first), listNames(loaded)];
+  const names = listNames(loaded);
+  const omitted = [...listNames(first).difference(names)];
   const changes = [
-    ...(rule === 'required' ? [] : ['as plain scripts in the order of their names']),
-    ...[...after.difference(before)].map((name) => `with ${name}`),
-    ...[...before.difference(after)].map((name) => `without ${name}`),
+    ...(rule === 'required' ? [] : [`has run ${joinWithAnd([...names])} in the order of their names`]),
+    ...(omitted.length === 0 ? [] : [`has skipped ${joinWithAnd(omitted)}`]),
   ];
-  return `warning: --init has loaded the files ${joinWithAnd(changes) || 'that are not named as skipped'}, because its first attempt failed: ${describeError(failure).what}`;
+  return `warning: in a second attempt, --init ${joinWithAnd(changes)}. The first attempt failed: ${describeError(failure).what}`;
 }
 
 function joinFailures(byNumber: ReplabError, byName: ReplabError): ReplabError {

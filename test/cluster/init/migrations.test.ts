@@ -243,7 +243,11 @@ test.for<readonly [Files, string, RegExp]>([
     'V1__a.sql',
     /warning: .*Statement\.sql, which only its tool/,
   ],
-  [['V1__a.sql', 'afterHours.sql'], 'V1__a.sql', /warning: .*afterHours\.sql, which is no migration/],
+  [
+    ['V1__a.sql', 'afterHours.sql'],
+    'V1__a.sql',
+    /warning: .*afterHours\.sql, which is not a Flyway migration/,
+  ],
   [
     ['V1__a.sql', 'V2__b.sql', ['V2__b.sql.conf', 'shouldExecute=false']],
     'V1__a.sql',
@@ -258,8 +262,13 @@ test("Flyway's callbacks run in its order", () => {
     'beforeMigrate.sql V1__a.sql afterVersioned.sql beforeRepeatables.sql R__a.sql afterMigrateApplied.sql afterMigrate.sql';
   const all = `afterConnect.sql beforeValidate.sql afterValidate.sql createSchema.sql beforeCreateSchema.sql ${inner} afterMigrateOperationFinish.sql`;
   expect(list(all.split(' ')).order).toBe(all);
-  expect(list(all.split(' '), '', 'required').order).toBe(inner);
+  expect(list(all.split(' '), '', 'required').order).toBe(`afterConnect.sql ${inner}`);
 });
+
+test.for(['later/V3__c.sql', 'V10__c.sql', 'V2.1__c.sql', 'R__c.sql', 'beforeClean.sql', 'V2__a.sql.conf'])(
+  'an invalid layout does not load as plain scripts if it has %s',
+  (name) => expect(() => list(['V2__a.sql', 'V2__b.sql', name], '', 'plain')).toThrow('the same version'),
+);
 
 test('as plain scripts, migrations still lose their down parts', () => {
   const files: Files = ['1_a.up.sql', '1_a.down.sql', 'U1__a.sql', ['2_b.sql', '-- +goose Down\n']];

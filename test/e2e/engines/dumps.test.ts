@@ -228,15 +228,21 @@ test('folders that releases loaded still load, and -q hides no warning about the
   expect(await start({ ...schema, 'V1__b.sql': 'select 1', 'U1__a.sql': 'drop table t' })).toMatchObject({
     exit: 0,
     stdout: expect.stringContaining('${name}'),
-    stderr: expect.stringMatching(/Flyway would replace.*restart at 0.*as plain scripts.*the same version/s),
+    stderr: expect.stringMatching(
+      /Flyway would replace.*restart at 0.*V1__b.sql in the order of their names.*the same version/s,
+    ),
   });
   expect(await start({ ...schema, 'beforeValidate.sql': 'delete from flyway_schema_history' })).toMatchObject(
     {
       exit: 0,
-      stderr: expect.stringMatching(/without \S+beforeValidate\.sql, because .* no such table/),
+      stderr: expect.stringMatching(/has skipped \S+beforeValidate\.sql\. .* no such table/),
     },
   );
-  const broken = saveFolder({ 'V1__a.sql': 'select 1', 'later/V2__b.SQL': 'create table ${name} (a)' });
+  const broken = saveFolder({
+    'beforeValidate.sql': 'delete from flyway_schema_history',
+    'V1__a.sql': 'select 1',
+    'later/V2__b.SQL': 'create table ${name} (a)',
+  });
   expect(await say(['up', '--json', '--nodes', '1', '--init', broken])).toMatchObject({
     exit: 8,
     stdout: expect.stringContaining('Flyway would replace the placeholder ${name}'),

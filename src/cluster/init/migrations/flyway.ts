@@ -4,7 +4,8 @@ import { compareText } from '../../../lib/text.ts';
 import {
   listFiles,
   lowerSqlName,
-  padNumber,
+  maxLevels,
+  padVersion,
   readHead,
   MigrationRefusal,
   sortByVersion,
@@ -14,7 +15,6 @@ import {
 } from './folder.ts';
 
 const tool = 'Flyway';
-const levels = 12;
 const typical = /^(?:[VB]\d+(?:[._]\d+)*|R)__/;
 const versioned = /^([VB])(\d+(?:[._]\d+)*)(?:__.*)?\.[Ss][Qq][Ll](?:\.[Gg][Zz])?$/;
 const code = /\.(?:java|kt|groovy|scala|class|ps1|bat|cmd|sh|bash|py|js|json)$/i;
@@ -33,9 +33,9 @@ const unsupportedEvent = /^(?:beforeConnect|(?:before|after)EachMigrateStatement
 
 export function findFlywayLayout(folder: string, top: readonly string[]): MigrationLayout | null {
   // Beside other SQL, a folder of migrations further down is not what the user has named.
-  const candidates = top.some((name) => lowerSqlName.test(name)) ? top : listFiles(folder, levels);
+  const candidates = top.some((name) => lowerSqlName.test(name)) ? top : listFiles(folder, maxLevels);
   if (!candidates.some((name) => typical.test(basename(name)))) return null;
-  const names = listFiles(folder, levels);
+  const names = listFiles(folder, maxLevels);
   const sql = names.filter(
     (name) => sqlName.test(name) && readSetting(folder, name, 'shouldExecute') !== 'false',
   );
@@ -63,7 +63,7 @@ export function findFlywayLayout(folder: string, top: readonly string[]): Migrat
     unused:
       /(?:^|\/)(?:[UVB]\d[\d._]*__|(?:before|after)(?:Each)?(?:Clean|Info|Undo|Repair|Baseline|Repeatables|\w+Error))[^/]*$|\.conf$/,
     unsupported: names.filter(isUnsupported),
-    optional: sql.filter(isOuterCallback),
+    optional: sql.filter((name) => isOuterCallback(name) && findEvent(name) !== 'afterConnect'),
     warnings: listCodeElsewhere(folder).map(
       (path) =>
         `${path} looks like a migration in code, which replab cannot run. If the schema needs it, run Flyway itself with --setup.`,
@@ -98,14 +98,8 @@ function listVersioned(folder: string, sql: readonly string[]): readonly string[
   return [baseline, ...list('V').filter((name) => findVersion(name) > findVersion(baseline))];
 }
 
-/** `1_2`, `1.2` and `1.2.0` are the same version. */
 function findVersion(name: string): string {
-  const version = versioned.exec(basename(name))![2]!;
-  return version
-    .replace(/(?:[._]0+)+$/, '')
-    .split(/[._]/)
-    .map(padNumber)
-    .join('');
+  return padVersion(versioned.exec(basename(name))![2]!);
 }
 
 function sortByDescription(names: readonly string[]): readonly string[] {
@@ -139,7 +133,7 @@ function readMigration(folder: string, name: string): Migration {
 function listCodeElsewhere(folder: string): readonly string[] {
   const root = /^(.*\/src\/\w+)\/resources(?:\/|$)/.exec(resolve(folder))?.[1];
   return (root === undefined ? [] : ['java', 'kotlin']).flatMap((language) =>
-    listFiles(join(root!, language), levels)
+    listFiles(join(root!, language), maxLevels)
       .filter((name) => typical.test(basename(name)))
       .map((name) => join(root!, language, name)),
   );

@@ -33,6 +33,9 @@ export interface MigrationLayout {
   readonly warnings?: readonly string[];
 }
 
+/** The deepest subfolder in which replab looks for migrations. */
+export const maxLevels = 12;
+
 export const sqlName = /\.sql(?:\.gz)?$/i;
 export const lowerSqlName = /\.sql(?:\.gz)?$/;
 export const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
@@ -109,4 +112,13 @@ export function sortByVersion(
 /** Makes the order of texts that of the numbers. */
 export function padNumber(digits: string): string {
   return digits.replace(/^0+/, '').padStart(64, '0');
+}
+
+/** A text that sorts as the version does. `1_2`, `1.2` and `1.2.0` are the same version. */
+export function padVersion(version: string): string {
+  return version
+    .replace(/(?:[._]0+)+$/, '')
+    .split(/[._]/)
+    .map(padNumber)
+    .join('');
 }

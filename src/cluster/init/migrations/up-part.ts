@@ -79,7 +79,7 @@ export async function keepUpPart(
     if (variable !== undefined && !placeholders.has(variable) && placeholders.size < maxPlaceholders) {
       placeholders.add(variable);
       toolWarnings.push(
-        `${source}, line ${findDumpLine(text, at)}: ${hasPlaceholders ? 'Flyway' : 'goose'} would replace the placeholder ${decodeDumpText(variable)}, but replab loads it as text.`,
+        `${source}, line ${findDumpLine(text, at)}: ${hasPlaceholders ? 'Flyway' : 'goose'} would replace the placeholder ${decodeDumpText(variable)}, but replab loads it as text. To replace it, run the tool with --setup.`,
       );
     }
     return hasBreakpoints ? line.replaceAll('--> statement-breakpoint', ';') : line;
