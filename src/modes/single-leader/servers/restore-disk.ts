@@ -7,7 +7,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 import { pollAllServers, pollServers } from './round-snapshot.ts';
 
-const stepDownMs = 15_000;
+const electionMs = 15_000;
 
 /** A restore restarts a node that runs. The leader would stop, and then be refused. */
 export function refuseLeaderDisk(dependencies: OperatorDependencies, id: NodeId): void {
@@ -49,15 +49,21 @@ export async function renewTerm(
   dependencies: OperatorDependencies,
   promote: ClusterOperator['promote'],
 ): Promise<void> {
-  const { leader: old } = await pollAllServers(dependencies);
-  if (old?.control.remembersProgress !== true) return;
+  const { leader: old, servers } = await pollAllServers(dependencies);
+  if (servers[0]?.control.remembersProgress !== true) return;
+  if (old === null) {
+    // The restored node could vote for a candidate that lacks committed entries, so the others elect first if they can.
+    if (servers.length > dependencies.nodes.length / 2)
+      await pollServers(dependencies, electionMs, ({ leader }) => leader !== null);
+    return;
+  }
   try {
     for (const node of [null, old.id]) await promote({ way: 'switchover', node, force: false });
   } catch {
     // A leader without a successor has no majority, and soon steps down.
     await pollServers(
       dependencies,
-      stepDownMs,
+      electionMs,
       ({ leader }) => leader?.status.epochNumber !== old.status.epochNumber,
     );
   }

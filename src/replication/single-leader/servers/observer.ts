@@ -53,6 +53,8 @@ export class ServerObserver implements Observer<ServerStatus> {
   /** Under consensus: the highest offset so far, and the disks that have had all that came before them. */
   #highest = 0;
   readonly #caughtUp = new Set<DiskId>();
+  /** The nodes that have got a saved disk, and have not caught up since. */
+  readonly #restored = new Set<NodeId>();
   readonly #failovers = new FailoverLog();
 
   readonly memory = {
@@ -82,6 +84,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     const last = this.#lineage.at(-1)?.epoch;
     if (
       this.#hasLostMajority(answers) ||
+      this.#hasRestoredVoter(answers) ||
       inDoubt.includes(true) ||
       answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk)
     )
@@ -108,6 +111,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
     this.#killDoubts.noteEvent(event);
+    if (event.name === 'disk-restored' && this.#engine.electsSafely) this.#restored.add(event.node!);
     if (event.name === 'promoted' && event.fields.handover === true && this.#cluster.isFiltered !== true)
       this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields.epoch);
   }
@@ -126,6 +130,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     this.#failovers.forget();
     this.#heard.clear();
     this.#caughtUp.clear();
+    this.#restored.clear();
     this.#highest = 0;
   }
 
@@ -199,6 +204,19 @@ export class ServerObserver implements Observer<ServerStatus> {
       if (replicas[0]!.received >= this.#highest) this.#caughtUp.add(disk);
     this.#highest = Math.max(this.#highest, ...answers.map(({ replicas }) => replicas[0]!.received));
     return answers.some(({ disk, replicas }) => replicas[0]!.leads && !this.#caughtUp.has(disk));
+  }
+
+  /** A restored node has forgotten entries that it confirmed, so it may vote for a candidate that lacks them too. */
+  #hasRestoredVoter(answers: readonly ProbeAnswer<ServerStatus>[]): boolean {
+    const voters = answers.filter(({ id }) => this.#restored.has(id));
+    // A starting node votes before it answers probes, so the silence of the last leader is reason enough.
+    const isLeaderSilent = answers.every(({ id }) => id !== this.#lastLeader);
+    const mayHaveVoted =
+      voters.length > 0 || (isLeaderSilent && [...this.#restored].some((id) => id !== this.#lastLeader));
+    for (const { id, disk, replicas } of voters)
+      if (replicas[0]!.hearsSource && this.#caughtUp.has(disk)) this.#restored.delete(id);
+    const statuses = answers.map(({ replicas }) => replicas[0]!);
+    return mayHaveVoted && statuses.some((one) => (one.leads || one.hearsSource) && !this.#knows(one.branch));
   }
 
   #knows(branch: string | null): boolean {

@@ -178,3 +178,22 @@ test('a safe election keeps all writes, unless the winner has never had them', (
   const empty = { ...leader, branch: 'a#4', received: 1, applied: 1 };
   expect(look(null, null, empty).cluster['lost']).toMatchObject({ complete: false });
 });
+
+test.for([
+  ['is down during a handover', true, [[{ ...follower, branch: 'b' }, null, successor]]],
+  [
+    'has caught up',
+    true,
+    [
+      [leader, follower, follower],
+      [null, follower, successor],
+    ],
+  ],
+  ['votes', false, [[leader, follower, successor]]],
+  ['may vote while it starts', false, [[null, null, successor]]],
+] as const)('if a restored node %s, an election is known to be safe: %s', ([, complete, rounds]) => {
+  const { observer, look } = observe(true);
+  look(leader, follower, follower);
+  observer.noteEvent({ name: 'disk-restored', node: 'n2', fields: {} } as never);
+  expect(rounds.map((round) => look(...round)).at(-1)!.cluster['lost']).toMatchObject({ complete });
+});
