@@ -146,7 +146,8 @@ export class SentinelControl {
     if (to !== null)
       throw new ReplabError('unsupported', {
         detail: 'Sentinels choose the next leader themselves',
-        advice: 'Name no node. To choose the leader yourself, start a cluster without `--failover sentinel`.',
+        advice:
+          'Run `replab switchover` or `replab failover` without a node. To choose the leader yourself, start a cluster without `--failover sentinel`.',
       });
     const info = parseRedisInfo(await this.#server.call(['INFO', 'replication']));
     await (isRedisMaster(info) ? this.#handOver(info.get('connected_slaves')!) : this.#failOver());

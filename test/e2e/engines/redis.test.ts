@@ -159,6 +159,15 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     await ok('put', 'x', '1');
   });
 
+  test('failover does not ask the Sentinel of an isolated follower', async () => {
+    const { ok, json } = await redis('--failover', 'sentinel');
+    await ok('isolate', 'n2');
+    await ok('put', 'x', '1');
+    await ok('wait', 'caught-up', 'n3');
+    expect(await json('failover', '--kill-old')).toMatchObject({ node: 'n3', staleSentinels: ['n2'] });
+    expect(await ok('get', 'x')).toBe('1\n');
+  });
+
   test('Sentinels replace a leader that is cut off, and tell apps the new one', async () => {
     const replab = await redis('--failover', 'sentinel', '--sync', 'all', '--election-timeout', '3s');
     const { ok, say } = replab;

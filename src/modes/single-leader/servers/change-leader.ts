@@ -282,7 +282,12 @@ async function awaitElection(
     : world.events.append(node, 'promote', { handover: !killsOld && change.way !== 'failover' });
   const killed =
     killsOld && (await (old?.node ?? lost)?.kill({ process: false, wipe: false }))?.changed === true;
-  const others = first.servers.filter(({ id }) => id !== old?.id);
+  // A Sentinel can promote only a follower that it reaches, so one that is cut off would choose its own stale server.
+  const countPeers = (id: NodeId): number =>
+    world.nodes.filter((peer) => peer.id !== id && world.faults.linksPass(id, peer.id)).length;
+  const others = first.servers
+    .filter(({ id }) => id !== old?.id)
+    .toSorted((a, b) => countPeers(b.id) - countPeers(a.id));
   const asked = (killsOld ? null : old) ?? others.find(({ status }) => !status.leads) ?? others[0];
   if (asked === undefined) throw new ReplabError('no-follower', { cluster: world.spec.name });
   const failure = await finishStep(isDecided ? Promise.resolve() : asked.control.elect!(node)).then(
