@@ -8,14 +8,18 @@ let runner: { readonly script: Script; readonly context: Context } | undefined;
  */
 export function computeWithin<T>(ms: number, work: () => T, tooSlow: () => Error): T {
   runner ??= { script: new Script('work()'), context: createContext() };
+  const run: { hasBegun?: true; result?: T } = {};
+  runner.context['work'] = (): void => {
+    run.hasBegun = true;
+    run.result = work();
+  };
   try {
-    return runner.script.runInContext(Object.assign(runner.context, { work }), {
-      timeout: ms,
-      displayErrors: false,
-    }) as T;
+    runner.script.runInContext(runner.context, { timeout: ms, displayErrors: false });
   } catch (error) {
-    throw (error as NodeJS.ErrnoException | null)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT'
-      ? tooSlow()
-      : error;
+    if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
+    // The limit also expires if SIGSTOP pauses the process just before or after the work.
+    if (!run.hasBegun) return computeWithin(ms, work, tooSlow);
+    if (!('result' in run)) throw tooSlow();
   }
+  return run.result as T;
 }
