@@ -1,4 +1,3 @@
-import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { describeError, ReplabError } from '../../cluster/control/errors/errors.ts';
@@ -33,8 +32,6 @@ export async function attemptChallenge(host: ChallengeHost, attempt: Attempt): P
     .withNodes(nodes.length, (cluster) => playOn(host, cluster, attempt, faults))
     .catch((error: unknown): Outcome => {
       if (!(error instanceof ReplabError) || error.code !== 'program-broke') throw error;
-      // A cluster that has not started has no page, and an empty file would look like one.
-      if (attempt.report !== null) rmSync(attempt.report, { force: true });
       const output = String(error.facts.output).split('\n').filter(Boolean);
       return { ...failForMistake(findMistakeIn(error)!), output, dir: null, page: null };
     });

@@ -73,6 +73,8 @@ export const challengeCommand = defineCommand({
   ],
   endless: () => true,
   removesCluster: () => true,
+  goesOn:
+    'The challenge has no verdict, and its cluster ends with it. A page of --report shows an earlier run.',
   unwindMs: 10_000,
   async run(context, { args, options }) {
     // `maelstrom test -w echo` carries over with or without the word `test`.
@@ -128,9 +130,9 @@ export const challengeCommand = defineCommand({
 async function prepareFiles(report: string | null, junit: string | null): Promise<void> {
   if (junit !== null && !/\.xml$/i.test(junit))
     throw usageError('challenge', `The name of the file of --junit ends in .xml, and ${junit} does not.`);
+  if (junit !== null) beginJunitFile('challenge', junit);
   if (report !== null)
     (await import('../status/report-file.ts')).requireReportFiles('challenge', [report], null);
-  if (junit !== null) beginJunitFile('challenge', junit);
 }
 
 function chooseWorkload(name: string, options: MaelstromValues): Challenge {

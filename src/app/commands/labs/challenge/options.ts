@@ -47,7 +47,10 @@ export const maelstromOptions = {
   nodes: parsedOption(
     'N|NAMES',
     'as --node-count; of a list such as n1,n2, only the length counts',
-    (given) => nodeCount.parse(/^n\d+(?:, *n\d+)*$/.test(given) ? String(given.split(',').length) : given),
+    (given) =>
+      nodeCount.parse(
+        /^n\d+$|^[a-z][\w.-]*(?:, *[a-z][\w.-]*)+$/i.test(given) ? String(given.split(',').length) : given,
+      ),
   ),
   'test-count': integer('N', 'run up to N times with different seeds, until a run does not pass', 1, 1000),
   'time-limit': decimal('SECONDS', `how long the workload runs; the default is ${usual.seconds}`, 1, 3600),
