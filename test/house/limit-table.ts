@@ -27,7 +27,8 @@ import { sqlTimeLimit } from '../../src/replication/options/shared-options.ts';
 /** The limits that are not a row of `inputLimits`. */
 const others: readonly (readonly string[])[] = [
   ['A YAML file or block', `${maxYamlTokens} tokens`],
-  ['Reading the Markdown of a lab; one call of a sink rule', exactDuration(maxComputeMs)],
+  ['Reading the Markdown of a lab', exactDuration(maxComputeMs)],
+  ['One synchronous call of a sink rule', exactDuration(maxComputeMs)],
   ['A value in multi-leader mode', formatLimit(maxVersionBytes)],
   [
     'A command in a script or a lab',

@@ -63,7 +63,7 @@ export async function describeServerChange(
   const before = own === null ? kept.serverProgram : formatChoice(own);
   if (before === undefined || before === formatChoice(nameMajorVersion(database, installation))) return null;
   const { title } = findProduct(database, installation.variant);
-  return `${title} ${installation.version} has opened the kept data of ${before}, which may no longer be able to read them.`;
+  return `${title} ${installation.version} has opened the kept data of ${before}. The earlier server may no longer be able to read them.`;
 }
 
 /** Earlier releases recorded only the program. Null if that is gone too, so that the user's word decides. */

@@ -62,8 +62,8 @@ function* readTokens(source: string, limit: NestingLimit, lines: LineCounter): G
 
 /** Line ends are counted apart, because a value can contain them. */
 function weigh(lexeme: string): number {
-  // The parser builds a text in double quotes character by character.
-  if (lexeme.startsWith('"')) return Math.ceil(lexeme.length / 10);
+  // The parser builds a quoted text from many small pieces.
+  if (/^["']/.test(lexeme)) return Math.ceil(lexeme.length / 10);
   return lexeme === ',' ? 2 : Number(lexeme !== '\n');
 }
 

@@ -29,7 +29,9 @@ export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions
   const serve = dropFolder(options.serve);
   const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
   if (!(await doClosedPortsRefuse()))
-    result.warnings.push(`New connections to a dead node hang, because ${noRefusal.reason}.`);
+    result.warnings.push(
+      `New connections to a dead node hang, because ${noRefusal.reason}. To change that, ${noRefusal.fix}.`,
+    );
   const series = new Series(
     host,
     'drill',
