@@ -67,7 +67,8 @@ export function describeLayout(
     ...stray.flatMap((name) => {
       const why =
         tool !== 'Flyway' && hasUpperExtension(name) ? ': that tool needs a lower-case extension' : '';
-      return describeSkip(path, name, `is not a ${tool} migration${why}`, options);
+      const comesFirst = /^\d/.test(name) && name < applied[0]!;
+      return describeSkip(path, name, `is not a ${tool} migration${why}`, options, comesFirst);
     }),
     ...unsupported.map(
       (name) =>
@@ -83,6 +84,7 @@ function describeSkip(
   name: string,
   why: string,
   { paths, pathsGivenIn }: InitOptions,
+  comesFirst = false,
 ): readonly string[] {
   const skipped = join(folder, name);
   if (paths.some((path) => resolve(path) === resolve(skipped))) return [];
@@ -91,7 +93,7 @@ function describeSkip(
   if (sureDownName.test(name) || ![name, ...listFiles(skipped, 2)].some((file) => sqlName.test(file)))
     return [warning];
   const last = paths.findLastIndex((path) => path === folder || resolve(path, '..') === resolve(folder));
-  const all = paths.toSpliced(last + 1, 0, skipped);
+  const all = paths.toSpliced(comesFirst ? paths.indexOf(folder) : last + 1, 0, skipped);
   if (pathsGivenIn === undefined)
     return [
       `${warning} To load it too, use \`${all.map((path) => `--init ${quoteWord(path)}`).join(' ')}\`.`,

@@ -87,11 +87,14 @@ export function listInitFiles(path: string, rule: FolderRule, options: InitOptio
 function listPlainScripts(path: string): readonly string[] {
   const names = listFiles(path, maxLevels);
   const scripts = names.filter((name) => sqlName.test(name) && !sureDownName.test(name));
-  const versions = scripts.flatMap((name) => /^V?(\d+(?:[._]\d+)*)/.exec(name)?.[1] ?? []);
+  const versions = scripts.flatMap((name) => {
+    const [, prefix, version] = /^(V?)(\d+(?:[._]\d+)*)/.exec(name) ?? [];
+    return version === undefined ? [] : prefix + padVersion(version);
+  });
   const isUnfit =
     names.some((name) => /\/$|\.sql\.conf$/.test(name)) ||
     scripts.some((name) => /\/|^(?:(?:before|after)[A-Z]|R__|B[\d._]+__)/.test(name)) ||
-    versions.slice(1).some((version, i) => padVersion(version) < padVersion(versions[i]!));
+    versions.slice(1).some((version, i) => version < versions[i]!);
   return isUnfit ? [] : scripts;
 }
 

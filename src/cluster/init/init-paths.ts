@@ -42,8 +42,8 @@ export async function readInitPaths(
 }
 
 /**
- * Tries `folderRules` in their order, until the files of one pass the check and load. If all fail, the error is that of
- * the tool's order, without the optional callbacks.
+ * Tries `folderRules` in their order, until the files of one pass the check and load. If all fail, the error names the
+ * first failure, and any other that may be the real cause.
  */
 class InitAttempts {
   readonly #host: InitHost;
@@ -83,8 +83,7 @@ class InitAttempts {
     } catch (error) {
       if (!hasErrorCode(error, 'init-failed', 'over-limit')) throw error;
       if (hasErrorCode(error, 'init-failed') && error.given.advice === connectionAdvice) throw error;
-      if (rule === 'by-name') this.#failure = joinFailures(this.#failure!, error);
-      else if (rule !== 'plain') this.#failure = error;
+      this.#failure = this.#failure === undefined ? error : joinFailures(rule, this.#failure, error);
       const next = await this.readNext();
       await cluster.request('reset', { empty: true }, { signal: this.#host.signal });
       return await this.load(cluster, next);
@@ -161,9 +160,14 @@ function describeFallback(
   return `warning: in a second attempt, --init ${joinWithAnd(changes)}. The first attempt failed: ${describeError(failure).what}`;
 }
 
-function joinFailures(byNumber: ReplabError, byName: ReplabError): ReplabError {
-  const [first, second] = [describeError(byNumber).what, describeError(byName).what];
-  if (first === second || !hasErrorCode(byNumber, 'init-failed')) return byNumber;
-  const advice = `That is in the order of the numbers. In the order of the names, the load fails at ${second} Correct the line for the order that you mean.`;
-  return new ReplabError('init-failed', { ...byNumber.given, advice });
+function joinFailures(rule: FolderRule, earlier: ReplabError, later: ReplabError): ReplabError {
+  const [first, second] = [describeError(earlier).what, describeError(later).what];
+  if (rule === 'plain' || first === second || !hasErrorCode(earlier, 'init-failed')) return earlier;
+  if (rule === 'by-name') {
+    const advice = `That is in the order of the numbers. In the order of the names, the load fails at ${second} Correct the line for the order that you mean.`;
+    return new ReplabError('init-failed', { ...earlier.given, advice });
+  }
+  if (!hasErrorCode(later, 'init-failed')) return later;
+  const advice = `${later.given.advice} This attempt skipped the optional callbacks, because the first one failed at ${first}`;
+  return new ReplabError('init-failed', { ...later.given, advice });
 }

@@ -270,6 +270,12 @@ test.for(['later/V3__c.sql', 'V10__c.sql', 'V2.1__c.sql', 'R__c.sql', 'beforeCle
   (name) => expect(() => list(['V2__a.sql', 'V2__b.sql', name], '', 'plain')).toThrow('the same version'),
 );
 
+test("a numbered file beside Flyway's comes first, in the advice and as a plain script", () => {
+  const files = ['db/02_base.sql', 'db/V1__a.sql'];
+  expect(list(files, 'db').said).toMatch(/`--init \S+02_base\.sql --init \S+db`/);
+  expect(list(files, 'db', 'plain').order).toBe('db/02_base.sql|db/V1__a.sql');
+});
+
 test('as plain scripts, migrations still lose their down parts', () => {
   const files: Files = ['1_a.up.sql', '1_a.down.sql', 'U1__a.sql', ['2_b.sql', '-- +goose Down\n']];
   expect(list(files, '', 'plain')).toMatchObject({

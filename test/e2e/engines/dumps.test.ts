@@ -245,7 +245,7 @@ test('folders that releases loaded still load, and -q hides no warning about the
   });
   expect(await say(['up', '--json', '--nodes', '1', '--init', broken])).toMatchObject({
     exit: 8,
-    stdout: expect.stringContaining('Flyway would replace the placeholder ${name}'),
+    stdout: expect.stringMatching(/Flyway would replace the placeholder \$\{name\}.*beforeValidate\.sql/),
     stderr: '',
   });
 });
