@@ -90,7 +90,7 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
     'KEY VALUE WORD NAME NAME[=WHICH] FILE PATH DIR URL JSON STATEMENTS EXPRESSION PATTERN TABLE[.COLUMN] COMMAND PROBE cas.words',
     asTyped,
   ),
-  ...each('N K K,… BY DURATION TIME SECONDS MS N|Kn SIZE RATE PERCENT SHARE', ownWords),
+  ...each('N K K,… BY DURATION TIME SECONDS MS N|Kn N|NAMES SIZE RATE PERCENT SHARE', ownWords),
   ...each('NODE NODES NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
   ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE lab.engine events.name *.region', ownWords),
   ...each('HISTORY RUN', wordOrFile(/^(?:l\d+|manual)$/i)),
