@@ -168,7 +168,9 @@ export class DropLedger {
     this.#isRewritten = true;
     const tail = createUnknownTail(
       leader.status.doubt ??
-        `${leader.id} leads on with a disk that is new, or may have lost commits at a kill`,
+        (leader.control.remembersProgress === true
+          ? `a node with a new or restored disk may have voted for ${leader.id}`
+          : `${leader.id} leads on with a disk that is new, or may have lost commits at a kill`),
     );
     this.#save({ event: this.#world.events.last, from: null, to: null, acknowledged: 'perhaps', ...tail });
   }
