@@ -75,7 +75,10 @@ const options = {
     'performance.now': '$loader.now',
   },
   // Only Ink's developer tools ask for the last one.
-  external: [...Object.keys(manifest.dependencies), 'react-devtools-core'],
+  external: [
+    ...Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies }),
+    'react-devtools-core',
+  ],
   alias: { 'node:sqlite': './.config/quiet-sqlite.ts' },
   logLevel: 'silent',
   metafile: true,

@@ -2,7 +2,7 @@ import { longestTimerMs, parseDuration } from '../lib/duration.ts';
 
 /** The behaviour of the cluster address when the leader changes: the value of `--address`. */
 export type AddressBehaviour =
-  | { readonly kind: 'close' | 'silent' }
+  | { readonly kind: 'close' | 'silent' | 'blackhole' }
   | { readonly kind: 'stale'; readonly forMs: number };
 
 /** The values of `--address`, `--replica-address` and `--port`. Port 0 lets the kernel choose. */
@@ -66,20 +66,20 @@ interface AddressSetting {
   accepts(text: string): boolean;
 }
 
-const kinds: readonly string[] = ['close', 'stale', 'silent'];
+const kinds: readonly string[] = ['close', 'stale', 'silent', 'blackhole'];
 
 /** The options of `up` that choose the behaviour of an address. `set` changes them under the same names. */
 export const addressSettings: Readonly<Record<AddressSettingName, AddressSetting>> = {
   address: {
     field: 'behaviour',
-    words: ['close', 'stale', 'stale:30s', 'silent'],
-    forms: 'close, stale, silent, or stale with a time of at most 24 days, such as stale:30s',
+    words: ['close', 'stale', 'stale:30s', 'silent', 'blackhole'],
+    forms: 'close, stale, silent, blackhole, or stale with a time of at most 24 days, such as stale:30s',
     accepts: (text) => parseAddressBehaviour(text) !== null,
   },
   'replica-address': {
     field: 'replicaBehaviour',
     words: kinds,
-    forms: 'close, stale or silent',
+    forms: 'close, stale, silent or blackhole',
     accepts: (text) => kinds.includes(text),
   },
 };
@@ -88,8 +88,13 @@ export function isAddressSetting(name: string): name is AddressSettingName {
   return Object.hasOwn(addressSettings, name);
 }
 
+/** Old connections stay open, and get no more data. */
+export function isSilencing(behaviour: string | undefined): behaviour is 'silent' | 'blackhole' {
+  return behaviour === 'silent' || behaviour === 'blackhole';
+}
+
 export function parseAddressBehaviour(text: string): AddressBehaviour | null {
-  if (text === 'close' || text === 'silent') return { kind: text };
+  if (text === 'close' || isSilencing(text)) return { kind: text };
   if (text === 'stale') return { kind: text, forMs: 10_000 };
   const forMs = text.startsWith('stale:') ? parseDuration(text.slice('stale:'.length)) : null;
   return forMs === null || forMs > longestTimerMs ? null : { kind: 'stale', forMs };

@@ -15,8 +15,11 @@ export interface OtherTarget {
   readonly nth: number;
 }
 
-/** The requests that have to wait. `old` is each request on a connection that is older than the rule. */
-export type GateTarget = KindTarget | OtherTarget | 'old' | 'all';
+/**
+ * The requests that have to wait. `old` is each request on a connection that is older than the rule. `unacknowledged`
+ * repeats the last target with `nth`, but the packet loss begins before the client sends that request.
+ */
+export type GateTarget = KindTarget | OtherTarget | 'old' | 'all' | 'unacknowledged';
 
 /** The gate of the proxy sees the requests of a user's server to these nodes. */
 export interface GateRule {
@@ -25,6 +28,16 @@ export interface GateRule {
   readonly pids: { readonly drill: number; readonly server: number };
   /** Null: the gate only lists the kinds. */
   readonly holds: GateTarget | null;
+  /** A connection loses all packets after its held request. With `all`, the open connections lose them at once. */
+  readonly dropsPackets?: boolean | undefined;
+}
+
+export interface WaitingRequest {
+  readonly forMs: number;
+  /** It is the first request of its connection. */
+  readonly isLogin: boolean;
+  /** The state of the client's socket, if its packets are lost. `keepaliveMs` is null unless that timer runs. */
+  readonly loss: { readonly isAcknowledged: boolean; readonly keepaliveMs: number | null } | null;
 }
 
 export interface GateView {
@@ -34,6 +47,10 @@ export interface GateView {
   readonly held: number;
   /** Those of `held` that were the first of their connection. */
   readonly logins: number;
+  /** The requests that the present rule has ignored. */
+  readonly fromProbes: number;
+  /** With `dropsPackets`: the time from the last of `held` until TCP keepalive fires on its socket; null without keepalive. */
+  readonly keepaliveMs: number | null;
   /** The requests that any rule has held, and that their client has not given up. */
-  readonly waiting: number;
+  readonly waiting: readonly WaitingRequest[];
 }

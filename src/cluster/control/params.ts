@@ -78,9 +78,10 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
           v.union([
             v.object({ kind: v.string(), nth: jsonCount }),
             v.object({ nth: jsonCount, except: texts }),
-            v.picklist(['old', 'all']),
+            v.picklist(['old', 'all', 'unacknowledged']),
           ]),
         ),
+        dropsPackets: v.optional(v.boolean()),
       }),
     ),
   },

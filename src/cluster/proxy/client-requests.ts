@@ -32,6 +32,11 @@ export class ClientRequests {
     return this.#calls !== null && this.#calls <= 0;
   }
 
+  /** Judges bytes that the proxy cannot read. In HTTP/2, they may also be a ping, or a call with its cancellation. */
+  mayBeRequest(bytes: number): boolean {
+    return bytes > 0 && this.#calls === null && !courtesies.some(([, size]) => size === bytes);
+  }
+
   /** Returns whether `chunk` begins a request. `heardAt` changes with each reply. */
   note(chunk: Buffer, heardAt: number): boolean {
     const hasPreface = this.count === 0 && chunk.toString('latin1', 0, http2Preface.length) === http2Preface;

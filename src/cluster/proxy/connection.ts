@@ -5,7 +5,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { LostInFlight } from './message.ts';
 import type { FlowState } from './flow-state.ts';
 import { Pipe, type PipeLink } from './pipe.ts';
-import type { ChunkListener } from './query-gate.ts';
+import type { ChunkListener, GatedConnection } from './query-gate.ts';
 import type { Scanner } from './scanner.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 import type { Tap } from './tap.ts';
@@ -25,7 +25,7 @@ export interface ConnectionLink extends PipeLink {
   /** Null if the proxy does not read the connection. */
   tap(dialled: Socket, service: string | null): Tap | null;
   /** Null if the gate does not watch the connection. */
-  gate(dialler: Socket, service: string | null): ChunkListener | null;
+  gate(connection: GatedConnection, service: string | null): ChunkListener | null;
   /** Called when both sockets are closed. */
   forget(connection: ProxyConnection): void;
 }
@@ -40,7 +40,7 @@ export interface ConnectionLink extends PipeLink {
  * node at its end. The proxy opens it as soon as the forward flow passes, which may be at the heal. On a link of
  * clients, a `Tap` may stand between the pipes and `dialled`.
  */
-export class ProxyConnection implements Guest {
+export class ProxyConnection implements Guest, GatedConnection {
   readonly #link: ConnectionLink;
   readonly #dialler: Socket;
   /** The service of the hub that accepted the connection; null if it came to another listener. */
@@ -59,13 +59,21 @@ export class ProxyConnection implements Guest {
     this.#back = new Pipe(link.back, scanners.back, link, this);
     this.#watch(dialler, this.#forward, this.#back);
     // The gate listens first, so that it can stop a request before the pipe writes it.
-    const gate = link.gate(dialler, service);
-    if (gate !== null) dialler.on('data', (chunk: Buffer) => gate(chunk, this.#back.heardAt, this.#dialled));
+    const gate = link.gate(this, service);
+    if (gate !== null) dialler.on('data', (chunk: Buffer) => gate(chunk, this.#back.heardAt));
     this.#forward.readFrom(dialler);
     this.#back.writeTo(dialler, () => resetSocket(dialler));
     if (this.#resetIfCut()) return;
     if (link.forward.state === 'hold') this.#forward.countHit();
     this.#dial();
+  }
+
+  get dialler(): Socket {
+    return this.#dialler;
+  }
+
+  get dialled(): Socket | null {
+    return this.#dialled;
   }
 
   get heardAt(): number {
@@ -116,6 +124,10 @@ export class ProxyConnection implements Guest {
     this.#back.stop();
     resetSocket(this.#dialler);
     if (this.#dialled !== null) resetSocket(this.#dialled);
+  }
+
+  mute(): void {
+    this.#back.stop();
   }
 
   /** Resets only the node's side, and leaves the link. Returns the dialler's socket, whose bytes are dropped from now on. */

@@ -1,8 +1,9 @@
 import type { Socket } from 'node:net';
 import type { Crowd, Guest } from '../../lib/crowd.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { noAddressConnections, type AddressConnections } from '../../model/address.ts';
+import { isSilencing, noAddressConnections, type AddressConnections } from '../../model/address.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { Blackhole } from './blackhole.ts';
 import type { ProxyConnection } from './connection.ts';
 import { KeptPort } from './kept-port.ts';
 import type { Link } from './link.ts';
@@ -15,6 +16,7 @@ export interface EntranceOptions {
   /** Clients of other protocols would misread an error in RESP. */
   readonly speaksResp: boolean;
   readonly clients: Crowd<Guest>;
+  readonly blackhole: Blackhole;
   /** The link from the entrance's endpoint to a node; null while the node takes no new clients. */
   linkTo(node: NodeId): Link | null;
 }
@@ -58,7 +60,7 @@ export class Entrance {
   route(route: EntranceRoute): void {
     this.#route = route;
     this.#port.setRefusing(route.pinned?.isDown === true);
-    if (route.old !== 'silent') for (const guest of this.#silenced) guest.giveWay();
+    if (!isSilencing(route.old)) for (const guest of this.#silenced) guest.giveWay();
     // Without a successor connections stay open, because their node may only have missed a probe.
     if (this.#listLinks().length > 0)
       for (const [connection, routed] of this.#routed)
@@ -69,7 +71,7 @@ export class Entrance {
   /** Call this when a node begins or ceases to take clients. It then has not closed their connections yet. */
   noteUpstream(node: NodeId): void {
     if (this.#route.old === 'stale') this.#passWaiting();
-    if (this.#route.old !== 'silent' || this.#options.linkTo(node) !== null) return;
+    if (!isSilencing(this.#route.old) || this.#options.linkTo(node) !== null) return;
     for (const [connection, routed] of this.#routed) if (routed.node === node) this.#silence(connection);
   }
 
@@ -119,7 +121,7 @@ export class Entrance {
 
   #leaveBehind(connection: ProxyConnection, routed: Routed): void {
     // A reader falls silent only when its node goes down: a promoted follower has not vanished.
-    if (this.#route.old === 'silent' && this.#route.spreads !== true) return this.#silence(connection);
+    if (isSilencing(this.#route.old) && this.#route.spreads !== true) return this.#silence(connection);
     if (this.#route.old === 'stale') {
       if (!connection.hasDiallerEnded) this.#countStay(routed);
       return;
@@ -147,6 +149,7 @@ export class Entrance {
     this.#counts.silenced += 1;
     this.#silenced.add(guest);
     this.#options.clients.join(guest);
+    if (this.#route.old === 'blackhole') void this.#options.blackhole.add(socket);
     socket.once('end', () => socket.destroy());
     socket.once('close', () => {
       this.#silenced.delete(guest);

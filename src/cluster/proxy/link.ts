@@ -77,8 +77,8 @@ export function createLink(
       wire !== undefined && carriesData(service)
         ? new Tap(dialled, { node: to, commits, room: shared.room, startConversation: protocols[wire] })
         : null,
-    gate: (dialler, service) =>
-      isClientEndpoint(from) && carriesData(service) ? gate.watch(to, dialler) : null,
+    gate: (connection, service) =>
+      isClientEndpoint(from) && carriesData(service) ? gate.watch(to, connection) : null,
     room: isClientEndpoint(from) ? () => roomFor(clients.size) : () => wholeRoom,
     forget(connection) {
       connections.delete(connection);

@@ -11,6 +11,7 @@ import { sumLosses } from './connection.ts';
 import { Hit } from './hit.ts';
 import { Hubs } from './hubs.ts';
 import { LinkRecorder } from './link-recorder.ts';
+import type { Blackhole } from './blackhole.ts';
 import type { QueryGate } from './query-gate.ts';
 import { TimerQueue } from './timer-queue.ts';
 import { Entrance, sumEntrances } from './entrance.ts';
@@ -42,7 +43,7 @@ export interface Links {
   close(): void;
 }
 
-export function createLinks(commits: CommitWatch, gate: QueryGate): Links {
+export function createLinks(commits: CommitWatch, gate: QueryGate, blackhole: Blackhole): Links {
   const links = new Map<string, Link>();
   const entrances: Entrance[] = [];
   const hubs = new Hubs(links);
@@ -77,7 +78,7 @@ export function createLinks(commits: CommitWatch, gate: QueryGate): Links {
       for (const { from } of requested) {
         const linkTo = (to: NodeId): Link | null =>
           (upstreamOf(to)?.clientPort ?? null) !== null ? (links.get(linkName({ from, to })) ?? null) : null;
-        entrances.push(new Entrance({ ...options, clients, linkTo }));
+        entrances.push(new Entrance({ ...options, clients, blackhole, linkTo }));
       }
       return Promise.all(entrances.map((entrance, i) => entrance.listen(requested[i]!)));
     },

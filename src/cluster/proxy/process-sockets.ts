@@ -1,13 +1,8 @@
 import { shareRuns } from '../../lib/serial-queue.ts';
-import { hasProc, listOpenFiles, readProcFile, readTcpTables } from '../os/proc.ts';
+import { hasProc, listOpenFiles, readProcFile } from '../os/proc.ts';
 import { listChildren, withProcesses } from '../os/process-view.ts';
 import { readTool } from '../os/system-tools.ts';
-
-/** One end of a TCP connection. */
-export interface PortPair {
-  readonly localPort: number;
-  readonly remotePort: number;
-}
+import { readTcpRows, type PortPair } from '../os/tcp-table.ts';
 
 /** The processes of each owner, such as a node. Their descendants belong to it too. */
 export type ProcessRoots = ReadonlyMap<string, readonly number[]>;
@@ -71,14 +66,9 @@ async function readSocketTable(): Promise<readonly SocketRow[]> {
     if (output === '') throw new Error('`lsof` did not list the connections');
     return parseLsof(output);
   }
-  return (await readTcpTables()).flatMap((table) =>
-    table.split('\n').flatMap((line) => {
-      const [, local, remote, , , , , , , inode] = line.trim().split(/\s+/);
-      // A socket that its process has closed has the inode 0, and a listener has the remote port 0.
-      if (!(Number(inode) > 0) || remote!.endsWith(':0000')) return [];
-      const [localPort, remotePort] = [local!, remote!].map((end) => Number.parseInt(end.slice(-4), 16));
-      return [{ localPort: localPort!, remotePort: remotePort!, key: `socket:[${inode}]` }];
-    }),
+  // A listener has the remote port 0.
+  return (await readTcpRows()).flatMap(({ localPort, remotePort, inode }) =>
+    inode > 0 && remotePort > 0 ? [{ localPort, remotePort, key: `socket:[${inode}]` }] : [],
   );
 }
 

@@ -1,19 +1,39 @@
 /** Stops a connection of a user's server at a chosen request, which a cut cannot do: that stops a new connection at its login. */
 import type { Socket } from 'node:net';
-import type { GateRule, GateView, RequestKind } from '../../model/query-gate.ts';
+import type { GateRule, GateView, RequestKind, WaitingRequest } from '../../model/query-gate.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { Blackhole } from './blackhole.ts';
 import { ClientRequests, findRequestKind } from './client-requests.ts';
 import { findSocketOwner } from './process-sockets.ts';
+import { resetSocket } from './socket.ts';
 
-/** Takes each chunk of a client before it is written to `dialled`. `heardAt` changes with each reply. */
-export type ChunkListener = (chunk: Buffer, heardAt: number, dialled: Socket | null) => void;
+/** Takes each chunk of a client before it is written to the node. `heardAt` changes with each reply. */
+export type ChunkListener = (chunk: Buffer, heardAt: number) => void;
+
+export interface GatedConnection {
+  readonly dialler: Socket;
+  readonly dialled: Socket | null;
+  /** The client gets nothing more from the node, not even its FIN or RST. */
+  mute(): void;
+}
 
 interface GatedClient {
-  readonly dialler: Socket;
+  readonly node: NodeId;
+  readonly connection: GatedConnection;
   readonly requests: ClientRequests;
   /** The tally of the rule that was in force when the client connected. */
   readonly cameAt: Tally;
   isProbe?: Promise<boolean>;
+  lastRequest?: SeenRequest;
+  /** The gate drops the packets of the client, so only the socket table shows its next request. */
+  isDropped?: true;
+  wait?: { readonly sinceMs: number; readonly isLogin: boolean };
+}
+
+interface SeenRequest {
+  readonly kind: RequestKind;
+  /** 1 for the first request of a connection. */
+  readonly number: number;
 }
 
 interface Tally {
@@ -22,83 +42,151 @@ interface Tally {
   matches: number;
   held: number;
   logins: number;
+  fromProbes: number;
+  keepaliveMs: number | null;
 }
 
 /** All links of clients share one gate. */
 export class QueryGate {
+  readonly #blackhole: Blackhole;
+  readonly #clients = new Set<GatedClient>();
   #rule: GateRule | null = null;
   #tally = startTally();
-  /** The clients that wait, and their corked sockets to the node. */
-  readonly #held = new Map<GatedClient, Socket>();
+  /** The request that came before the last held target on its connection. */
+  #beforeTarget: SeenRequest | undefined;
+
+  constructor(blackhole: Blackhole) {
+    this.#blackhole = blackhole;
+  }
 
   /** Counts from zero again. The requests that wait go on waiting. */
-  set(rule: GateRule | null): void {
+  async set(rule: GateRule | null): Promise<void> {
     this.#rule = rule;
     this.#tally = startTally();
+    if (rule?.dropsPackets !== true || rule.holds !== 'all') return;
+    const open = [...this.#clients].filter(({ node }) => rule.nodes.includes(node));
+    await Promise.all(open.map((client) => this.#sever(client, rule)));
   }
 
-  view(): GateView {
-    const { kinds, held, logins } = this.#tally;
-    const waiting = [...this.#held.keys()].filter(({ requests }) => !requests.isCancelled).length;
-    return { kinds, held, logins, waiting };
+  async view(): Promise<GateView> {
+    const isExpected = this.#rule?.holds === 'all' || this.#rule?.holds === 'unacknowledged';
+    const idle = [...this.#clients].filter(({ isDropped, wait }) => isDropped && wait === undefined);
+    if (isExpected && idle.length > 0) await this.#blackhole.refresh();
+    for (const client of idle) {
+      const bytes = this.#blackhole.findClient(client.connection.dialler)?.unacknowledgedBytes ?? 0;
+      if (client.wait !== undefined || !client.requests.mayBeRequest(bytes)) continue;
+      client.wait = { sinceMs: performance.now(), isLogin: false };
+      if (isExpected) this.#tally.held += 1;
+    }
+    const { matches: _, ...counts } = this.#tally;
+    return { ...counts, waiting: [...this.#clients].flatMap((client) => this.#viewWait(client)) };
   }
 
-  watch(node: NodeId, dialler: Socket): ChunkListener {
-    const client: GatedClient = { dialler, requests: new ClientRequests(), cameAt: this.#tally };
-    for (const event of ['end', 'close']) dialler.once(event, () => this.#drop(client));
-    return (chunk, heardAt, dialled) => {
-      const rule = this.#rule;
+  watch(node: NodeId, connection: GatedConnection): ChunkListener {
+    const client: GatedClient = { node, connection, requests: new ClientRequests(), cameAt: this.#tally };
+    this.#clients.add(client);
+    for (const event of ['end', 'close']) connection.dialler.once(event, () => this.#forget(client));
+    return (chunk, heardAt) => {
+      const [rule, { dialled }] = [this.#rule, connection];
       if (!client.requests.note(chunk, heardAt) || dialled === null || !rule?.nodes.includes(node)) return;
-      if (this.#held.has(client) || (rule.holds === 'old' && client.cameAt === this.#tally)) return;
-      client.isProbe ??= isProbe(dialler, rule.pids);
-      void this.#stop(client, chunk, dialled);
+      if (client.wait !== undefined || (rule.holds === 'old' && client.cameAt === this.#tally)) return;
+      // The number has to be read now. The proxy declines TLS itself, so the next request can come while this one waits.
+      void this.#stop(client, { kind: findRequestKind(chunk), number: client.requests.count }, dialled, rule);
     };
   }
 
   /** Each request waits at least until the gate knows its sender. */
-  async #stop(client: GatedClient, chunk: Buffer, dialled: Socket): Promise<void> {
+  async #stop(client: GatedClient, request: SeenRequest, dialled: Socket, rule: GateRule): Promise<void> {
     dialled.cork();
-    if ((await client.isProbe) !== true && client.dialler.readable && this.#judge(client, chunk))
-      this.#held.set(client, dialled);
-    else dialled.uncork();
+    if (await isProbe(client, rule)) this.#tally.fromProbes += 1;
+    else if (client.connection.dialler.readable && client.wait === undefined && this.#matches(request)) {
+      if (this.#rule!.holds !== 'unacknowledged') return await this.#hold(client, request, this.#rule!);
+      // The reply to this request still leaves the proxy, and the next request is lost.
+      await this.#dropPackets(client);
+    }
+    client.lastRequest = request;
+    dialled.uncork();
   }
 
-  /** Returns whether the request has to wait. */
-  #judge({ requests }: GatedClient, chunk: Buffer): boolean {
+  #matches({ kind, number }: SeenRequest): boolean {
     if (this.#rule === null) return false;
     const [{ holds }, tally] = [this.#rule, this.#tally];
-    const kind = findRequestKind(chunk);
     if (holds === null) {
       tally.kinds.push(kind);
       return false;
     }
-    if (typeof holds === 'object') {
-      if ('kind' in holds ? kind !== holds.kind : holds.except.includes(kind)) return false;
-      tally.matches += 1;
-      if (tally.matches !== holds.nth) return false;
+    if (holds === 'old' || holds === 'all') return true;
+    if (holds === 'unacknowledged') {
+      // The last step of a login has a new kind each time, but keeps its number.
+      const isBefore = kind === this.#beforeTarget?.kind || number === this.#beforeTarget?.number;
+      return isBefore && (tally.matches += 1) === 1;
+    }
+    const counts = 'kind' in holds ? kind === holds.kind : !holds.except.includes(kind);
+    return counts && (tally.matches += 1) === holds.nth;
+  }
+
+  async #hold(
+    client: GatedClient,
+    { number }: SeenRequest,
+    { holds, dropsPackets }: GateRule,
+  ): Promise<void> {
+    const [tally, { connection }] = [this.#tally, client];
+    client.wait = { sinceMs: performance.now(), isLogin: number === 1 };
+    if (typeof holds === 'object') this.#beforeTarget = client.lastRequest;
+    if (dropsPackets) {
+      connection.mute();
+      await this.#dropPackets(client);
+      await this.#blackhole.refresh();
+      tally.keepaliveMs = this.#blackhole.findClient(connection.dialler)?.keepaliveMs ?? null;
     }
     tally.held += 1;
-    if (requests.count === 1) tally.logins += 1;
-    return true;
+    if (number === 1) tally.logins += 1;
+  }
+
+  /** The session at the node ends too, or a blocking read there could take a job that its client never gets. */
+  async #sever(client: GatedClient, rule: GateRule): Promise<void> {
+    const { connection } = client;
+    if (await isProbe(client, rule)) return;
+    if (!this.#clients.has(client)) return;
+    connection.mute();
+    if (connection.dialled !== null) resetSocket(connection.dialled);
+    await this.#dropPackets(client);
+  }
+
+  #dropPackets(client: GatedClient): Promise<void> {
+    client.isDropped = true;
+    return this.#blackhole.add(client.connection.dialler);
+  }
+
+  #viewWait({ wait, requests, connection }: GatedClient): readonly WaitingRequest[] {
+    if (wait === undefined || requests.isCancelled) return [];
+    const row = this.#blackhole.findClient(connection.dialler);
+    const loss = row && { isAcknowledged: row.unacknowledgedBytes === 0, keepaliveMs: row.keepaliveMs };
+    return [{ forMs: Math.round(performance.now() - wait.sinceMs), isLogin: wait.isLogin, loss }];
   }
 
   /** The node has to free the locks of a client that gives up. It must not get the request, which might take a job from a queue. */
-  #drop(client: GatedClient): void {
-    const dialled = this.#held.get(client);
-    if (dialled === undefined) return;
-    this.#held.delete(client);
-    client.dialler.destroy();
-    dialled.destroy();
+  #forget(client: GatedClient): void {
+    this.#clients.delete(client);
+    if (client.wait === undefined && !client.isDropped) return;
+    client.connection.dialler.destroy();
+    client.connection.dialled?.destroy();
   }
 }
 
 function startTally(): Tally {
-  return { kinds: [], matches: 0, held: 0, logins: 0 };
+  return { kinds: [], matches: 0, held: 0, logins: 0, fromProbes: 0, keepaliveMs: null };
 }
 
 /** A client of unknown origin counts as the server, which may run in a container. */
-async function isProbe({ localPort = 0, remotePort = 0 }: Socket, pids: GateRule['pids']): Promise<boolean> {
+function isProbe(client: GatedClient, { pids }: GateRule): Promise<boolean> {
+  const { localPort = 0, remotePort = 0 } = client.connection.dialler;
   const roots = new Map(Object.entries({ server: [pids.server], drill: [pids.drill] }));
-  const end = { localPort: remotePort, remotePort: localPort };
-  return (await findSocketOwner(end, () => roots).catch(() => null)) === 'drill';
+  return (client.isProbe ??= findSocketOwner(
+    { localPort: remotePort, remotePort: localPort },
+    () => roots,
+  ).then(
+    (owner) => owner === 'drill',
+    () => false,
+  ));
 }

@@ -1,6 +1,7 @@
 import { parentPort } from 'node:worker_threads';
 import { assert } from '../../lib/assert.ts';
 import { CommitWatch } from '../../wire/commit-watch.ts';
+import { Blackhole } from './blackhole.ts';
 import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
 import { ReadChecker } from './read-checker.ts';
@@ -16,8 +17,9 @@ const host = parentPort;
 const commits = new CommitWatch((notice) => send({ type: 'notice', notice }));
 let tracer: Tracer | null = null;
 const reads = new ReadChecker(commits, send);
-const gate = new QueryGate();
-const links = createLinks(commits, gate);
+const blackhole = new Blackhole();
+const gate = new QueryGate(blackhole);
+const links = createLinks(commits, gate, blackhole);
 
 type Handlers = {
   readonly [M in ProxyMethod]: (
@@ -33,12 +35,14 @@ const handlers: Handlers = {
     links.identify(node, pids);
     return null;
   },
-  route(routes) {
+  async route(routes) {
     links.route(routes);
+    await blackhole.settle();
     return null;
   },
-  upstream({ node, ports }) {
+  async upstream({ node, ports }) {
     links.upstream(node, ports);
+    await blackhole.settle();
     return null;
   },
   setFaults: links.setFaults,
@@ -48,8 +52,8 @@ const handlers: Handlers = {
     return null;
   },
   counters: links.counters,
-  setGate(rule) {
-    gate.set(rule);
+  async setGate(rule) {
+    await gate.set(rule);
     return null;
   },
   viewGate: () => gate.view(),

@@ -80,7 +80,7 @@ function behaviourLine({ addressBehaviour = '', addressConnections }: Snapshot):
   const effect =
     behaviour.kind === 'stale'
       ? `moves ${behaviour.forMs === 0 ? 'at once' : `${exactDuration(behaviour.forMs)} late`}`
-      : 'old connections hang';
+      : `old connections ${describeSilence(behaviour.kind)}`;
   return [
     `address ${behaviour.kind}: ${effect}${left === 0 ? '' : ` · ${count(left, 'connection')} at an old leader`}`,
   ];
@@ -93,10 +93,15 @@ function readersLine({
 }: Snapshot): readonly string[] {
   if (kind === 'close') return [];
   const left = addressConnections?.readersAtLeader ?? 0;
-  const effect = kind === 'stale' ? 'connections stay' : 'connections to a dead node hang';
+  const effect =
+    kind === 'stale' ? 'connections stay' : `connections to a dead node ${describeSilence(kind)}`;
   return [
     `replica-address ${kind}: ${effect}${left === 0 ? '' : ` · ${count(left, 'reader')} at the leader`}`,
   ];
+}
+
+function describeSilence(kind: string): string {
+  return kind === 'blackhole' ? 'lose all packets' : 'hang';
 }
 
 /** `cluster address 127.0.0.1:41000`. Only `--json` has the addresses for clients in regions. */

@@ -79,6 +79,7 @@ export class ClusterAddresses {
       behaviour = kept?.behaviour,
       replicaBehaviour = kept?.replicaBehaviour,
     } = asked;
+    await requireSupport(behaviour, replicaBehaviour);
     const ports = await this.#bind(port ?? 0);
     this.#choiceOfUp = { port, behaviour, replicaBehaviour };
     if ((port ?? behaviour ?? replicaBehaviour) !== undefined) record.change({ address: this.#choiceOfUp });
@@ -111,6 +112,7 @@ export class ClusterAddresses {
     if (!setting.accepts(behaviour)) throw usageError('set', `The ${name} is ${setting.forms}.`);
     const before = this.#readSetting(name);
     if (before === behaviour) return { changed: false, event: events.last, before };
+    await requireSupport(behaviour);
     record.change({ address: { ...record.now.address, [setting.field]: behaviour } });
     if (name === 'address') for (const { routes } of this.#pairs) routes.movesAtMs = null;
     await this.#route(sampler.latest);
@@ -202,4 +204,14 @@ export class ClusterAddresses {
     // This fails only if the proxy has ended, which `proxy.ended` reports.
     await this.#proxy.route(all).catch(() => {});
   }
+}
+
+async function requireSupport(...behaviours: readonly (string | undefined)[]): Promise<void> {
+  if (!behaviours.includes('blackhole')) return;
+  const reason = await (await import('../../os/packet-loss.ts')).whyNoPacketLoss();
+  if (reason !== null)
+    throw new ReplabError('unsupported', {
+      detail: `an address cannot be a blackhole here, because ${reason}`,
+      advice: 'Use `silent` instead. Connections then hang too, but TCP keepalive does not notice.',
+    });
 }

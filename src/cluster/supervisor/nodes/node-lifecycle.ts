@@ -1,3 +1,4 @@
+import { isSilencing } from '../../../model/address.ts';
 import type { NodeState } from '../../../replication/status/observer.ts';
 import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../../servers/node-runner.ts';
 import { diskName, type NodeId } from '../../../replication/node-id.ts';
@@ -124,7 +125,7 @@ export class NodeLifecycle {
     const unreachable = proxy.upstream(this.#id, null);
     const { address } = this.#world.record.now;
     // Otherwise the kernel's FIN could pass the proxy before it has silenced the connection.
-    if (address?.behaviour === 'silent' || address?.replicaBehaviour === 'silent') await unreachable;
+    if (isSilencing(address?.behaviour) || isSilencing(address?.replicaBehaviour)) await unreachable;
     await process.kill();
     const lost = keeps ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
     await Promise.all([unreachable, process.exited]);
