@@ -1,3 +1,4 @@
+import type { Endpoint } from '../state/attachment.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { Exchange, NodeConnection } from './node-connection.ts';
@@ -60,6 +61,8 @@ export interface EngineAccess {
     use: (driver: Driver) => Promise<T>,
     patience?: Patience,
   ): Promise<T>;
+  /** The address and the login of a server. */
+  findEndpoint?(cluster: ClusterConnection, target: ClientTarget): Endpoint;
   /** For nodes whose data look merely behind after a halt: how this one can go on. Null: it has not halted. */
   adviseOnHalt?(node: NodeId | null, snapshot: Snapshot): string | null;
   /** The URL for the user's own programs. A password in it no longer counts as secret. */

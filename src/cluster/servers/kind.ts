@@ -5,6 +5,7 @@ import type { ClientVariables } from './client-variables.ts';
 import type { FaultMisfits } from '../../faults/on-engines.ts';
 import type { WireProtocol } from '../../wire/conversation.ts';
 import type { SqlGrammar } from '../../lib/sql/split.ts';
+import type { Endpoint } from '../state/attachment.ts';
 import type { Lagging } from './lagging.ts';
 import type { UrlForms } from './url-forms.ts';
 import type { SettingTable } from './setting-table.ts';
@@ -89,7 +90,16 @@ export interface Engine {
   readonly needsPacing?: true;
   /** Absent if the engine takes no `--config`. */
   readonly loadSettingTable?: () => Promise<SettingTable>;
+  /** Absent unless its servers answer with an error while they load their data. */
+  readonly loadReloader?: () => Promise<WhileLoading>;
 }
+
+/** Lets the servers load their data again until `work` has ended. Their connections stay open. */
+export type WhileLoading = (
+  leader: Endpoint,
+  followers: readonly Endpoint[],
+  work: () => Promise<void>,
+) => Promise<void>;
 
 export interface EngineMode {
   /** The mode as this engine has it: with the options, operations and fields of the engine. */

@@ -13,7 +13,7 @@ import type { Engine, Database, EngineMode } from './kind.ts';
 export interface ServerEngine
   extends
     Database,
-    Pick<Engine, 'aliases' | 'databaseNames' | 'loadSettingTable' | 'warning' | 'wire'>,
+    Pick<Engine, 'aliases' | 'databaseNames' | 'loadReloader' | 'loadSettingTable' | 'warning' | 'wire'>,
     Partial<
       Pick<Engine, 'namesSuspects' | 'suspectsBothWays' | 'variables' | 'urlForms' | 'drops' | 'filters'>
     > {

@@ -47,6 +47,7 @@ export const redisEngine = defineServerEngine({
     loadReader: async () => (await import('./command-file.ts')).redisCommandReader,
   },
   loadSettingTable: async () => (await import('./setting-table.ts')).redisSettingTable,
+  loadReloader: async () => (await import('./loading.ts')).whileRedisLoads,
   loadDriver: async () => (await import('./driver.ts')).openRedisDriver,
 });
 

@@ -32,6 +32,7 @@ export function createServerAccess(engine: ServerEngine): EngineAccess {
       );
     },
     askDriver: (cluster, view, use, patience) => askDirectly(engine, cluster, view, use, patience),
+    findEndpoint: (cluster, target) => findDriverEndpoint(engine, cluster, target),
     adviseOnHalt,
     revealUrl: (cluster, target, how) => revealUrl(engine, cluster, target, how?.isAdmin === true),
   };
