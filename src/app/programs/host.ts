@@ -41,7 +41,7 @@ export interface ProgramCluster {
   readonly init: object | null;
   /** Opens a connection while `work` runs. */
   use<T>(work: (cluster: ClusterConnection) => Promise<T>, signal?: AbortSignal): Promise<T>;
-  /** The variables through which the program finds the cluster, and with `--serve` a free `PORT`. */
+  /** The variables through which the program finds the cluster, and with `--serve` two free ports. */
   buildEnv(cluster: ClusterConnection): Promise<Variables>;
   findDrops(cluster: ClusterConnection, afterEvent: number): Promise<readonly FailoverDrop[]>;
   /** Hides the passwords of URLs, and that of the cluster, in free text. It also works after `end`. */

@@ -115,10 +115,10 @@ async function startForProgram(
   stop = context.signal,
 ): Promise<ProgramCluster> {
   const reservation = new AbortController();
-  const [port] = await reservePorts(options.serve === null ? 0 : 1, reservation.signal);
+  const [port, sparePort] = await reservePorts(options.serve === null ? 0 : 2, reservation.signal);
   const buildEnv: ProgramCluster['buildEnv'] = async (cluster) => ({
     ...(await buildProgramEnv(context, cluster, options.env)),
-    ...(port !== undefined && { PORT: String(port) }),
+    ...(port !== undefined && { PORT: String(port), REPLAB_SPARE_PORT: String(sparePort) }),
   });
   const stoppable = { ...context, signal: AbortSignal.any([context.signal, stop]) };
   const started = await startInTime(stoppable, context.cluster!, {

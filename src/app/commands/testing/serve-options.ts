@@ -10,7 +10,7 @@ export const programArgument = withCompletion(
 export const serveOptions = {
   serve: parsedOption(
     'COMMAND',
-    'shell command that starts your server or worker; it and your command get a free PORT; `none` overrides replab.yaml',
+    'shell command that starts your server or worker; it and your command get the free ports PORT and REPLAB_SPARE_PORT; `none` overrides replab.yaml',
     (given) => (given === 'none' ? null : parseShellLine(given)),
   ),
   ready: shellOption(
