@@ -48,6 +48,12 @@ export interface DrillSettings extends ClusterOptions, ServeFields {
   readonly within?: Duration;
   /** The scenarios, such as `stale-dns`. */
   readonly only?: string | readonly string[];
+  /** Also runs the scenarios that are not among the defaults. */
+  readonly all?: boolean;
+  /** The database stays unavailable for at least this time. */
+  readonly outage?: Duration;
+  /** A shell command that has to exit with 0 before each fault and after each recovery. */
+  readonly verify?: string;
   /** The drill stops at its first failure, and that cluster keeps running, also after this process. */
   readonly leaveUp?: boolean;
   readonly jobs?: number;
@@ -80,10 +86,10 @@ interface ClusterFields {
   readonly preset?: string;
   /** The way in which a silent leader is replaced. */
   readonly failover?: 'manual' | 'naive' | 'quorum';
-  /** Connections at an old leader are reset, stay there, or hear nothing more. */
-  readonly address?: 'close' | 'stale' | `stale:${string}` | 'silent';
-  /** Connections of readers are reset, stay at a promoted follower, or hear nothing more from a dead one. */
-  readonly replicaAddress?: 'close' | 'stale' | 'silent';
+  /** Connections at an old leader are reset, stay there, hear nothing more, or lose all packets (only on Linux). */
+  readonly address?: 'close' | 'stale' | `stale:${string}` | 'silent' | 'blackhole';
+  /** Connections of readers are reset, stay at a promoted follower, or hear nothing more from a dead one, with or without packet loss. */
+  readonly replicaAddress?: 'close' | 'stale' | 'silent' | 'blackhole';
   /** The port of the cluster address. */
   readonly port?: number;
   readonly durability?: 'normal' | 'full';

@@ -2,7 +2,7 @@ import { quoteWord } from '../../lib/shell-words.ts';
 import type { ProgramHost } from './host.ts';
 
 /** A single trial needs none of these, and must not replace the files of the whole series. */
-const droppedOptions = new Set(['only', 'sample', 'junit', 'report', 'accept', 'jobs']);
+const droppedOptions = new Set(['only', 'all', 'sample', 'junit', 'report', 'accept', 'jobs']);
 
 /** The command line that repeats one trial. It finds replab.yaml again, so it has only `chosen` and what the user typed. */
 export function formatAgain(

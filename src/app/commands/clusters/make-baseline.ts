@@ -39,7 +39,7 @@ export interface BaselinePlan {
 /** Checks `--init` and `--setup` before the cluster starts. */
 export async function planBaseline(
   context: Context,
-  { init, setup, env, prepare, isNeverReset }: StartValues,
+  { init, setup, env, prepare }: StartValues,
   kind: ClusterKind,
   kept: ClusterRecord | null,
   config: DumpSetting['config'],
@@ -85,7 +85,7 @@ export async function planBaseline(
       await awaitAllNodes(own, cluster);
       if (prepare !== undefined) await prepare(cluster).then(() => awaitAllNodes(own, cluster));
       // This step also restores the table of replab, which a set-up may have dropped.
-      if (!isNeverReset || setup !== null) await cluster.request('baseline', {}, relayProgress(context));
+      await cluster.request('baseline', {}, relayProgress(context));
       return await cluster.freshSnapshot();
     } finally {
       cluster.close();

@@ -90,8 +90,6 @@ export type StartValues = ValuesOf<typeof startOptions> & {
   readonly program?: string | null;
   /** Saves a baseline also without data. A server returns to that much faster than to a new disk. */
   readonly isResetOften?: true;
-  /** The cluster gets no reset, so it needs no copy of its first data. */
-  readonly isNeverReset?: true;
   /** The last step before that baseline is saved. */
   readonly prepare?: (cluster: ClusterConnection) => Promise<void>;
 };

@@ -1,19 +1,20 @@
 import { engineNames, nameDefaultMode } from '../../../engines/engines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { scenarioNames } from '../../programs/drill/scenarios.ts';
+import { drillScenarios, scenarioNames } from '../../programs/drill/scenarios.ts';
 import { defineCommand } from '../command.ts';
 import { choice, flag, lasting, repeated, span, text, verbatim, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 import { findEngineOf } from '../shared/engine-names.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
-import { serveOptions } from './serve-options.ts';
+import { serveOptions, shellOption } from './serve-options.ts';
 import { offerEngines, startOptions, type StartValues } from '../clusters/up-options.ts';
 
 const mode = 'single-leader';
+const longestOutageMs = 3_600_000;
 const drilledEngines = engineNames.filter((name) => mode in findEngineOf(name).modes);
 // Each scenario sets the behaviour of the addresses itself, and the page of a drill needs no recording.
-const fixedValues = { address: null, 'replica-address': null, recording: 'off', isNeverReset: true } as const;
+const fixedValues = { address: null, 'replica-address': null, recording: 'off' } as const;
 const { address: _, 'replica-address': __, recording: ___, ...clusterOptions } = startOptions;
 
 export const drillCommand = defineCommand({
@@ -22,7 +23,7 @@ export const drillCommand = defineCommand({
   notes: [
     'For each scenario, replab starts your server, breaks the database, and runs the probe repeatedly. The result is: recovered, crashed, hangs, or never recovered.',
     'The probe is one request that makes the server write. It has to fail if that write fails, and must have no timeout, unless it waits for a queue worker. Each probe gets a new number in REPLAB_PROBE. The server and the probe get PORT and the environment variables of `replab run`.',
-    'Exit 0: the server recovered each time. Exit 1: it did not. Exit 2: not decided, for example because the probe proves nothing. `replab help drills` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
+    'Exit 0: the server recovered each time. Exit 1: it did not, or --verify failed. Exit 2: not decided, for example because the probe proves nothing. `replab help drill-recipes` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
   ],
   args: {
     command: withCompletion(
@@ -43,6 +44,16 @@ export const drillCommand = defineCommand({
       only: repeated(
         choice('SCENARIO', `try only this scenario: ${scenarioNames.join(', ')}`, scenarioNames),
       ),
+      all: flag(`also try ${scenarioNames.filter((name) => drillScenarios[name].isOptIn).join(', ')}`),
+      outage: lasting(
+        'keep the database unavailable for at least this long, so that periodic jobs meet the fault',
+      ),
+      verify: {
+        ...shellOption(
+          'shell command that checks your data before each fault and after each recovery; exit code 0 passes; a drill ignores this key in replab.yaml',
+        ),
+        isCommandLineOnly: true,
+      },
       ...seriesOptions,
       'leave-up': {
         ...flag(
@@ -54,7 +65,7 @@ export const drillCommand = defineCommand({
         withCompletion(files, text('FILE', 'write an HTML report with a timeline of the probes')),
       ),
       timeout: lasting(
-        'timeout for the setup, and for each startup of the server (default: 60s for the server)',
+        'timeout for the setup, each startup of the server, and --verify (default: 60s, and none for the setup)',
       ),
       ...clusterOptions,
       // Completion still offers every engine, because its words are a released interface.
@@ -63,16 +74,20 @@ export const drillCommand = defineCommand({
     },
     mode,
   ),
-  mainOptions: ['engine', 'init', 'setup', 'serve', 'env', 'only', 'within'],
+  mainOptions: ['engine', 'init', 'setup', 'serve', 'env', 'only', 'all', 'within'],
   examples: [
     {
       run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,
-      does: 'try all scenarios on a server that takes orders',
+      does: 'try the default scenarios on a server that takes orders',
     },
     { run: 'replab drill', does: 'take the server and the probe from replab.yaml: see `replab init`' },
     {
       run: 'replab drill --only stale-dns --leave-up',
       does: 'repeat one scenario, and keep the cluster if it fails',
+    },
+    {
+      run: "replab drill --only lost-writes --verify './check-orders'",
+      does: 'check your own rule after a failover that loses acknowledged writes',
     },
   ],
   endless: () => true,
@@ -87,6 +102,12 @@ export const drillCommand = defineCommand({
       );
     if (options.within === 0)
       throw usageError('drill', '--within has to be more than 0, because each probe takes time.');
+    if ((options.outage ?? 0) > longestOutageMs) throw usageError('drill', '--outage can be at most 1h.');
+    // An option on the command line overrides the other one in replab.yaml.
+    const isTyped = (name: string): boolean => (context.typed?.options[name]?.length ?? 0) > 0;
+    if (options.all && options.only.length > 0 && isTyped('all') === isTyped('only'))
+      throw usageError('drill', '--all and --only exclude each other.');
+    const only = isTyped('all') ? [] : options.only;
     const misnamed = report.find((file) => !/\.html?$/i.test(file));
     if (misnamed !== undefined)
       throw usageError(
@@ -96,7 +117,7 @@ export const drillCommand = defineCommand({
     const start = shapeCluster({ ...options, ...fixedValues });
     const host = await (await import('./program-cluster.ts')).hostProgram(context, 'drill', command, start);
     const { drillOnNewCluster } = await import('../../programs/drill/drill-on-cluster.ts');
-    return drillOnNewCluster(host, { ...start, engine: findEngineOf(start.engine).name, serve });
+    return drillOnNewCluster(host, { ...start, engine: findEngineOf(start.engine).name, serve, only });
   },
 });
 

@@ -4,7 +4,10 @@ import type { ProgramHost } from '../host.ts';
 import type { DrillOptions } from './options.ts';
 import { weighScenario, type DrillReport, type ScenarioEntry, type ScenarioRun } from './result.ts';
 import { drillVerdicts } from './verdicts.ts';
-import { scenarioNames } from './scenarios.ts';
+import { drillScenarios, scenarioNames } from './scenarios.ts';
+
+/** The same missing timeout can give one of these with packet loss and the other without, as in 0.3.0 or on macOS. */
+const waitLabels: readonly string[] = [drillVerdicts.hangs.label, drillVerdicts['never-recovered'].label];
 
 /** Holds the results of a drill against the file of accepted results. */
 export class DrillAcceptor {
@@ -63,7 +66,11 @@ export class DrillAcceptor {
 
   /** The fields have the names of a sweep. The file calls them `scenario` and `engine`. */
   #toResult({ scenario, verdict }: ScenarioRun): AcceptedResult {
-    return { statement: scenario, trap: this.#engine, result: drillVerdicts[verdict].label };
+    const exact = { statement: scenario, trap: this.#engine, result: drillVerdicts[verdict].label };
+    if (!drillScenarios[scenario].addresses.includes('blackhole') || !waitLabels.includes(exact.result))
+      return exact;
+    const matches = [exact, ...waitLabels.map((result) => ({ ...exact, result }))];
+    return matches.find((result) => this.#file.find(result) !== undefined) ?? exact;
   }
 }
 

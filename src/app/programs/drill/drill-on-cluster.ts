@@ -1,4 +1,6 @@
 import { availableParallelism } from 'node:os';
+import { whyNoPacketLoss } from '../../../cluster/os/packet-loss.ts';
+import { findEngine } from '../../../engines/engines.ts';
 import { advise } from '../../../lib/advice.ts';
 import { dropFolder } from '../../../lib/shell-words.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
@@ -6,6 +8,7 @@ import { formatAgain } from '../again-line.ts';
 import type { ProgramCluster, ProgramHost, ProgramResult } from '../host.ts';
 import { Series } from '../series.ts';
 import { DrillAcceptor } from './acceptance.ts';
+import type { JobParts } from './drill-job.ts';
 import { formatDrillJunit } from './drill-junit.ts';
 import { buildDrillPage } from './drill-page.ts';
 import { describeDrillEnd, describeScenario } from './drill-text.ts';
@@ -19,19 +22,16 @@ import {
   type DrillResult,
   type ScenarioRun,
 } from './result.ts';
-import { scenarioNames } from './scenarios.ts';
+import { drillScenarios, scenarioNames, type ScenarioName } from './scenarios.ts';
 import { doClosedPortsRefuse, noRefusal } from '../../../cluster/os/loopback.ts';
 
 export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions): Promise<ProgramResult> {
   const { command } = host;
   const { only } = options;
-  const names = scenarioNames.filter((name) => only.length === 0 || only.includes(name));
+  const { names, leftOut, has } = chooseScenarios(options);
   const serve = dropFolder(options.serve);
   const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
-  if (!(await doClosedPortsRefuse()))
-    result.warnings.push(
-      `New connections to a dead node hang, because ${noRefusal.reason}. To change that, ${noRefusal.fix}.`,
-    );
+  const canDropPackets = await checkSystem(names, result);
   const series = new Series(
     host,
     'drill',
@@ -51,7 +51,10 @@ export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions
   };
   const isNewFailure = (run: ScenarioRun): boolean =>
     !options.accept && weighScenario(acceptor.mark(run)) === 'failure';
-  const driller = new Driller({ host, options, series, result, addRun, isNewFailure }, names);
+  const driller = new Driller(
+    { host, options, series, result, canDropPackets, has, addRun, isNewFailure },
+    names,
+  );
   try {
     // A start keeps a core busy. Later jobs also do their heavy steps while the first ones wait.
     await series.startFirst(availableParallelism());
@@ -69,6 +72,7 @@ export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions
       withinMs: options.within,
       runs: result.runs.map((run) => addAgain(acceptor.mark(run))),
       notTried: names.filter((name) => !result.runs.some(({ scenario }) => scenario === name)),
+      leftOut,
       doubts: [...result.doubts],
       warnings: result.warnings,
       acceptance,
@@ -77,6 +81,35 @@ export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions
   } finally {
     await series.end();
   }
+}
+
+function chooseScenarios({
+  only,
+  all,
+  engine,
+}: DrillOptions): Record<'names' | 'leftOut', readonly ScenarioName[]> & Pick<JobParts, 'has'> {
+  const has = { loading: findEngine(engine)!.loadReloader !== undefined };
+  if (only.length > 0)
+    return { names: scenarioNames.filter((name) => only.includes(name)), leftOut: [], has };
+  const ofEngine = scenarioNames.filter((name) => has.loading || drillScenarios[name].needs !== 'loading');
+  const leftOut = all ? [] : ofEngine.filter((name) => drillScenarios[name].isOptIn);
+  return { names: ofEngine.filter((name) => !leftOut.includes(name)), leftOut, has };
+}
+
+/** Warns of the faults that this system cannot give. Returns whether the scenarios will drop packets. */
+async function checkSystem(names: readonly ScenarioName[], { warnings }: DrillResult): Promise<boolean> {
+  if (!(await doClosedPortsRefuse()))
+    warnings.push(
+      `New connections to a dead node hang, because ${noRefusal.reason}. To change that, ${noRefusal.fix}.`,
+    );
+  const lossy = names.filter((name) => drillScenarios[name].addresses.includes('blackhole'));
+  if (lossy.length === 0) return false;
+  const reason = await whyNoPacketLoss();
+  if (reason !== null)
+    warnings.push(
+      `TCP keepalive and tcp_user_timeout have no effect in ${lossy.join(' and ')}, because ${reason}.`,
+    );
+  return reason === null;
 }
 
 async function publishDrill(

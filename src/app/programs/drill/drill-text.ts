@@ -37,7 +37,7 @@ export function listScenarioLines(run: ShownRun, style: Style, columns?: number)
   return [
     ...foldSentences([summary], columns),
     ...foldSentences(quoted, columns && columns - 2).map((line) => style.dim(`| ${line}`)),
-    ...foldSentences(fix === undefined ? [] : [`usual fix: ${fix}`], columns),
+    ...foldSentences(fix === undefined || fix === '' ? [] : [`usual fix: ${fix}`], columns),
     ...foldSentences(notes, columns).map((line) => style.caution(line)),
     ...(['failure', 'open'].includes(weighScenario(run)) ? [`again: ${again}`] : []),
   ];
@@ -50,7 +50,7 @@ export function describeDrillEnd(
   columns?: number,
   { pages = [], isOnPage = false }: { readonly pages?: readonly string[]; readonly isOnPage?: boolean } = {},
 ): string {
-  const { title, runs, notTried, tookMs, doubts, warnings } = report;
+  const { title, runs, notTried, leftOut, tookMs, doubts, warnings } = report;
   const row = (label: string, sentences: readonly string[], paint = style.caution): readonly string[] =>
     labelLines(label, foldSentences(sentences, columns), paint);
   const tallies = Object.entries(weightStyles).flatMap(([weight, { tally }]) => {
@@ -62,10 +62,11 @@ export function describeDrillEnd(
   return [
     '',
     ...row('accepted', describeEntries(report), style.dim),
+    ...row('left out', leftOut.length === 0 ? [] : [`${leftOut.join(', ')}; --all adds them`], style.dim),
     ...row('warning', warnings),
     ...row('not decided', doubts),
     ...(tone === 'bad' && !isOnPage
-      ? ['`replab help drills` has the settings with which common libraries pass.']
+      ? ['`replab help drill-recipes` has the settings with which common libraries pass.']
       : []),
     ...pages.map((page) => `The page of the drill is ${page}.`),
     `${style[tone === 'warn' ? 'caution' : tone](text)}: ${escapeControls(title)}, in ${formatDuration(tookMs)}${columns === undefined ? '; ' : '\n'}${tallies.join(', ')}`,

@@ -2,16 +2,20 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import type { Condition } from '../../../cluster/client/condition.ts';
 import { KeyValueClient } from '../../../cluster/client/key-value.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
+import { requestEvents } from '../../../cluster/control/client.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeAction } from '../../../cluster/control/message.ts';
+import { messageOf } from '../../../lib/text.ts';
 import type { AddressBehaviour, AddressConnections } from '../../../model/address.ts';
+import type { FailoverDrop } from '../../../model/dropped-rows.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import { awaitSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { ScenarioStop } from './verdicts.ts';
+import type { ProgramCluster } from '../host.ts';
+import { ScenarioStop, type LostWrites } from './verdicts.ts';
 
 /** Sentinels need more than 10 s to turn an old leader into a follower. */
 const settleMs = 60_000;
@@ -21,9 +25,16 @@ export const clusterFix =
 
 /** The values of `--address` and `--replica-address`. */
 export type AddressPlan = readonly [
-  leader: 'close' | 'silent' | `stale:${string}`,
+  leader: 'close' | 'silent' | 'blackhole' | `stale:${string}`,
   replicas: AddressBehaviour['kind'],
 ];
+
+interface ClusterPlan extends Pick<ProgramCluster, 'findDrops'> {
+  readonly addresses: AddressPlan;
+  readonly canDropPackets: boolean;
+  /** The server of an earlier scenario has used the nodes. */
+  readonly isWarm: boolean;
+}
 
 /** The ways by which the program has reached the cluster since the start of its server. */
 export interface ClusterUse {
@@ -42,21 +53,28 @@ export class DrilledCluster {
   readonly followers: readonly NodeId[];
   /** The cluster replaces a dead leader by itself, and an order would disturb that. */
   readonly elects: boolean;
+  readonly dropsPackets: boolean;
   /** Each method that changes a node or the address calls this first. */
   onStep: (text: string) => void = () => {};
   readonly #cluster: ClusterConnection;
   readonly #before: Snapshot;
+  readonly #findDrops: ProgramCluster['findDrops'];
 
-  private constructor(cluster: ClusterConnection, before: Snapshot) {
+  private constructor(cluster: ClusterConnection, before: Snapshot, plan: ClusterPlan) {
     this.#cluster = cluster;
     this.#before = before;
+    this.#findDrops = plan.findDrops;
     this.leader = listWriters(before)[0]!;
     this.followers = cluster.spec.nodes.filter((id) => id !== this.leader);
     this.elects = before.options['failover'] !== 'manual';
+    this.dropsPackets = plan.canDropPackets && plan.addresses.includes('blackhole');
   }
 
-  /** Brings back the nodes that an earlier scenario has left down. A reset would be slower, and would not fit the server's own files. */
-  static async prepare(cluster: ClusterConnection, [leader, replicas]: AddressPlan): Promise<DrilledCluster> {
+  /**
+   * Brings back the nodes that an earlier scenario has left down, and restarts the other followers. The next leader must
+   * not profit from what an earlier server has left in its memory, such as a cached script.
+   */
+  static async prepare(cluster: ClusterConnection, plan: ClusterPlan): Promise<DrilledCluster> {
     const { nodes, options } = await cluster.recentSnapshot();
     const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
     await cluster.request('gate', { rule: null });
@@ -67,10 +85,19 @@ export class DrilledCluster {
       await cluster.request('node', { action: 'kill', nodes: away, wipe });
       await cluster.request('node', { action: 'start', nodes: away });
     }
-    const before = await awaitSettled(cluster);
-    await cluster.request('address', { behaviour: leader });
-    await cluster.request('address', { behaviour: replicas, of: 'replicas' });
-    return new DrilledCluster(cluster, before);
+    let before = await awaitSettled(cluster);
+    // One at a time, so that the leader keeps its quorum.
+    for (const id of plan.isWarm ? cluster.spec.nodes : []) {
+      if (away.includes(id) || listWriters(before).includes(id)) continue;
+      await cluster.request('node', { action: 'restart', nodes: [id] });
+      before = await awaitSettled(cluster);
+    }
+    const [leader, replicas] = plan.addresses.map((value) =>
+      value === 'blackhole' && !plan.canDropPackets ? 'silent' : value,
+    );
+    await cluster.request('address', { behaviour: leader! });
+    await cluster.request('address', { behaviour: replicas!, of: 'replicas' });
+    return new DrilledCluster(cluster, before, plan);
   }
 
   /** Waits for one leader, whose writes all other nodes have. */
@@ -147,6 +174,51 @@ export class DrilledCluster {
     } finally {
       await cluster.request('heal', { ids: [id] });
     }
+  }
+
+  async cutReplication(work: () => Promise<void>): Promise<void> {
+    const { id } = await this.#cluster.request('fault', { fault: { kind: 'isolate', node: this.leader } });
+    this.onStep(`isolate ${this.leader}`);
+    await work().finally(() => this.#cluster.request('heal', { ids: [id] }));
+  }
+
+  async hasSameLeader(): Promise<boolean> {
+    const { leaders } = withLeaders(await takeSnapshot(this.#cluster), 'drill');
+    return leaders.every(({ id }) => id === this.leader);
+  }
+
+  /** The result counts the writes that failovers have lost since this call. */
+  async watchLostWrites(): Promise<() => Promise<Omit<LostWrites, 'probes'>>> {
+    const sum = (drops: readonly FailoverDrop[]): number =>
+      drops.reduce((total, { acknowledged, count }) => total + (acknowledged === 'no' ? 0 : count), 0);
+    const events = await requestEvents(this.#cluster);
+    const earlier = await this.#findDrops(
+      this.#cluster,
+      events.findLast(({ name }) => name === 'reset')?.seq ?? 0,
+    );
+    // A drop without an old leader stands for all failovers since the reset, so the next one includes it.
+    const repeated = sum(earlier.filter(({ from }) => from === null));
+    return async () => {
+      const drops = await this.#findDrops(this.#cluster, events.at(-1)!.seq);
+      return {
+        count: sum(drops) - repeated,
+        unknown: drops.find(({ unknown }) => unknown !== null)?.unknown ?? null,
+      };
+    };
+  }
+
+  /** Only for an engine with `loadReloader`. */
+  async whileLoading(work: () => Promise<void>): Promise<void> {
+    const { engine, access } = this.#cluster.kind;
+    const [leader, ...followers] = [this.leader, ...this.followers].map((node) => {
+      const address = this.#before.nodes.find(({ id }) => id === node)!.address.direct!;
+      return access.findEndpoint!(this.#cluster, { node, address });
+    });
+    const whileLoading = await engine.loadReloader!();
+    await whileLoading(leader!, followers, work).catch((error: unknown) => {
+      if (error instanceof ReplabError) throw error;
+      throw new ScenarioStop('not-decided', `the nodes did not reload their data: ${messageOf(error)}`);
+    });
   }
 
   async setGate(rule: GateRule): Promise<void> {

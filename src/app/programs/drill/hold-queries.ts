@@ -2,6 +2,9 @@
  * A node that freezes between two probes tests only the first step of the next one. That is often a login or a check of the
  * connection, whose timeout the queries lack. So before a freeze, the proxy leaves each query of a probe without an answer once,
  * also those of the server's own loops, and at last the login of a new connection.
+ *
+ * With packet loss there are two moments. The kernel has acknowledged a held query, so TCP keepalive ends its wait. A query
+ * that is sent after the loss stays unacknowledged, which suspends keepalive, and needs `tcp_user_timeout`.
  */
 import { exactDuration, wholeUnits } from '../../../lib/duration.ts';
 import type { GateRule, GateTarget, GateView, RequestKind } from '../../../model/query-gate.ts';
@@ -22,6 +25,8 @@ const serverLoopMs = 250;
 const pauseMs = 100;
 /** Probes that fail again and again would keep a target open for ever. */
 const maxTries = 3;
+/** Keepalive that is slower than this many waits cannot be the timeout that lets a server pass. */
+const keepaliveWaits = 5;
 
 export interface HolderParts {
   readonly prober: Prober;
@@ -42,15 +47,24 @@ export class QueryHolder {
 
   constructor(parts: HolderParts, nodes: readonly NodeId[]) {
     this.#parts = parts;
-    this.#rule = { nodes, pids: { drill: process.pid, server: parts.server.pid } };
+    this.#rule = {
+      nodes,
+      pids: { drill: process.pid, server: parts.server.pid },
+      dropsPackets: parts.cluster.dropsPackets,
+    };
     this.#waitMs = Math.max(parts.withinMs, parts.prober.patienceMs);
+  }
+
+  /** Lets the gate list the requests of the server. */
+  watch(): Promise<void> {
+    return this.#arm(null);
   }
 
   /** Returns null if the server asks these nodes nothing. */
   async takeSamples(): Promise<QuerySamples | null> {
     const { prober, cluster, server } = this.#parts;
     const sample = async (work: () => Promise<unknown>): Promise<readonly RequestKind[]> => {
-      await this.#arm(null);
+      await this.watch();
       await work();
       return (await cluster.viewGate()).kinds;
     };
@@ -67,15 +81,10 @@ export class QueryHolder {
   /** Returns null if the server has met each fault, or else why a recovery would prove nothing. */
   async holdEachQuery(samples: QuerySamples): Promise<string | null> {
     const within = exactDuration(this.#parts.withinMs);
-    const blocked = `probes did not pass again within ${within} after the proxy had held a query, so the other queries are untested`;
-    const held = new Set<RequestKind>();
-    for (const target of listStableTargets(samples)) {
-      const outcome = await this.#hold(target);
-      if (outcome === 'blocked') return blocked;
-      if (outcome === 'held') held.add(target.kind);
-    }
-    for (const target of listOtherTargets(samples, held))
-      if ((await this.#hold(target)) === 'blocked') return blocked;
+    const isComplete = await this.#holdTargets(samples);
+    await this.#arm('all');
+    if (!isComplete)
+      return `probes did not pass again within ${within} after the proxy had held a query, so later queries are untested`;
     return (await this.#holdLogin())
       ? null
       : `the server opened no connection during ${within} of silence, so its timeout to connect is untested`;
@@ -86,16 +95,33 @@ export class QueryHolder {
     return this.#arm('old');
   }
 
+  /** Returns false if probes did not pass again in between. */
+  async #holdTargets(samples: QuerySamples): Promise<boolean> {
+    const held = new Set<RequestKind>();
+    for (const target of listStableTargets(samples)) {
+      const outcome = await this.#hold(target);
+      if (outcome === 'blocked') return false;
+      if (outcome === 'held') held.add(target.kind);
+    }
+    for (const target of listOtherTargets(samples, held))
+      if ((await this.#hold(target)) === 'blocked') return false;
+    // A server with a single connection has to open the next one before that can lose its packets.
+    return !this.#parts.cluster.dropsPackets || (await this.#awaitPass());
+  }
+
   /** A request is `gone` only if probes pass without it. An earlier hold can also make them fail, as with a circuit breaker. */
   async #hold(target: GateTarget): Promise<'held' | 'gone' | 'blocked'> {
-    const { prober, progress } = this.#parts;
+    const { prober, cluster, progress } = this.#parts;
     for (let tries = 0; tries < maxTries && (await this.#awaitPass()); tries += 1) {
       const before = prober.probes.length;
       progress(`the proxy holds query ${this.#queries + 1}`);
       await this.#arm(target);
       if (await this.#probeUntil(({ held }) => held > 0, cachedMs)) {
         this.#queries += 1;
-        return 'held';
+        const keepaliveMs = (await cluster.viewGate()).keepaliveMs ?? Infinity;
+        // A timeout of the client itself ends both moments alike, so only keepalive calls for the second.
+        if (keepaliveMs > keepaliveWaits * this.#waitMs) return 'held';
+        return (await this.#hold('unacknowledged')) === 'blocked' ? 'blocked' : 'held';
       }
       if (prober.probes.slice(before).every(({ exit }) => exit === 0)) return 'gone';
     }
@@ -124,7 +150,6 @@ export class QueryHolder {
   /** Each probe takes one more connection, until the pool has to open one. */
   async #holdLogin(): Promise<boolean> {
     const { prober, cluster, server } = this.#parts;
-    await this.#arm('all');
     const beganMs = prober.nowMs;
     for (let seen = await cluster.viewGate(); seen.logins === 0;) {
       if (prober.nowMs > beganMs + this.#waitMs || server.exit !== null) return false;

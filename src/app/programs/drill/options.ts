@@ -8,4 +8,7 @@ export interface DrillOptions extends SeriesOptions {
   readonly within: number;
   readonly 'leave-up': boolean;
   readonly only: readonly ScenarioName[];
+  readonly all: boolean;
+  readonly outage: number | null;
+  readonly verify: string | null;
 }

@@ -1,105 +1,142 @@
 /** Turns the verdict of a scenario into its sentences. */
 import { exactDuration, shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
-import type { AddressConnections } from '../../../model/address.ts';
-import { isReadOnlyError, type ScenarioJudgement, type ServerOutcome } from './verdicts.ts';
+import { adviseOnCrash, adviseOnFailure, hasOtherCause, isDrainingPool, type Evidence } from './advice.ts';
 import type { DrillScenario } from './scenarios.ts';
+import type { LostWrites, ScenarioJudgement, ServerOutcome } from './verdicts.ts';
 
-interface ScenarioFacts {
+interface ScenarioFacts extends Evidence {
   readonly scenario: DrillScenario;
-  readonly withinMs: number;
   /** The probes that have failed since the fault. */
   readonly failed: number;
-  readonly connections: AddressConnections;
-  readonly errors: readonly string[];
+  readonly dropsPackets: boolean;
+  readonly isVerified: boolean;
+  readonly lostWrites: LostWrites | undefined;
   /** The trial's own notes on a recovery. */
   readonly caveats: readonly string[];
 }
 
-const timeoutFix =
-  'give each query and each attempt to connect a timeout in the client, and then close that connection';
-const readOnlyFix = 'close a connection that gets a read-only error';
-const manyTimeouts = 'each dead connection of a pool costs one timeout, so a longer --within may pass';
-const keepalive = 'in production, TCP keepalive might end the wait; a proxy cannot trigger it';
+type Recovered = Extract<ServerOutcome, { verdict: 'recovered' }>;
 
-export function describeServerOutcome(
-  outcome: ServerOutcome,
-  { scenario, withinMs, failed, connections, errors, caveats }: ScenarioFacts,
+const notes = {
+  manyTimeouts: 'each dead connection of a pool costs one timeout, so a longer --within may pass',
+  noPacketLoss: 'in production, TCP keepalive might end the wait; replab could not drop the packets here',
+  frozen: 'TCP keepalive cannot end the wait, because the kernel of a frozen server still answers',
+  unverified: "only the recovery was checked; give --verify 'COMMAND' on the command line to check your data",
+  lasting:
+    'the fault has left the database in a state that the server cannot handle: it did so again after a reset, and the same probes passed without a fault',
+};
+
+export function describeServerOutcome(outcome: ServerOutcome, facts: ScenarioFacts): ScenarioJudgement {
+  const { lostWrites, error } = facts;
+  const judgement =
+    outcome.verdict === 'recovered'
+      ? describeRecovery(outcome, facts)
+      : { errors: error === null ? [] : [error], fix: '', ...describeFailure(outcome, facts) };
+  if (lostWrites === undefined) return judgement;
+  return { ...judgement, lostWrites, notes: [describeLoss(lostWrites), ...(judgement.notes ?? [])] };
+}
+
+function describeRecovery({ afterMs, slowMs }: Recovered, facts: ScenarioFacts): ScenarioJudgement {
+  const { scenario, failed, caveats, isVerified, lostWrites } = facts;
+  const time =
+    afterMs < 50 ? 'at once' : `${(afterMs / 1000).toFixed(1)}s after ${scenario.since ?? 'the database'}`;
+  return {
+    verdict: 'recovered',
+    summary: `recovered ${time}; ${failed === 0 ? 'no probe' : count(failed, 'probe')} failed${isVerified ? '; --verify passed' : ''}`,
+    recoveredMs: afterMs,
+    notes: [
+      ...caveats,
+      ...listStays(facts).map((stay) => `${stay}, which the probe does not notice`),
+      ...(slowMs === undefined ? [] : [`each request now takes at least ${shortDuration(slowMs)}`]),
+      ...(lostWrites === undefined || isVerified ? [] : [notes.unverified]),
+    ],
+  };
+}
+
+function describeFailure(
+  outcome: Exclude<ServerOutcome, Recovered>,
+  facts: ScenarioFacts,
 ): ScenarioJudgement {
-  const verdict = outcome.verdict === 'leaks' ? 'hangs' : outcome.verdict;
-  const { atOldLeader, readersAtLeader = 0 } = connections;
-  const within = exactDuration(withinMs);
-  const isSilent = scenario.addresses.includes('silent');
-  const stays = [
+  const within = exactDuration(facts.withinMs);
+  const hang = (summary: string): ScenarioJudgement => ({
+    verdict: 'hangs',
+    summary,
+    fix: adviseOnFailure(facts, true),
+    notes: describeWaits(facts),
+  });
+  switch (outcome.verdict) {
+    case 'crashed':
+      return { verdict: 'crashed', summary: `crashed: ${outcome.how}`, fix: adviseOnCrash(facts) };
+    case 'leaks':
+      return hang(
+        `the server still keeps ${count(outcome.queries, 'connection')} with an unanswered query after ${within}; probes pass on others`,
+      );
+    case 'worker-hangs':
+      return hang(
+        `the server still hangs after ${within}, with an unanswered query on ${count(outcome.queries, 'connection')}`,
+      );
+    case 'hangs':
+      return hang(
+        `${countWithVerb(outcome.hanging, 'request', 'still hang')} after ${within}${outcome.othersPass ? '; later ones pass' : ''}`,
+      );
+    case 'never-recovered': {
+      const stay = hasOtherCause(facts) ? undefined : listStays(facts)[0];
+      return {
+        verdict: 'never-recovered',
+        summary: `never recovered: ${stay ?? `probes still ${outcome.stillFails ? 'fail' : 'wait'} after ${within}`}`,
+        fix: adviseOnFailure(facts, false),
+        notes: isDrainingPool(facts) ? [notes.manyTimeouts] : stay === undefined ? listStays(facts) : [],
+      };
+    }
+    case 'lasting-damage':
+      return {
+        verdict: 'never-recovered',
+        summary: 'never recovered, even after a restart',
+        notes: [notes.lasting],
+      };
+    case 'request-failed':
+      return {
+        verdict: 'request-failed',
+        summary: `${count(facts.failed, 'request')} failed during a brief LOADING; later ones pass`,
+        fix: adviseOnFailure(facts, false),
+      };
+    case 'rejected':
+      return {
+        verdict: 'rejected',
+        summary: `--verify failed with exit ${outcome.exit} after the recovery; it passed before the fault`,
+        errors: outcome.errors,
+      };
+  }
+}
+
+function describeWaits({ scenario, waiting, dropsPackets }: ScenarioFacts): readonly string[] {
+  if (scenario.addresses.includes('silent')) return [notes.frozen];
+  if (!scenario.addresses.includes('blackhole')) return [];
+  if (!dropsPackets || (waiting.length > 0 && waiting.every(({ loss }) => loss === null)))
+    return [notes.noPacketLoss];
+  const groups = Map.groupBy(waiting, ({ isLogin, loss }) => {
+    if (isLogin) return 'in the login';
+    return loss?.isAcknowledged === false
+      ? 'with data sent after the loss'
+      : 'with a query acknowledged before the loss';
+  });
+  const parts = [...groups].map(([moment, { length }]) => `${length} ${moment}`);
+  return parts.length === 0 ? [] : [`waiting connections: ${parts.join(', ')}`];
+}
+
+function describeLoss({ count: lost, unknown, probes }: LostWrites): string {
+  if (unknown === null) return `the new leader lacks ${count(lost, 'acknowledged write')}`;
+  return `the new leader lacks the writes of at least ${count(probes, 'passed probe')}; replab cannot count them, because ${unknown}`;
+}
+
+function listStays({ connections: { atOldLeader, readersAtLeader = 0 } }: ScenarioFacts): readonly string[] {
+  return [
     ...(atOldLeader > 0 ? [`${countWithVerb(atOldLeader, 'connection', 'stay')} at the old leader`] : []),
     ...(readersAtLeader > 0
       ? [`${countWithVerb(readersAtLeader, 'reading connection', 'stay')} at the new leader`]
       : []),
   ];
-  switch (outcome.verdict) {
-    case 'recovered': {
-      const time =
-        outcome.afterMs < 50
-          ? 'at once'
-          : `${(outcome.afterMs / 1000).toFixed(1)}s after ${scenario.since ?? 'the database'}`;
-      return {
-        verdict,
-        summary: `recovered ${time}; ${failed === 0 ? 'no probe' : count(failed, 'probe')} failed`,
-        recoveredMs: outcome.afterMs,
-        notes: [
-          ...caveats,
-          ...stays.map((stay) => `${stay}, which the probe does not notice`),
-          ...(outcome.slowMs === undefined
-            ? []
-            : [`each request now takes at least ${shortDuration(outcome.slowMs)}`]),
-        ],
-      };
-    }
-    case 'crashed':
-      return {
-        verdict,
-        summary: `crashed: ${outcome.how}`,
-        errors,
-        fix: 'handle the errors of each connection, also while it is idle',
-      };
-    case 'leaks':
-      return {
-        verdict,
-        summary: `the server still keeps ${count(outcome.queries, 'connection')} with an unanswered query after ${within}; probes pass on others`,
-        errors,
-        fix: timeoutFix,
-        notes: [keepalive],
-      };
-    case 'hangs':
-      return {
-        verdict,
-        summary: `${countWithVerb(outcome.hanging, 'request', 'still hang')} after ${within}${outcome.othersPass ? '; later ones pass' : ''}`,
-        errors,
-        fix: errors.some(isReadOnlyError) ? readOnlyFix : timeoutFix,
-        notes: isSilent ? [keepalive] : [],
-      };
-    case 'never-recovered':
-      return {
-        verdict,
-        summary: `never recovered: ${stays[0] ?? `probes still ${outcome.stillFails ? 'fail' : 'wait'} after ${within}`}`,
-        errors,
-        fix: chooseReconnectFix(isSilent, connections, errors),
-        notes: isSilent ? [manyTimeouts, keepalive] : [],
-      };
-  }
-}
-
-function chooseReconnectFix(
-  isSilent: boolean,
-  { atOldLeader, readersAtLeader = 0 }: AddressConnections,
-  errors: readonly string[],
-): string {
-  if (isSilent) return 'close a connection whose request has timed out, and limit the time to connect';
-  if (atOldLeader > 0 || errors.some(isReadOnlyError)) return readOnlyFix;
-  const reconnect = 'drop a broken connection, and keep trying to open a new one';
-  return readersAtLeader > 0
-    ? `${reconnect}; a reader that needs a follower has to leave the leader`
-    : reconnect;
 }
 
 function countWithVerb(number: number, noun: string, verb: string): string {

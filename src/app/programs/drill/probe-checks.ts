@@ -9,7 +9,7 @@ import { ScenarioStop } from './verdicts.ts';
 /** With `synchronous_commit=off`, PostgreSQL moves its log up to 200 ms after the commit. */
 const lateLogMs = 300;
 /** For a client whose own timeout is shorter than the usual hold. */
-const shortHoldMs = 20;
+export const shortHoldMs = 20;
 const largestBurst = 32;
 /** The exit codes with which these programs give up. */
 const timeoutExits = { curl: 28, timeout: 124 };
@@ -121,18 +121,26 @@ export class ProbeChecks {
       });
   }
 
-  /** A probe that has used something up, such as a stock, fails with a new server too. */
-  async confirmFailure(): Promise<void> {
+  /** Restarts the server. Returns the blame for a probe that still fails, as one does that has used up a stock. */
+  async tryNewServer(): Promise<ScenarioStop | null> {
     await this.#server.stop();
-    if ((await this.#server.start()) !== null) return;
+    if ((await this.#server.start()) !== null) return null;
     this.#readyAt = this.#server.output.size;
     const probe = await this.#probeWhileUp(firstProbeMs);
-    if (hasFailed(probe))
-      throw this.#blame(
-        probe,
-        'the probe cannot be repeated, even with a new server',
-        `${fixes.repeat}; the server must not depend on one node`,
-      );
+    const fix = `${fixes.repeat}; the server must not depend on one node`;
+    return hasFailed(probe)
+      ? this.#blame(probe, 'the probe cannot be repeated, even with a new server', fix)
+      : null;
+  }
+
+  /** A probe gets no blame for a server that has ended without a fault. */
+  async requireServer(): Promise<void> {
+    const crash = await this.#server.findCrash();
+    if (crash !== null)
+      throw new ScenarioStop('not-decided', `${crash} before the fault`, {
+        errors: [findLastError(this.#server.output.read()) ?? []].flat(),
+        fix: 'correct the server, and keep it in the foreground',
+      });
   }
 
   /** The probe of a worker that has ended would wait in vain. */

@@ -33,7 +33,7 @@ export type Recovery =
 export const smallestBurst = 8;
 const streak = { singles: 10, bursts: 2 };
 /** Each open probe is a process. */
-const maxOpen = 64;
+export const maxOpen = 64;
 
 export function hasFailed({ exit }: ProbeRun): boolean {
   return exit !== null && exit !== 0;

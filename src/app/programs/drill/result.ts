@@ -39,6 +39,8 @@ export interface DrillReport {
   readonly runs: readonly (ScenarioRun & { readonly again: string })[];
   /** The drill has ended before these were done. */
   readonly notTried: readonly ScenarioName[];
+  /** `--all` would add these. Empty with `--only`. */
+  readonly leftOut: readonly ScenarioName[];
   readonly doubts: readonly string[];
   readonly warnings: readonly string[];
   readonly acceptance: {

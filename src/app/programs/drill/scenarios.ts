@@ -5,12 +5,18 @@ import type { AddressPlan, DrilledCluster } from './drilled-cluster.ts';
 /** Single probes go on from the first call of `cluster.onStep`. */
 export interface ScenarioActor {
   readonly cluster: DrilledCluster;
-  wait(ms: number): Promise<void>;
+  /** Waits for this time, or for a longer `--outage`. */
+  awaitOutage(defaultMs: number): Promise<void>;
+  /** As `awaitOutage`. An election would end `--outage` early, so clients then cannot reach the followers either. */
+  awaitLeaderOutage(defaultMs: number): Promise<void>;
   burst(): Promise<unknown>;
   /** Some clients fail only if a fault meets a request, and luck must not decide that. */
   duringRequest(work: () => Promise<void>): Promise<unknown>;
   /** Pauses the nodes while queries of the server are on their way to them. */
   freeze(nodes: readonly NodeId[]): Promise<void>;
+  /** Lets probes pass while replication is cut, and then replaces the leader. */
+  loseWrites(): Promise<void>;
+  answerLoading(): Promise<void>;
   /** Waits until the fault has reached the server. If it does not, `miss` says why a recovery proves nothing. */
   awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void>;
   /** The server can make no write while `work` runs, so a probe that passes in this time proves nothing. */
@@ -21,7 +27,7 @@ export interface DrillScenario {
   readonly title: string;
   /** `close` would cure most bugs, as it resets old connections and holds new ones. */
   readonly addresses: AddressPlan;
-  /** The scenario applies only to a program that uses this. */
+  /** The scenario applies only if the program or the engine has this. */
   readonly needs?: keyof typeof unmetNeeds;
   /** The time of the recovery counts from this event. The default is the return of the database. */
   readonly since?: string;
@@ -29,13 +35,20 @@ export interface DrillScenario {
   readonly losesLeader?: true;
   /** The server has to survive refused connections. */
   readonly testsRefusal?: true;
+  /** It runs only with `--only` or `--all`, because it must not fail a drill that has passed with an earlier release. */
+  readonly isOptIn?: true;
+  /** It counts the requests or writes of the program, so replab makes none of its own during the fault. */
+  readonly countsTraffic?: true;
+  /** The fault is so short and harmless that a retry hides it, so no probe may fail. */
+  readonly allowsNoFailure?: true;
   act(actor: ScenarioActor): Promise<void>;
 }
 
-/** Why a scenario does not apply to a program that lacks what it `needs`. */
+/** Why a scenario does not apply without what it `needs`. */
 export const unmetNeeds = {
   address: 'the program finds the leader without the cluster address',
   followers: 'the program reads at no follower',
+  loading: 'this engine never answers LOADING',
 };
 
 /** Long enough that the first attempts to reconnect fail. */
@@ -43,21 +56,22 @@ const downMs = 2000;
 /** The time until an operator would notice a silent node. */
 const frozenMs = 1000;
 
-/** `stale-dns` comes first, because it is the best test of the probe. */
+/** `stale-dns` comes first, because it is the best test of the probe. `lost-writes` comes last, because it damages the data. */
 const scenarios = {
   'stale-dns': {
     title: 'DNS moves late',
-    addresses: ['stale:1h', 'close'],
+    addresses: ['stale:24h', 'close'],
     needs: 'address',
     since: 'the address moved',
-    async act({ cluster, wait, burst, withoutWrites, awaitHit }) {
+    async act(actor) {
+      const { cluster } = actor;
       await cluster.switchOver();
       await cluster.settle();
       await cluster.requireReadOnly(cluster.leader);
-      await withoutWrites('the address led to the old leader', async () => {
-        await Promise.all([burst(), wait(downMs)]);
+      await actor.withoutWrites('the address led to the old leader', async () => {
+        await Promise.all([actor.burst(), actor.awaitOutage(downMs)]);
         // A client that waits long before it connects again would miss the stale address, and pass by luck.
-        await awaitHit('the server did not connect while the address was stale', () =>
+        await actor.awaitHit('the server did not connect while the address was stale', () =>
           cluster.isOldLeaderVisited(),
         );
       });
@@ -66,14 +80,9 @@ const scenarios = {
   },
   vanish: {
     title: 'the machine vanishes',
-    addresses: ['silent', 'close'],
+    addresses: ['blackhole', 'close'],
     losesLeader: true,
-    // The node stays paused, so that it is silent also for clients that do not use the cluster address.
-    async act({ cluster, wait, freeze }) {
-      await freeze([cluster.leader]);
-      await wait(frozenMs);
-      await cluster.replaceLeader();
-    },
+    act: freezeLeader,
   },
   crash: {
     title: 'the leader crashes',
@@ -81,7 +90,7 @@ const scenarios = {
     testsRefusal: true,
     losesLeader: true,
     async act(actor) {
-      await takeLeaderDown(actor, 'kill', () => actor.wait(downMs));
+      await takeLeaderDown(actor, 'kill', () => actor.awaitLeaderOutage(downMs));
       await actor.cluster.replaceLeader();
     },
   },
@@ -96,23 +105,24 @@ const scenarios = {
     addresses: ['stale:0s', 'close'],
     testsRefusal: true,
     async act(actor) {
-      const { cluster, wait } = actor;
+      const { cluster } = actor;
       // Only here do readers fail to connect, because their address falls back to the leader when the followers are down.
       await takeLeaderDown(actor, 'stop', () =>
-        cluster.cutClients('reset', () => wait(downMs), cluster.followers),
+        cluster.cutClients('reset', () => actor.awaitOutage(downMs), cluster.followers),
       );
       await cluster.order('start', [cluster.leader]);
     },
   },
   'follower-dies': {
     title: 'the followers vanish',
-    addresses: ['close', 'silent'],
+    addresses: ['close', 'blackhole'],
     needs: 'followers',
     since: 'their return',
     // The loss of one follower could miss the readers. The followers return, because writes may need them.
-    async act({ cluster, wait, freeze }) {
-      await freeze(cluster.followers);
-      await wait(frozenMs);
+    async act(actor) {
+      const { cluster } = actor;
+      await actor.freeze(cluster.followers);
+      await actor.awaitOutage(frozenMs);
       await cluster.order('kill', cluster.followers);
       await cluster.order('start', cluster.followers);
     },
@@ -124,17 +134,49 @@ const scenarios = {
     since: 'the switchover',
     act: ({ cluster }) => cluster.switchOver(),
   },
+  freeze: {
+    title: 'the leader freezes',
+    addresses: ['silent', 'close'],
+    losesLeader: true,
+    isOptIn: true,
+    act: freezeLeader,
+  },
+  loading: {
+    title: 'Redis answers LOADING',
+    addresses: ['stale:0s', 'stale'],
+    needs: 'loading',
+    isOptIn: true,
+    countsTraffic: true,
+    allowsNoFailure: true,
+    act: (actor) => actor.answerLoading(),
+  },
+  'lost-writes': {
+    title: 'a failover loses writes',
+    addresses: ['stale:0s', 'close'],
+    losesLeader: true,
+    isOptIn: true,
+    countsTraffic: true,
+    act: (actor) => actor.loseWrites(),
+  },
 } as const satisfies Readonly<Record<string, DrillScenario>>;
 
 export type ScenarioName = keyof typeof scenarios;
 export const drillScenarios: Readonly<Record<ScenarioName, DrillScenario>> = scenarios;
 export const scenarioNames = Object.keys(scenarios) as readonly ScenarioName[];
 
+/** The node stays paused, so that it is silent also for clients that do not use the cluster address. */
+async function freezeLeader(actor: ScenarioActor): Promise<void> {
+  await actor.freeze([actor.cluster.leader]);
+  await actor.awaitLeaderOutage(frozenMs);
+  await actor.cluster.replaceLeader();
+}
+
 async function takeLeaderDown(
-  { cluster, duringRequest, withoutWrites }: ScenarioActor,
+  actor: ScenarioActor,
   action: 'kill' | 'stop',
   meanwhile: () => Promise<void>,
 ): Promise<void> {
-  await duringRequest(() => cluster.order(action, [cluster.leader]));
-  await (cluster.elects ? meanwhile() : withoutWrites('the leader was down', meanwhile));
+  const { cluster } = actor;
+  await actor.duringRequest(() => cluster.order(action, [cluster.leader]));
+  await (cluster.elects ? meanwhile() : actor.withoutWrites('the leader was down', meanwhile));
 }

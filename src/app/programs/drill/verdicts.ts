@@ -6,6 +6,8 @@ export const drillVerdicts = {
   crashed: { label: 'crashed', weight: 'failure' },
   hangs: { label: 'hangs', weight: 'failure' },
   'never-recovered': { label: 'never recovered', weight: 'failure' },
+  'request-failed': { label: 'request failed', weight: 'failure' },
+  rejected: { label: '--verify failed', weight: 'failure' },
   'not-decided': { label: 'not decided', weight: 'open' },
   'does-not-apply': { label: 'does not apply', weight: 'skipped' },
 } as const;
@@ -17,7 +19,21 @@ export type ServerOutcome =
   | Recovery
   | { readonly verdict: 'crashed'; readonly how: string }
   /** The probes pass, but requests of the server still wait for a dead node. */
-  | { readonly verdict: 'leaks'; readonly queries: number };
+  | { readonly verdict: 'leaks'; readonly queries: number }
+  /** The probes time out while such requests wait. */
+  | { readonly verdict: 'worker-hangs'; readonly queries: number }
+  | { readonly verdict: 'lasting-damage' }
+  | { readonly verdict: 'request-failed' }
+  | { readonly verdict: 'rejected'; readonly exit: number; readonly errors: readonly string[] };
+
+export interface LostWrites {
+  /** The changes in the old leader's log that the new leader lacks. */
+  readonly count: number;
+  /** Why there may be more, as a clause; null if `count` is exact. */
+  readonly unknown: string | null;
+  /** At least this many probes have passed at the old leader while replication was cut. */
+  readonly probes: number;
+}
 
 export interface ScenarioJudgement {
   readonly verdict: DrillVerdict;
@@ -26,8 +42,10 @@ export interface ScenarioJudgement {
   readonly recoveredMs?: number | undefined;
   /** The lines of the server and of a probe that explain a failure. */
   readonly errors?: readonly string[];
+  /** A failure always has this field. It is empty if there is no evidence for any advice. */
   readonly fix?: string;
   readonly notes?: readonly string[];
+  readonly lostWrites?: LostWrites;
 }
 
 export function isReadOnlyError(line: string): boolean {
@@ -39,7 +57,7 @@ export class ScenarioStop extends Error {
   override name = 'ScenarioStop';
   /** `bad-probe` also ends the drill, and takes back each recovery that the probe has shown. */
   readonly kind: 'bad-probe' | 'not-decided' | 'does-not-apply';
-  readonly details: Pick<ScenarioJudgement, 'errors' | 'fix'>;
+  readonly details: Pick<ScenarioJudgement, 'errors' | 'fix' | 'notes'>;
 
   constructor(kind: ScenarioStop['kind'], reason: string, details: ScenarioStop['details'] = {}) {
     super(reason);

@@ -1,0 +1,95 @@
+/** Chooses the "usual fix" of a failure. Each rule needs evidence. Without any, the advice is empty. */
+import { isSilencing, type AddressConnections } from '../../../model/address.ts';
+import type { WaitingRequest } from '../../../model/query-gate.ts';
+import type { DrillScenario } from './scenarios.ts';
+import { isReadOnlyError } from './verdicts.ts';
+
+export interface Evidence {
+  readonly scenario: Pick<DrillScenario, 'addresses'>;
+  readonly withinMs: number;
+  /** The line of the server, or else of a probe, that explains the failure best. */
+  readonly error: string | null;
+  /** The part of the server's output in which `error` was searched. */
+  readonly output: string;
+  readonly connections: Pick<AddressConnections, 'atOldLeader' | 'readersAtLeader'>;
+  /** The server has no connection, and has opened none since the database is back. */
+  readonly hasStoppedConnecting: boolean;
+  readonly waiting: readonly WaitingRequest[];
+}
+
+const fixes = {
+  readOnly: 'close a connection that gets a read-only error; a pooler such as PgBouncer has to close its own',
+  script: 'load the script again after NOSCRIPT, because a new leader has an empty script cache',
+  loading: 'retry a command after LOADING, because Redis has not run it',
+  reconnect: 'drop a broken connection, and keep trying to open a new one',
+  idle: 'detect a dead connection also while it only listens, with TCP keepalive or a heartbeat',
+  abandoned: 'close a connection whose query has timed out',
+  timeout: 'give each query a timeout in the client that closes its connection',
+  errorEvent: "listen for the 'error' event of the pool and of each connection",
+};
+
+const brokenConnection =
+  /\b(?:connection|socket|client|link)\b.{0,40}\b(?:closed|reset|lost|terminated|broken|failure|not queryable)|\b(?:closed|lost|bad|invalid) (?:the )?connection|gone away|broken pipe|ECONNRESET|EPIPE/i;
+const timeout = /timed? ?out/i;
+
+export function adviseOnCrash({ error, output }: Evidence): string {
+  return output.includes("Unhandled 'error' event") ? fixes.errorEvent : adviseOnRedisError(error ?? '');
+}
+
+/** For a server that still runs. */
+export function adviseOnFailure(evidence: Evidence, hangs: boolean): string {
+  const { connections, waiting, withinMs } = evidence;
+  const error = findOwnError(evidence);
+  if (isReadOnlyError(error)) return fixes.readOnly;
+  if (hangs && waiting.length > 0) return adviseOnWaits(waiting);
+  const isSilent = isSilentScenario(evidence);
+  if (!isSilent && brokenConnection.test(error)) return fixes.reconnect;
+  if (hasOtherCause(evidence)) return adviseOnRedisError(error);
+  if (waiting.some(({ forMs }) => forMs > withinMs)) return error === '' ? fixes.timeout : fixes.abandoned;
+  if (evidence.hasStoppedConnecting && connections.atOldLeader === 0) return fixes.reconnect;
+  if (connections.atOldLeader === 0 || waiting.length > 0) return '';
+  return isSilent ? fixes.idle : hangs ? '' : fixes.readOnly;
+}
+
+/** The server has timeouts, and is still working through the dead connections of its pool. */
+export function isDrainingPool(evidence: Evidence): boolean {
+  const { waiting, withinMs } = evidence;
+  return waiting.length > 0 && waiting.every(({ forMs }) => forMs <= withinMs) && !hasOtherCause(evidence);
+}
+
+/** The program reports an error that its connections do not explain. */
+export function hasOtherCause(evidence: Evidence): boolean {
+  const error = findOwnError(evidence);
+  return error !== '' && !isReadOnlyError(error) && !timeout.test(error) && !brokenConnection.test(error);
+}
+
+function adviseOnRedisError(error: string): string {
+  if (/NOSCRIPT|No matching script/i.test(error)) return fixes.script;
+  return /LOADING|loading the dataset/.test(error) ? fixes.loading : '';
+}
+
+/** Only keepalive ends the wait for an acknowledged request, and only the user timeout that for an unacknowledged one. */
+function adviseOnWaits(waiting: readonly WaitingRequest[]): string {
+  const queries = waiting.filter(({ isLogin }) => !isLogin);
+  const acknowledged = queries.flatMap(({ loss }) => (loss?.isAcknowledged === true ? loss : []));
+  const isKeepaliveOn = acknowledged.every(({ keepaliveMs }) => keepaliveMs !== null);
+  const settings = [
+    ...(acknowledged.length === 0 ? [] : [isKeepaliveOn ? 'shorter TCP keepalive times' : 'TCP keepalive']),
+    ...(queries.some(({ loss }) => loss?.isAcknowledged === false) ? ['tcp_user_timeout'] : []),
+  ];
+  const forQueries =
+    settings.length === 0 ? fixes.timeout : `set ${settings.join(' and ')}, or ${fixes.timeout}`;
+  return [
+    ...(queries.length > 0 ? [forQueries] : []),
+    ...(queries.length < waiting.length ? ['set a connect timeout that covers the login'] : []),
+  ].join('; ');
+}
+
+/** The messages of curl are about the connection to the user's server, and say nothing of the database. */
+function findOwnError({ error }: Evidence): string {
+  return error === null || error.startsWith('curl: ') ? '' : error;
+}
+
+function isSilentScenario({ scenario }: Evidence): boolean {
+  return scenario.addresses.some(isSilencing);
+}

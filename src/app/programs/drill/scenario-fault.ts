@@ -1,0 +1,245 @@
+import { doClosedPortsRefuse, noRefusal } from '../../../cluster/os/loopback.ts';
+import { assert } from '../../../lib/assert.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
+import { wholeUnits } from '../../../lib/duration.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { clusterFix, type ClusterUse, type DrilledCluster } from './drilled-cluster.ts';
+import { QueryHolder, type HolderParts } from './hold-queries.ts';
+import type { ProbeChecks } from './probe-checks.ts';
+import { hasFailed, maxOpen } from './recovery.ts';
+import type { ScenarioCourse } from './result.ts';
+import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
+import { ScenarioStop, type LostWrites } from './verdicts.ts';
+
+export interface FaultParts extends HolderParts {
+  readonly scenario: DrillScenario;
+  /** The value of `--outage`. */
+  readonly outageMs: number | null;
+}
+
+/** The limits of replab's own writes during the fault and after it. */
+const ownWriteMs = { during: 1000, after: 30_000 };
+/** Few clients wait longer before they connect again. */
+const reconnectMs = 15_000;
+/** PostgreSQL logs a sequence 32 values ahead, so a new leader reuses ids only after more lost rows than that. */
+const lostProbes = 40;
+/** A client that retries once after a second gets through. */
+const loadingMs = 300;
+
+/** Injects the fault of one scenario, and records its course. Its methods throw ScenarioStop. */
+export class ScenarioFault implements ScenarioActor {
+  readonly cluster: DrilledCluster;
+  readonly ownWrites: ScenarioCourse['ownWrites'][number][] = [];
+  readonly steps: ScenarioCourse['steps'][number][] = [];
+  readonly caveats = new Set<string>();
+  /** The time of the first step that has changed the cluster. */
+  beganMs = 0;
+  /** The fault has not reached the server in full, so a recovery proves nothing. */
+  miss: ScenarioStop | null = null;
+  lostWrites: LostWrites | undefined;
+  readonly #parts: FaultParts;
+  readonly #checks: ProbeChecks;
+  #use: ClusterUse | undefined;
+
+  constructor(parts: FaultParts, checks: ProbeChecks) {
+    this.cluster = parts.cluster;
+    this.#parts = parts;
+    this.#checks = checks;
+  }
+
+  /** Returns the time at which the database was back. An idle pool would escape most faults, so probes go on meanwhile. */
+  async inject(use: ClusterUse): Promise<number> {
+    const { scenario, cluster, prober, progress } = this.#parts;
+    this.#use = use;
+    if (scenario.testsRefusal === true && !(await doClosedPortsRefuse()))
+      this.miss = new ScenarioStop('not-decided', noRefusal.reason, { fix: noRefusal.fix });
+    const over = new AbortController();
+    cluster.onStep = (text) => {
+      if (this.steps.length === 0) {
+        this.beganMs = prober.nowMs;
+        this.#startTraffic(over.signal);
+      }
+      this.steps.push({ atMs: prober.nowMs, text });
+      progress(text);
+    };
+    try {
+      await scenario.act(this);
+      assert(this.steps.length > 0, 'a scenario has called onStep, which starts the probes');
+      await this.requireOwnWrite();
+      // An order to change the leader returns only when the other nodes follow, which can be seconds after the first write.
+      const first = this.ownWrites.find(({ node }) => node !== null && node !== cluster.leader);
+      const backMs = Math.max(this.steps.at(-1)!.atMs, first?.toMs ?? prober.nowMs);
+      this.steps.push({ atMs: backMs, text: 'the clock starts' });
+      // A node that comes back moves the readers, so the verdict has to wait for that. The clock does not.
+      if (scenario.losesLeader !== true) await cluster.settle();
+      return backMs;
+    } finally {
+      over.abort();
+    }
+  }
+
+  burst(): Promise<unknown> {
+    return this.#parts.prober.burst();
+  }
+
+  duringRequest(work: () => Promise<void>): Promise<unknown> {
+    return this.#parts.prober.hold(1, work);
+  }
+
+  async awaitOutage(defaultMs: number): Promise<void> {
+    const { prober, server, outageMs, progress } = this.#parts;
+    const fromMs = prober.nowMs;
+    await prober.wait(defaultMs);
+    if (outageMs === null) return;
+    const hasCrashed = (): boolean => {
+      progress(`the outage goes on: ${wholeUnits(prober.nowMs - fromMs)} of ${wholeUnits(outageMs)}`);
+      return server.exit !== null;
+    };
+    await prober.until(hasCrashed, outageMs - defaultMs, 250);
+  }
+
+  async awaitLeaderOutage(defaultMs: number): Promise<void> {
+    const { cluster, outageMs } = this.#parts;
+    if (!cluster.elects || outageMs === null) return await this.awaitOutage(defaultMs);
+    await cluster.cutClients('reset', () => this.awaitOutage(defaultMs), cluster.followers);
+    cluster.onStep('the outage ends');
+  }
+
+  async awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void> {
+    const { prober, server, withinMs } = this.#parts;
+    if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
+      this.miss = new ScenarioStop('not-decided', miss, {
+        fix: 'let the probe use each connection of the server, and let the server reconnect sooner',
+      });
+  }
+
+  async withoutWrites(why: string, work: () => Promise<void>): Promise<void> {
+    const { scenario, prober } = this.#parts;
+    const fromMs = prober.nowMs;
+    await work();
+    // Only the migration of a client of several hosts may have used the address.
+    if (scenario.needs === 'address' && this.#use!.nodes && prober.hasPassedSince(fromMs))
+      throw new ScenarioStop('does-not-apply', unmetNeeds.address);
+    this.#checks.requireNoPass(fromMs, why);
+  }
+
+  async freeze(nodes: readonly NodeId[]): Promise<void> {
+    const { scenario, cluster, prober, progress } = this.#parts;
+    const step = { atMs: prober.nowMs, text: 'the proxy holds queries' };
+    progress('watching the queries of the server');
+    const holder = new QueryHolder(this.#parts, nodes);
+    const samples = await holder.takeSamples();
+    if (samples === null) {
+      await this.#checks.requireServer();
+      throw scenario.needs === 'followers'
+        ? new ScenarioStop(
+            'does-not-apply',
+            'the program connects to a follower, but the server reads nothing there',
+          )
+        : new ScenarioStop('not-decided', 'the server sent the leader no query during a probe', {
+            fix: 'let the server write, and not the probe itself',
+          });
+    }
+    const miss = await holder.holdEachQuery(samples);
+    if (miss !== null)
+      this.miss = new ScenarioStop('not-decided', miss, {
+        fix: 'close a connection whose query has timed out, and give --within more time than the timeouts and pauses of the server',
+      });
+    await cluster.order('pause', nodes);
+    this.steps.unshift(step);
+    await holder.holdOld();
+  }
+
+  async loseWrites(): Promise<void> {
+    const { cluster, prober } = this.#parts;
+    const countLost = await cluster.watchLostWrites();
+    const from = prober.probes.length;
+    const countPassed = (): number => prober.probes.slice(from).filter(({ exit }) => exit === 0).length;
+    let passed = 0;
+    await cluster.cutReplication(async () => {
+      while (passed < lostProbes) {
+        await prober.burst();
+        // After an election, probes pass at the new leader, which keeps their writes.
+        if (countPassed() === passed || !(await cluster.hasSameLeader())) break;
+        passed = countPassed();
+      }
+      if (passed > 0 || this.#parts.server.exit !== null) await cluster.order('kill', [cluster.leader]);
+      else
+        throw new ScenarioStop(
+          'does-not-apply',
+          'no probe passed while replication was cut, so no acknowledged write was lost',
+        );
+    });
+    await this.awaitLeaderOutage(0);
+    await cluster.replaceLeader();
+    this.lostWrites = { ...(await countLost()), probes: passed };
+    if (this.lostWrites.count === 0 && this.lostWrites.unknown === null)
+      this.miss = new ScenarioStop(
+        'not-decided',
+        'probes passed while replication was cut, but no write was lost',
+      );
+  }
+
+  async answerLoading(): Promise<void> {
+    const { cluster, prober } = this.#parts;
+    await cluster.whileLoading(async () => {
+      await new QueryHolder(this.#parts, [cluster.leader, ...cluster.followers]).watch();
+      cluster.onStep('the nodes answer LOADING');
+      await this.awaitHit(
+        'the server sent no request while the nodes were loading',
+        async () => (await cluster.viewGate()).kinds.length > 0,
+      );
+      await prober.wait(loadingMs);
+    });
+    const from = this.beganMs;
+    if (
+      (await cluster.viewGate()).fromProbes > 0 &&
+      prober.probes.some((one) => one.fromMs >= from && hasFailed(one))
+    )
+      this.miss = new ScenarioStop(
+        'not-decided',
+        'a probe failed, perhaps at its own request to the database',
+        {
+          fix: 'let the probe retry its own requests after LOADING',
+        },
+      );
+  }
+
+  async probe(): Promise<void> {
+    const { prober, server } = this.#parts;
+    if (hasFailed(await prober.round()) && (await server.findCrash()) !== null)
+      this.caveats.add(
+        'the port of the server was closed for a time, so it has probably crashed and started again',
+      );
+  }
+
+  /** A write that still waits for the old leader when the fault is `over` would make the outage look longer. */
+  async tryOwnWrite(withinMs = ownWriteMs.after, over?: AbortSignal): Promise<boolean> {
+    const { prober, cluster } = this.#parts;
+    const fromMs = prober.nowMs;
+    const node = await cluster.write(withinMs);
+    if (over?.aborted !== true) this.ownWrites.push({ fromMs, toMs: prober.nowMs, node });
+    return node !== null;
+  }
+
+  async requireOwnWrite(): Promise<void> {
+    if (!(await this.#parts.prober.until(() => this.tryOwnWrite(ownWriteMs.after / 6), ownWriteMs.after)))
+      throw new ScenarioStop('not-decided', 'the database took no write of replab either', {
+        fix: clusterFix,
+      });
+  }
+
+  #startTraffic(over: AbortSignal): void {
+    const { scenario, prober } = this.#parts;
+    const repeat = async (step: () => Promise<unknown>): Promise<void> => {
+      while (!over.aborted) await step();
+    };
+    // In a long outage, probes that wait must leave room for those that show the recovery.
+    const probe = (): Promise<void> =>
+      prober.probes.filter(({ exit }) => exit === null).length < maxOpen / 2 ? this.probe() : prober.wait();
+    const write = (): Promise<unknown> =>
+      awaitAll<unknown>([this.tryOwnWrite(ownWriteMs.during, over), prober.wait(250)]);
+    // A loop fails only when the prober has stopped, which the next step of the trial reports.
+    void Promise.allSettled((scenario.countsTraffic === true ? [probe] : [probe, write]).map(repeat));
+  }
+}
