@@ -20,7 +20,6 @@ export class Blackhole {
   readonly #clients = new Map<Socket, TcpRow | null>();
   #filter: Promise<PacketFilter> | undefined;
   #added: Promise<unknown> = Promise.resolve();
-  #timer: NodeJS.Timeout | undefined;
 
   /** The caller has checked `whyNoPacketLoss`. */
   add(socket: Socket): Promise<void> {
@@ -40,6 +39,7 @@ export class Blackhole {
   }
 
   async #drop(socket: Socket): Promise<void> {
+    if (this.#filter === undefined) setInterval(() => void this.refresh(), pollMs).unref();
     const filter = await (this.#filter ??= loadPacketFilter());
     if (this.#clients.has(socket)) return;
     // The kernel would retransmit an unacknowledged reply, and each time restart the keepalive timer of the client.
@@ -48,7 +48,6 @@ export class Blackhole {
     filter.drop(socket);
     this.#clients.set(socket, null);
     socket.once('close', () => this.#clients.delete(socket));
-    this.#timer ??= setInterval(() => void this.refresh(), pollMs).unref();
   }
 
   async #readClients(): Promise<void> {

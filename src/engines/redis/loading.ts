@@ -9,10 +9,14 @@ import { awaitAll } from '../../lib/await-all.ts';
 import { listItems, readScalar, RedisLine } from './connection.ts';
 import { parseRedisInfo, type RedisInfo } from './info.ts';
 
-/** Together they last 20 s. Redis answers its clients after each KiB, which is after about 15 filler keys. */
-const fillerKeys = 10_000;
+/**
+ * Together they last 6 s. More would slow down clients such as ioredis, which sleep for the time that Redis estimates.
+ * Redis answers its clients after each KiB, which is after about 15 filler keys.
+ */
+const fillerKeys = 3000;
 const slowSettings = { 'key-load-delay': '2000', 'loading-process-events-interval-bytes': '1024' };
 const stepMs = 60_000;
+const tooFast = 'Redis has finished loading too early';
 
 export const whileRedisLoads: WhileLoading = async (leader, followers, work) => {
   const first = new ReloadedServer({ ...leader, database: leader.database === '1' ? '0' : '1' });
@@ -24,6 +28,7 @@ export const whileRedisLoads: WhileLoading = async (leader, followers, work) => 
     await awaitAll(others.map((server) => server.awaitInfo((info) => readOffset(info) >= offset)));
     await awaitAll(others.map((server) => server.begin()));
     await work();
+    if ((await first.awaitInfo(() => true)).get('loading') !== '1') throw new Error(tooFast);
   } finally {
     try {
       for (const server of [...others, first]) await server.end();
@@ -55,7 +60,7 @@ class ReloadedServer {
     await this.#line.call(['CONFIG', 'SET', ...Object.entries(slowSettings).flat()]);
     const done = this.#reloadLine.call(['DEBUG', 'RELOAD']);
     this.#reload = { done, settings: listItems(before).map((item) => readScalar(item)!) };
-    const early = done.then(() => Promise.reject(new Error('Redis has loaded its data at once')));
+    const early = done.then(() => Promise.reject(new Error(tooFast)));
     return await Promise.race([this.awaitInfo((info) => info.get('loading') === '1'), early]);
   }
 

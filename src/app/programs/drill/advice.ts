@@ -18,13 +18,12 @@ export interface Evidence {
 }
 
 const fixes = {
-  readOnly: 'close a connection that gets a read-only error; a pooler such as PgBouncer has to close its own',
+  readOnly: 'close a connection that gets a read-only error, or limit its lifetime',
   script: 'load the script again after NOSCRIPT, because a new leader has an empty script cache',
   loading: 'retry a command after LOADING, because Redis has not run it',
   reconnect: 'drop a broken connection, and keep trying to open a new one',
   idle: 'detect a dead connection also while it only listens, with TCP keepalive or a heartbeat',
-  abandoned: 'close a connection whose query has timed out',
-  timeout: 'give each query a timeout in the client that closes its connection',
+  timeout: 'give each query a client-side timeout that closes its connection',
   errorEvent: "listen for the 'error' event of the pool and of each connection",
 };
 
@@ -45,7 +44,8 @@ export function adviseOnFailure(evidence: Evidence, hangs: boolean): string {
   const isSilent = isSilentScenario(evidence);
   if (!isSilent && brokenConnection.test(error)) return fixes.reconnect;
   if (hasOtherCause(evidence)) return adviseOnRedisError(error);
-  if (waiting.some(({ forMs }) => forMs > withinMs)) return error === '' ? fixes.timeout : fixes.abandoned;
+  const overdue = waiting.filter(({ forMs }) => forMs > withinMs);
+  if (overdue.length > 0) return adviseOnWaits(overdue);
   if (evidence.hasStoppedConnecting && connections.atOldLeader === 0) return fixes.reconnect;
   if (connections.atOldLeader === 0 || waiting.length > 0) return '';
   return isSilent ? fixes.idle : hangs ? '' : fixes.readOnly;
@@ -78,10 +78,10 @@ function adviseOnWaits(waiting: readonly WaitingRequest[]): string {
     ...(queries.some(({ loss }) => loss?.isAcknowledged === false) ? ['tcp_user_timeout'] : []),
   ];
   const forQueries =
-    settings.length === 0 ? fixes.timeout : `set ${settings.join(' and ')}, or ${fixes.timeout}`;
+    settings.length === 0 ? fixes.timeout : `${fixes.timeout}, or set ${settings.join(' and ')}`;
   return [
     ...(queries.length > 0 ? [forQueries] : []),
-    ...(queries.length < waiting.length ? ['set a connect timeout that covers the login'] : []),
+    ...(queries.length < waiting.length ? ['set a timeout that covers the login of a new connection'] : []),
   ].join('; ');
 }
 

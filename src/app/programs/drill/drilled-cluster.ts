@@ -179,7 +179,11 @@ export class DrilledCluster {
   async cutReplication(work: () => Promise<void>): Promise<void> {
     const { id } = await this.#cluster.request('fault', { fault: { kind: 'isolate', node: this.leader } });
     this.onStep(`isolate ${this.leader}`);
-    await work().finally(() => this.#cluster.request('heal', { ids: [id] }));
+    try {
+      await work();
+    } finally {
+      await this.#cluster.request('heal', { ids: [id] });
+    }
   }
 
   async hasSameLeader(): Promise<boolean> {
@@ -217,7 +221,10 @@ export class DrilledCluster {
     const whileLoading = await engine.loadReloader!();
     await whileLoading(leader!, followers, work).catch((error: unknown) => {
       if (error instanceof ReplabError) throw error;
-      throw new ScenarioStop('not-decided', `the nodes did not reload their data: ${messageOf(error)}`);
+      throw new ScenarioStop(
+        'not-decided',
+        `the nodes did not answer LOADING as planned: ${messageOf(error)}`,
+      );
     });
   }
 

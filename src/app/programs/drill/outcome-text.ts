@@ -3,7 +3,7 @@ import { exactDuration, shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { adviseOnCrash, adviseOnFailure, hasOtherCause, isDrainingPool, type Evidence } from './advice.ts';
 import type { DrillScenario } from './scenarios.ts';
-import type { LostWrites, ScenarioJudgement, ServerOutcome } from './verdicts.ts';
+import { isReadOnlyError, type LostWrites, type ScenarioJudgement, type ServerOutcome } from './verdicts.ts';
 
 interface ScenarioFacts extends Evidence {
   readonly scenario: DrillScenario;
@@ -62,6 +62,8 @@ function describeFailure(
   const hang = (summary: string): ScenarioJudgement => ({
     verdict: 'hangs',
     summary,
+    // A query that hangs has reported nothing, so the last error belongs to another one.
+    ...(facts.waiting.length > 0 && !isReadOnlyError(facts.error ?? '') && { errors: [] }),
     fix: adviseOnFailure(facts, true),
     notes: describeWaits(facts),
   });
@@ -121,7 +123,7 @@ function describeWaits({ scenario, waiting, dropsPackets }: ScenarioFacts): read
       ? 'with data sent after the loss'
       : 'with a query acknowledged before the loss';
   });
-  const parts = [...groups].map(([moment, { length }]) => `${length} ${moment}`);
+  const parts = [...groups.keys()].toSorted().map((moment) => `${groups.get(moment)!.length} ${moment}`);
   return parts.length === 0 ? [] : [`waiting connections: ${parts.join(', ')}`];
 }
 

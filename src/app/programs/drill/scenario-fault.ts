@@ -23,8 +23,10 @@ const ownWriteMs = { during: 1000, after: 30_000 };
 const reconnectMs = 15_000;
 /** PostgreSQL logs a sequence 32 values ahead, so a new leader reuses ids only after more lost rows than that. */
 const lostProbes = 40;
+/** Semi-synchronous replication acknowledges writes without a follower after a timeout, which is 10 s in MySQL. */
+const semiSyncMs = 12_000;
 /** A client that retries once after a second gets through. */
-const loadingMs = 300;
+const loadingMs = { untilRequest: 3000, afterRequest: 300 };
 
 /** Injects the fault of one scenario, and records its course. Its methods throw ScenarioStop. */
 export class ScenarioFault implements ScenarioActor {
@@ -105,9 +107,9 @@ export class ScenarioFault implements ScenarioActor {
     cluster.onStep('the outage ends');
   }
 
-  async awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void> {
+  async awaitHit(miss: string, hasHit: () => Promise<boolean>, maxMs = reconnectMs): Promise<void> {
     const { prober, server, withinMs } = this.#parts;
-    if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, reconnectMs))))
+    if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, maxMs))))
       this.miss = new ScenarioStop('not-decided', miss, {
         fix: 'let the probe use each connection of the server, and let the server reconnect sooner',
       });
@@ -151,14 +153,14 @@ export class ScenarioFault implements ScenarioActor {
   }
 
   async loseWrites(): Promise<void> {
-    const { cluster, prober } = this.#parts;
+    const { cluster, prober, withinMs } = this.#parts;
     const countLost = await cluster.watchLostWrites();
     const from = prober.probes.length;
     const countPassed = (): number => prober.probes.slice(from).filter(({ exit }) => exit === 0).length;
     let passed = 0;
     await cluster.cutReplication(async () => {
       while (passed < lostProbes) {
-        await prober.burst();
+        await prober.burst(Math.max(prober.patienceMs, Math.min(withinMs, semiSyncMs)));
         // After an election, probes pass at the new leader, which keeps their writes.
         if (countPassed() === passed || !(await cluster.hasSameLeader())) break;
         passed = countPassed();
@@ -188,8 +190,9 @@ export class ScenarioFault implements ScenarioActor {
       await this.awaitHit(
         'the server sent no request while the nodes were loading',
         async () => (await cluster.viewGate()).kinds.length > 0,
+        loadingMs.untilRequest,
       );
-      await prober.wait(loadingMs);
+      await prober.wait(loadingMs.afterRequest);
     });
     const from = this.beganMs;
     if (
