@@ -15,6 +15,10 @@ const python = '/usr/bin/python3';
 const hasPython = !(await execa(python, ['-c', 'import psycopg2, pytest'], { reject: false })).failed;
 if (!hasPython) console.warn('the Python example is skipped (apt install python3-psycopg2 python3-pytest)');
 
+const hasPgBouncer = !(await execa('sh', ['-c', 'PATH=$PATH:/usr/sbin pgbouncer -V'], { reject: false }))
+  .failed;
+if (!hasPgBouncer) console.warn('the PgBouncer example is skipped (apt install pgbouncer)');
+
 const vitest = ['npx', 'vitest', 'run'];
 
 /** `bugs`: for each test of the program, the failure that its bug causes. */
@@ -113,6 +117,24 @@ test(
     await expectRun(sweep, 2, 'sweeps', 1);
     await expectRun(check, 0, 'stale-reads', 1);
     expect(await run('run', '--', 'python3', '-m', 'pytest')).toMatchObject({ exit: 0 });
+  },
+);
+
+test(
+  'PostgreSQL: PgBouncer stays at the old leader in a drill, and recovers with the fix',
+  { timeout: 400_000 },
+  async ({ skip }) => {
+    if (!(await isEngineInstalled('postgres')) || !hasPgBouncer) skip();
+    const { cwd, run } = await copyExample('pgbouncer');
+    const drill = (within: string) => run('drill', '--only', 'stale-dns', '--within', within);
+
+    const broken = await drill('3s');
+    expect(broken.exit, broken.text).toBe(1);
+    expect(broken.text).toContain('cannot execute INSERT in a read-only transaction');
+
+    await execa('git', ['apply', 'fix.patch'], { cwd });
+    const fixed = await drill('60s');
+    expect(fixed.exit, fixed.text).toBe(0);
   },
 );
 

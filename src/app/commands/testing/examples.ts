@@ -19,6 +19,10 @@ export const examples = {
     summary: 'a Node.js server whose connection pool does not survive a failover',
     steps: ['npm install', 'replab drill'],
   },
+  pgbouncer: {
+    summary: 'a server behind a PgBouncer that keeps its connections to the old leader',
+    steps: ['npm install', 'replab drill'],
+  },
   checkout: {
     summary: 'a Python script whose retry charges a customer twice',
     steps: [...pipInstall, 'replab sweep'],
