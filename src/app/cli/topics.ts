@@ -41,6 +41,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
   'Test your program': [
     ['testing', 'start here: from a failing test to its fix'],
     ['drills', 'check that your server and its connection pool survive a failover'],
+    ['drill-recipes', 'settings and code with which common libraries and PgBouncer pass a drill'],
     ['running', 'init, replab.yaml, and the environment variables of run'],
     ['own-database', 'load your schema, data and server settings'],
     ['migrations', 'migration directories of Prisma, Flyway, goose and other tools'],
