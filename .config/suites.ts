@@ -79,6 +79,7 @@ export const longestFirst: readonly string[] = [
   'test/e2e/advice.test.ts',
   'test/e2e/examples.test.ts',
   'test/e2e/example-apps.test.ts',
+  'test/e2e/drill-failovers.test.ts',
   'test/e2e/sweep-rules.test.ts',
   'test/e2e/baseline.test.ts',
   'test/e2e/docs.test.ts',

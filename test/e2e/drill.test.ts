@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { drillCommand } from '../../src/app/commands/testing/drill.ts';
 import { Cluster } from '../../src/app/library/index.ts';
-import type { DrillReport } from '../../src/app/programs/drill/result.ts';
 import { identify } from '../../src/cluster/os/process-identity.ts';
 import { root } from '../support/root.ts';
 import { enterTempDir, tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
+import { drillIn } from './drilled.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
@@ -15,21 +15,7 @@ import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
 const own = shell();
 const slow = { timeout: 240_000 };
 const writer = serveLine(`${redisCli} incr n`);
-
-async function drill(serve: string, flags: string, probe = sendRequest) {
-  const ran = await own.run([
-    'drill',
-    '--json',
-    '--serve',
-    serve,
-    ...flags.split(' '),
-    '--',
-    'sh',
-    '-c',
-    probe,
-  ]);
-  return { ...(JSON.parse(ran.stdout) as DrillReport), exit: ran.exit };
-}
+const drill = drillIn(own);
 
 describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
   'a server on PostgreSQL with switchable bugs',
@@ -50,6 +36,7 @@ describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
       const env = { READERS: '1', TIMEOUT_MS: '3000' };
       const { exit, stdout } = await drillOrders(env, '--jobs', '2', '--report', page);
       expect(stdout).toMatch(/; 7 recovered\n$/);
+      expect(stdout).toMatch(/left out +freeze, lost-writes; --all/);
       expect(stdout).toMatch(/is promoted +recovered.*\n.* reading connections? stays? at the new leader/);
       expect(readFileSync(page, 'utf8').match(/>writes of replab<.*?>your probes</g)).toHaveLength(7);
       expect(exit).toBe(0);
@@ -181,12 +168,18 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
     enterTempDir();
     const worker = `while sleep 0.1; do timeout 1 ${redisCli} get a && ${redisCli} get b && touch polled; done`;
     const job = `${redisCli} incr n && touch $REPLAB_PROBE && until [ polled -nt $REPLAB_PROBE ]; do sleep 0.1; done`;
-    const { runs } = await drill(
+    // 0.3.0 has recorded this result under another name.
+    writeFileSync(
+      'replab.accepted.yaml',
+      'version: 1\ndrill:\n  - { scenario: vanish, engine: replab, result: never recovered }\n',
+    );
+    const { exit, runs, acceptance } = await drill(
       worker,
       '--ready true --only vanish --within 6s',
       `timeout 5 sh -c '${job}'`,
     );
-    expect(runs[0]!.summary).toMatch(/^never recovered/);
+    expect([exit, acceptance.gone]).toEqual([0, []]);
+    expect(runs[0]!.summary).toMatch(/^the server still hangs/);
   });
 
   test('finds the hang of a worker inside a job, although its poll and the probe use the database too', async () => {
@@ -199,14 +192,14 @@ describe.skipIf(!hasClients)('a drill', slow, () => {
       '--ready true --only vanish --within 5s',
       `timeout 3 sh -c '${job}'`,
     );
-    expect(runs[0]!.summary).toMatch(/^never recovered/);
+    expect(runs[0]!.summary).toMatch(/^the server still hangs/);
   });
 
   test('is not green if the server opens no connection until the failover', async () => {
     enterTempDir();
     const watchdog = 'replab wait leader n2 && replab put moved 1 && kill $(cat pid)';
     const line = `trap 'rmdir lock' EXIT; until mkdir lock; do sleep 0.05; done 2>&-; ${redisCli} incr n & echo $! >pid; wait $!`;
-    const { runs } = await drill(`(${watchdog}) & ${serveLine(line)}`, '--only vanish --within 8s');
+    const { runs } = await drill(`(${watchdog}) & ${serveLine(line)}`, '--only freeze --within 8s');
     expect(runs[0]!.summary).toMatch(/^not decided: the server opened no connection during 8s/);
   });
 
@@ -297,6 +290,8 @@ test.for([
   ['', /--serve/],
   ['--serve', /a shell command/],
   ['--serve x --within 0s', /--within/],
+  ['--serve x --all --only crash', /exclude each other/],
+  ['--serve x --outage 2h', /at most 1h/],
   ['--serve x --nodes 1', /second node/],
   ['--serve x --mode leaderless', /single leader/],
   ['--serve x --engine couchdb', /single leader.*\s--engine\s+couchdb/s],

@@ -11,7 +11,7 @@ import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
-import { hasClients, redisCli } from './served.ts';
+import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
 
 const slow = { timeout: 180_000 };
 const hasPostgres = await isEngineInstalled('postgres');
@@ -106,6 +106,15 @@ describe.runIf(process.platform === 'linux')('on a simulated macOS', slow, () =>
     expect(await ok('drill --only crash --serve', 'node server.mjs', '--', 'sh', 'probe.sh')).toContain(
       '1 recovered',
     );
+  });
+
+  test.skipIf(!hasClients)('a drill says that it drops no packets, and a blackhole is refused', async () => {
+    const { ok, run } = macShell();
+    const serve = serveLine(`timeout 3 ${redisCli} incr n`);
+    expect(await ok('drill --only vanish --serve', serve, '--', 'sh', '-c', sendRequest)).toMatch(
+      /no effect in vanish, because replab can drop packets only on Linux[^]*1 recovered/,
+    );
+    expect((await run('up --address blackhole')).stderr).toMatch(/only on Linux[^]*`silent`/);
   });
 
   test('doctor ends stray processes, and spares the children of a healthy node', async () => {

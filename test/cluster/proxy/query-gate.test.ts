@@ -1,4 +1,7 @@
+import { Socket } from 'node:net';
 import { expect, test } from 'vitest';
+import { Blackhole } from '../../../src/cluster/proxy/blackhole.ts';
+import { QueryGate } from '../../../src/cluster/proxy/query-gate.ts';
 import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';
 import type { GateRule } from '../../../src/model/query-gate.ts';
 import { until } from '../../support/until.ts';
@@ -14,9 +17,10 @@ async function startGate(pids = { server: process.pid, drill: nobody }) {
   return {
     proxy,
     server,
-    arm: (holds: GateRule['holds']) => proxy.setGate({ nodes: ['n1'], pids, holds }),
+    arm: (holds: GateRule['holds'], dropsPackets = false) =>
+      proxy.setGate({ nodes: ['n1'], pids, holds, dropsPackets }),
     awaitWaiting: (count: number) =>
-      until('the gate', async () => (await proxy.viewGate()).waiting === count),
+      until('the gate', async () => (await proxy.viewGate()).waiting.length === count),
     async connect() {
       const at = server.accepted.length;
       const client = await dial(linkName({ from: clientEndpoint, to: 'n1' }));
@@ -69,5 +73,40 @@ test('the gate ignores a probe', async () => {
   const { proxy, arm, connect } = await startGate({ server: nobody, drill: process.pid });
   await arm('all');
   await (await connect()).ask('a job');
-  expect(await proxy.viewGate()).toMatchObject({ held: 0 });
+  expect(await proxy.viewGate()).toMatchObject({ held: 0, fromProbes: 1 });
 });
+
+test('a login counts although a second request arrives before the gate knows the sender', async () => {
+  const gate = new QueryGate(new Blackhole());
+  await gate.set({ nodes: ['n1'], pids: { server: process.pid, drill: nobody }, holds: 'all' });
+  const send = gate.watch('n1', { dialler: new Socket(), dialled: new Socket(), mute() {} });
+  send(Buffer.from('SSLRequest'), 0);
+  send(Buffer.from('StartupMessage'), 1);
+  await until('the gate', async () => (await gate.view()).held > 0);
+  expect(await gate.view()).toMatchObject({ held: 1, logins: 1 });
+});
+
+test.runIf(process.platform === 'linux')(
+  'with packet loss, the gate sees both moments, and both ways to give up',
+  async () => {
+    const { proxy, server, arm, connect, awaitWaiting } = await startGate();
+    const [before, after] = [await connect(), await connect()];
+    await before.ask('the first login');
+    await after.ask('the second login');
+    await arm({ except: [], nth: 1 }, true);
+    before.socket.setKeepAlive(true, 600_000).write('an early query');
+    await until('the held query', async () => (await proxy.viewGate()).held === 1);
+    await arm('all', true);
+    after.socket.write('a late query');
+    await awaitWaiting(2);
+    expect((await proxy.viewGate()).waiting).toMatchObject([
+      { loss: { isAcknowledged: true, keepaliveMs: expect.closeTo(600_000, -5) } },
+      { loss: { isAcknowledged: false } },
+    ]);
+    before.socket.resetAndDestroy();
+    await awaitWaiting(1);
+    after.socket.end();
+    await awaitWaiting(0);
+    expect(server.text()).not.toContain('query');
+  },
+);

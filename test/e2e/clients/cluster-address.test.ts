@@ -113,3 +113,26 @@ test('readers stay at a promoted follower or hear nothing from a dead one, until
   await until('the end of the silence', () => second.closed);
   expect(await json('set')).toMatchObject({ settings: { 'replica-address': 'stale' } });
 });
+
+test.runIf(process.platform === 'linux')('TCP keepalive ends the connections to a blackhole', async () => {
+  const { ok, json } = await cluster(
+    '--nodes',
+    '2',
+    '--address',
+    'blackhole',
+    '--replica-address',
+    'blackhole',
+  );
+  const { address, replicaAddresses } = await json<Snapshot>('status');
+  const ends = await Promise.all([address!, replicaAddresses![0]!.address].map(dialAddress));
+  for (const end of ends) await ask(end, 'PING');
+  await ok('kill', 'all');
+  expect(await ok('status')).toContain('old connections lose all packets · 1 connection at an old leader');
+  for (const { socket } of ends) socket.setKeepAlive(true, 1000);
+  await until('ten keepalive probes', () => ends.every(({ closed }) => closed), { deadlineMs: 30_000 });
+  expect(ends.map(({ error }) => error)).toEqual(['ETIMEDOUT', 'ETIMEDOUT']);
+  await until(
+    'the end at the proxy',
+    async () => (await json<Snapshot>('status')).addressConnections!.atOldLeader === 0,
+  );
+});

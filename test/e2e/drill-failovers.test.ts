@@ -1,0 +1,115 @@
+/** The ways in which a real failover differs from a clean one: lost packets, lost writes, and a cold new leader. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { quoteLiterally } from '../../src/lib/shell-words.ts';
+import { enterTempDir } from '../support/until.ts';
+import { drillIn } from './drilled.ts';
+import { isEngineInstalled } from './engines/installed.ts';
+import { shell } from './replab.ts';
+import { hasClients, redisCli, serveLine } from './served.ts';
+
+const drill = drillIn(shell());
+const slow = { timeout: 240_000 };
+const increment = `${redisCli} incr n`;
+const fixture = (name: string) => join(import.meta.dirname, 'fixtures', name);
+const hasPsycopg = !(await execa('/usr/bin/python3', ['-c', 'import psycopg'], { reject: false })).failed;
+const canLosePackets = process.platform === 'linux' && hasClients && hasPsycopg;
+
+describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))(
+  'TCP settings on PostgreSQL',
+  slow,
+  () => {
+    const keepalive = 'keepalives_idle=1 keepalives_interval=1 keepalives_count=2';
+    const both = `${keepalive} tcp_user_timeout=2000`;
+
+    test.for([
+      ['vanish --within 60s', both, { verdict: 'recovered' }],
+      [
+        'vanish --within 6s',
+        keepalive,
+        { verdict: 'hangs', fix: expect.stringMatching(/or set tcp_user_timeout$/) },
+      ],
+      ['freeze --within 6s', both, { verdict: 'hangs', fix: expect.not.stringMatching(/tcp/i) }],
+    ] as const)('%s with %s', async ([only, settings, run]) => {
+      const serve = `/usr/bin/python3 ${quoteLiterally(fixture('tcp-timeouts.py'))} ${settings}`;
+      const flags = [
+        '--init',
+        fixture('orders/schema.sql'),
+        ...`--engine postgres --only ${only}`.split(' '),
+      ];
+      expect((await drill(serve, flags)).runs).toMatchObject([run]);
+    });
+  },
+);
+
+describe.runIf(hasClients && (await isEngineInstalled('redis')))('on Redis', slow, () => {
+  test('a script of an earlier scenario is not cached at the next leader', async () => {
+    const load = `export SHA=$(${redisCli} script load "return redis.call('incr', 'n')")`;
+    const serve = `${load}; ${serveLine(`${redisCli} evalsha $SHA 0`)}`;
+    const { runs } = await drill(serve, '--engine redis --only stale-dns --only switchover --within 3s');
+    expect(runs[1]).toMatchObject({ verdict: 'never-recovered', fix: expect.stringContaining('NOSCRIPT') });
+  });
+
+  test.for([
+    ['request-failed', increment],
+    ['recovered', `until reply=$(${increment} 2>&1); do [ "\${reply%% *}" = LOADING ] || exit; done`],
+  ] as const)('LOADING gives %s, and leaves no filler keys', async ([verdict, line]) => {
+    const verify = `[ "$(${redisCli} info keyspace | grep -c keys=)" = 1 ]`;
+    const { runs } = await drill(serveLine(line), [
+      '--engine',
+      'redis',
+      '--only',
+      'loading',
+      '--verify',
+      verify,
+    ]);
+    expect(runs).toMatchObject([{ verdict }]);
+  });
+});
+
+describe.runIf(hasClients)('a drill', slow, () => {
+  test('counts the lost writes, and --verify finds the reused ids', async () => {
+    enterTempDir();
+    const verify = `${redisCli} get n >kept; cp ids issued; ! sort ids | uniq -d | sed 's/^/twice: /' | grep .`;
+    const serve = serveLine(`id=$(${increment}) && echo $id >>ids`);
+    const { exit, runs } = await drill(serve, ['--only', 'lost-writes', '--verify', verify]);
+    expect(runs).toMatchObject([{ verdict: 'rejected', errors: [expect.stringMatching(/^twice: \d+$/)] }]);
+    const lost = readFileSync('issued', 'utf8').match(/\n/g)!.length - Number(readFileSync('kept', 'utf8'));
+    expect(lost).toBeGreaterThanOrEqual(40);
+    // The kill may take the reply to one more write.
+    expect([lost, lost + 1]).toContain(runs[0]!.lostWrites!.count);
+    expect(exit).toBe(1);
+  });
+
+  test.for([
+    ['--only lost-writes --sync 1 --within 2s', /^does not apply: no probe passed/],
+    ['--only switchover --verify false', /^not decided: before the fault, --verify ended with exit 1/],
+  ] as const)('is not green with %s', async ([flags, summary]) => {
+    expect(await drill(serveLine(increment), flags)).toMatchObject({
+      exit: 2,
+      runs: [{ summary: expect.stringMatching(summary) }],
+    });
+  });
+
+  test('blames lasting damage on the fault', async () => {
+    enterTempDir();
+    const poison = `if rm failed; then ${redisCli} set n poison || touch failed; fi 2>&-`;
+    const serve = `rm -f failed; ${serveLine(`${poison}; reply=$(${increment} 2>&1) || { echo $reply | grep -q READONLY && touch failed; false; }`)}`;
+    const { exit, runs } = await drill(serve, '--only stale-dns --within 3s');
+    expect(runs).toMatchObject([{ summary: 'never recovered, even after a restart', fix: '' }]);
+    expect(exit).toBe(1);
+  });
+
+  test('keeps up an --outage in spite of an election, and ignores the `verify` of a sweep', async () => {
+    enterTempDir();
+    writeFileSync('replab.yaml', 'all: true\noutage: 6s\nverify: exit 1\n');
+    const { exit, runs } = await drill(serveLine(increment), '--preset consensus --only crash');
+    const { steps, probes } = runs[0]!.course!;
+    const killedMs = steps[0]!.atMs;
+    const first = probes.find((probe) => probe.fromMs > killedMs && probe.exit === 0)!;
+    expect(first.toMs! - killedMs).toBeGreaterThanOrEqual(6000);
+    expect([exit, runs.length]).toEqual([0, 1]);
+  });
+});
