@@ -159,6 +159,19 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     await ok('put', 'x', '1');
   });
 
+  test('a master that no Sentinel has elected restarts as a follower after its demotion', async () => {
+    const { ok } = await redis('--failover', 'sentinel', '--election-timeout', '30s');
+    const server = await connect(await ok('url', 'n2'));
+    const [, host, port] = listItems(await server.call(['ROLE'])).map(readScalar);
+    await server.call(['REPLICAOF', 'NO', 'ONE']);
+    await until('the new epoch', async () => (await ok('events')).includes('2@n2'));
+    await server.call(['REPLICAOF', host!, port!]);
+    await ok('wait', 'leader', 'n1');
+    await ok('restart', 'n2');
+    const [role] = listItems(await (await connect(await ok('url', 'n2'))).call(['ROLE']));
+    expect(readScalar(role)).toBe('slave');
+  });
+
   test('failover does not ask the Sentinel of an isolated follower', async () => {
     const { ok, json } = await redis('--failover', 'sentinel');
     await ok('isolate', 'n2');

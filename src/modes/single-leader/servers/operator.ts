@@ -177,8 +177,10 @@ class LeaderKeeper {
     const before = this.#seen?.incarnation === record.now.life ? this.#seen : null;
     if (leader === null) return;
     const epoch = epochOfServer(snapshot, leader);
-    // An old leader that answers while the new one misses a probe has not been elected again.
-    if (before !== null && Number.parseInt(epoch) < Number.parseInt(before.epoch)) return;
+    const isOlder = before !== null && Number.parseInt(epoch) < Number.parseInt(before.epoch);
+    // An old leader that answers while the new one misses a probe has not been elected again. But a master that restarts
+    // during an election gets the newest epoch without a vote, and later follows the winner.
+    if (isOlder && snapshot.servers.find(({ id }) => id === before.id)?.status.source !== leader.id) return;
     this.#remember(snapshot);
     if (before?.epoch === epoch) return;
     try {
@@ -186,7 +188,7 @@ class LeaderKeeper {
     } catch (error) {
       console.error(error);
     }
-    if (before === null) return;
+    if (before === null || isOlder) return;
     events.append(leader.id, 'promoted', { epoch });
     if (this.#waiting > 0) return;
     const ms = Math.round(performance.now() - before.atMs);
