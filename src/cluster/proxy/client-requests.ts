@@ -26,6 +26,8 @@ export class ClientRequests {
   #after = -1;
   /** The calls of HTTP/2, as in gRPC, since that reply. Null for other protocols, whose clients give up only by closing. */
   #calls: number | null = null;
+  /** The sizes that only a courtesy has on this connection, as far as its requests show. */
+  #courtesySizes = new Set<number>();
 
   /** The client has cancelled its newest request, although the connection stays open. */
   get isCancelled(): boolean {
@@ -34,7 +36,7 @@ export class ClientRequests {
 
   /** Judges bytes that the proxy cannot read. In HTTP/2, they may also be a ping, or a call with its cancellation. */
   mayBeRequest(bytes: number): boolean {
-    return bytes > 0 && this.#calls === null && !courtesies.some(([, size]) => size === bytes);
+    return bytes > 0 && this.#calls === null && !this.#courtesySizes.has(bytes);
   }
 
   /** Returns whether `chunk` begins a request. `heardAt` changes with each reply. */
@@ -47,6 +49,8 @@ export class ClientRequests {
       if (!hasPreface && calls <= 0) return false;
     }
     if (!isAfterReply || isCourtesy(chunk)) return false;
+    if (this.count === 0) this.#courtesySizes = listCourtesySizes(chunk);
+    this.#courtesySizes.delete(chunk.length);
     this.#after = heardAt;
     this.count += 1;
     return true;
@@ -55,6 +59,12 @@ export class ClientRequests {
 
 export function findRequestKind(chunk: Buffer): RequestKind {
   return hash('sha1', chunk.toString('latin1', messageHeaderBytes).replace(values, ''));
+}
+
+/** The QUIT of Redis is as long as a `SELECT 1` of PostgreSQL. */
+function listCourtesySizes(firstRequest: Buffer): Set<number> {
+  const isResp = firstRequest.toString('latin1', 0, 1) === '*';
+  return new Set(courtesies.flatMap(([start, size]) => (start.startsWith('*') === isResp ? size : [])));
 }
 
 function isCourtesy(chunk: Buffer): boolean {

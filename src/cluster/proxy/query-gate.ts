@@ -38,6 +38,8 @@ interface SeenRequest {
 
 interface Tally {
   readonly kinds: RequestKind[];
+  /** All requests under a rule with `nth`. */
+  readonly seen: SeenRequest[];
   /** The requests that count towards `nth`. */
   matches: number;
   held: number;
@@ -52,8 +54,8 @@ export class QueryGate {
   readonly #clients = new Set<GatedClient>();
   #rule: GateRule | null = null;
   #tally = startTally();
-  /** The request that came before the last held target on its connection. */
-  #beforeTarget: SeenRequest | undefined;
+  /** The request that came before the last held target on its connection. It was the `nth` of those alike. */
+  #beforeTarget: (SeenRequest & { readonly nth: number }) | undefined;
 
   constructor(blackhole: Blackhole) {
     this.#blackhole = blackhole;
@@ -68,6 +70,7 @@ export class QueryGate {
     await Promise.all(open.map((client) => this.#sever(client, rule)));
   }
 
+  /** A request whose packets are lost counts from the first view that finds it, so callers have to poll. */
   async view(): Promise<GateView> {
     const isExpected = this.#rule?.holds === 'all' || this.#rule?.holds === 'unacknowledged';
     const idle = [...this.#clients].filter(({ isDropped, wait }) => isDropped && wait === undefined);
@@ -78,7 +81,7 @@ export class QueryGate {
       client.wait = { sinceMs: performance.now(), isLogin: false };
       if (isExpected) this.#tally.held += 1;
     }
-    const { matches: _, ...counts } = this.#tally;
+    const { matches: _, seen: __, ...counts } = this.#tally;
     return { ...counts, waiting: [...this.#clients].flatMap((client) => this.#viewWait(client)) };
   }
 
@@ -108,19 +111,19 @@ export class QueryGate {
     dialled.uncork();
   }
 
-  #matches({ kind, number }: SeenRequest): boolean {
+  #matches(request: SeenRequest): boolean {
     if (this.#rule === null) return false;
-    const [{ holds }, tally] = [this.#rule, this.#tally];
+    const [{ holds }, tally, { kind }] = [this.#rule, this.#tally, request];
     if (holds === null) {
       tally.kinds.push(kind);
       return false;
     }
     if (holds === 'old' || holds === 'all') return true;
     if (holds === 'unacknowledged') {
-      // The last step of a login has a new kind each time, but keeps its number.
-      const isBefore = kind === this.#beforeTarget?.kind || number === this.#beforeTarget?.number;
-      return isBefore && (tally.matches += 1) === 1;
+      const before = this.#beforeTarget;
+      return before !== undefined && isAlike(request, before) && (tally.matches += 1) === before.nth;
     }
+    tally.seen.push(request);
     const counts = 'kind' in holds ? kind === holds.kind : !holds.except.includes(kind);
     return counts && (tally.matches += 1) === holds.nth;
   }
@@ -130,9 +133,10 @@ export class QueryGate {
     { number }: SeenRequest,
     { holds, dropsPackets }: GateRule,
   ): Promise<void> {
-    const [tally, { connection }] = [this.#tally, client];
+    const [tally, { connection, lastRequest }] = [this.#tally, client];
     client.wait = { sinceMs: performance.now(), isLogin: number === 1 };
-    if (typeof holds === 'object') this.#beforeTarget = client.lastRequest;
+    if (typeof holds === 'object')
+      this.#beforeTarget = lastRequest && { ...lastRequest, nth: countAlike(lastRequest, tally.seen) };
     if (dropsPackets) {
       connection.mute();
       await this.#dropPackets(client);
@@ -174,8 +178,19 @@ export class QueryGate {
   }
 }
 
+/** The last step of a login has a new kind each time, but keeps its number. */
+function isAlike(a: SeenRequest, b: SeenRequest): boolean {
+  return a.kind === b.kind || a.number === b.number;
+}
+
+/** Counts `request` itself, and those alike that were seen before it. */
+function countAlike(request: SeenRequest, seen: readonly SeenRequest[]): number {
+  const earlier = seen.slice(0, Math.max(0, seen.indexOf(request)));
+  return 1 + earlier.filter((other) => isAlike(other, request)).length;
+}
+
 function startTally(): Tally {
-  return { kinds: [], matches: 0, held: 0, logins: 0, fromProbes: 0, keepaliveMs: null };
+  return { kinds: [], seen: [], matches: 0, held: 0, logins: 0, fromProbes: 0, keepaliveMs: null };
 }
 
 /** A client of unknown origin counts as the server, which may run in a container. */

@@ -41,3 +41,13 @@ test.for([
 ] as const)('%j and %j are of one kind: %s', ([a, b, isEqual]) => {
   expect(findRequestKind(bytes(a)) === findRequestKind(bytes(b))).toBe(isEqual);
 });
+
+test.for([
+  [true, 'PostgreSQL', '\0\0\0\u0008\u0004\u00D2\u0016/'],
+  [true, 'Redis after a PING', '*1\r\n$4\r\nPING\r\n'],
+  [false, 'Redis', '*1\r\n$5\r\nHELLO\r\n'],
+] as const)('it is %s that 14 lost bytes are a health check and no QUIT, on %s', ([isRequest, , first]) => {
+  const requests = new ClientRequests();
+  requests.note(bytes(first), 0);
+  expect(requests.mayBeRequest(14)).toBe(isRequest);
+});

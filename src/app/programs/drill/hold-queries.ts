@@ -13,7 +13,7 @@ import type { UserServer } from '../user-server.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import { listOtherTargets, listStableTargets, type QuerySamples } from './hold-targets.ts';
 import type { Prober } from './prober.ts';
-import type { ProbeRun } from './recovery.ts';
+import { hasFailed, type ProbeRun } from './recovery.ts';
 
 /** Not each probe sends the same queries. Slow probes stop at the time limit, once two have shown what repeats. */
 const sampled = { probes: 6, withinMs: 3000 };
@@ -27,6 +27,8 @@ const pauseMs = 100;
 const maxTries = 3;
 /** Keepalive that is slower than this many waits cannot be the timeout that lets a server pass. */
 const keepaliveWaits = 5;
+/** A loop of the server may pause after an error. */
+const loopPauseMs = 6000;
 
 export interface HolderParts {
   readonly prober: Prober;
@@ -44,6 +46,7 @@ export class QueryHolder {
   /** The longest wait for a timeout of the server. */
   readonly #waitMs: number;
   #queries = 0;
+  #hasKeepalive = false;
 
   constructor(parts: HolderParts, nodes: readonly NodeId[]) {
     this.#parts = parts;
@@ -105,8 +108,32 @@ export class QueryHolder {
     }
     for (const target of listOtherTargets(samples, held))
       if ((await this.#hold(target)) === 'blocked') return false;
-    // A server with a single connection has to open the next one before that can lose its packets.
-    return !this.#parts.cluster.dropsPackets || (await this.#awaitPass());
+    if (!this.#parts.cluster.dropsPackets) return true;
+    // Only an open connection can lose its packets, so the server first has to replace those of the held queries.
+    if (!(await this.#awaitPass())) return false;
+    if (this.#hasKeepalive) await this.#awaitLoops(samples);
+    return true;
+  }
+
+  /** Probes can pass while a loop of the server still waits for keepalive on a connection of its own. */
+  async #awaitLoops({ idle }: QuerySamples): Promise<void> {
+    const { prober, cluster, server } = this.#parts;
+    const beganMs = prober.nowMs;
+    const awaitGate = (isDone: (view: GateView) => boolean, withinMs: number): Promise<boolean> =>
+      prober.until(async () => {
+        this.#showWait('waiting for the server to replace its connections', beganMs);
+        return server.exit !== null || isDone(await cluster.viewGate());
+      }, withinMs);
+    await this.watch();
+    await awaitGate(
+      ({ waiting }) => !waiting.some(({ loss }) => this.#isTimely(loss?.keepaliveMs)),
+      this.#waitMs,
+    );
+    await awaitGate(({ kinds }) => idle.every((kind) => kinds.includes(kind)), loopPauseMs);
+  }
+
+  #isTimely(keepaliveMs: number | null | undefined): boolean {
+    return (keepaliveMs ?? Infinity) <= keepaliveWaits * this.#waitMs;
   }
 
   /** A request is `gone` only if probes pass without it. An earlier hold can also make them fail, as with a circuit breaker. */
@@ -118,14 +145,23 @@ export class QueryHolder {
       await this.#arm(target);
       if (await this.#probeUntil(({ held }) => held > 0, cachedMs)) {
         this.#queries += 1;
-        const keepaliveMs = (await cluster.viewGate()).keepaliveMs ?? Infinity;
         // A timeout of the client itself ends both moments alike, so only keepalive calls for the second.
-        if (keepaliveMs > keepaliveWaits * this.#waitMs) return 'held';
-        return (await this.#hold('unacknowledged')) === 'blocked' ? 'blocked' : 'held';
+        if (!this.#isTimely((await cluster.viewGate()).keepaliveMs)) return 'held';
+        this.#hasKeepalive = true;
+        return (await this.#repeatUnacknowledged()) ? 'held' : 'blocked';
       }
       if (prober.probes.slice(before).every(({ exit }) => exit === 0)) return 'gone';
     }
     return 'blocked';
+  }
+
+  /** The gate cannot recognize each request whose packets are lost, so a probe that fails has met the loss too. */
+  async #repeatUnacknowledged(): Promise<boolean> {
+    if (!(await this.#awaitPass())) return false;
+    this.#parts.progress(`the proxy drops the packets of query ${this.#queries}`);
+    await this.#arm('unacknowledged');
+    await this.#probeUntil(({ held }, probe) => held > 0 || hasFailed(probe), cachedMs);
+    return true;
   }
 
   /** A held query can take the last worker or connection, or keep a lock, until its timeout. */
