@@ -25,7 +25,7 @@ export const areas: Readonly<Record<string, Area>> = {
       '{app/library,app/programs,statements,verify/datasets,verify/traces,wire}/**/*',
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
-      'e2e/{as-app,baseline,datasets,drill*,example-apps,failed-reader,init,package,run*,serve,sweep*}',
+      'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,init,package,run*,serve,sweep*}',
       'e2e/engines/**/stale-reads',
       'releases/{accepted-results,interface}',
     ],
@@ -62,7 +62,7 @@ export const areas: Readonly<Record<string, Area>> = {
 const mixedFiles: readonly string[] = [
   'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,labs,logins,mysql,versions}',
   'e2e/engines/mysql-clients/*',
-  'e2e/{as-app,baseline,datasets,drill*,example-apps,failed-reader,later-losses,package,platforms,run,sweep*}',
+  'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,later-losses,package,platforms,run,sweep*}',
   'e2e/clients/resp-traps',
   '**/{supervisor-env,sink/stores,releases/interface,releases/stored}',
 ];

@@ -52,6 +52,15 @@ describe.runIf(hasClients && (await isEngineInstalled('redis')))('on Redis', slo
     expect(runs[1]).toMatchObject({ verdict: 'never-recovered', fix: expect.stringContaining('NOSCRIPT') });
   });
 
+  test('a server that waits for a follower passes lost-writes', async () => {
+    const line = `printf 'incr n\\nwait 1 1000\\n' | ${redisCli} | tail -n 1 | grep -qx '[12]'`;
+    const { exit, runs } = await drill(serveLine(line), '--engine redis --nodes 3 --only lost-writes');
+    expect(runs).toMatchObject([
+      { verdict: 'recovered', notes: [expect.stringMatching(/^no probe passed/)] },
+    ]);
+    expect(exit).toBe(0);
+  });
+
   test.for([
     ['request-failed', increment],
     ['recovered', `until reply=$(${increment} 2>&1); do [ "\${reply%% *}" = LOADING ] || exit; done`],
@@ -98,7 +107,7 @@ describe.runIf(hasClients)('a drill', slow, () => {
     const poison = `if rm failed; then ${redisCli} set n poison || touch failed; fi 2>&-`;
     const serve = `rm -f failed; ${serveLine(`${poison}; reply=$(${increment} 2>&1) || { echo $reply | grep -q READONLY && touch failed; false; }`)}`;
     const { exit, runs } = await drill(serve, '--only stale-dns --within 3s');
-    expect(runs).toMatchObject([{ summary: 'never recovered, even after a restart', fix: '' }]);
+    expect(runs).toMatchObject([{ verdict: 'lasting-damage', fix: '' }]);
     expect(exit).toBe(1);
   });
 

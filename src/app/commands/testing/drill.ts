@@ -21,9 +21,9 @@ export const drillCommand = defineCommand({
   name: 'drill',
   summary: 'check that your server recovers from common database failovers',
   notes: [
-    'For each scenario, replab starts your server, breaks the database, and runs the probe repeatedly. The result is: recovered, crashed, hangs, or never recovered.',
+    'For each scenario, replab starts your server, breaks the database, and runs the probe repeatedly. The usual results are: recovered, crashed, hangs, or never recovered.',
     'The probe is one request that makes the server write. It has to fail if that write fails, and must have no timeout, unless it waits for a queue worker. Each probe gets a new number in REPLAB_PROBE. The server and the probe get PORT and the environment variables of `replab run`.',
-    'Exit 0: the server recovered each time. Exit 1: it did not, or --verify failed. Exit 2: not decided, for example because the probe proves nothing. `replab help drill-recipes` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
+    'Exit 0: the server recovered each time. Exit 1: it did not, --verify failed, or a request failed in `loading`. Exit 2: not decided, for example because the probe proves nothing. `replab help drill-recipes` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
   ],
   args: {
     command: withCompletion(
@@ -74,7 +74,7 @@ export const drillCommand = defineCommand({
     },
     mode,
   ),
-  mainOptions: ['engine', 'init', 'setup', 'serve', 'env', 'only', 'all', 'within'],
+  mainOptions: ['engine', 'init', 'setup', 'serve', 'env', 'only', 'all', 'verify', 'within'],
   examples: [
     {
       run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,

@@ -81,7 +81,9 @@ function adviseOnWaits(waiting: readonly WaitingRequest[]): string {
     settings.length === 0 ? fixes.timeout : `${fixes.timeout}, or set ${settings.join(' and ')}`;
   return [
     ...(queries.length > 0 ? [forQueries] : []),
-    ...(queries.length < waiting.length ? ['set a timeout that covers the login of a new connection'] : []),
+    ...(queries.length < waiting.length
+      ? ['set a timeout that covers the login of a new connection, and closes it']
+      : []),
   ].join('; ');
 }
 

@@ -17,7 +17,7 @@ import type { DrillResult } from './result.ts';
 import { ScenarioTrial, type TrialRecord } from './scenario-trial.ts';
 import { drillScenarios, unmetNeeds, type ScenarioName } from './scenarios.ts';
 import { watchStandstill } from './standstill.ts';
-import { drillVerdicts, ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
+import { drillVerdicts, PossibleDamage, ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
 
 /** All jobs share this. */
 export interface JobParts {
@@ -33,7 +33,6 @@ export interface JobParts {
 
 interface Attempt<T = ScenarioJudgement> extends TrialRecord {
   readonly outcome: T | ScenarioStop;
-  readonly lastingDamage: ScenarioJudgement | null;
 }
 
 /** A longer gap can fire the timeouts of a client, or let its idle connections expire. */
@@ -62,16 +61,20 @@ export class DrillJob {
 
   async run(name: ScenarioName): Promise<Attempt> {
     const { options, result } = this.#parts;
-    let attempt = await this.#repeatAfterStandstill(name, name);
-    if (this.#mayBeDamaged && hasStoppedEarly(attempt) && !options['leave-up']) {
+    const mayReset = this.#mayBeDamaged && !options['leave-up'];
+    let attempt = await this.#repeatAfterStandstill(name, name).catch((error: unknown) => {
+      if (mayReset && hasErrorCode(error, 'serve-failed')) return null;
+      throw error;
+    });
+    if (attempt === null || (mayReset && hasStoppedEarly(attempt))) {
       result.warnings.push(
-        `replab reset the data before ${name}, which could not begin with those of earlier scenarios.`,
+        `replab reset the data, because the scenario ${name} could not begin with what earlier ones had left.`,
       );
       await this.#reset(name);
       attempt = await this.#repeatAfterStandstill(name, name);
     }
-    if (attempt.lastingDamage !== null) return await this.#confirmDamage(name, attempt);
     const { outcome, course } = attempt;
+    if (outcome instanceof PossibleDamage) return await this.#confirmDamage(name, attempt, outcome);
     // The checks of the probe interrupt requests after `--verify` has run, which can break the user's rule too.
     this.#mayBeDamaged ||=
       (course !== null && options.verify !== null) ||
@@ -83,9 +86,9 @@ export class DrillJob {
    * The probe fails even with a new server. Either the fault has damaged the data, or the probes have used something up,
    * such as a quota or a session. The fault is to blame only if it does so again, and the same probes then pass without it.
    */
-  async #confirmDamage(name: ScenarioName, first: Attempt): Promise<Attempt> {
+  async #confirmDamage(name: ScenarioName, first: Attempt, stop: ScenarioStop): Promise<Attempt> {
     const keepDoubt = (note: string): Attempt => {
-      const { kind, message, details } = first.outcome as ScenarioStop;
+      const { kind, message, details } = stop;
       return { ...first, outcome: new ScenarioStop(kind, message, { ...details, notes: [note] }) };
     };
     if (this.#parts.options['leave-up'])
@@ -96,14 +99,14 @@ export class DrillJob {
       await this.#reset(name);
       const again = await this.#repeatAfterStandstill(name, `${name}, again after a reset`);
       if (hasStoppedEarly(again)) return keepDoubt(uncheckedDamage);
-      if (again.lastingDamage === null)
+      if (!(again.outcome instanceof PossibleDamage))
         return keepDoubt('that did not happen when the scenario ran again after a reset');
       await this.#reset(name);
       const control = await this.#attempt(name, `${name}, without the fault`, (trial) =>
         trial.replay(again.course!.probes),
       );
       return control.outcome === true
-        ? { ...again, outcome: again.lastingDamage }
+        ? { ...again, outcome: again.outcome.judgement }
         : keepDoubt('after a reset, the same probes also failed without a fault');
     } catch (error) {
       if (hasErrorCode(error, 'serve-failed')) return keepDoubt(uncheckedDamage);
@@ -127,14 +130,15 @@ export class DrillJob {
       );
       if (gapMs < standstillMs) return done;
       const reason = `the machine stood still for ${shortDuration(gapMs)}`;
-      if (!isFirst) return { ...done, outcome: new ScenarioStop('not-decided', reason), lastingDamage: null };
+      if (!isFirst) return { ...done, outcome: new ScenarioStop('not-decided', reason) };
       this.#parts.result.warnings.push(`replab repeated ${name}, because ${reason}.`);
     }
   }
 
   async #injectFault(name: ScenarioName, trial: ScenarioTrial): Promise<ScenarioJudgement> {
     const { has } = this.#parts;
-    const { address, followers } = await trial.warmUp(has.address !== undefined);
+    const hasPassedBefore = has.address !== undefined;
+    const { address, followers } = await trial.warmUp(hasPassedBefore);
     [has.address, has.followers] = [address, followers || has.followers === true];
     this.#requireNeed(name);
     return await trial.run().catch(blameDatabase);
@@ -188,7 +192,6 @@ export class DrillJob {
         output: '',
         course: null,
         ...trial?.record,
-        lastingDamage: trial?.lastingDamage ?? null,
       };
     } finally {
       await prober?.end();

@@ -65,12 +65,17 @@ export function describeDrillEnd(
     ...row('left out', leftOut.length === 0 ? [] : [`${leftOut.join(', ')}; --all adds them`], style.dim),
     ...row('warning', warnings),
     ...row('not decided', doubts),
-    ...(tone === 'bad' && !isOnPage
+    ...(runs.some(isClientFailure) && !isOnPage
       ? ['`replab help drill-recipes` has the settings with which common libraries pass.']
       : []),
     ...pages.map((page) => `The page of the drill is ${page}.`),
     `${style[tone === 'warn' ? 'caution' : tone](text)}: ${escapeControls(title)}, in ${formatDuration(tookMs)}${columns === undefined ? '; ' : '\n'}${tallies.join(', ')}`,
   ].join('\n');
+}
+
+/** No setting of a client library repairs data. */
+function isClientFailure(run: ShownRun): boolean {
+  return weighScenario(run) === 'failure' && run.verdict !== 'rejected' && run.verdict !== 'lasting-damage';
 }
 
 export function headDrill(report: DrillReport): {

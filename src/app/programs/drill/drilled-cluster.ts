@@ -53,6 +53,7 @@ export class DrilledCluster {
   readonly followers: readonly NodeId[];
   /** The cluster replaces a dead leader by itself, and an order would disturb that. */
   readonly elects: boolean;
+  readonly isAsynchronous: boolean;
   readonly dropsPackets: boolean;
   /** Each method that changes a node or the address calls this first. */
   onStep: (text: string) => void = () => {};
@@ -67,6 +68,7 @@ export class DrilledCluster {
     this.leader = listWriters(before)[0]!;
     this.followers = cluster.spec.nodes.filter((id) => id !== this.leader);
     this.elects = before.options['failover'] !== 'manual';
+    this.isAsynchronous = before.options['sync'] === 'none';
     this.dropsPackets = plan.canDropPackets && plan.addresses.includes('blackhole');
   }
 
@@ -178,6 +180,7 @@ export class DrilledCluster {
 
   async cutReplication(work: () => Promise<void>): Promise<void> {
     const { id } = await this.#cluster.request('fault', { fault: { kind: 'isolate', node: this.leader } });
+    // This starts the probes, whose writes must not reach a follower.
     this.onStep(`isolate ${this.leader}`);
     try {
       await work();
@@ -191,21 +194,27 @@ export class DrilledCluster {
     return leaders.every(({ id }) => id === this.leader);
   }
 
-  /** The result counts the writes that failovers have lost since this call. */
-  async watchLostWrites(): Promise<() => Promise<Omit<LostWrites, 'probes'>>> {
-    const sum = (drops: readonly FailoverDrop[]): number =>
-      drops.reduce((total, { acknowledged, count }) => total + (acknowledged === 'no' ? 0 : count), 0);
+  /**
+   * The result counts the acknowledged writes that failovers have lost since this call. `hasPassed`: probes have passed
+   * without a follower, so writes that may have waited for one count too.
+   */
+  async watchLostWrites(): Promise<(hasPassed: boolean) => Promise<Omit<LostWrites, 'probes'>>> {
     const events = await requestEvents(this.#cluster);
     const earlier = await this.#findDrops(
       this.#cluster,
       events.findLast(({ name }) => name === 'reset')?.seq ?? 0,
     );
-    // A drop without an old leader stands for all failovers since the reset, so the next one includes it.
-    const repeated = sum(earlier.filter(({ from }) => from === null));
-    return async () => {
+    return async (hasPassed) => {
+      const counted = hasPassed ? ['yes', 'perhaps'] : ['yes'];
+      const sum = (drops: readonly FailoverDrop[]): number =>
+        drops.reduce(
+          (total, { acknowledged, count }) => total + (counted.includes(acknowledged) ? count : 0),
+          0,
+        );
       const drops = await this.#findDrops(this.#cluster, events.at(-1)!.seq);
       return {
-        count: sum(drops) - repeated,
+        // A drop without an old leader stands for all failovers since the reset, so the next one includes it.
+        count: sum(drops) - sum(earlier.filter(({ from }) => from === null)),
         unknown: drops.find(({ unknown }) => unknown !== null)?.unknown ?? null,
       };
     };
@@ -220,7 +229,7 @@ export class DrilledCluster {
     });
     const whileLoading = await engine.loadReloader!();
     await whileLoading(leader!, followers, work).catch((error: unknown) => {
-      if (error instanceof ReplabError) throw error;
+      if (error instanceof ReplabError || error instanceof TypeError) throw error;
       throw new ScenarioStop(
         'not-decided',
         `the nodes did not answer LOADING as planned: ${messageOf(error)}`,
@@ -262,7 +271,7 @@ export class DrilledCluster {
       : null;
   }
 
-  /** Call this before replab's own first write. */
+  /** After replab's own first write, only `connections` still describes the program. */
   async readUse(): Promise<ClusterUse> {
     const now = await this.#cluster.recentSnapshot();
     const sumBytes = (snapshot: Snapshot): number =>

@@ -24,7 +24,7 @@ const notes = {
   frozen: 'TCP keepalive cannot end the wait, because the kernel of a frozen server still answers',
   unverified: "only the recovery was checked; give --verify 'COMMAND' on the command line to check your data",
   lasting:
-    'the fault has left the database in a state that the server cannot handle: it did so again after a reset, and the same probes passed without a fault',
+    'the fault leaves data that the server cannot handle: on fresh data, the scenario failed again, and its probes passed without the fault',
 };
 
 export function describeServerOutcome(outcome: ServerOutcome, facts: ScenarioFacts): ScenarioJudgement {
@@ -93,14 +93,14 @@ function describeFailure(
     }
     case 'lasting-damage':
       return {
-        verdict: 'never-recovered',
-        summary: 'never recovered, even after a restart',
+        verdict: 'lasting-damage',
+        summary: 'lasting damage: probes fail even after a restart of the server',
         notes: [notes.lasting],
       };
     case 'request-failed':
       return {
         verdict: 'request-failed',
-        summary: `${count(facts.failed, 'request')} failed during a brief LOADING; later ones pass`,
+        summary: `${count(facts.failed, 'request')} failed during this brief fault; later ones pass`,
         fix: adviseOnFailure(facts, false),
       };
     case 'rejected':
@@ -113,7 +113,7 @@ function describeFailure(
 }
 
 function describeWaits({ scenario, waiting, dropsPackets }: ScenarioFacts): readonly string[] {
-  if (scenario.addresses.includes('silent')) return [notes.frozen];
+  if (scenario.addresses.includes('silent')) return waiting.length === 0 ? [] : [notes.frozen];
   if (!scenario.addresses.includes('blackhole')) return [];
   if (!dropsPackets || (waiting.length > 0 && waiting.every(({ loss }) => loss === null)))
     return [notes.noPacketLoss];

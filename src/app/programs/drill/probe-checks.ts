@@ -92,7 +92,7 @@ export class ProbeChecks {
   }
 
   /** Call this after a recovery. It breaks the connections of the server, and then stops the server. */
-  async confirmRecovery(sinceFault: readonly ProbeRun[]): Promise<void> {
+  async confirmRecovery(sinceFault: readonly ProbeRun[], maxWaitMs: number): Promise<void> {
     const prober = this.#prober;
     // A failover can lose a job, so the probe of a worker needs a time limit.
     const gaveUp = sinceFault.find(
@@ -110,7 +110,7 @@ export class ProbeChecks {
     // A hidden error would pass in about the time that it took during the fault.
     await this.#cluster.cutClients('reset', async () => {
       const { fromMs } = await prober.single(
-        findLongestMs(sinceFault.filter((one) => !hasFailed(one))) + 500,
+        Math.min(maxWaitMs, findLongestMs(sinceFault.filter((one) => !hasFailed(one)))) + 500,
       );
       this.requireNoPass(fromMs, 'the database was out of reach');
     });
@@ -156,12 +156,12 @@ export class ProbeChecks {
       exit === null ? `was still running after ${formatDuration(firstProbeMs)}` : `ended with exit ${exit}`;
     const errors = [findLastError(this.#server.output.read(this.#readyAt)), findLastError(failed, passed)];
     return new ScenarioStop('bad-probe', `${problem}: probe ${number} ${end}`, {
-      errors: errors.filter((line) => line !== null),
+      errors: [...new Set(errors)].filter((line) => line !== null),
       fix,
     });
   }
 }
 
-function findLongestMs(ended: readonly ProbeRun[]): number {
+export function findLongestMs(ended: readonly ProbeRun[]): number {
   return Math.max(...ended.map(({ fromMs, toMs }) => toMs! - fromMs));
 }

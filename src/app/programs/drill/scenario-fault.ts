@@ -5,7 +5,7 @@ import { wholeUnits } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { clusterFix, type ClusterUse, type DrilledCluster } from './drilled-cluster.ts';
 import { QueryHolder, type HolderParts } from './hold-queries.ts';
-import type { ProbeChecks } from './probe-checks.ts';
+import { findLongestMs, type ProbeChecks } from './probe-checks.ts';
 import { hasFailed, maxOpen } from './recovery.ts';
 import type { ScenarioCourse } from './result.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
@@ -125,7 +125,7 @@ export class ScenarioFault implements ScenarioActor {
     this.#checks.requireNoPass(fromMs, why);
   }
 
-  async freeze(nodes: readonly NodeId[]): Promise<void> {
+  async pauseDuringQueries(nodes: readonly NodeId[]): Promise<void> {
     const { scenario, cluster, prober, progress } = this.#parts;
     const step = { atMs: prober.nowMs, text: 'the proxy holds queries' };
     progress('watching the queries of the server');
@@ -157,25 +157,37 @@ export class ScenarioFault implements ScenarioActor {
     const countLost = await cluster.watchLostWrites();
     const from = prober.probes.length;
     const countPassed = (): number => prober.probes.slice(from).filter(({ exit }) => exit === 0).length;
+    const harmless = new ScenarioStop(
+      'does-not-apply',
+      'no probe passed at the old leader while replication was cut',
+    );
     let passed = 0;
+    let isRefused = false;
     await cluster.cutReplication(async () => {
       while (passed < lostProbes) {
-        await prober.burst(Math.max(prober.patienceMs, Math.min(withinMs, semiSyncMs)));
+        const burst = await prober.burst(Math.max(prober.patienceMs, Math.min(withinMs, semiSyncMs)));
+        const now = countPassed();
+        // The database acknowledges each write, so it is the server that insists on a follower, as with WAIT in Redis.
+        isRefused = now === 0 && cluster.isAsynchronous && burst.every(hasFailed);
         // After an election, probes pass at the new leader, which keeps their writes.
-        if (countPassed() === passed || !(await cluster.hasSameLeader())) break;
-        passed = countPassed();
+        if (this.#parts.server.exit !== null || !(await cluster.hasSameLeader())) break;
+        if (now === 0 && !isRefused) throw harmless;
+        if (now === passed) break;
+        passed = now;
       }
-      if (passed > 0 || this.#parts.server.exit !== null) await cluster.order('kill', [cluster.leader]);
-      else
-        throw new ScenarioStop(
-          'does-not-apply',
-          'no probe passed while replication was cut, so no acknowledged write was lost',
-        );
+      await cluster.order('kill', [cluster.leader]);
     });
     await this.awaitLeaderOutage(0);
     await cluster.replaceLeader();
-    this.lostWrites = { ...(await countLost()), probes: passed };
-    if (this.lostWrites.count === 0 && this.lostWrites.unknown === null)
+    const { count, unknown } = await countLost(passed > 0);
+    if (isRefused)
+      this.caveats.add(
+        'no probe passed while replication was cut, so the server confirmed no write that was lost',
+      );
+    else if (count > 0 || (passed > 0 && unknown !== null))
+      this.lostWrites = { count, unknown, probes: passed };
+    else if (passed === 0) this.miss = harmless;
+    else
       this.miss = new ScenarioStop(
         'not-decided',
         'probes passed while replication was cut, but no write was lost',
@@ -184,12 +196,14 @@ export class ScenarioFault implements ScenarioActor {
 
   async answerLoading(): Promise<void> {
     const { cluster, prober } = this.#parts;
+    // A request can also come from a loop of the server. A probe has sent its own once it would usually have ended.
+    const usualMs = findLongestMs(prober.probes.filter(({ burst }) => burst === null).slice(1));
     await cluster.whileLoading(async () => {
       await new QueryHolder(this.#parts, [cluster.leader, ...cluster.followers]).watch();
       cluster.onStep('the nodes answer LOADING');
       await this.awaitHit(
-        'the server sent no request while the nodes were loading',
-        async () => (await cluster.viewGate()).kinds.length > 0,
+        'the probe is too slow, or the server sent no request while the nodes were loading',
+        async () => prober.nowMs > this.beganMs + usualMs && (await cluster.viewGate()).kinds.length > 0,
         loadingMs.untilRequest,
       );
       await prober.wait(loadingMs.afterRequest);

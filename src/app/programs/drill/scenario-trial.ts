@@ -8,12 +8,21 @@ import { firstProbeMs } from './prober.ts';
 import { hasFailed, judgeRecovery, type ProbeRun } from './recovery.ts';
 import type { ScenarioRun } from './result.ts';
 import { ScenarioFault, type FaultParts } from './scenario-fault.ts';
-import { isReadOnlyError, ScenarioStop, type ScenarioJudgement, type ServerOutcome } from './verdicts.ts';
+import {
+  isReadOnlyError,
+  PossibleDamage,
+  ScenarioStop,
+  type ScenarioJudgement,
+  type ServerOutcome,
+} from './verdicts.ts';
 
 /** A probe may fail before the system has reported the end of its server. */
 const lateExitMs = 500;
 /** A server may log much after its last error. */
 const searchedBytes = 512 * 1024;
+/** A probe that has passed after a longer time has waited for the end of `--outage`, and not for a timeout. */
+const queuedProbeMs = 15_000;
+const verifyLines = 3;
 
 export type TrialRecord = Pick<ScenarioRun, 'output' | 'course'>;
 
@@ -24,8 +33,6 @@ interface TrialParts extends FaultParts {
 
 /** Takes one server through one scenario. Its methods throw ScenarioStop. */
 export class ScenarioTrial {
-  /** The judgement that holds if the fault is the reason why the probe fails even with a new server. */
-  lastingDamage: ScenarioJudgement | null = null;
   readonly #checks: ProbeChecks;
   readonly #parts: TrialParts;
   readonly #fault: ScenarioFault;
@@ -111,13 +118,14 @@ export class ScenarioTrial {
     this.#parts.progress('checking the probe');
     if (['never-recovered', 'worker-hangs'].includes(outcome.verdict) && !isReadOnlyError(error ?? '')) {
       const stop = await this.#checks.tryNewServer();
-      if (stop !== null) {
-        this.lastingDamage = describeServerOutcome({ verdict: 'lasting-damage' }, facts);
-        throw stop;
-      }
+      if (stop !== null)
+        throw new PossibleDamage(stop, describeServerOutcome({ verdict: 'lasting-damage' }, facts));
     }
     if (outcome.verdict === 'recovered') {
-      await this.#checks.confirmRecovery(prober.probes.slice(before.probes));
+      await this.#checks.confirmRecovery(
+        prober.probes.slice(before.probes),
+        this.#parts.outageMs === null ? Infinity : queuedProbeMs,
+      );
       if (fault.miss !== null) throw fault.miss;
     }
     return describeServerOutcome(outcome, facts);
@@ -136,7 +144,8 @@ export class ScenarioTrial {
     }
     await prober.until(() => prober.probes.every(({ exit }) => exit !== null), firstProbeMs);
     // A restart alone can make a probe fail too.
-    return (await this.#checks.tryNewServer()) === null && prober.probes.every(({ exit }) => exit === 0);
+    await this.#checks.tryNewServer();
+    return prober.probes.length > probes.length && prober.probes.every(({ exit }) => exit === 0);
   }
 
   /** The queries that the proxy held before a freeze are no cost of the failover. */
@@ -152,7 +161,10 @@ export class ScenarioTrial {
     progress(`running --verify ${moment}`);
     const run = await verify();
     if (run.exit === 0) return null;
-    const errors = [findLastError(run.output) ?? []].flat();
+    const errors = run.output
+      .split(/[\r\n]+/)
+      .filter((line) => line.trim() !== '')
+      .slice(-verifyLines);
     if (run.exit !== null && moment === 'after the recovery')
       return { verdict: 'rejected', exit: run.exit, errors };
     throw new ScenarioStop('not-decided', `${moment}, --verify ${describeEnd(run)}`, {
@@ -160,7 +172,7 @@ export class ScenarioTrial {
       fix:
         run.exit === null
           ? 'give it more time with --timeout'
-          : 'let --verify exit with 0 while your rule holds',
+          : 'correct the command, which has to exit with 0 while your rule holds',
     });
   }
 

@@ -13,7 +13,7 @@ export interface ScenarioActor {
   /** Some clients fail only if a fault meets a request, and luck must not decide that. */
   duringRequest(work: () => Promise<void>): Promise<unknown>;
   /** Pauses the nodes while queries of the server are on their way to them. */
-  freeze(nodes: readonly NodeId[]): Promise<void>;
+  pauseDuringQueries(nodes: readonly NodeId[]): Promise<void>;
   /** Lets probes pass while replication is cut, and then replaces the leader. */
   loseWrites(): Promise<void>;
   answerLoading(): Promise<void>;
@@ -82,7 +82,7 @@ const scenarios = {
     title: 'the machine vanishes',
     addresses: ['blackhole', 'close'],
     losesLeader: true,
-    act: freezeLeader,
+    act: silenceLeader,
   },
   crash: {
     title: 'the leader crashes',
@@ -121,7 +121,7 @@ const scenarios = {
     // The loss of one follower could miss the readers. The followers return, because writes may need them.
     async act(actor) {
       const { cluster } = actor;
-      await actor.freeze(cluster.followers);
+      await actor.pauseDuringQueries(cluster.followers);
       await actor.awaitOutage(frozenMs);
       await cluster.order('kill', cluster.followers);
       await cluster.order('start', cluster.followers);
@@ -139,7 +139,7 @@ const scenarios = {
     addresses: ['silent', 'close'],
     losesLeader: true,
     isOptIn: true,
-    act: freezeLeader,
+    act: silenceLeader,
   },
   loading: {
     title: 'Redis answers LOADING',
@@ -165,8 +165,8 @@ export const drillScenarios: Readonly<Record<ScenarioName, DrillScenario>> = sce
 export const scenarioNames = Object.keys(scenarios) as readonly ScenarioName[];
 
 /** The node stays paused, so that it is silent also for clients that do not use the cluster address. */
-async function freezeLeader(actor: ScenarioActor): Promise<void> {
-  await actor.freeze([actor.cluster.leader]);
+async function silenceLeader(actor: ScenarioActor): Promise<void> {
+  await actor.pauseDuringQueries([actor.cluster.leader]);
   await actor.awaitLeaderOutage(frozenMs);
   await actor.cluster.replaceLeader();
 }

@@ -6,6 +6,7 @@ export const drillVerdicts = {
   crashed: { label: 'crashed', weight: 'failure' },
   hangs: { label: 'hangs', weight: 'failure' },
   'never-recovered': { label: 'never recovered', weight: 'failure' },
+  'lasting-damage': { label: 'lasting damage', weight: 'failure' },
   'request-failed': { label: 'request failed', weight: 'failure' },
   rejected: { label: '--verify failed', weight: 'failure' },
   'not-decided': { label: 'not decided', weight: 'open' },
@@ -68,5 +69,16 @@ export class ScenarioStop extends Error {
   toJudgement(): ScenarioJudgement {
     const verdict = this.kind === 'bad-probe' ? 'not-decided' : this.kind;
     return { verdict, summary: `${drillVerdicts[verdict].label}: ${this.message}`, ...this.details };
+  }
+}
+
+/** The probe fails even with a new server. `judgement` replaces this stop if the fault proves to be the cause. */
+export class PossibleDamage extends ScenarioStop {
+  override name = 'PossibleDamage';
+  readonly judgement: ScenarioJudgement;
+
+  constructor({ kind, message, details }: ScenarioStop, judgement: ScenarioJudgement) {
+    super(kind, message, details);
+    this.judgement = judgement;
   }
 }

@@ -212,6 +212,7 @@ async function requireSupport(...behaviours: readonly (string | undefined)[]): P
   if (reason !== null)
     throw new ReplabError('unsupported', {
       detail: `an address cannot be a blackhole here, because ${reason}`,
-      advice: 'Use `silent` instead. Connections then hang too, but TCP keepalive does not notice.',
+      advice:
+        'Use `silent` instead, for --address and --replica-address. Connections then hang too, but TCP keepalive does not notice.',
     });
 }
