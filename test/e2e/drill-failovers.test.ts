@@ -31,7 +31,11 @@ describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))(
         keepalive,
         { verdict: 'hangs', fix: expect.stringMatching(/or set tcp_user_timeout$/) },
       ],
-      ['freeze --within 6s', both, { verdict: 'hangs', fix: expect.not.stringMatching(/tcp/i) }],
+      [
+        'freeze --within 6s',
+        both,
+        { verdict: 'hangs', fix: expect.stringMatching(/closes its connection$/) },
+      ],
     ] as const)('%s with %s', async ([only, settings, run]) => {
       const serve = `/usr/bin/python3 ${quoteLiterally(fixture('tcp-timeouts.py'))} ${settings}`;
       const flags = [
@@ -81,7 +85,7 @@ describe.runIf(hasClients && (await isEngineInstalled('redis')))('on Redis', slo
 describe.runIf(hasClients)('a drill', slow, () => {
   test('counts the lost writes, and --verify finds the reused ids', async () => {
     enterTempDir();
-    const verify = `${redisCli} get n >kept; cp ids issued; ! sort ids | uniq -d | sed 's/^/twice: /' | grep .`;
+    const verify = `${redisCli} get n >kept; cp ids issued; ! sort ids | uniq -d | head -n 1 | sed 's/^/twice: /' | grep .`;
     const serve = serveLine(`id=$(${increment}) && echo $id >>ids`);
     const { exit, runs } = await drill(serve, ['--only', 'lost-writes', '--verify', verify]);
     expect(runs).toMatchObject([{ verdict: 'rejected', errors: [expect.stringMatching(/^twice: \d+$/)] }]);

@@ -74,7 +74,7 @@ export const drillCommand = defineCommand({
     },
     mode,
   ),
-  mainOptions: ['engine', 'init', 'setup', 'serve', 'env', 'only', 'all', 'verify', 'within'],
+  mainOptions: ['engine', 'init', 'setup', 'serve', 'env', 'only', 'all', 'within'],
   examples: [
     {
       run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,

@@ -20,7 +20,7 @@ export interface Evidence {
 const fixes = {
   readOnly: 'close a connection that gets a read-only error, or limit its lifetime',
   script: 'load the script again after NOSCRIPT, because a new leader has an empty script cache',
-  loading: 'retry a command after LOADING, because Redis has not run it',
+  loading: 'retry a command for as long as it gets LOADING, because Redis has not run it',
   reconnect: 'drop a broken connection, and keep trying to open a new one',
   idle: 'detect a dead connection also while it only listens, with TCP keepalive or a heartbeat',
   timeout: 'give each query a client-side timeout that closes its connection',

@@ -162,6 +162,6 @@ export class ProbeChecks {
   }
 }
 
-export function findLongestMs(ended: readonly ProbeRun[]): number {
+function findLongestMs(ended: readonly ProbeRun[]): number {
   return Math.max(...ended.map(({ fromMs, toMs }) => toMs! - fromMs));
 }

@@ -5,7 +5,7 @@ import { wholeUnits } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { clusterFix, type ClusterUse, type DrilledCluster } from './drilled-cluster.ts';
 import { QueryHolder, type HolderParts } from './hold-queries.ts';
-import { findLongestMs, type ProbeChecks } from './probe-checks.ts';
+import type { ProbeChecks } from './probe-checks.ts';
 import { hasFailed, maxOpen } from './recovery.ts';
 import type { ScenarioCourse } from './result.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
@@ -25,7 +25,7 @@ const reconnectMs = 15_000;
 const lostProbes = 40;
 /** Semi-synchronous replication acknowledges writes without a follower after a timeout, which is 10 s in MySQL. */
 const semiSyncMs = 12_000;
-/** A client that retries once after a second gets through. */
+/** With a fast probe, a client that retries once after a second gets through. */
 const loadingMs = { untilRequest: 3000, afterRequest: 300 };
 
 /** Injects the fault of one scenario, and records its course. Its methods throw ScenarioStop. */
@@ -197,7 +197,7 @@ export class ScenarioFault implements ScenarioActor {
   async answerLoading(): Promise<void> {
     const { cluster, prober } = this.#parts;
     // A request can also come from a loop of the server. A probe has sent its own once it would usually have ended.
-    const usualMs = findLongestMs(prober.probes.filter(({ burst }) => burst === null).slice(1));
+    const usualMs = Math.min(...prober.probes.map(({ fromMs, toMs }) => toMs! - fromMs));
     await cluster.whileLoading(async () => {
       await new QueryHolder(this.#parts, [cluster.leader, ...cluster.followers]).watch();
       cluster.onStep('the nodes answer LOADING');
