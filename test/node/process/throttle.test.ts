@@ -54,7 +54,8 @@ test('fair over shards: one that is busy leaves the other its share', async () =
   const many = greedy.pipeline(...Array.from({ length: 200 }, () => 'SET x v'));
   await until('requests to wait', () => node.report().waiting.requests > 100);
   const before = greedy.replies.length;
-  for (let i = 0; i < 3; i += 1) expect(await modest.ask('GET', 'y')).toBeNull();
+  // Between separate round trips, the busy shard would rightly get each token, as many as the machine is slow.
+  expect(await modest.pipeline('GET y', 'GET y', 'GET y')).toEqual([null, null, null]);
   expect(greedy.replies.length - before).toBeLessThanOrEqual(8);
   limit();
   expect((await many).every((reply) => reply === '+OK')).toBe(true);
