@@ -87,14 +87,41 @@ export interface TrapView {
  * - `set`: any other write that leaves its row or key.
  * - `erase`: it removes data.
  * - `take`: it removes data and hands them on, as a worker does with a job.
- * - `call`: a function or a script, which may do anything.
+ * - `call`: a function, a script or an unknown statement, which may do anything.
  */
 export type StatementEffect = 'read' | 'add' | 'set' | 'erase' | 'take' | 'call' | 'schema' | 'other';
 
+/** The clauses that a rule asks for. `ttl` stands for the options of a Redis SET that make its key expire. */
+export const statementClauses = [
+  'where',
+  'limit',
+  'returning',
+  'skip locked',
+  'do nothing',
+  'insert ignore',
+  'ttl',
+] as const;
+
+/** The description of an SQL statement or a Redis command. Apart from keys, its names are in lower case. */
 export interface TracedStatement {
-  /** See `Commit.pattern`. */
+  /** See `Commit.pattern`. Rules compare and show it, but never look inside. */
   readonly pattern: string;
   readonly kind: StatementEffect;
+  /** Its first word, and those of its subqueries. A schema change has its first two words instead. */
+  readonly verbs: readonly string[];
+  /** The tables that it writes, without their schemas. For a DROP, these may also be schemas or databases. */
+  readonly tables: readonly string[];
+  /** The tables that it reads. */
+  readonly sources: readonly string[];
   /** Absent for SQL, and if the command does not name all keys that it touches. */
   readonly keys?: readonly string[];
+  readonly calls: readonly string[];
+  /** The columns of its SET clauses. The old value is `read` in `n = coalesce(n, 1)`, and `accumulated` in `n = n + 1`. */
+  readonly assigned: readonly {
+    readonly column: string;
+    readonly oldValue: 'unused' | 'read' | 'accumulated';
+  }[];
+  readonly clauses: readonly (typeof statementClauses)[number][];
+  /** replab has not seen its end, so each list may be incomplete. */
+  readonly isCut: boolean;
 }

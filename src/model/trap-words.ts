@@ -1,5 +1,6 @@
 import { shortenToCells } from '../lib/cells.ts';
 import { escapeControls } from '../lib/controls.ts';
+import { shortenLists } from '../lib/sql/shorten-lists.ts';
 import { count } from '../lib/text.ts';
 import type { TrapEffect, TrapView } from './commit.ts';
 
@@ -8,14 +9,6 @@ export const trapEffectSummaries: Readonly<Record<TrapEffect, string>> = {
   'lose-reply': 'the write commits, and the connection breaks before the reply',
   hang: 'the write commits, and no reply comes',
 };
-
-const listItem = String.raw`[\w"$.>-]+(?: as [\w".>-]+)?`;
-const longList = new RegExp(`(?<=[ (])((?:${listItem}, ?){2})${listItem}(?:, ?${listItem})+`, 'gi');
-
-/** An ORM names each column, and so buries the tables and conditions. A long statement keeps two items of each list. */
-export function shortenLists(statement: string): string {
-  return statement.length <= 80 ? statement : statement.replaceAll(longList, '$1…');
-}
 
 /** The start of a statement, on one line and fit for a terminal. */
 export function shortenStatement(statement: string, cells = 120): string {

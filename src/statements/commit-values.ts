@@ -1,8 +1,17 @@
 import { hash48 } from '../lib/hash.ts';
+import { sqliteGrammar } from '../lib/sql/sqlite.ts';
 import type { Commit } from '../model/commit.ts';
+import { readSqlTokens, type SqlToken } from './sql-tokens.ts';
 
 /** A trace keeps so many bytes of one value, and so many characters of one commit. */
 export const spellingLimits = { valueBytes: 2048, chars: 16_384 };
+
+/** In spelled values, it stands for a part that the trace does not have. */
+export const unknownMark = '…';
+
+export function hasUnknownValue(spelled: string): boolean {
+  return spelled.includes(unknownMark);
+}
 
 /** Collects `Commit.spelledWrites`. */
 export class SpelledWrites {
@@ -46,4 +55,15 @@ export function spellCommit({ statement, statements, parameters, spelledWrites }
 /** Equal for the commits of a trace that write the same values, apart from times. */
 export function nameCommitValues(commit: Commit): string {
   return spellCommit(commit).join();
+}
+
+/** The tokens of a text from `spellCommit`, each with the column that it is assigned to or compared with. */
+export function listSpelledTokens(
+  spelled: string,
+): readonly (Pick<SqlToken, 'text' | 'clause'> & { readonly column: string | undefined })[] {
+  // The lexicon of SQLite knows the quoted names of all dialects.
+  return readSqlTokens(spelled, sqliteGrammar).map(({ text, clause = 'other', columns }, at, tokens) => {
+    const compared = tokens[at - 1]?.word === '=' ? tokens[at - 2]?.path.at(-1) : undefined;
+    return { text, clause, column: compared ?? columns![0] };
+  });
 }

@@ -36,25 +36,21 @@ export class WrittenTables {
     return this.#isUnknown || (names?.some((name) => own?.has(name)) ?? true);
   }
 
-  isNamedIn({ pattern, keys }: Pick<TracedStatement, 'pattern' | 'keys'>): boolean {
-    if (this.#isUnknown) return true;
+  isNamedIn({ tables, sources, keys, isCut }: TracedStatement): boolean {
+    if (this.#isUnknown || isCut) return true;
     if (keys !== undefined) return keys.some((key) => this.#owners.has(key));
-    const words = listSqlWords(pattern);
-    return [...this.#owners].some((name) => words.has(name.split('.').at(-1)!.toLowerCase()));
+    const named = new Set([...tables, ...sources]);
+    return [...this.#owners].some((name) => named.has(name.split('.').at(-1)!.toLowerCase()));
   }
 
-  /** The server names no table for a DROP, so its text has to tell. */
-  isDroppedBy(pattern: string): boolean {
-    const [, what] = /^drop (\w+)/.exec(pattern.toLowerCase()) ?? [];
-    if (what === undefined) return false;
-    if (what === 'table' || this.#isUnknown) return this.isNamedIn({ pattern });
+  /** The server names no table for a DROP, so the statement has to tell. */
+  isDroppedBy(drop: TracedStatement): boolean {
+    const [, what] = drop.verbs;
+    if (what === 'table' || what === 'tables' || this.#isUnknown) return this.isNamedIn(drop);
     const parents = [...this.#names].flatMap(([database, names]) =>
       what === 'database' ? [database] : Array.from(names, (name) => name.split('.').at(-2) ?? 'public'),
     );
-    const words = listSqlWords(pattern);
-    return (
-      what === 'owned' || parents.some((name) => [...listSqlWords(name)].every((word) => words.has(word)))
-    );
+    return what === 'owned' || parents.some((name) => drop.tables.includes(name.toLowerCase()));
   }
 }
 
@@ -74,11 +70,6 @@ export function splitByTable(commit: Commit): readonly Commit[] {
     const named = writes.filter((one) => one.kind === 'call' || table.isNamedIn(one));
     return named.length === 0 ? part : { ...part, writes: named };
   });
-}
-
-/** In lower case, and without quotes. */
-export function listSqlWords(text: string): ReadonlySet<string> {
-  return new Set(text.toLowerCase().match(/[\p{L}\d_$]+/gu));
 }
 
 function listTablesOrKeys({ tables, writes = [] }: Commit): readonly string[] | undefined {

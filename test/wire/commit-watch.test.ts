@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { traceSql } from '../statements/trace.ts';
 import { Tracer } from '../../src/cluster/proxy/tracer.ts';
 import { maxControlLineBytes } from '../../src/cluster/control/message.ts';
 import { trapEffects } from '../../src/model/commit.ts';
@@ -85,7 +86,7 @@ test('a trace comes in pages that fit into an answer of the supervisor, and coun
 test('a traced commit says when its connection went on, although another has waited since', async () => {
   const tracer = new Tracer(watchWith().watch);
   const [first, second] = [1, 2].map(() => ({ hold: () => () => {} }) as never);
-  const sent = { type: 'sent', statement: { pattern: 'truncate t', kind: 'erase' } } as const;
+  const sent = { type: 'sent', statement: traceSql('truncate t') } as const;
   for (const connection of [first!, second!]) {
     tracer.noteStep(sent, connection);
     await tracer.next();

@@ -9,7 +9,7 @@ import { maxControlLineBytes } from '../control/message.ts';
 /** A page travels in one line of the control socket. */
 const pageBytes = maxControlLineBytes - 128 * 1024;
 /** For the commits, and again for the other steps, so that many reads push out no commit. */
-const maxBytes = 40 * 2 ** 20;
+const maxBytes = 64 * 2 ** 20;
 /** After so many characters, hashes stand for the values of commits. That bounds the reader's memory. */
 const maxSpelledChars = 4 * 2 ** 20;
 

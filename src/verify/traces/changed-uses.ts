@@ -1,5 +1,5 @@
 /** Finds the uses of one statement that have other values than in the clean runs. */
-import { hashSpelledWrites, nameCommitValues } from '../../statements/commit-values.ts';
+import { hashSpelledWrites, hasUnknownValue, nameCommitValues } from '../../statements/commit-values.ts';
 import { cancelEqual } from '../datasets/items.ts';
 import type { SteadyValueLister } from './steady-values.ts';
 import { onlyErases, replaceCommit, type RunPosition, type TrapSite } from './traced-run.ts';
@@ -37,7 +37,7 @@ export function listChangedUses(
     ({ trapped, clean }) =>
       isInStep &&
       !onlyErases(trapped.commit) &&
-      (nameValues(trapped).includes('…') || (differs && nameValues(trapped) !== nameValues(clean[0]))),
+      (hasUnknownValue(nameValues(trapped)) || (differs && nameValues(trapped) !== nameValues(clean[0]))),
   );
   return sites.flatMap((one): readonly Deviation[] => {
     if (one === wrong) return [{ ...joinKeys(one), change: 'value' }];

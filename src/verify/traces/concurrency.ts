@@ -4,6 +4,7 @@
  */
 import { nameCommitValues } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
+import { beginsWith } from '../../statements/effects.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import {
   findExactRetry,
@@ -46,8 +47,10 @@ export function maySwapIds({ trapped, clean }: TrapSite): boolean {
   const keepsOrder = (all: readonly Commit[]): boolean =>
     all.reduce((met, { pattern }) => met + Number(pattern === usual![met]?.pattern), 0) === usual!.length;
   return (
-    usual!.filter(({ isOpaque, pattern }) => isOpaque ?? /^H?INCR/.test(pattern)).length > 1 &&
-    others.some((all) => all.length >= usual!.length && !keepsOrder(all))
+    usual!.filter(
+      ({ isOpaque, writes }) =>
+        isOpaque ?? writes?.some((write) => beginsWith(write, 'incr', 'incrby', 'hincrby')),
+    ).length > 1 && others.some((all) => all.length >= usual!.length && !keepsOrder(all))
   );
 }
 

@@ -1,6 +1,7 @@
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { TraceStep } from '../../model/trace.ts';
+import { beginsWith } from '../../statements/effects.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { nameCommitGroup, type RunPosition } from './traced-run.ts';
 
@@ -56,10 +57,11 @@ export function erasesFrom(
   { type, commit }: Extract<TraceStep, { readonly commit: Commit }>,
   tables: WrittenTables,
 ): boolean {
-  return (commit.writes ?? []).some(({ kind, pattern, keys }) => {
+  return (commit.writes ?? []).some((write) => {
+    const { kind, keys } = write;
     if (kind !== 'erase' && (kind !== 'call' || keys !== undefined)) return false;
-    return /^drop /i.test(pattern)
-      ? tables.isDroppedBy(pattern)
+    return beginsWith(write, 'drop')
+      ? tables.isDroppedBy(write)
       : type === 'commit' && tables.overlaps(commit, keys);
   });
 }

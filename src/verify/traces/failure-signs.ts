@@ -1,7 +1,7 @@
 /** An exit code cannot show that a failure was honest. These signs in the trace can speak against that. */
 import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import { mayChangeData } from '../../statements/effects.ts';
+import { beginsWith, mayChangeData } from '../../statements/effects.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { cancelEqual, DataItems, listLeaves } from '../datasets/items.ts';
 import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
@@ -52,7 +52,8 @@ function listRelated({ run, at, commit }: RunPosition): readonly TracedStatement
     (sent) =>
       sent.kind !== 'other' &&
       (sent.pattern === commit.pattern ||
-        /(?:xact|txid)_status|^(?:KEYS|SCAN|DBSIZE)$/i.test(sent.pattern) ||
+        sent.calls.some((name) => name.endsWith('pg_xact_status') || name.endsWith('txid_status')) ||
+        beginsWith(sent, 'keys', 'scan', 'dbsize') ||
         tables.isNamedIn(sent)),
   );
 }

@@ -1,15 +1,22 @@
 import type { TracedStatement } from '../../model/commit.ts';
 import type { TraceStep } from '../../model/trace.ts';
+import { beginsWith } from '../../statements/effects.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { isNarrowEraser, onlyErases, type TracedRun } from './traced-run.ts';
 
-const listsAll = /^(?:KEYS|SCAN)$|^select (?!.*\b(?:where|limit|count)\b).* from /i;
+function listsAll(sent: TracedStatement): boolean {
+  const { sources, clauses, calls } = sent;
+  const isFiltered = clauses.includes('where') || clauses.includes('limit') || calls.includes('count');
+  return (
+    beginsWith(sent, 'keys', 'scan') || (beginsWith(sent, 'select') && sources.length > 0 && !isFiltered)
+  );
+}
 
 /** Sets `followsListing`. A fixture may use the same DELETE as the program, and would make up for one that lacks. */
 export function markListedDeletes(raw: readonly TraceStep[]): Pick<TracedRun, 'steps' | 'commits'> {
   let listings: TracedStatement[] = [];
   const steps = raw.map((step): TraceStep => {
-    if (step.type === 'sent' && listsAll.test(step.statement.pattern)) listings.push(step.statement);
+    if (step.type === 'sent' && listsAll(step.statement)) listings.push(step.statement);
     if (step.type !== 'commit' && step.type !== 'trap') return step;
     const { commit } = step;
     if (!onlyErases(commit)) listings = [];

@@ -1,7 +1,7 @@
 /** A fixture may also set a row back, or pop a list. That looks like the program's own work, so replab takes no snapshot there. */
 import { nameCommitValues } from '../../statements/commit-values.ts';
-import type { Commit, StatementEffect } from '../../model/commit.ts';
-import { usesOldValue } from '../../statements/effects.ts';
+import type { Commit, StatementEffect, TracedStatement } from '../../model/commit.ts';
+import { beginsWith, usesOldValue } from '../../statements/effects.ts';
 import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
 import { listErasures } from './erasures.ts';
 import {
@@ -36,8 +36,11 @@ export function findHidingOfDeviation(position: RunPosition, surplus: number): C
   // A program that starts over only repeats what it did before the trap.
   const later = first.at < at ? undefined : findHidingCommit(first, commit, surplus);
   // A queue releases the job of a lost claim, and claims it again.
-  const { pattern } = listPositions(run, 'trap')[0]!.commit;
-  const isClaim = !isCumulative(commit) && later?.pattern === pattern && /skip locked/i.test(pattern);
+  const { pattern, writes = [] } = listPositions(run, 'trap')[0]!.commit;
+  const isClaim =
+    !isCumulative(commit) &&
+    later?.pattern === pattern &&
+    writes.some(({ clauses }) => clauses.includes('skip locked'));
   return isClaim ? undefined : later;
 }
 
@@ -52,31 +55,27 @@ function findHidingCommit(position: RunPosition, commit: Commit, surplus: number
     .map((one) => one.commit)
     .find((later) =>
       later.writes?.some(
-        ({ kind, keys, pattern }) =>
-          hiding.includes(kind) &&
-          (surplus !== 0 || !leavesValues(commit, pattern, later)) &&
-          (kind === 'set' || surplus < 0 || later.pattern !== commit.pattern) &&
-          tables.overlaps(later, keys),
+        (write) =>
+          hiding.includes(write.kind) &&
+          (surplus !== 0 || !leavesValues(commit, write)) &&
+          (write.kind === 'set' || surplus < 0 || later.pattern !== commit.pattern) &&
+          tables.overlaps(later, write.keys),
       ),
     );
 }
 
-/** The `later` write only adds missing rows, or both are plain UPDATEs whose SET lists share no name. */
-function leavesValues(commit: Commit, later: string, { statements }: Commit): boolean {
+/** The `later` write only adds missing rows, or both are plain UPDATEs of different columns. */
+function leavesValues(commit: Commit, later: TracedStatement): boolean {
   const { writes = [], tables } = commit;
-  if (onlyErases(commit) || statements.some((text) => text.endsWith('…'))) return false;
-  if (/^insert (?:ignore|.* do nothing)\b/i.test(later)) return true;
-  const listColumns = (pattern: string): readonly string[] =>
-    /^update .*?\bset ([^(].*?)(?:\bwhere\b[^,]*)?$/
-      .exec(pattern.toLowerCase().trim())?.[1]!
-      .match(/[\p{L}\w]+/gu) ?? [];
-  const [columns, own] = [listColumns(later), writes.map(({ pattern }) => listColumns(pattern))];
-  const isShared = (name: string): boolean => !/^\d/.test(name) && columns.includes(name);
-  // A second table may come from a trigger, whose columns no text names.
+  if (onlyErases(commit) || later.isCut) return false;
+  if (beginsWith(later, 'insert') && later.assigned.length === 0)
+    return later.clauses.includes('do nothing') || later.clauses.includes('insert ignore');
+  const columns = new Set(later.assigned.map(({ column }) => column));
+  // A second table may come from a trigger, whose columns no statement names.
   return (
     tables.length === 1 &&
-    columns.length > 0 &&
-    own.every((names) => names.length > 0 && !names.some(isShared))
+    [later, ...writes].every((write) => beginsWith(write, 'update') && !write.isCut) &&
+    !writes.some(({ assigned }) => assigned.some(({ column }) => columns.has(column)))
   );
 }
 
@@ -91,8 +90,8 @@ function listHidingEffects({ isOpaque, writes = [] }: Commit): readonly Statemen
   // The scripts of a queue follow each other on the same keys, and each may write nothing.
   if (isOpaque) return ['set'];
   const addsRows = writes.every(
-    ({ kind, pattern }) =>
-      kind === 'add' && /^(?:insert|copy) (?!.* on (?:conflict|duplicate key))/i.test(pattern),
+    (write) =>
+      write.kind === 'add' && beginsWith(write, 'insert', 'copy') && !usesOldValue(write) && !write.isCut,
   );
   return ['erase', 'take', 'call', ...(addsRows ? [] : ['set' as const])];
 }

@@ -21,7 +21,7 @@ export type OwnWork = 'likely' | 'possible' | 'no';
 
 /** For a write that may lack. Both positions are those of a clean run. */
 export function weighInvalidation(write: RunPosition, erasure: Erasure): OwnWork {
-  const expires = write.commit.statements.some((text) => /^P?SETEX |^SET .* [EP]X \d/i.test(text));
+  const expires = (write.commit.writes ?? []).some(({ clauses }) => clauses.includes('ttl'));
   const isNote = expires || (!isCumulative(write.commit) && leavesResult(write, erasure));
   return isNote && isNarrowEraser(erasure.commit) ? 'likely' : 'no';
 }
@@ -34,9 +34,7 @@ export function weighConsumption(write: RunPosition, site: ErasureSite): OwnWork
   const isWrite = ({ kind }: TracedStatement): boolean => kind === 'add' || kind === 'set';
   const hasResult = leavesResult({ ...write, at: lastUseAt }, site.trapped);
   const copies = (sent: TracedStatement): boolean =>
-    isWrite(sent) &&
-    sent.keys === undefined &&
-    tables.isNamedIn({ pattern: /\b(?:from|using)\b.*/i.exec(sent.pattern)?.[0] ?? '' });
+    isWrite(sent) && sent.keys === undefined && tables.isNamedIn({ ...sent, tables: [], isCut: false });
   if (
     sendsMore(site, 'writes') ||
     (hasResult && between.some((sent) => sent.kind === 'call' || copies(sent)))
@@ -52,7 +50,7 @@ export function weighConsumption(write: RunPosition, site: ErasureSite): OwnWork
   if (mayCopy || between.some(copies)) return 'possible';
   // A worker reads its job, writes the result, and deletes the job. But so may a test with its fixture.
   const readAt = between.findIndex(
-    (sent) => (sent.kind === 'read' || /\breturning\b/i.test(sent.pattern)) && tables.isNamedIn(sent),
+    (sent) => (sent.kind === 'read' || sent.clauses.includes('returning')) && tables.isNamedIn(sent),
   );
   if (readAt === -1) return 'no';
   const isNarrow = isNarrowEraser(site.clean[0].commit);

@@ -1,6 +1,6 @@
 import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { DataChoice, Dataset } from '../../model/dataset.ts';
-import { mayHideRows } from '../../statements/effects.ts';
+import { beginsWith, mayHideRows } from '../../statements/effects.ts';
 import type { TraceStep } from '../../model/trace.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { erasesFrom, listErasures } from './erasures.ts';
@@ -102,7 +102,7 @@ export class SnapshotPlan {
 function endangers(statement: TracedStatement, commit: Commit): boolean {
   if (statement.pattern === commit.pattern) return false;
   const isNarrow =
-    statement.keys !== undefined || (onlyErases(commit) && /^(?:delete|truncate) /i.test(statement.pattern));
+    statement.keys !== undefined || (onlyErases(commit) && beginsWith(statement, 'delete', 'truncate'));
   return !isNarrow || new WrittenTables([commit]).isNamedIn(statement);
 }
 

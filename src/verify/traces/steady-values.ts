@@ -1,5 +1,11 @@
 /** Where replab cannot compare the data, the text of a statement has to tell a wrong value from an id that the trap has shifted. */
-import { nameCommitValues, spellCommit } from '../../statements/commit-values.ts';
+import {
+  hasUnknownValue,
+  listSpelledTokens,
+  nameCommitValues,
+  spellCommit,
+  unknownMark,
+} from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
 import { findOldIds, findSequenceColumns, isIdName } from '../datasets/sequences.ts';
@@ -9,9 +15,6 @@ import { isCumulative, type RunPosition, type TrapSite } from './traced-run.ts';
 
 /** Lists the values of a commit that neither a new id nor chance explains: whole statements, and their parts. Unknown ones are empty. */
 export type SteadyValueLister = (position: RunPosition) => readonly string[];
-
-/** It also ends a text that the trace has cut. */
-const unknownMark = '…';
 
 interface ColumnFacts {
   readonly isId: (column: string) => boolean;
@@ -54,44 +57,34 @@ export function prepareSteadyValues(site: TrapSite, { start, end, ignore }: RunF
     };
     return spellCommit(commit)
       .map((text) => (origin === run ? text : text.replaceAll(/\w+/g, markRandom)))
-      .map((text) => (mayShift ? dropIds(text.replaceAll('`', '"'), columns) : text))
+      .map((text) => (mayShift ? dropIds(text, columns) : text))
       .flatMap((text) => [text, ...text.split(',')])
-      .map((value) => (value.includes(unknownMark) ? '' : value));
+      .map((value) => (hasUnknownValue(value) ? '' : value));
   };
 }
 
 function mayAddRows({ writes = [] }: Commit): boolean {
-  return writes.some(({ kind, pattern }) => kind === 'call' || /\b(?:insert|copy)\b/i.test(pattern));
+  return writes.some(
+    ({ kind, verbs }) =>
+      kind === 'call' || verbs.some((verb) => ['insert', 'merge', 'replace', 'copy', 'load'].includes(verb)),
+  );
 }
 
-export function dropIds(text: string, { isId, isIgnored, isOld }: ColumnFacts): string {
-  const dropFromAssignment = (part: string): string => {
-    const [, column = ''] = /^ ?"?(\w+)"? ?[=:]/.exec(part) ?? [];
-    if (isIgnored(column)) return '';
-    if (isId(column)) return dropNumbers(part);
-    return part.replaceAll(/\b(\w+)"? ?[=:] ?["']?\d\w*/g, (whole, field: string) =>
-      isId(field) ? field : whole,
-    );
-  };
-  const [change, assignments = '', condition = ''] =
-    /^(?:update .*?\bset\b(.*?)|delete .*?)(?:\bwhere\b(.*)|$)/i.exec(text.trim()) ?? [];
-  if (change !== undefined)
-    return [
-      ...assignments.split(',').map(dropFromAssignment),
-      condition.replaceAll(
-        /(?:\b(\w+)"? ?= ?'?)?(\d\w*)/g,
-        (whole, column: string | undefined, value: string) => (isOld(column ?? '', value) ? whole : ''),
-      ),
-    ].join();
-  const [, names, rows = ''] = /\binsert into [^(]*\(([^)]*)\) ?values ?(.*)/i.exec(text) ?? [];
-  const columns = names?.replaceAll(/[" ]/g, '').split(',') ?? [];
-  const amounts = (rows.match(/(?:'[^']*'|[^,'])+/g) ?? []).flatMap((value, at) => {
-    const column = columns[at % columns.length]!;
-    const [, amount] = /^[ (']*(-?\d[\w.]*)(?:[')]|::|$)/.exec(value) ?? [];
-    return amount === undefined || isId(column) || isIgnored(column) ? [] : `${column}=${amount}`;
+/** Removes the numbers that may be new ids. Commas separate the values that remain. */
+export function dropIds(spelled: string, { isId, isIgnored, isOld }: ColumnFacts): string {
+  const parts = listSpelledTokens(spelled).map(({ text, clause, column = '' }, at, tokens) => {
+    const value = text.replaceAll("'", '');
+    if (text === ',' || clause !== tokens[at - 1]?.clause) return ',';
+    if (clause === 'where') return isOld(column, value) ? text : dropNumbers(text);
+    if (column !== '' && isIgnored(column)) return '';
+    if (column === '' || isId(column)) return dropNumbers(text);
+    if (clause === 'values') return Number.isNaN(Number(value)) ? dropNumbers(text) : `,${column}=${value},`;
+    return text.replaceAll(jsonNumbers, (whole, field: string) => (isId(field) ? field : whole));
   });
-  return [dropNumbers(text), ...amounts].join();
+  return parts.join('');
 }
+
+const jsonNumbers = /(\w+)\\?": ?\\?"?\d\w*/g;
 
 function dropNumbers(text: string): string {
   return text.replaceAll(/\d\w*/g, '');

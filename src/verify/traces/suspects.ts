@@ -63,15 +63,17 @@ function listChangedWrites(site: TrapSite, facts: RunFacts): readonly Deviation[
   const [own, first, second] = [site.trapped, ...site.clean].map((one) =>
     Map.groupBy(listPositions(one.run, 'commit'), ({ commit }) => nameCommitGroup(commit)),
   );
-  const verbOf = (group: string): string => group.split(' ')[0]!;
+  const verbOf = ({ writes }: Commit): string | undefined => writes?.[0]?.verbs[0];
   // A statement with a random name is new in each run.
-  const unsteady = new Set([...first!.keys()].filter((group) => !second!.has(group)).map(verbOf));
+  const unsteady = new Set(
+    [...first!].filter(([group]) => !second!.has(group)).map(([, [use]]) => verbOf(use!.commit)),
+  );
   return [...own!].flatMap(([group, uses]): readonly Deviation[] => {
     const { at, commit } = uses[0]!;
     if (commit.followsListing) return [];
     const [one = [], other = []] = [first!.get(group), second!.get(group)];
     if (one.length + other.length === 0)
-      return unsteady.has(verbOf(group)) || at < trapAt ? [] : [moveSite(site, commit)];
+      return unsteady.has(verbOf(commit)) || at < trapAt ? [] : [moveSite(site, commit)];
     const hasValues = !onlyErases(commit) || isNarrowEraser(commit);
     return hasValues && one.length === other.length && uses.length >= one.length
       ? listChangedUses([uses, one, other], trapAt, picked, listSteady)

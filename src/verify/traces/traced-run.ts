@@ -145,7 +145,7 @@ export function onlyErases({ writes = [] }: Commit): boolean {
 
 /** It chooses its rows or keys. */
 export function isNarrowEraser({ writes = [] }: Commit): boolean {
-  return writes.some(({ keys, pattern }) => keys !== undefined || /\bwhere\b/i.test(pattern));
+  return writes.some(({ keys, clauses }) => keys !== undefined || clauses.includes('where'));
 }
 
 /** Whether the lists have the same items, in any order. */

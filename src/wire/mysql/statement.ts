@@ -1,6 +1,8 @@
 import { SqlLexer } from '../../lib/sql/lexer.ts';
 import { mysqlGrammar } from '../../lib/sql/mysql.ts';
 import { outlineSql, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
+import type { TracedStatement } from '../../model/commit.ts';
+import { maxTracedBytes, traceSql } from '../../statements/trace-sql.ts';
 import { readLatin1 } from '../latin1.ts';
 import { readUtf8 } from '../utf8.ts';
 import { unknownWording, wordTokens, type Wording, type WordingDialect } from '../wording.ts';
@@ -49,6 +51,7 @@ export class MysqlStatement {
   readonly lexing: MysqlLexing;
   readonly #bytes: Uint8Array | null;
   #wording: Wording | undefined;
+  #traced: TracedStatement | undefined;
 
   /** Without bytes, the statement may do anything. */
   constructor(bytes: Uint8Array | null, lexing: MysqlLexing, kind?: MysqlStatementKind) {
@@ -75,6 +78,17 @@ export class MysqlStatement {
   get wording(): Wording {
     if (this.#bytes === null) return unknownWording;
     return (this.#wording ??= wordMysqlStatement(this.sql, this.lexing, this.#bytes.length > keptBytes));
+  }
+
+  /** It keeps only the start of a long text, so the first call should pass the `whole` one. */
+  trace(whole?: Uint8Array): TracedStatement {
+    const bytes = whole ?? this.#bytes;
+    const isCut = bytes === null || bytes.length > (whole === undefined ? keptBytes : maxTracedBytes);
+    return (this.#traced ??= traceSql(
+      bytes === null ? '' : readUtf8(bytes.subarray(0, maxTracedBytes)),
+      { lexicon: this.lexing.grammar.lexicon, hasAnsiQuotes: this.lexing.hasAnsiQuotes },
+      { pattern: this.wording.pattern, isCut },
+    ));
   }
 }
 

@@ -1,7 +1,7 @@
 import { replaceTokens } from '../../lib/sql/split.ts';
 import { SpelledWrites } from '../../statements/commit-values.ts';
 import type { Commit, TracedStatement } from '../../model/commit.ts';
-import { mayChangeData, traceSql } from '../../statements/effects.ts';
+import { mayChangeData } from '../../statements/effects.ts';
 import { hideParameter, mayBindSecret, unknownWording } from '../wording.ts';
 import type { MysqlEffect } from './effects.ts';
 import type { MysqlStatement } from './statement.ts';
@@ -113,12 +113,10 @@ function spellRun({ statement, parameters }: MysqlRun): string {
   return [filled, ...values.slice(used)].join(', ');
 }
 
-/** The text alone does not show that a read calls a function that writes. */
-export function traceMysqlStatement(
-  { kind, wording }: MysqlStatement,
-  effect: MysqlEffect | null,
-): TracedStatement {
-  const traced = traceSql(wording.pattern);
+/** The catalog knows better than the text whether a read calls a function that writes. */
+export function traceMysqlStatement(statement: MysqlStatement, effect: MysqlEffect | null): TracedStatement {
+  const { kind } = statement;
+  const traced = statement.trace();
   if (kind === 'read' || kind === 'call')
     return { ...traced, kind: effect !== null ? 'call' : traced.kind === 'other' ? 'other' : 'read' };
   return kind === 'write' && !mayChangeData(traced) ? { ...traced, kind: 'call' } : traced;

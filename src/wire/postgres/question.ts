@@ -1,6 +1,5 @@
 import { escapeControls } from '../../lib/controls.ts';
 import type { Commit } from '../../model/commit.ts';
-import { traceSql } from '../../statements/effects.ts';
 import type { PgExchange, PgSteps } from './exchange.ts';
 import { isPgCancel } from './messages.ts';
 import type { PgStatement } from './statements.ts';
@@ -71,8 +70,8 @@ export function* askForPgCommit(exchange: PgExchange): PgSteps<Commit | null | '
 }
 
 /** A statement that commits where the proxy cannot ask: a procedure, or `COMMIT PREPARED`. */
-export function describeOpaquePgCommit({ session, host }: PgExchange, { wording }: PgStatement): Commit {
-  const { text, pattern } = wording;
+export function describeOpaquePgCommit({ session, host }: PgExchange, statement: PgStatement): Commit {
+  const { text, pattern } = statement.wording;
   return {
     statement: text,
     pattern,
@@ -80,7 +79,7 @@ export function describeOpaquePgCommit({ session, host }: PgExchange, { wording 
     tables: [],
     database: session.database,
     isOpaque: true,
-    ...(host.trace && { writes: [traceSql(pattern)] }),
+    ...(host.trace && { writes: [statement.traced] }),
   };
 }
 

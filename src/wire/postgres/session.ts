@@ -1,11 +1,10 @@
-import { traceSql } from '../../statements/effects.ts';
+import { beginsWith } from '../../statements/effects.ts';
 import type { ConversationHost } from '../conversation.ts';
 import { decodePgText, pgHeaderBytes, readPgName, slicePgText } from './messages.ts';
 import { PgNames } from './names.ts';
 import { PgRequest, PgRequests, type PgView } from './requests.ts';
-import { PgSql, type PgLexing } from './statements.ts';
+import { PgSql, type PgLexing, type PgStatement } from './statements.ts';
 import { PgTransaction } from './transaction.ts';
-import type { Wording } from '../wording.ts';
 
 /** For each reply that can end an answer, the types of the requests that it fits. */
 const endings: Readonly<Record<string, string>> = {
@@ -104,9 +103,10 @@ export class PgSessionState {
   #traceRequest({ type, sql, index }: PgRequest): void {
     const { trace } = this.#host;
     if (trace === undefined || sql === null) return;
-    for (const { words, wording } of type === 'Q' ? sql.statements : sql.statements.slice(index, index + 1)) {
+    for (const statement of type === 'Q' ? sql.statements : sql.statements.slice(index, index + 1)) {
+      const { words } = statement;
       const prepared = words[0] === 'execute' ? this.#findPrepared(words[1] ?? '') : undefined;
-      trace({ type: 'sent', statement: traceSql((prepared ?? wording).pattern) });
+      trace({ type: 'sent', statement: (prepared ?? statement).traced });
     }
   }
 
@@ -116,8 +116,8 @@ export class PgSessionState {
     this.transaction = null;
     if (transaction === null || transaction.isCounted || this.#host.trace === undefined) return;
     const commit = { ...transaction.describe([]), tables: [], database };
-    const main = commit.writes?.find(({ kind, pattern }) =>
-      outcome === 'commit' ? kind === 'schema' || /^drop /i.test(pattern) : kind !== 'call',
+    const main = commit.writes?.find((write) =>
+      outcome === 'commit' ? write.kind === 'schema' || beginsWith(write, 'drop') : write.kind !== 'call',
     );
     if (main !== undefined)
       this.#host.trace({
@@ -195,9 +195,9 @@ export class PgSessionState {
       this.statements.set(name, tag === 'PREPARE' ? { sql, index, bind: null, isDone: true } : undefined);
   }
 
-  #findPrepared(word: string): Wording | undefined {
+  #findPrepared(word: string): PgStatement | undefined {
     const prepared = this.statements.get(unquote(word));
-    return prepared?.sql?.statements[prepared.index]?.wording;
+    return prepared?.sql?.statements[prepared.index];
   }
 }
 

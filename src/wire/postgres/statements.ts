@@ -1,5 +1,7 @@
 import { findPgGrammar } from '../../lib/sql/postgres.ts';
 import { listWords, scanStatement } from '../../lib/sql/split.ts';
+import type { TracedStatement } from '../../model/commit.ts';
+import { maxTracedBytes, traceSql } from '../../statements/trace-sql.ts';
 import { readLatin1 } from '../latin1.ts';
 import type { Wording } from '../wording.ts';
 import { decodePgText, slicePgText } from './messages.ts';
@@ -39,8 +41,11 @@ export class PgStatement {
   readonly bytes: Uint8Array;
   /** Its offset in the bytes of the whole text. */
   readonly from: number;
+  /** The proxy has kept only the start of its message. */
+  isCut = false;
   readonly #lexing: PgLexing;
   #wording: Wording | undefined;
+  #traced: TracedStatement | undefined;
 
   constructor(words: readonly string[], bytes: Uint8Array, from: number, lexing: PgLexing) {
     const head = `${words.join(' ')} `;
@@ -62,6 +67,14 @@ export class PgStatement {
       decodePgText(this.bytes.subarray(0, maxWordedBytes), this.#lexing.encoding),
       this.#lexing.hasEscapes,
       this.bytes.length > maxWordedBytes,
+    ));
+  }
+
+  get traced(): TracedStatement {
+    return (this.#traced ??= traceSql(
+      decodePgText(this.bytes.subarray(0, maxTracedBytes), this.#lexing.encoding),
+      findPgGrammar(this.#lexing.hasEscapes),
+      { pattern: this.wording.pattern, isCut: this.isCut || this.bytes.length > maxTracedBytes },
     ));
   }
 }
@@ -86,7 +99,11 @@ export class PgSql {
 
   /** Without empty ones, as the server counts them. */
   get statements(): readonly PgStatement[] {
-    return (this.#statements ??= splitStatements(this.bytes, this.#lexing));
+    if (this.#statements !== undefined) return this.#statements;
+    this.#statements = splitStatements(this.bytes, this.#lexing);
+    const last = this.#statements.at(-1);
+    if (last !== undefined) last.isCut = !this.message.includes(0, this.#from);
+    return this.#statements;
   }
 
   /** `statements` may lack the last ones. */

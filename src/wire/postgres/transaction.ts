@@ -1,6 +1,8 @@
+import { pgGrammar } from '../../lib/sql/postgres.ts';
 import { SpelledWrites, spellingLimits } from '../../statements/commit-values.ts';
-import type { Commit } from '../../model/commit.ts';
-import { harmlessSqlCall, mayChangeData, traceSql } from '../../statements/effects.ts';
+import type { Commit, TracedStatement } from '../../model/commit.ts';
+import { mayChangeData } from '../../statements/effects.ts';
+import { traceSql } from '../../statements/trace-sql.ts';
 import { readLatin1 } from '../latin1.ts';
 import { hideParameter, mayBindSecret, unknownWording, type Wording } from '../wording.ts';
 import { readPgParameters } from './parameters.ts';
@@ -23,6 +25,9 @@ const evidence = { none: 0, data: 1, call: 2, text: 3, tag: 4 };
 const writingTag = /^(?:(?:INSERT \d+|UPDATE|DELETE|MERGE) [1-9]|TRUNCATE)/;
 const writingText =
   /^(?:call|do|truncate)\b|^copy [^(].* from |\b(?:insert into|delete from|merge into|(?<!for |key )update)\b/i;
+/** The weights choose the statement by which a file of accepted results knows a commit, so this list must not grow. */
+const harmlessSqlCall =
+  /^(?:pg_\w+|set_config|current_setting|nextval|now|count|sum|min|max|avg|coalesce|cast|lower|any|exists|in|as|on|and|or|not|select|from|join|where|values|using|over)$/i;
 
 const limits = { deferredRuns: 200, deferredBytes: 2 ** 20, texts: 50, entries: 250, keyBytes: 8192 };
 
@@ -48,7 +53,7 @@ export class PgTransaction {
   hasTruncated = false;
   /** The server has said that it is a commit for traps. */
   isCounted = false;
-  readonly #findPrepared: (word: string) => Wording | undefined;
+  readonly #findPrepared: (word: string) => PgStatement | undefined;
   readonly #traceEncoding: string | null;
   #deferred: PgRun[] = [];
   #deferredBytes = 0;
@@ -57,6 +62,8 @@ export class PgTransaction {
     weight: number;
     readonly parameters: readonly string[];
   }[] = [];
+  /** Only in a trace: the descriptions of the entries, by pattern. */
+  readonly #traced = new Map<string, TracedStatement>();
   /** The keys of runs whose repeats would change nothing. */
   readonly #known = new Set<string>();
   #weight = evidence.none;
@@ -64,7 +71,7 @@ export class PgTransaction {
   readonly #spelledWrites = new SpelledWrites();
 
   /** `traceEncoding`: the encoding of the session, if a trace is on. */
-  constructor(findPrepared: (word: string) => Wording | undefined, traceEncoding: string | null) {
+  constructor(findPrepared: (word: string) => PgStatement | undefined, traceEncoding: string | null) {
     this.#traceEncoding = traceEncoding;
     this.#findPrepared = findPrepared;
   }
@@ -112,11 +119,10 @@ export class PgTransaction {
     const pattern = fullPattern.replace(/^(truncate) .*,.*/i, '$1 *');
     const texts = { statement: text, pattern, statements: this.#entries.map(({ wording }) => wording.text) };
     if (this.#traceEncoding === null) return texts;
-    const patterns = new Set(this.#entries.map(({ wording }) => wording.pattern));
     return {
       ...texts,
       ...(pattern !== fullPattern && { fullPattern }),
-      writes: Array.from(patterns, traceSql).filter(mayChangeData),
+      writes: [...this.#traced.values()].filter(mayChangeData),
       parameters: main?.parameters ?? [],
       spelledWrites: this.#spelledWrites.list(),
     };
@@ -129,14 +135,14 @@ export class PgTransaction {
       if (key !== null && this.#known.has(key)) continue;
       const { sql, index, tag } = run;
       const statement = sql?.statements[index];
-      if (statement === undefined) this.#list(unknownWording, evidence.call);
+      if (statement === undefined) this.#list(null, evidence.call);
       else if (statement.kind === 'other' && (statement.words[0] !== 'prepare' || tag === 'PREPARE'))
-        this.#list(statement.wording, evidence.none);
+        this.#list(statement, evidence.none);
       else if (statement.kind !== 'savepoint') {
         const { words, wording, kind } = statement;
         const prepared = words[0] === 'execute' ? this.#findPrepared(words[1] ?? '') : undefined;
-        if (prepared !== undefined) this.#list(prepared, weigh(prepared, tag));
-        this.#list(wording, prepared === undefined ? weigh(wording, tag) : evidence.data, run.bind);
+        if (prepared !== undefined) this.#list(prepared, weigh(prepared.wording, tag));
+        this.#list(statement, prepared === undefined ? weigh(wording, tag) : evidence.data, run.bind);
         this.#hasProcedure ||= kind === 'procedure';
         // The values decide what a DO does and where a long text is cut, and the name in an EXECUTE can get a new meaning.
         const isPlain = words[0] !== 'do' && words[0] !== 'execute' && !wording.text.endsWith('…');
@@ -168,12 +174,17 @@ export class PgTransaction {
       : readPgParameters(bind, this.#traceEncoding);
   }
 
-  #list(wording: Wording, weight: number, bind: Uint8Array | null = null): void {
+  #list(statement: PgStatement | null, weight: number, bind: Uint8Array | null = null): void {
+    const wording = statement?.wording ?? unknownWording;
+    const { pattern } = wording;
     const key = this.#entries.length < limits.texts ? 'text' : 'pattern';
     const same = this.#entries.find((entry) => entry.wording[key] === wording[key]);
     if (same !== undefined) same.weight = Math.max(same.weight, weight);
-    else if (this.#entries.length < limits.entries || weight > this.#weight)
+    else if (this.#entries.length < limits.entries || weight > this.#weight) {
       this.#entries.push({ wording, weight, parameters: this.#readParameters(wording, bind) });
+      if (this.#traceEncoding !== null)
+        this.#traced.set(pattern, statement?.traced ?? traceSql('', pgGrammar, { pattern, isCut: true }));
+    }
     this.#weight = Math.max(this.#weight, weight);
   }
 }

@@ -7,7 +7,7 @@ import type { RequestScanner } from './request-scanner.ts';
 import type { ScriptNames } from './script-names.ts';
 import type { RespSession } from './session.ts';
 import { describeWrite, type WriteCommand } from './statement.ts';
-import { findCommandKeys, traceCommand } from './trace-command.ts';
+import { traceCommand } from './trace-command.ts';
 
 const maxLearnedNames = 1000;
 /** A trace leaves these out: they read no key, and some carry a password. */
@@ -71,7 +71,7 @@ export class RequestJudge {
       if (!withoutData.test(name))
         this.#host.trace?.({
           type: 'sent',
-          statement: { pattern: name, kind, ...findCommandKeys(this.#readWrite(kind)) },
+          statement: traceCommand(this.#readWrite(kind), name, kind),
         });
       return this.#passPlain();
     }

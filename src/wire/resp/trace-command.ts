@@ -1,5 +1,9 @@
+import { sqliteGrammar } from '../../lib/sql/sqlite.ts';
 import type { StatementEffect, TracedStatement } from '../../model/commit.ts';
-import { traceSql } from '../../statements/effects.ts';
+import { spellingLimits } from '../../statements/commit-values.ts';
+import { traceSql } from '../../statements/trace-sql.ts';
+import { writeLatin1 } from '../latin1.ts';
+import { readUtf8 } from '../utf8.ts';
 import type { WriteCommand } from './statement.ts';
 
 /** The first row that fits the name of a write counts. */
@@ -14,19 +18,42 @@ const withSeveralKeys =
 /** The scanner cuts longer arguments, and other bytes have another spelling in a dataset. */
 const wholeKey = /^[ -~]{0,127}$/;
 
-export function traceCommand(command: WriteCommand, pattern: string): TracedStatement {
-  const { name, args, isOpaque } = command;
-  if (name === 'RL.SQL') return { ...traceSql(pattern.slice(name.length + 1)), pattern };
-  const expiresNow = /^P?EXPIRE(?:AT)?$/.test(name) && Number(args[1]) <= 0;
-  const kind = isOpaque
-    ? 'call'
-    : expiresNow
-      ? 'erase'
-      : (effects.find(([form]) => form.test(name))?.[1] ?? 'set');
-  return { pattern, kind, ...findCommandKeys(command) };
+export function traceCommand(
+  command: WriteCommand,
+  pattern: string,
+  kind = classifyWrite(command),
+): TracedStatement {
+  const { name, args } = command;
+  const [first = '', field = '', ...options] = args;
+  if (name === 'RL.SQL') {
+    const isCut = first.length >= spellingLimits.valueBytes;
+    return traceSql(readUtf8(writeLatin1(first)), sqliteGrammar, { pattern, isCut });
+  }
+  const hasTtl = /^P?SETEX$/.test(name) || (name === 'SET' && options.some((arg) => /^[EP]X$/i.test(arg)));
+  return {
+    pattern,
+    kind,
+    verbs: [name.toLowerCase()],
+    tables: [],
+    sources: [],
+    ...findCommandKeys(command),
+    calls: [],
+    assigned: name.startsWith('HINCRBY')
+      ? [{ column: readUtf8(writeLatin1(field)).toLowerCase(), oldValue: 'accumulated' }]
+      : [],
+    clauses: hasTtl ? ['ttl'] : [],
+    isCut: false,
+  };
 }
 
-export function findCommandKeys({ name, args, argCount }: WriteCommand): Pick<TracedStatement, 'keys'> {
+function classifyWrite({ name, args, isOpaque }: WriteCommand): StatementEffect {
+  if (isOpaque) return 'call';
+  if (/^P?EXPIRE(?:AT)?$/.test(name) && Number(args[1]) <= 0) return 'erase';
+  if (/^(?:ZADD|BITFIELD)$/.test(name) && args.some((arg) => /^INCR(?:BY)?$/i.test(arg))) return 'add';
+  return effects.find(([form]) => form.test(name))?.[1] ?? 'set';
+}
+
+function findCommandKeys({ name, args, argCount }: WriteCommand): Pick<TracedStatement, 'keys'> {
   if (/^FLUSH|^(?:SWAPDB|KEYS|SCAN|RL\.QUERY)$/.test(name)) return {};
   const isScript = /^(?:EVAL|FCALL)/.test(name);
   const [from, length] = isScript ? [2, Number(args[1])] : [0, withSeveralKeys.test(name) ? argCount : 1];

@@ -8,6 +8,7 @@ import { excerptOutput } from '../../../src/app/programs/output.ts';
 import type { TrappedRun } from '../../../src/app/programs/sweep/result.ts';
 import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
 import { describeLocations } from '../../../src/app/programs/sweep/sweep-text.ts';
+import { traceSql } from '../../statements/trace.ts';
 import { tempDir } from '../../support/until.ts';
 
 const commitsOf = (...texts: string[]) =>
@@ -63,7 +64,7 @@ test('the places of a commit tell its key from others, and have no number or ran
   const run = (token: string) =>
     ['v1:stats', `session:${token}`].map((key) => ({
       ...commitsOf('SET *')[0]!,
-      writes: [{ pattern: 'SET *', kind: 'set' as const, keys: [key] }],
+      writes: [{ ...traceSql('SET *'), kind: 'set' as const, keys: [key] }],
     }));
   expect(planSweep(run('qx'), run('zk'), wishes, 1).targets.map(({ tables: places }) => places)).toEqual([
     ['v*:stats'],

@@ -1,5 +1,5 @@
 import type { Dataset } from '../../../src/model/dataset.ts';
-import { traceSql } from '../../../src/statements/effects.ts';
+import { traceSql } from '../../statements/trace.ts';
 import type { TraceStep } from '../../../src/model/trace.ts';
 import { markListedDeletes } from '../../../src/verify/traces/listed-deletes.ts';
 import { SnapshotPlan } from '../../../src/verify/traces/snapshot-plan.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { hashSpelledWrites } from '../../../src/statements/commit-values.ts';
-import { traceSql, usesOldValue } from '../../../src/statements/effects.ts';
+import { usesOldValue } from '../../../src/statements/effects.ts';
 import { splitByTable } from '../../../src/statements/written-tables.ts';
 import { maySwapIds } from '../../../src/verify/traces/concurrency.ts';
 import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
@@ -13,6 +13,7 @@ import {
 } from '../../../src/verify/traces/failure-signs.ts';
 import { dropIds, prepareSteadyValues } from '../../../src/verify/traces/steady-values.ts';
 import { isCumulative } from '../../../src/verify/traces/traced-run.ts';
+import { traceSql } from '../../statements/trace.ts';
 import { fc } from '../../support/property.ts';
 import { playTrap, toData } from './play.ts';
 
@@ -424,7 +425,7 @@ test.for([
   'after clean runs with %s, workers with %s may have swapped ids: %s',
   ([usual, found, expected]) => {
     const [clean, trapped] = [usual, found].map((line) => ({
-      run: { commits: line.split(' ').map((pattern) => ({ pattern })) },
+      run: { commits: line.split(' ').map((pattern) => ({ pattern, writes: [traceSql(pattern)] })) },
     }));
     expect(maySwapIds({ trapped, clean: [clean, clean] } as never)).toBe(expected);
   },

@@ -3,7 +3,7 @@ import { fold, foldWords } from '../../../lib/fold.ts';
 import { quoteLiterally } from '../../../lib/shell-words.ts';
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import { cutOutMiddle, type ReadGroup } from '../../../model/read-report.ts';
-import { shortenLists } from '../../../model/trap-words.ts';
+import { shortenLists } from '../../../lib/sql/shorten-lists.ts';
 import type { Style } from '../../../lib/style.ts';
 import { usesPgCursor } from '../../../wire/postgres/reads/repeatable.ts';
 import { hasOldSnapshot } from '../../../wire/reads/read.ts';

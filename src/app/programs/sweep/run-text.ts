@@ -1,7 +1,6 @@
 /** The sentences about one result, for the report and for JUnit. */
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
-import { listSqlWords } from '../../../statements/written-tables.ts';
 import type { TrappedRun } from './result.ts';
 
 const shownTables = 12;
@@ -31,7 +30,11 @@ export function describeTables({
   statement,
   tables,
 }: Pick<TrappedRun, 'statement' | 'tables'>): readonly string[] {
-  const words = listSqlWords(shortenStatement(statement));
+  const words = new Set(
+    shortenStatement(statement)
+      .toLowerCase()
+      .match(/[\p{L}\d_$]+/gu),
+  );
   if (tables.every((name) => words.has(name.split('.').at(-1)!.toLowerCase()))) return [];
   const rest = tables.length > shownTables ? [`${tables.length - shownTables} more`] : [];
   return [`the commit writes to ${joinWithAnd([...tables.slice(0, shownTables), ...rest])}`];
