@@ -73,13 +73,13 @@ test('a commit in flight meets neither a trap that has ended nor a later one', (
 test('a trace comes in pages that fit into an answer of the supervisor, and counts the commits beyond its limit', async () => {
   const { watch, begin } = watchWith();
   const tracer = new Tracer(watch);
-  for (let i = 0; i < 100; i += 1) begin('é"'.repeat(50_000))!.succeed();
+  for (let i = 0; i < 120; i += 1) begin('é"'.repeat(50_000))!.succeed();
   begin('short')!.succeed();
   tracer.stop();
   const pages = [await tracer.next()];
   while (pages.at(-1)!.end === undefined) pages.push(await tracer.next());
   for (const page of pages) expect(Buffer.byteLength(JSON.stringify(page))).toBeLessThan(maxControlLineBytes);
-  expect([pages.flatMap(({ steps }) => steps).length, pages.at(-1)!.end!.unlisted]).toEqual([69, 32]);
+  expect([pages.flatMap(({ steps }) => steps).length, pages.at(-1)!.end!.unlisted]).toEqual([111, 10]);
   expect(watch.wantsCommits).toBe(false);
 });
 

@@ -4,17 +4,27 @@ import type { CommitList, TrapEffect } from '../../model/commit.ts';
 import { allDataName, type DataChoice, type Dataset } from '../../model/dataset.ts';
 import {
   alternateTables,
+  describeChange,
   describeDifference,
   listDifferences,
   nameLocation,
   type DataDifference,
+  type FieldChange,
 } from './differences.ts';
-import { CleanChanges, locateLack, locateRepeats, weighCommits, type WriteDirection } from './direction.ts';
+import {
+  CleanChanges,
+  locateLack,
+  locateRepeats,
+  weighCommits,
+  type CommitEvidence,
+  type WriteDirection,
+} from './direction.ts';
 import { listFleetingExcess } from './fleeting-counters.ts';
 import { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, DataItems, type DataItem } from './items.ts';
 import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason } from './masks.ts';
-import { isRetryCount, mayRetryStamp } from './recovery.ts';
+import { RandomValues, type RandomField } from './random-values.ts';
+import { isJobRetryRecord, isRetryCount, mayRetryStamp } from './recovery.ts';
 import { MaskedChecks } from './masked-checks.ts';
 import { findNewIds } from './sequences.ts';
 import { timeMark } from './text-mask.ts';
@@ -28,6 +38,8 @@ export interface Comparison {
   readonly count: number;
   /** Where they are, as names for `ignore`. */
   readonly places?: readonly string[];
+  /** Only values that may be random differ. */
+  readonly needsStrict?: true;
 }
 
 export interface LeftOut {
@@ -41,7 +53,7 @@ interface CleanData {
   readonly ends: readonly [Dataset, Dataset];
   readonly commits?: readonly CommitList[];
   readonly ignore: readonly string[];
-  /** The default is all tables and keys. */
+  /** For a comparison before an erasure: its tables and keys. */
   readonly only?: DataChoice;
 }
 
@@ -54,9 +66,13 @@ export class CleanRuns {
   readonly doubts: readonly string[];
   /** The clean run changes nothing that a comparison sees. */
   readonly isBlind: boolean;
+  readonly randomValues: RandomValues;
+  /** These include the written keys that may expire before a comparison. */
+  readonly randomFields: readonly RandomField[];
   readonly #start: Dataset;
   readonly #ends: CleanData['ends'];
   readonly #end: DataItems;
+  readonly #isBeforeErasure: boolean;
   readonly #commits: readonly CommitList[];
   readonly #ignore: IgnoreList;
   readonly #masks: DataMasks;
@@ -68,6 +84,7 @@ export class CleanRuns {
   constructor({ start, ends, commits = [], ignore, only }: CleanData) {
     this.#start = start;
     this.#ends = ends;
+    this.#isBeforeErasure = only !== undefined;
     this.#commits = commits;
     this.#ignore = new IgnoreList(ignore, only);
     const unread = [start, ...ends].flatMap((data) => data.unread);
@@ -78,7 +95,21 @@ export class CleanRuns {
     const listed = [this.#end, this.#list(ends[1])] as const;
     this.#masks = new DataMasks(before, listed, this.#ignore);
     this.#maskedChecks = new MaskedChecks(before, listed, this.#masks, this.#ignore);
-    const changes = this.#masks.subtract(before.contrast(this.#end));
+    const ids = findNewIds(start, ...ends).all;
+    const written = before.contrast(this.#end);
+    this.randomValues = new RandomValues(this.#masks.maskUnequal(listed[0].contrast(listed[1]), ids));
+    this.randomFields = [
+      ...this.randomValues.fields,
+      ...written[1]
+        .filter((item) => this.#masks.isFleeting(item, ids) && !this.#ignore.covers(item.owner, false))
+        .map(({ owner }) => ({
+          owner,
+          name: this.#masks.maskOwner(owner).replaceAll(/\d+/g, '*'),
+          field: '',
+          isNumeric: false,
+        })),
+    ];
+    const changes = this.#masks.subtract(written);
     this.#changes = new CleanChanges(changes);
     this.doubts = [
       ...this.#describeUnread(unread),
@@ -132,13 +163,19 @@ export class CleanRuns {
       ({ name }) => !this.#ignore.covers(name, false),
     );
     const count = differences.length + excess.length;
-    if (count === 0) return this.#compareHidden(items, counted);
-    const weighed = this.#changes.weigh(differences, {
+    const evidence: CommitEvidence = {
       lean,
       isSure: counted !== undefined,
       mayLack: locateLack(this.#commits[0], commits, this.#end.data),
       mayRepeat: locateRepeats(this.#commits[0], commits, this.#end.data),
-    });
+    };
+    if (count === 0)
+      return (
+        this.#compareHidden(items, counted) ??
+        this.#reportUnread(this.#unread) ??
+        this.#compareRandom(items, evidence) ?? { verdict: 'equal', differences: [], count: 0 }
+      );
+    const weighed = this.#changes.weigh(differences, evidence);
     const hasMore = weighed.has('more') || excess.length > 0;
     const direction: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
     const ordered = alternateTables([...new Set([...(weighed.get(direction) ?? []), ...differences])]);
@@ -158,10 +195,9 @@ export class CleanRuns {
     };
   }
 
-  #compareHidden(run: DataItems, counted: WriteDirection | undefined): Comparison {
+  #compareHidden(run: DataItems, counted: WriteDirection | undefined): Comparison | null {
     const changes = counted === null ? [] : this.#maskedChecks.list(run, counted === 'less');
-    if (changes.length === 0)
-      return this.#reportUnread(this.#unread) ?? { verdict: 'equal', differences: [], count: 0 };
+    if (changes.length === 0) return null;
     const isProven = counted !== undefined && changes.some(({ isProof }) => isProof);
     const shown = changes.slice(0, maxSentences);
     return {
@@ -169,6 +205,31 @@ export class CleanRuns {
       differences: shown.map(({ sentence }) => sentence),
       count: changes.length,
       places: shown.map(({ location }) => location),
+    };
+  }
+
+  #compareRandom(run: DataItems, { lean, isSure, mayLack, mayRepeat }: CommitEvidence): Comparison | null {
+    const { randomValues } = this;
+    if (randomValues.fields.length === 0) return null;
+    const ids = findNewIds(this.#start, this.#end.data, run.data).all;
+    const [first, second] = this.#ends.map((end) =>
+      this.#masks.maskUnequal(run.contrast(this.#list(end)), ids, this.#maskedChecks.spanUntil(run.data)),
+    );
+    const isExplained = (change: FieldChange): boolean =>
+      lean !== null && (lean === 'more' ? mayRepeat : mayLack)(change);
+    const isNoDraw = ({ expected }: FieldChange): boolean => randomValues.hasUniqueDraws(expected[0]!.name);
+    const changes = randomValues
+      .listChanges(first!, second!)
+      .filter((change) => isExplained(change) || isNoDraw(change));
+    if (changes.length === 0) return null;
+    const isProven = isSure && changes.some((change) => isExplained(change) && isNoDraw(change));
+    return {
+      ...(isProven
+        ? { verdict: lean === 'more' ? 'twice' : 'absent' }
+        : { verdict: 'differs', needsStrict: true }),
+      differences: changes.slice(0, maxSentences).map(describeChange),
+      count: changes.length,
+      places: [...new Set(changes.map(nameLocation))].slice(0, maxSentences),
     };
   }
 
@@ -192,7 +253,7 @@ export class CleanRuns {
     const sides = this.#masks.subtract([keep(found), keep(clean)], ids, this.#maskedChecks.spanUntil(data));
     return listDifferences(sides).filter((difference) => {
       // The commit that lacks may be the one that sets the count back to 0.
-      if (!lacksCommit && isRetryCount(difference)) {
+      if (!lacksCommit && (isRetryCount(difference) || isJobRetryRecord(difference, this.#isBeforeErasure))) {
         this.#masks.leftOut.set(nameLocation(difference), 'retries');
         return false;
       }

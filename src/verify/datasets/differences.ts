@@ -3,6 +3,7 @@ import { escapeControls } from '../../lib/controls.ts';
 import { count } from '../../lib/text.ts';
 import { ttlField, type DataItem, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, nameField, type MaskedItem, type MaskedLeaf } from './masks.ts';
+import { uuidMark } from './text-mask.ts';
 
 export type DataDifference = { readonly kind: 'extra' | 'missing'; readonly one: MaskedItem } | FieldChange;
 
@@ -109,14 +110,18 @@ function isTtl({ field }: { readonly field: string }): boolean {
   return field === ttlField;
 }
 
-function describeChange({ one: { item }, field, found, expected }: FieldChange): string {
+export function describeChange({ one: { item, leaves: all }, field, found, expected }: FieldChange): string {
   const key = item.fields.filter(([name]) => item.key.includes(name));
   // Without a primary key, the other columns show which row is meant.
   const naming =
     key.length > 0 || item.kind === 'key' || item.fields.length === 1
       ? key
       : item.fields.filter(([name]) => name !== field).slice(0, 2);
-  const location = `${showName(item.owner)} ${naming.map(showField).join(', ')}`.trimEnd();
+  // A new UUID does not help to find the row, so the first unmasked column replaces it.
+  const hasNewId = all.some((leaf) => item.key.includes(leaf.field) && leaf.value === uuidMark);
+  const label = all.find((leaf) => hasNewId && leaf.field !== field && leaf.value === leaf.original);
+  const location =
+    `${showName(item.owner)} ${(label ? [[label.field, label.value] as const] : naming).map(showField).join(', ')}`.trimEnd();
   const subject = field === '' ? location : `${location}: ${showName(field)}`;
   if (found.length !== expected.length && Math.max(found.length, expected.length) > 1)
     return `${subject} has ${count(found.length, 'value')}; the clean run left ${expected.length}`;

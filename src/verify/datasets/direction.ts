@@ -67,7 +67,7 @@ export function locateRepeats(
   return ({ one: { item } }) => written.mayHave(item.owner) || mayBeParent(item.owner);
 }
 
-interface CommitEvidence {
+export interface CommitEvidence {
   /** The direction that the commits show (`isSure`), or else the one that the trap makes likely. */
   readonly lean: WriteDirection;
   readonly isSure: boolean;

@@ -1,6 +1,6 @@
 import { dropCommon, pickEach } from '../../lib/paged.ts';
 import type { Dataset } from '../../model/dataset.ts';
-import { clockLikeTexts, findClockReadings, type ClockSpan } from './clock.ts';
+import { clockLikeTexts, findClockReadings, minuteMs, type ClockSpan } from './clock.ts';
 import type { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, listLeaves, type DataItem, type DataItems, type TwoSides } from './items.ts';
 import { RandomNames } from './random-names.ts';
@@ -14,6 +14,8 @@ export interface MaskedItem {
   /** The table, or all keys whose names differ only in numbers. They share what the clean runs teach. */
   readonly family: string;
   readonly leaves: readonly MaskedLeaf[];
+  /** The leaves of the fields that differ between the clean runs. Only their times and new ids are masked. */
+  readonly randomLeaves: readonly MaskedLeaf[];
   /** Equal for items that count as equal. */
   readonly text: string;
 }
@@ -61,7 +63,10 @@ export class DataMasks {
   readonly #owners: RandomNames;
   readonly #paths = new Map<string, RandomNames>();
   readonly #sequences = new Map<string, SequenceColumn>();
+  /** The families that have a key which expires soon. */
   readonly #expiring = new Set<string>();
+  /** For each key with a TTL, whether it outlives the next minute in both clean runs. */
+  readonly #isLasting = new Map<string, boolean>();
   /** By the name of a field. With `value`, it still counts whether the field is there. */
   readonly #varying = new Map<string, 'value' | 'presence'>();
   readonly #renumbered = new Set<string>();
@@ -93,6 +98,12 @@ export class DataMasks {
       for (const key of end.data.keys)
         if (expiresSoon(key, end.data))
           for (const item of end.listOfKey(key)) this.#expiring.add(this.#findFamily(item));
+    for (const { data } of this.#expiring.size > 0 ? [first, second] : [])
+      for (const key of data.keys) {
+        const name = key.expiresAtMs === undefined ? null : this.maskOwner(key.name);
+        if (name !== null)
+          this.#isLasting.set(name, this.#isLasting.get(name) !== false && !expiresSoon(key, data, minuteMs));
+      }
     const sides = cancelEqual(first.contrast(second), ({ text }) => text);
     const [here, there] = sides.map((items) => Map.groupBy(items, (item) => this.#findFamily(item)));
     const ids = findNewIds(start.data, first.data, second.data).all;
@@ -130,6 +141,13 @@ export class DataMasks {
     return this.#owners.mask(this.#splitOwner(name)).join('');
   }
 
+  /** A key that expires soon hides those siblings that may expire too, or whose names have an id that may have shifted. */
+  isFleeting(item: DataItem, ids: ReadonlySet<string>): boolean {
+    if (this.#expiring.size === 0 || !this.#expiring.has(this.#findFamily(item))) return false;
+    const isLasting = this.#isLasting.get(this.maskOwner(item.owner)) ?? item.expiresAtMs === undefined;
+    return !isLasting || item.owner.match(/\d+/g)?.some((number) => ids.has(number)) === true;
+  }
+
   #splitOwner(name: string): readonly string[] {
     // A time of day is one part, although the clean runs differ only in its seconds.
     return this.#maskText(name).split(/(\b\d\d:\d\d:\d\d(?:\.\d+)?\b|[:.])/);
@@ -143,7 +161,7 @@ export class DataMasks {
     const isRow = item.kind === 'row';
     const family = this.#findFamily(item);
     if (this.#ignore.covers(item.owner, isRow) || this.unsteady.has(family)) return null;
-    if (this.#expiring.has(family)) {
+    if (this.isFleeting(item, ids)) {
       this.leftOut.set(family, 'expires');
       return null;
     }
@@ -154,15 +172,14 @@ export class DataMasks {
       readings.size === 0
         ? text
         : text.replaceAll(clockLikeTexts, (one) => (readings.has(one) ? one.replaceAll(/\d+/g, '0') : one));
-    const leaves = listLeaves(item).flatMap(({ path, value: original }): readonly MaskedLeaf[] => {
+    const all = listLeaves(item).flatMap(({ path, value: original }): readonly MaskedLeaf[] => {
       if (this.#ignore.covers(item.owner, isRow, path)) return [];
       const parts = path.map(this.#maskText);
       const field = (this.#paths.get(family)?.mask(parts) ?? parts).join('.');
       const name = nameField(family, field);
       const masked = this.#maskValue(name, original);
-      if (masked === null) return [];
       const value = stopClock(masked);
-      if (value !== masked) this.leftOut.set(name, 'timestamp');
+      if (value !== masked) this.#noteMask(name, 'timestamp');
       const hasIds = mayHoldIds(field, value) || (item.kind === 'member' && field === '');
       return [
         {
@@ -173,25 +190,38 @@ export class DataMasks {
         },
       ];
     });
+    const randomLeaves = all.filter(({ name }) => this.#varying.has(name));
+    const leaves = all
+      .filter(({ name }) => this.#varying.get(name) !== 'presence')
+      .map((leaf) => (this.#varying.has(leaf.name) ? { ...leaf, value: '*' } : leaf));
     // The key of a list has no other leaf than its TTL.
     if (leaves.length === 0 && item.kind === 'key') return null;
     const owner =
       isRow || this.#renumbered.has(family) ? family : hideIds(stopClock(this.maskOwner(item.owner)));
-    return { item, owner, family, leaves, text: JSON.stringify([item.kind, owner]) + joinLeaves(leaves) };
+    return {
+      item,
+      owner,
+      family,
+      leaves,
+      randomLeaves,
+      text: JSON.stringify([item.kind, owner]) + joinLeaves(leaves),
+    };
   }
 
-  #maskValue(name: string, value: string): string | null {
-    const varying = this.#varying.get(name);
-    if (varying !== undefined) return varying === 'value' ? '*' : null;
+  #maskValue(name: string, value: string): string {
     const sequence = this.#sequences.get(name);
     if (sequence !== undefined && !sequence.oldIds.has(value)) {
-      this.leftOut.set(name, sequence.isReference ? 'reference' : 'sequence');
+      this.#noteMask(name, sequence.isReference ? 'reference' : 'sequence');
       return idMark;
     }
     const masked = this.#maskText(value);
-    if (masked === timeMark || masked === tokenMark) this.leftOut.set(name, 'timestamp');
-    if (masked === uuidMark) this.leftOut.set(name, 'uuid');
+    if (masked === timeMark || masked === tokenMark) this.#noteMask(name, 'timestamp');
+    if (masked === uuidMark) this.#noteMask(name, 'uuid');
     return masked;
+  }
+
+  #noteMask(name: string, reason: LeftOutReason): void {
+    if (!this.#varying.has(name)) this.leftOut.set(name, reason);
   }
 
   /** Admits one field after the other, as long as the clean runs stay equal. So they are equal in the end. */

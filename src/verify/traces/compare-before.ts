@@ -2,6 +2,7 @@ import type { TrapEffect } from '../../model/commit.ts';
 import { addOwners, allDataName, type Dataset } from '../../model/dataset.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
+import type { RandomField } from '../datasets/random-values.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import { listPositions, nameCommitGroup, type TrapSite } from './traced-run.ts';
 
@@ -12,6 +13,8 @@ export interface RunFacts {
   /** Both are absent if replab reads no data. */
   readonly start?: Dataset | undefined;
   readonly end?: Dataset | undefined;
+  /** Those of the data that the clean runs leave. */
+  readonly randomFields?: readonly RandomField[] | undefined;
 }
 
 /** So many tests show nearly each column that a factory fills at random. */
@@ -70,23 +73,45 @@ export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: R
   const compared = compareBefore(site, pair, facts);
   // On Redis, a name such as `user:*` would also hide other keys with that start.
   if (compared?.places === undefined || site.trapped.commit.tables.length === 0) return compared;
-  const [first, second] = site.clean.map((one) => listErasures({ ...one, at: -1 }));
-  if (first!.length !== second!.length) return compared;
-  const written = new WrittenTables([site.clean[0].commit]);
-  const random = first!.slice(0, testsToLearnFrom).flatMap(({ before }, at) => {
-    const other = second![at]!.before;
-    if (!before || !other) return [];
-    const { leftOut, doubts } = new CleanRuns({
-      start: facts.start!,
-      ends: [before, other],
-      ignore: [],
-      only: (name) => written.mayHave(name),
-    });
-    return leftOut.flatMap(({ name, reason }) => (reason === 'varies' && doubts.length === 0 ? name : []));
-  });
+  const fromStart = {
+    ...site,
+    clean: [
+      { ...site.clean[0], at: -1 },
+      { ...site.clean[1], at: -1 },
+    ],
+  } as const;
+  // The comparison has masked a field with long draws itself, if the field is random in this test.
+  const random = learnBeforeErasures(fromStart, facts, testsToLearnFrom).flatMap(
+    ({ leftOut, randomValues }) =>
+      leftOut.flatMap(({ name, reason }) =>
+        reason === 'varies' && !randomValues.hasUniqueDraws(name) ? name : [],
+      ),
+  );
   return random.length === 0
     ? compared
     : compareBefore(site, pair, { ...facts, ignore: [...facts.ignore, ...random] });
+}
+
+/** Compares the two clean runs before each of the next `max` erasures of a statement's tables. */
+export function learnBeforeErasures(
+  { clean }: TrapSite,
+  { start, ignore }: RunFacts,
+  max: number,
+): readonly CleanRuns[] {
+  const [first, second] = clean.map((position) => listErasures(position));
+  if (start === undefined || first!.length !== second!.length) return [];
+  const written = new WrittenTables(clean.map(({ commit }) => commit));
+  return first!.slice(0, max).flatMap(({ before }, at) => {
+    const other = second![at]!.before;
+    if (!before || !other) return [];
+    const learned = new CleanRuns({
+      start,
+      ends: [before, other],
+      ignore,
+      only: (name) => written.mayHave(name),
+    });
+    return learned.doubts.length === 0 ? learned : [];
+  });
 }
 
 /** A snapshot reads only what its run has written, but another run may have written more. The rest is as at the start. */

@@ -5,6 +5,8 @@
  */
 import type { Commit } from '../../model/commit.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
+import type { Comparison } from '../datasets/clean-runs.ts';
+import { showName } from '../datasets/differences.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
 import type { Deviation } from './changed-uses.ts';
 import { compareBefore, compareWithoutRandom, type RunFacts } from './compare-before.ts';
@@ -12,6 +14,7 @@ import { hasSameWrites, isEraserConcurrent, maySwapKeys } from './concurrency.ts
 import { countAtErasure, type ErasureCounts } from './erasure-counts.ts';
 import { listErasures } from './erasures.ts';
 import { findUsualNext, hasRetried } from './failure-signs.ts';
+import { listMaskedWrites } from './masked-writes.ts';
 import { findHidingOfDeviation, findOverwrite } from './overwrites.ts';
 import { listErasedPhases, listUnpairedDeletes, type ErasedPhase } from './phases.ts';
 import { listDeviations, listMiscounted } from './suspects.ts';
@@ -28,9 +31,9 @@ import {
 export interface ErasedWrite {
   /**
    * `equal`: the data were right, and differed from the start. `partial`: they differed, but the run has failed.
-   * `erased`: they may have been wrong.
+   * `erased`: they may have been wrong. `differs`: a value that may be random may have been wrong.
    */
-  readonly verdict: 'equal' | 'partial' | 'twice' | 'absent' | 'erased';
+  readonly verdict: 'equal' | 'partial' | 'twice' | 'absent' | 'erased' | 'differs';
   readonly details: readonly string[];
   readonly places?: readonly string[] | undefined;
   /** A correct program can cause this too. */
@@ -39,25 +42,41 @@ export interface ErasedWrite {
 
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
   const isWanted = (one: TrapSite): boolean => !isCommitIgnored(one.trapped.commit, facts.ignore);
+  const miscounted = [site, ...listMiscounted(site, facts.hasSucceeded)].filter(isWanted);
   const judged = [
-    ...[site, ...listMiscounted(site, facts.hasSucceeded)]
-      .filter(isWanted)
-      .flatMap((one) => [
-        judgeErasure(one, facts) ?? judgeLostDelete(one, facts),
-        judgeOverwrite(one, facts),
-      ]),
+    ...miscounted.flatMap((one) => [
+      judgeErasure(one, facts) ?? judgeLostDelete(one, facts),
+      judgeOverwrite(one, facts),
+    ]),
     ...listDeviations(site, facts)
       .filter(isWanted)
       .map((one) => judgeDeviation(one, facts)),
   ].filter((one) => one !== null);
-  if (!facts.hasSucceeded) return judged;
+  const masked = miscounted.flatMap((suspect) => judgeMaskedWrite(suspect, facts) ?? []);
+  if (!facts.hasSucceeded) return [...judged, ...masked];
   const known = new Set(judged.flatMap(({ places = [] }) => places));
   const wouldPass = judged.every(({ verdict }) => verdict === 'equal');
   // The phases add only what the single statements have not shown.
   const further = judgePhases(site, facts).filter(
     ({ places }) => places?.some((location) => !known.has(location)) ?? wouldPass,
   );
-  return [...judged, ...further];
+  return [...judged, ...further, ...masked];
+}
+
+function judgeMaskedWrite(site: TrapSite, facts: RunFacts): ErasedWrite | null {
+  const places = listMaskedWrites(site, facts);
+  if (places.length === 0) return null;
+  const details = [
+    describeSurplus(site.trapped.commit, findUseSurplus(site) > 0),
+    `replab cannot check its effect on ${showName(places.join(', '))}, which is random or expires; use a fixed value in the test, or --verify`,
+  ];
+  return { verdict: 'differs', details, places, needsStrict: true };
+}
+
+/** The data before an erasure differ, but that proves no bug. */
+function doubtSnapshot(eraser: Commit, { differences, places, needsStrict }: Comparison): ErasedWrite {
+  const details = [describeSnapshot(eraser), ...differences];
+  return { verdict: needsStrict ? 'differs' : 'erased', details, places, needsStrict: true };
 }
 
 function judgePhases(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
@@ -83,13 +102,11 @@ function judgePhase(
   const { commit: eraser } = pair.trapped;
   if (maySwapKeys(site, eraser) || [site, written].some((one) => isEraserConcurrent(one, eraser)))
     return null;
-  const doubt = { verdict: 'erased', needsStrict: true } as const;
-  const { verdict = 'unknown', differences = [], places } = compareWithoutRandom(written, pair, facts) ?? {};
-  if (verdict === 'equal') return null;
-  if (verdict !== 'unknown') return { ...doubt, details: [describeSnapshot(eraser), ...differences], places };
-  return differs
-    ? { ...doubt, details: ['the run made other writes than the clean runs', describeHiding(eraser)] }
-    : null;
+  const compared = compareWithoutRandom(written, pair, facts);
+  if (compared?.verdict === 'equal') return null;
+  if (compared !== null && compared.verdict !== 'unknown') return doubtSnapshot(eraser, compared);
+  const details = ['the run made other writes than the clean runs', describeHiding(eraser)];
+  return differs ? { verdict: 'erased', details, needsStrict: true } : null;
 }
 
 /** A correct program may take another way after an error, so this gives no finding. */
@@ -104,10 +121,8 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
     (surplus !== 0 || !maySwapKeys(site, erasure));
   const pair = isComparable ? countAtErasure(site, facts, [])?.pair : null;
   const compared = pair ? compareWithoutRandom(site, pair, facts) : null;
-  if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal') {
-    const details = [describeSnapshot(pair!.trapped.commit), ...compared.differences];
-    return { ...doubt, details, places: compared.places };
-  }
+  if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal')
+    return { ...doubtSnapshot(pair!.trapped.commit, compared), ...(!facts.hasSucceeded && doubt) };
   const isSuspect = surplus !== 0 || site.change === 'value' || (site.change === 'maybe-id' && isComparable);
   if (!isSuspect) return null;
   const overwrite = site.change === 'maybe-id' ? undefined : findHidingOfDeviation(site.trapped, surplus);
@@ -199,6 +214,7 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
   }
   const { verdict, differences, places, isBlind } = compared;
   if (verdict === 'equal') return isBlind ? null : { verdict, details: [] };
+  if (compared.needsStrict && facts.hasSucceeded) return doubtSnapshot(counted.eraser, compared);
   const details = [describeSnapshot(counted.eraser), ...differences];
   if (ownWork === 'no' && ((verdict === 'twice' && repeats) || (verdict === 'absent' && lacks)))
     return { verdict, details, places };

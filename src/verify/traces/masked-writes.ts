@@ -1,0 +1,64 @@
+/**
+ * No comparison shows a second debit if the balance began at a random value. So where a repeated or lacking commit has written
+ * to such a field, its statements decide whether the run can pass.
+ */
+import type { Commit, TracedStatement } from '../../model/commit.ts';
+import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
+import type { RandomField } from '../datasets/random-values.ts';
+import { learnBeforeErasures, type RunFacts } from './compare-before.ts';
+import { findExactRetry, findUseSurplus, listPositions, listSent, type TrapSite } from './traced-run.ts';
+
+/** The random fields that may be wrong, as names for `--ignore`. */
+export function listMaskedWrites(site: TrapSite, facts: RunFacts): readonly string[] {
+  const surplus = findUseSurplus(site);
+  if (surplus === 0 || (surplus < 0 && !facts.hasSucceeded)) return [];
+  const { isOpaque: _, ...commit } = site.clean[0].commit;
+  const random = [
+    ...(facts.randomFields ?? []),
+    ...learnBeforeErasures(site, facts, 1).flatMap((clean) => clean.randomFields),
+  ];
+  const isRecomputed = surplus > 0 && hasRecomputed(site);
+  const mayBeWrong = (write: TracedStatement, { field, isNumeric }: RandomField): boolean => {
+    if (write.kind === 'call' || write.isCut) return isNumeric;
+    const use = findOldValueUse(write, field.toLowerCase());
+    if (use === undefined || surplus < 0) return use !== undefined;
+    // An increment inside JSON leaves the random strings beside it alone.
+    return use === 'accumulated' ? isNumeric || !field.includes('.') : isNumeric && isRecomputed;
+  };
+  const listFields = (part: Commit): readonly RandomField[] => {
+    const written = new WrittenTables([part]);
+    return random.filter(
+      (field) => written.mayHave(field.owner) && part.writes?.some((write) => mayBeWrong(write, field)),
+    );
+  };
+  return [
+    ...new Set(
+      splitByTable(commit)
+        .flatMap(listFields)
+        .map(({ name }) => name.replaceAll(/<\w+>/g, '*')),
+    ),
+  ];
+}
+
+/** Undefined if the statement does not write the field. A Redis command that names no field may write each. */
+function findOldValueUse(
+  { kind, keys, assigned }: TracedStatement,
+  field: string,
+): TracedStatement['assigned'][number]['oldValue'] | undefined {
+  if (keys === undefined || (assigned.length > 0 && field !== ''))
+    return assigned.find(({ column }) => field === column || field.startsWith(`${column}.`))?.oldValue;
+  return kind === 'add' ? 'accumulated' : kind === 'set' ? 'unused' : undefined;
+}
+
+/** The program has read the data again, and then retried with other values: a read-modify-write that met its own write. */
+function hasRecomputed(site: TrapSite): boolean {
+  const { run, at, commit } = site.trapped;
+  const retry = listPositions(run, 'commit').find(
+    (later) => later.at > at && later.commit.pattern === commit.pattern,
+  );
+  const tables = new WrittenTables([commit]);
+  return (
+    findExactRetry(site) === undefined &&
+    listSent(run, at, retry?.at).some((sent) => sent.kind === 'read' && tables.isNamedIn(sent))
+  );
+}
