@@ -47,7 +47,7 @@ export interface ReadReport {
   readonly unjudged: readonly ReadGroup[];
   /** Reads of a table that an open transaction of the program had written. */
   readonly uncommitted: readonly ReadGroup[];
-  /** Reads that would be in one of these four lists, but that the program then repeated at the leader. */
+  /** Reads that would be in one of these four lists, but that the program then repeated with a fresh answer. */
   readonly recovered: readonly ReadGroup[];
   /** Reads that would be in one of the other lists without `--allow`. */
   readonly allowed: readonly ReadGroup[];

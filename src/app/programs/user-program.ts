@@ -27,6 +27,11 @@ export interface UserProgram {
   end(graceMs?: number): Promise<void>;
 }
 
+/** A higher code is an ordinary failure, such as PHP's 255 after an exception. */
+export function isSignalExit(code: number): boolean {
+  return Object.values(constants.signals).includes(code - 128);
+}
+
 /** Throws `no-such-program`. */
 export function requireUserProgram(program: string): void {
   const isPath = program.includes('/');

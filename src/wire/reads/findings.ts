@@ -18,7 +18,7 @@ export interface OpenFinding extends ReadFinding, Pick<ReplicaRead, 'moment' | '
 
 const maxOpen = 5000;
 
-/** Keeps the latest findings open, because a repeat at the leader can still recover their reads. */
+/** Keeps the latest findings open, because a repeat can still recover their reads. */
 export class ReadFindings {
   count = 0;
   /** How often an open transaction has reported new writes. */
@@ -41,14 +41,34 @@ export class ReadFindings {
     if (this.#open.push(finding) > maxOpen) this.#close(1);
   }
 
-  /** One repeat recovers one read: the latest. */
+  /** One repeat at the leader recovers one read: the latest. */
   recover(repeat: LeaderRead): void {
+    this.#recoverAt(this.#listRepeated(repeat).at(-1) ?? -1, repeat);
+  }
+
+  /** A fresh answer of a replica ends a polling loop, so it recovers each read of that loop. */
+  recoverAtReplica(repeat: Pick<LeaderRead, 'identify' | 'rows' | 'sentAt'>): void {
+    const polls = this.#listRepeated(repeat);
+    // A program that has gone on to write after a single read did not wait, and asks again only by chance.
+    if (polls.length === 1 && this.#open[polls[0]!]!.writes !== this.writes) return;
+    for (const at of polls) this.#recoverAt(at, { ...repeat, wroteAt: 0, written: null });
+  }
+
+  /** The indexes of the open findings that this read repeats. */
+  #listRepeated(repeat: Pick<LeaderRead, 'identify' | 'sentAt'>): readonly number[] {
     const id = this.#open.length === 0 ? null : repeat.identify();
-    if (id === null) return;
     const closed = this.count - this.#open.length;
-    const at = this.#open.findLastIndex(
-      (one, i) => one.id === id && one.list !== 'recovered' && closed + i < repeat.sentAt,
+    return [...this.#open.keys()].filter(
+      (at) =>
+        id !== null &&
+        this.#open[at]!.id === id &&
+        this.#open[at]!.list !== 'recovered' &&
+        closed + at < repeat.sentAt,
     );
+  }
+
+  #recoverAt(at: number, repeat: LeaderRead): void {
+    const closed = this.count - this.#open.length;
     const finding = this.#open[at];
     if (finding === undefined || finding.list === 'allowed') return;
     const { list, moment, tables, rows, resets } = finding;
@@ -64,7 +84,7 @@ export class ReadFindings {
         ...finding,
         id: null,
         list: 'unjudged',
-        detail: `${finding.detail}; the program repeated it at the leader, but may have used the old answer in a write before that`,
+        detail: `${finding.detail}; the program repeated it, but may have used the old answer in a write before that`,
       };
   }
 

@@ -96,8 +96,11 @@ export class ReadCheck {
     this.#reads += 1;
     if (moment !== null && lacking.length > 0) this.#readsWhileLate += 1;
     const { resets } = this.ledger;
+    const sentAt = this.#findings.count;
     const note = (repeated: Repeated): void => {
       const verdict = this.#decide(read, lacking, repeated) ?? findUncommitted(read);
+      if (verdict === null && read.rows !== null)
+        this.#findings.recoverAtReplica({ identify: () => name.identify(), rows: read.rows, sentAt });
       if (verdict === null) return;
       this.#findings.add({
         ...name.findOrigin(),

@@ -13,7 +13,7 @@ import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { capitalize } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { plain, type Style } from '../../../lib/style.ts';
-import { awaitUserProgram, startUserProgram } from '../user-program.ts';
+import { awaitUserProgram, isSignalExit, startUserProgram } from '../user-program.ts';
 import { excerptOutput } from '../output.ts';
 import { UserServer } from '../user-server.ts';
 import { passSignals } from './pass-signals.ts';
@@ -124,7 +124,7 @@ function chooseExit(
   isUndecided: boolean,
   unwritten: ReplabError | null,
 ): ExitCode | null {
-  if ((checked === exitCodes.violated || isUndecided) && !timedOut && exit <= 128) return checked;
+  if ((checked === exitCodes.violated || isUndecided) && !timedOut && !isSignalExit(exit)) return checked;
   if (exit !== 0) return null;
   if (unwritten !== null) return exitCodeOf(unwritten);
   return checked === exitCodes.ok ? null : checked;
@@ -212,7 +212,7 @@ async function reviewRun(
         reads,
         accepted,
         exit === 0,
-        accept && !timedOut && exit <= 128 && !hasReaderFailed(reads.unread),
+        accept && !timedOut && !isSignalExit(exit) && !hasReaderFailed(reads.unread),
       );
     } catch (error) {
       unwritten = addProblem(`replab did not write ${accepted.path}.`, error);
