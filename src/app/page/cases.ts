@@ -1,17 +1,31 @@
 import { ticks } from 'd3-array';
 import { shortDuration } from '../../lib/duration.ts';
 import { tag, type Markup } from './markup.ts';
-import type { ChartedRequest, PageCase, RequestChart } from './page-data.ts';
+import type { ChartedRequest, PageCase, PageOverview, RequestChart } from './page-data.ts';
 
 const [left, width] = [200, 1200];
 const [lineHeight, barHeight] = [16, 5];
 /** More requests at one time share these rows. */
 const rowsMax = 48;
 
-export function writeCase({ title, tone, text, chart, output }: PageCase): Markup {
+export function writeOverview({ columns, rows }: PageOverview): Markup {
+  const body = rows.map(({ heading, cells }) => {
+    const results = cells.map((cell) => {
+      const links = cell.map(({ text, tone, caseIndex }) =>
+        tag('a', { class: `badge ${tone}`, href: caseIndex === -1 ? null : `#case-${caseIndex + 1}` }, text),
+      );
+      return tag('td', {}, links.length === 0 ? 'not tried' : links);
+    });
+    return tag('tr', {}, tag('td', {}, tag('code', {}, heading)), results);
+  });
+  const head = columns.map((name) => tag('th', {}, name));
+  return tag('table', { class: 'overview' }, tag('tr', {}, head), body);
+}
+
+export function writeCase({ title, tone, text, chart, output }: PageCase, index: number): Markup {
   return tag(
     'section',
-    { class: 'case' },
+    { class: 'case', id: `case-${index + 1}` },
     tag('h2', { class: tone }, title),
     tag('pre', {}, text),
     chart &&
@@ -22,7 +36,7 @@ export function writeCase({ title, tone, text, chart, output }: PageCase): Marku
         tag('figcaption', {}, chart.caption),
       ),
     output !== '' &&
-      tag('details', {}, tag('summary', {}, 'The output of the server'), tag('pre', {}, output)),
+      tag('details', {}, tag('summary', {}, 'The output of the program'), tag('pre', {}, output)),
   );
 }
 

@@ -32,12 +32,22 @@ export interface PageRun {
   readonly again: readonly string[];
   /** One for each cluster of the run. */
   readonly timelines: readonly Timeline[];
-  /** The scenarios of a drill. */
+  readonly overview?: PageOverview;
+  /** The scenarios of a drill, or the results of a sweep. */
   readonly cases?: readonly PageCase[];
   /** The text of a lab in the order of reading; empty for other runs. */
   readonly story: readonly StoryPart[];
   /** The screens of a lab, to click through. The runs that earlier releases have kept have none. */
   readonly lesson?: readonly LessonScreen[];
+}
+
+/** A table of results at the top of the page. Each links to its case, unless `caseIndex` is -1. */
+export interface PageOverview {
+  readonly columns: readonly string[];
+  readonly rows: readonly {
+    readonly heading: string;
+    readonly cells: readonly (readonly (PageResult & { readonly caseIndex: number })[])[];
+  }[];
 }
 
 /** A line of a terminal. A pair is the name of a style and its text. */

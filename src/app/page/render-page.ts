@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { tag, type Markup, type MarkupChild } from './markup.ts';
 import type { PageData, PageRun, Timeline } from './page-data.ts';
-import { writeCase } from './cases.ts';
+import { writeCase, writeOverview } from './cases.ts';
 import { writeIdea, writeStory } from './story.ts';
 import { linkSections, writeFacts, writeTables } from './tables.ts';
 import { clipText } from './wording.ts';
@@ -144,6 +144,7 @@ function writeRun(run: PageRun, id: string, isOneOfSeveral: boolean): Markup {
     // A green "passed" above a lost write would read as good news.
     tag('h1', {}, title, ' ', verdict?.tone !== 'good' && writeVerdict(run)),
     run.lesson !== undefined && writeLesson(run.lesson, writePacked),
+    run.overview !== undefined && writeOverview(run.overview),
     run.summary !== undefined && tag('pre', { class: 'summary' }, run.summary),
     run.cases?.map(writeCase) ?? (timelines.length === 0 && about),
     timelines.map((timeline, i) =>

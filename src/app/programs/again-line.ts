@@ -1,3 +1,6 @@
+import { basename } from 'node:path';
+import { shortenToCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { ProgramHost } from './host.ts';
 
@@ -17,4 +20,13 @@ export function formatAgain(
   );
   const program = fileCommand === undefined ? ['--', ...command] : [];
   return `${typed?.calledAs() ?? 'replab'} ${name} ${[...words, ...program].map(hide).map(quoteWord).join(' ')}`;
+}
+
+/** A short name for a heading, such as `node app.js`. Hide the passwords first, because this truncates the command. */
+export function nameProgram([program = '', ...args]: readonly string[]): string {
+  const isShellLine = program.endsWith('sh') && /^-\w*c$/.test(args[0] ?? '');
+  const words = isShellLine
+    ? args.slice(1, 2)
+    : [program, ...args].map((word) => (word.startsWith('/') ? basename(word) : word));
+  return shortenToCells(escapeControls(words.join(' ').replaceAll(/\s+/g, ' ').trim()), 40);
 }

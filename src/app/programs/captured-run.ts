@@ -13,6 +13,8 @@ export interface CapturedRun {
   readonly afterTrap?: string;
   /** The run has failed because the server of `--serve` did not become ready, for this reason. */
   readonly unready?: string;
+  /** How the server of `--serve` has crashed during the run. */
+  readonly crash?: string;
 }
 
 export interface ProgramSetting {

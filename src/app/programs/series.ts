@@ -106,6 +106,8 @@ export class Series {
     // A set-up may build the program, so it must run beside neither another nor a server.
     if (this.#options.setup === null) await awaitAll(names.slice(0, max).map(start));
     else for (const [at, name] of names.entries()) await start(name, at);
+    // The set-up writes straight to the terminal, so its last line may lack a newline.
+    if (this.#options.setup !== null) this.#host.show(() => '');
     this.clusters.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
   }
 

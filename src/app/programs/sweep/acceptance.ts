@@ -2,14 +2,7 @@ import { openAccepted, type AcceptedResult, type AcceptedResults } from '../acce
 import type { ProgramHost } from '../host.ts';
 import type { SweepOptions } from './options.ts';
 import { sweptEffects } from './plan.ts';
-import {
-  halfwayLabel,
-  hasOnlyFailures,
-  labelRun,
-  verdicts,
-  type SweepResult,
-  type TrappedRun,
-} from './result.ts';
+import { halfwayLabel, labelRun, verdicts, type SweepResult, type TrappedRun } from './result.ts';
 
 export interface Acceptance {
   readonly file: string;
@@ -96,9 +89,8 @@ export function openSweepAccepted(
 
 /** The new results that would keep a strict sweep from exit 0. */
 export function listAcceptable(runs: readonly TrappedRun[]): readonly TrappedRun[] {
-  const needsAll = hasOnlyFailures(runs);
   return runs.filter(
     ({ verdict, halfway, accepted }) =>
-      !accepted && !withoutEntry.has(verdict) && (verdict !== 'failed' || halfway === true || needsAll),
+      !accepted && !withoutEntry.has(verdict) && (verdict !== 'failed' || halfway === true),
   );
 }

@@ -19,6 +19,7 @@ export function describeFailures(
   cells: number,
 ): readonly string[] {
   const halfway = runs.filter((run) => run.halfway).length;
+  const crashed = runs.filter(({ program }) => program.crash).length;
   const exits = [...new Set(runs.map(({ program }) => program.exit))].join(' or ');
   const groups = [...Map.groupBy(runs, ({ program }) => nameFailure(program, clean)).values()].slice(
     0,
@@ -51,7 +52,7 @@ export function describeFailures(
     return [...origins.map((line) => shortenToCells(line, cells - 1)), ...output];
   });
   return [
-    `${count(runs.length, 'run')} ended with exit ${exits}${halfway === 0 ? '' : `; ${halfway} stopped halfway (*)`}`,
+    `${count(runs.length, 'run')} ended with exit ${exits}${halfway === 0 ? '' : `; ${halfway} stopped halfway (*)`}${crashed === 0 ? '' : `; the server crashed in ${crashed}`}`,
     ...lines,
     ...(unlisted === 0 ? [] : [`and ${count(unlisted, 'more run')}; --json and --junit list all`]),
   ];

@@ -60,13 +60,19 @@ export class SweepJob {
     return run;
   }
 
-  async runTrapped(rule: Target['trap'] & TrapManner): Promise<SprungTrap> {
+  async runTrapped(
+    rule: Target['trap'] & TrapManner,
+    mayRepeat = this.parts.options['keep-server'],
+  ): Promise<SprungTrap> {
     const { cluster } = this.parts;
     await this.reset();
     const fault = await cluster.request('fault', { fault: { kind: 'trap', ...rule } });
     const run = await this.run('after-trap');
     // The proxy gives the state of a trap, so no new probe is needed.
     const trap = (await cluster.recentSnapshot()).faults.find(({ id }) => id === fault.id)?.trap;
+    // The reset may end a kept server only after the run has begun. Such a run has not tried its trap.
+    if (mayRepeat && run.program.crash !== undefined && trap?.fired === null)
+      return this.runTrapped(rule, false);
     return {
       run,
       trap,
@@ -75,17 +81,18 @@ export class SweepJob {
   }
 
   /** Says why the sweep cannot go on; null if it can. */
-  async runClean(): Promise<string | null> {
+  async runClean(mayRepeat = this.parts.options['keep-server']): Promise<string | null> {
     const { cluster, options, judge } = this.parts;
     const isFirst = this.clean.length === 0;
     if (!isFirst) await this.reset();
     const incarnation = cluster.incarnation();
     const run = await this.run('always');
     const { program, commits } = run;
-    if (program.exit !== 0 && run.snapshots.length > 0) {
-      this.maySnapshot = false;
+    const mayBlameReset = mayRepeat && program.crash !== undefined;
+    if (program.exit !== 0 && (mayBlameReset || run.snapshots.length > 0)) {
+      this.maySnapshot &&= mayBlameReset;
       if (isFirst) await this.reset();
-      return this.runClean();
+      return this.runClean(false);
     }
     const { verify } = program.exit === 0 ? await judge.learn(run) : {};
     this.clean.push(run);
@@ -103,7 +110,7 @@ export class SweepJob {
       options['keep-server'] && options.serve !== null
         ? ' With --keep-server, each run finds the connections of the server closed; --before-each can wait until it has new ones.'
         : '';
-    const [crash] = this.parts.swept.crashes;
+    const { crash } = program;
     if (program.exit !== 0 && crash !== undefined)
       return `The program ${describeEnd(program)} in a clean run, and ${crash}. It has to pass under \`replab run\` first.${jobsHint}`;
     if (program.exit !== 0)

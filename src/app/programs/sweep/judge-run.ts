@@ -22,6 +22,7 @@ export interface LostReply {
   /** See `nameFailure`. Null after exit 0. */
   readonly failure: string | null;
   readonly hasFollowedUp: boolean;
+  readonly hasCrashed: boolean;
 }
 
 /** The evidence that takes further runs. */
@@ -40,7 +41,8 @@ export async function judgeTrappedRun(
 ): Promise<RunJudgement> {
   const { judge, options } = job.parts;
   const { effect, match, nth } = target.trap;
-  const end = `the program ${describeEnd(run.program)}`;
+  const { crash } = run.program;
+  const end = `the program ${describeEnd(run.program)}${crash === undefined ? '' : ` after a crash (${crash})`}`;
   const hasSucceeded = run.program.exit === 0;
   if (trap === undefined)
     return { verdict: 'unknown', details: ['the program ended the trap with `heal` or `reset`'] };
@@ -60,13 +62,24 @@ export async function judgeTrappedRun(
     ignore: options.ignore,
     start: judge.start,
     end: left.end,
+    randomFields: judge.comparison?.randomFields,
   });
-  if (erased.some(({ verdict }) => verdict !== 'erased')) further.noteSeen();
+  if (erased.some(({ verdict }) => verdict !== 'erased' && verdict !== 'differs')) further.noteSeen();
+  // A doubt about a random value adds nothing to another result, whose accepted entry would lack its places.
+  const isFlagged =
+    (hasSucceeded && left.judgement.verdict !== 'passed') ||
+    erased.some(({ verdict }) => ['twice', 'absent', 'erased'].includes(verdict));
   const signs = erased.flatMap(({ verdict, ...rest }): RunJudgement[] =>
     // If the clean run leaves no data, the comparison at the end cannot speak for the program.
-    verdict === 'equal' || verdict === 'partial'
+    verdict === 'equal' || verdict === 'partial' || (verdict === 'differs' && isFlagged)
       ? []
-      : [{ verdict, ...rest, ...(judge.comparison?.isBlind === true && { needsStrict: false }) }],
+      : [
+          {
+            verdict,
+            ...rest,
+            ...(judge.comparison?.isBlind === true && verdict !== 'differs' && { needsStrict: false }),
+          },
+        ],
   );
   if (hasSucceeded) return allowForSwap(pickGravest([left.judgement, ...signs]), site);
   // A test may fail because it has noticed its double write. But a program that stops halfway can also leave more than a
@@ -118,7 +131,10 @@ async function judgeFailure(
   if (recovery !== null && isFinding(recovery)) return [recovery];
   const mayHaveIgnored = target.trap.effect === 'lose-request' && findUseSurplus(site) < 0;
   const failure = nameFailure(run.program, job.clean[0]!.program);
-  const ignored = mayHaveIgnored ? findIgnoredError(site, failure, await further.loseReply()) : null;
+  const twin = mayHaveIgnored ? await further.loseReply() : null;
+  // A server that ends only if the write is absent has gone on after the error, and crashed later.
+  const hasCrashedAtError = run.program.crash !== undefined && twin?.hasCrashed !== false;
+  const ignored = mayHaveIgnored && !hasCrashedAtError ? findIgnoredError(site, failure, twin) : null;
   return [ignored, recovery, failed].filter((one) => one !== null);
 }
 

@@ -56,7 +56,7 @@ export async function createComparer(
     async judge(effect, run) {
       const beganMs = Date.now() - run.program.tookMs;
       const end = await read();
-      const { verdict, differences, count, places } = clean!.compare(
+      const { verdict, differences, count, ...rest } = clean!.compare(
         end,
         effect,
         run,
@@ -65,7 +65,7 @@ export async function createComparer(
       const judgement: RunJudgement = {
         verdict: verdict === 'equal' ? 'passed' : verdict,
         details: differences,
-        ...(places && { places }),
+        ...rest,
         ...(count > differences.length && { omitted: count - differences.length }),
       };
       return { judgement, end, findTime: () => findLeftTime(start, first!.end, end) };

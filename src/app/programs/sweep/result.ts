@@ -50,7 +50,7 @@ export const verdicts = {
   differs: {
     weight: 'open',
     label: 'other data',
-    doubt: 'left other data than the clean runs. If these are right too, use --ignore or --verify.',
+    doubt: 'may have left other data than the clean runs. If these are right too, use --ignore or --verify.',
   },
   blocked: { weight: 'open', label: 'may not recover', doubt: 'left data on which the program fails again.' },
   unsteady: {
@@ -149,6 +149,44 @@ export function weighRun(
   return needsStrict === true ? 'warning' : verdicts[verdict].weight;
 }
 
+/** The groups in which a reader sees the results, the gravest first, with their colours. */
+export const resultGroups = {
+  bug: 'bad',
+  'not decided': 'warn',
+  accepted: 'plain',
+  passed: 'good',
+  'not fired': 'plain',
+} as const;
+
+export function groupRun(run: RunJudgement): keyof typeof resultGroups {
+  const skipped = run.verdict === 'missed' ? 'not fired' : 'passed';
+  const groups = {
+    finding: 'bug',
+    open: 'not decided',
+    warning: 'not decided',
+    accepted: 'accepted',
+    passed: 'passed',
+    skipped,
+  } as const;
+  return groups[weighRun(run, true)];
+}
+
+export function sortByGravity(runs: readonly TrappedRun[]): readonly TrappedRun[] {
+  const rank = (run: TrappedRun): number => Object.keys(resultGroups).indexOf(groupRun(run));
+  return runs.toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** The gravest result of each trap, by group. A trap has several results if its variants end differently. */
+export function groupTraps(
+  runs: readonly TrappedRun[],
+): ReadonlyMap<keyof typeof resultGroups, readonly TrappedRun[]> {
+  const byTrap = Map.groupBy(sortByGravity(runs), ({ target }) => target);
+  return Map.groupBy(
+    Array.from(byTrap.values(), ([gravest]) => gravest!),
+    groupRun,
+  );
+}
+
 export function labelRun({ verdict, halfway }: RunJudgement): string {
   return halfway === true ? halfwayLabel : verdicts[verdict].label;
 }
@@ -184,7 +222,7 @@ export function findCleanFailure({ cleanRuns }: SweepResult): CapturedRun | unde
 }
 
 /** Each run has failed, so no comparison speaks for the program. */
-export function hasOnlyFailures(runs: readonly TrappedRun[]): boolean {
+function hasOnlyFailures(runs: readonly TrappedRun[]): boolean {
   return runs.every(({ verdict, program }) => verdict === 'missed' || program.exit !== 0);
 }
 
@@ -209,13 +247,9 @@ export function addRunDoubts({ runs, doubts, warnings }: SweepResult, isStrict: 
     doubts.add(
       `${count(untried, 'run')} never reached the commit with the trap. The program has to do the same in each run.`,
     );
-  const failed = runs.filter(
-    ({ verdict, accepted }) => verdict !== 'missed' && accepted === undefined,
-  ).length;
+  const failed = runs.filter((run) => groupRun(run) === 'not decided').length;
   if (failed > 0 && hasOnlyFailures(runs) && having('open').length + having('finding').length === 0)
-    doubts.add(
-      `${count(failed, 'run')} failed, and none reported success. To report the error can be right.`,
-    );
+    doubts.add(`${count(failed, 'run')} may have left a part of the work, and none reported success.`);
 }
 
 export function countResults({

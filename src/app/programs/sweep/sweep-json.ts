@@ -1,4 +1,4 @@
-import { countResults, isNewFinding, weighRun } from './result.ts';
+import { countResults, groupRun, isNewFinding, weighRun } from './result.ts';
 import type { SweepReport } from './sweep-text.ts';
 
 export function listSweepFields(report: SweepReport): object {
@@ -19,6 +19,7 @@ export function listSweepFields(report: SweepReport): object {
         commit: target.number,
         trap: target.trap.effect,
         ...run,
+        group: groupRun(whole),
         weight: weighRun(whole, strict),
         again: report.again(target),
       };

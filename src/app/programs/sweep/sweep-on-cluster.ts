@@ -1,14 +1,12 @@
-import { basename } from 'node:path';
 import { advise } from '../../../lib/advice.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
-import { plain } from '../../../lib/style.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import { hasReaderFailed } from '../../../model/commit.ts';
 import type { AcceptedResults } from '../accepted.ts';
 import type { ProgramHost, ProgramResult } from '../host.ts';
 import { Series } from '../series.ts';
 import { openSweepAccepted, SweepAcceptor } from './acceptance.ts';
-import { formatAgain } from '../again-line.ts';
+import { formatAgain, nameProgram } from '../again-line.ts';
 import { SweepJob } from './job.ts';
 import { createComparer, createVerifier } from './judges.ts';
 import type { SweepOptions } from './options.ts';
@@ -17,7 +15,8 @@ import { addRunDoubts, concludeSweep, findCleanFailure, isNewFinding, SweepResul
 import type { WatchedRun } from './runner.ts';
 import { listSweepFields } from './sweep-json.ts';
 import { formatSweepJunit } from './sweep-junit.ts';
-import { describeSweep, headSweep, type SweepReport } from './sweep-text.ts';
+import { buildSweepPage } from './sweep-page.ts';
+import { describeSweep, type SweepReport } from './sweep-text.ts';
 import { Sweeper } from './sweeper.ts';
 import { SweptProgram } from './swept-program.ts';
 
@@ -75,18 +74,14 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   );
   addRunDoubts(result, strict);
   const again: SweepReport['again'] = (target) => formatTrapAgain(sweep, target);
-  const title = `${basename(command[0]!)} on ${main.title}`;
+  const title = `${nameProgram(command.map(hide))} on ${main.title}`;
   const report: SweepReport = Object.assign(result, { title, seed, strict, tookMs, acceptance, again });
   host.logLine(cluster);
   const forFiles = hideInReport(report, hide, (target) => formatTrapAgain(sweep, target, hide));
   const pages = await series.writeFiles(
     main,
     () => formatSweepJunit(forFiles),
-    () => ({
-      title: `sweep of ${title}`,
-      verdict: headSweep(report),
-      summary: describeSweep(forFiles, plain, 100).replaceAll(/^/gm, '  '),
-    }),
+    () => buildSweepPage(forFiles),
   );
   const hasEvidence = result.runs.some(isNewFinding) || findCleanFailure(result) !== undefined;
   const leftUp = options['leave-up'] && hasEvidence && (await main.release());
@@ -139,7 +134,7 @@ function withJobs(
   };
   return started.use(async (cluster) => {
     const swept = programs.get(jobs.length)!;
-    await swept.prepareRun();
+    await swept.prepareRun(cluster);
     const { verify, ignore, timeout } = options;
     const judge =
       verify === null

@@ -13,11 +13,10 @@ import {
   concludeSweep,
   countResults,
   findCleanFailure,
+  groupTraps,
   isFinding,
-  isNewFinding,
+  labelRun,
   verdicts,
-  weighRun,
-  type RunWeight,
   type SweepResult,
   type TrappedRun,
 } from './result.ts';
@@ -29,7 +28,7 @@ const shownDetails = 5;
 const shownLocations = 12;
 
 export interface SweepReport extends SweepResult {
-  /** Such as `node on 3 PostgreSQL nodes`. */
+  /** Such as `node app.js on 3 PostgreSQL nodes`. */
   readonly title: string;
   readonly seed: number;
   readonly strict: boolean;
@@ -44,23 +43,39 @@ export function describeSweep(
   columns?: number,
   pages: readonly string[] = [],
 ): string {
+  const blocks = joinEqualRuns(listShown(report), report).map((equal) =>
+    describeRuns(equal, report, style, columns).join('\n'),
+  );
+  return [...blocks, describeSweepEnd(report, style, columns, pages)].join('\n\n');
+}
+
+function listShown({ runs }: SweepResult): readonly TrappedRun[] {
+  return Object.keys(verdicts).flatMap((verdict) =>
+    runs.filter((run) => run.verdict === verdict && verdict !== 'passed' && !run.accepted),
+  );
+}
+
+/** The summary that follows the single results. */
+export function describeSweepEnd(
+  report: SweepReport,
+  style: Style,
+  columns?: number,
+  pages: readonly string[] = [],
+): string {
   const { runs, plan, doubts, warnings, leftOut, seed } = report;
   const row = (label: string, sentences: readonly string[], paint = style.dim): readonly string[] =>
     labelLines(label, foldSentences(sentences, columns), paint);
-  const byVerdict = Object.entries(verdicts)
-    .map(([verdict, { label }]) => ({ label, some: runs.filter((run) => run.verdict === verdict) }))
-    .filter(({ some }) => some.length > 0);
-  const tally = byVerdict.map(({ label, some }) => `${some.length} ${label}`).join(', ');
-  const shown = byVerdict
-    .flatMap(({ some }) => some)
-    .filter(({ verdict, accepted }) => verdict !== 'passed' && !accepted);
+  const tally = Array.from(groupTraps(runs), ([group, traps]) => {
+    const labels = Array.from(Map.groupBy(traps, labelRun), ([label, { length }]) => `${length} ${label}`);
+    return `${group}: ${labels.join(', ')}`;
+  });
+  const shown = listShown(report);
   const { text, tone } = headSweep(report);
   const mayAccept = tone === 'warn' && listAcceptable(runs).length > 0;
   const blocks = [
-    ...joinEqualRuns(shown, report).map((equal) => describeRuns(equal, report, style, columns)),
     labelLines('clean run', excerptOutput(findCleanFailure(report) ?? { output: '' }, 30), style.caution),
     [
-      ...row('runs', runs.length === 0 ? [] : [tally]),
+      ...row('results', tally),
       ...row(
         'sample',
         plan === null || plan.unsampled === 0
@@ -158,7 +173,7 @@ export function headSweep(result: SweepResult): {
 } {
   const conclusion = concludeSweep(result);
   if (conclusion === 'violated')
-    return { text: count(result.runs.filter(isNewFinding).length, 'finding'), tone: 'bad' };
+    return { text: count(groupTraps(result.runs).get('bug')!.length, 'finding'), tone: 'bad' };
   if (conclusion !== 'ok') return { text: 'not decided', tone: 'warn' };
   return { text: result.runs.some(isFinding) ? 'only accepted findings' : 'nothing found', tone: 'good' };
 }
@@ -167,23 +182,18 @@ export function headSweep(result: SweepResult): {
 function describeExtent(report: SweepReport, separator: string): string {
   const { title, plan, runs, tookMs } = report;
   if (plan === null) return title;
-  const { passed, failed, halfway, accepted, notTried } = countResults(report);
-  const mention = (weight: RunWeight, words: string): readonly string[] => {
-    const { length } = runs.filter(
-      (run) => run.verdict !== 'failed' && weighRun(run, report.strict) === weight,
-    );
-    return length === 0 ? [] : [`${length} ${words}`];
-  };
+  const { notTried } = countResults(report);
+  const groups = groupTraps(runs);
+  const counts = Array.from(groups, ([group, { length }]) => {
+    const isWarning = group === 'not decided' && concludeSweep(report) === 'ok';
+    return group === 'bug'
+      ? count(length, group)
+      : `${length} ${group}${isWarning ? ' (exit 2 with --strict)' : ''}`;
+  });
   const { size } = new Set(runs.map(({ target }) => target));
-  const counts = [
-    `${passed} passed`,
-    `${failed} failed honestly (${halfway} stopped halfway)`,
-    ...mention('open', 'not decided'),
-    ...mention('warning', 'with a warning'),
-    `${notTried} not tried`,
-  ];
   const traps = (size < plan.targets.length ? `${size} of ` : '') + count(plan.targets.length, 'trap');
-  return `${title}, ${count(plan.commits, 'commit')}, ${traps} in ${formatDuration(tookMs)}${separator}${counts.join(', ')}${accepted > 0 ? `; ${accepted} accepted` : ''}`;
+  const others = notTried - (groups.get('not fired')?.length ?? 0);
+  return `${title}, ${count(plan.commits, 'commit')}${separator}${traps} in ${formatDuration(tookMs)}: ${counts.join(', ') || 'no result'}${others > 0 ? `; ${others} more not tried` : ''}`;
 }
 
 function joinEqualRuns(
@@ -200,14 +210,13 @@ function joinEqualRuns(
   return [...Map.groupBy(runs, keyOf).values()];
 }
 
-function describeRuns(
+/** The lines about runs with the same outcome. */
+export function listRunLines(
   equal: readonly TrappedRun[],
-  { runs, plan, cleanRuns, again }: SweepReport,
-  style: Style,
-  columns: number | undefined,
+  { runs, plan, cleanRuns }: SweepReport,
+  columns?: number,
 ): readonly string[] {
-  const run = equal.find(({ halfway }) => halfway) ?? equal[0]!;
-  const { label, weight } = verdicts[run.verdict];
+  const run = equal[0]!;
   const clean = cleanRuns[0]!.program;
   const origins = equal.flatMap((one) => [
     nameRun(one, plan!.commits),
@@ -216,18 +225,30 @@ function describeRuns(
   ]);
   const quote = (heading: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : [heading, ...lines];
+  return [
+    ...foldSentences([...origins, ...listDetails(run, shownDetails)], columns),
+    ...excerptOutput(run.program, 3, clean.output),
+    ...quote(
+      'the rerun:',
+      run.rerun?.exit === 0 ? [] : excerptOutput(run.rerun ?? { output: '' }, 2, clean.output),
+    ),
+    ...quote('--verify:', excerptOutput(run.verify ?? { output: '' }, 6)),
+  ];
+}
+
+function describeRuns(
+  equal: readonly TrappedRun[],
+  report: SweepReport,
+  style: Style,
+  columns: number | undefined,
+): readonly string[] {
+  const { cleanRuns, again } = report;
+  const run = equal.find(({ halfway }) => halfway) ?? equal[0]!;
+  const { label, weight } = verdicts[run.verdict];
   const lines =
     run.verdict === 'failed'
-      ? describeFailures(equal, clean, (columns ?? Infinity) - labelCells)
-      : [
-          ...foldSentences([...origins, ...listDetails(run, shownDetails)], columns),
-          ...excerptOutput(run.program, 3, clean.output),
-          ...quote(
-            'the rerun:',
-            run.rerun?.exit === 0 ? [] : excerptOutput(run.rerun ?? { output: '' }, 2, clean.output),
-          ),
-          ...quote('--verify:', excerptOutput(run.verify ?? { output: '' }, 6)),
-        ];
+      ? describeFailures(equal, cleanRuns[0]!.program, (columns ?? Infinity) - labelCells)
+      : listRunLines(equal, report, columns);
   return labelLines(
     label,
     [...lines.map((line) => (line.startsWith('| ') ? style.dim(line) : line)), `again: ${again(run.target)}`],

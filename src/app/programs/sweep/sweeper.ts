@@ -130,6 +130,8 @@ export class Sweeper {
     const programs = settings.map(({ job }) => job.parts.swept);
     for (const crash of new Set(programs.flatMap(({ crashes }) => [...crashes])))
       result.warnings.push(`In some runs, ${crash}.`);
+    for (const crash of new Set(programs.flatMap(({ resetCrashes }) => [...resetCrashes])))
+      result.warnings.push(`During a reset, ${crash}. replab started it again.`);
     if (
       programs.some((one) => one.hasRunUnconnected) &&
       result.runs.some(({ program }) => program.exit !== 0)

@@ -8,12 +8,16 @@ import { UserServer } from '../user-server.ts';
 import type { SweepOptions } from './options.ts';
 
 const usualCleanUpMs = 60_000;
+/** A periodic job may meet a reset by chance. A server that crashes at so many in a row cannot be kept. */
+const maxResets = 3;
 
 /** The user's side of one job: the command, the server of `--serve`, and `--before-each`. */
 export class SweptProgram {
   readonly setting: ProgramSetting;
   /** The ways in which the server has crashed during a run. */
   readonly crashes = new Set<string>();
+  /** The same for crashes of the kept server between runs. */
+  readonly resetCrashes = new Set<string>();
   /** A reset has closed the connections of the kept server, and a run began before it had a new one. */
   hasRunUnconnected = false;
   readonly #host: ProgramHost;
@@ -37,7 +41,7 @@ export class SweptProgram {
   }
 
   /** Prepares a run on the data of the baseline. */
-  async reset(cluster: ClusterConnection): Promise<void> {
+  async reset(cluster: ClusterConnection, attempt = 1): Promise<void> {
     const kept = this.#keptServer;
     if (kept !== null && (!kept.isStarted || (await kept.findCrash()) !== null)) {
       await kept.stop();
@@ -47,17 +51,21 @@ export class SweptProgram {
     }
     const before = kept && (await cluster.recentSnapshot());
     await cluster.request('reset', {});
-    await this.prepareRun();
+    await this.prepareRun(cluster, attempt);
     this.hasRunUnconnected ||= before !== null && isUnconnected(before, await cluster.recentSnapshot());
   }
 
-  async prepareRun(): Promise<void> {
+  async prepareRun(cluster: ClusterConnection, attempt = 1): Promise<void> {
     const { 'before-each': line, timeout } = this.#options;
     const run =
       line === null
         ? null
         : await runCaptured(['/bin/sh', '-c', line], this.setting, timeout ?? usualCleanUpMs);
     const crash = await this.#keptServer?.findCrash();
+    if (crash && attempt < maxResets) {
+      this.resetCrashes.add(crash);
+      return this.reset(cluster, attempt + 1);
+    }
     if (crash)
       throw new ReplabError('server-not-kept', {
         reason: crash,
@@ -82,7 +90,7 @@ export class SweptProgram {
     // A request that hangs in a kept server could write into the next run.
     if (this.#keptServer === null || run.exit === null || run.unready !== undefined || crash)
       await server?.stop();
-    return run;
+    return crash ? { ...run, crash } : run;
   }
 
   async close(): Promise<void> {

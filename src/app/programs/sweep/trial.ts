@@ -135,7 +135,13 @@ export class TrapTrial {
 
   #summarize({ run: { program }, site }: SprungTrap): LostReply | null {
     const failure = program.exit === 0 ? null : nameFailure(program, this.#setting.job.clean[0]!.program);
-    return site && { failure, hasFollowedUp: hasFollowedUp(site) };
+    return (
+      site && {
+        failure,
+        hasFollowedUp: hasFollowedUp(site),
+        hasCrashed: (program.crash ?? program.unready) !== undefined,
+      }
+    );
   }
 }
 
