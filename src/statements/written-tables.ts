@@ -27,7 +27,12 @@ export class WrittenTables {
 
   /** Takes a name from a dataset. A script may write to keys that it does not declare. */
   mayHave(owner: string): boolean {
-    return this.#isUnknown || this.#isOpaque || this.#owners.has(owner);
+    return this.#isOpaque || this.names(owner);
+  }
+
+  /** Like `mayHave`, but trusts the keys that a script declares. */
+  names(owner: string): boolean {
+    return this.#isUnknown || this.#owners.has(owner);
   }
 
   /** `names`: a part of the commit's tables or keys. */

@@ -6,6 +6,7 @@
 import type { FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import type { MaskedItem, MaskedLeaf } from './masks.ts';
+import { uuidMark } from './text-mask.ts';
 
 /** A field of a table or key whose value no comparison can predict. */
 export interface RandomField {
@@ -31,7 +32,10 @@ export class RandomValues {
     const differing = contrastValues(clean).flat();
     const byName = Map.groupBy(differing, ({ leaf }) => leaf.name);
     this.#draws = new Map(Array.from(byName, ([name, all]) => [name, all.map(({ leaf }) => leaf.value)]));
-    this.fields = differing.map(({ row, leaf: { name, field, value } }) => ({
+    const uuids = clean[0].flatMap((row) =>
+      row.leaves.flatMap((leaf) => (leaf.value === uuidMark ? { row, leaf } : [])),
+    );
+    this.fields = [...differing, ...uuids].map(({ row, leaf: { name, field, value } }) => ({
       owner: row.item.owner,
       name,
       field,

@@ -4,19 +4,21 @@
  */
 import type { Commit, TracedStatement } from '../../model/commit.ts';
 import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
+import { cancelEqual, DataItems } from '../datasets/items.ts';
 import type { RandomField } from '../datasets/random-values.ts';
 import { learnBeforeErasures, type RunFacts } from './compare-before.ts';
+import { listErasures } from './erasures.ts';
 import { findExactRetry, findUseSurplus, listPositions, listSent, type TrapSite } from './traced-run.ts';
 
 /** The random fields that may be wrong, as names for `--ignore`. */
 export function listMaskedWrites(site: TrapSite, facts: RunFacts): readonly string[] {
   const surplus = findUseSurplus(site);
   if (surplus === 0 || (surplus < 0 && !facts.hasSucceeded)) return [];
-  const { isOpaque: _, ...commit } = site.clean[0].commit;
   const random = [
     ...(facts.randomFields ?? []),
     ...learnBeforeErasures(site, facts, 1).flatMap((clean) => clean.randomFields),
   ];
+  if (random.length === 0 || (surplus > 0 && isRepeatWithoutEffect(site, facts))) return [];
   const isRecomputed = surplus > 0 && hasRecomputed(site);
   const mayBeWrong = (write: TracedStatement, { field, isNumeric }: RandomField): boolean => {
     if (write.kind === 'call' || write.isCut) return isNumeric;
@@ -28,16 +30,35 @@ export function listMaskedWrites(site: TrapSite, facts: RunFacts): readonly stri
   const listFields = (part: Commit): readonly RandomField[] => {
     const written = new WrittenTables([part]);
     return random.filter(
-      (field) => written.mayHave(field.owner) && part.writes?.some((write) => mayBeWrong(write, field)),
+      (field) => written.names(field.owner) && part.writes?.some((write) => mayBeWrong(write, field)),
     );
   };
   return [
     ...new Set(
-      splitByTable(commit)
+      splitByTable(site.clean[0].commit)
         .flatMap(listFields)
         .map(({ name }) => name.replaceAll(/<\w+>/g, '*')),
     ),
   ];
+}
+
+/** The repeat is the only later write to its tables or keys, and they are still as they were at the trap. */
+function isRepeatWithoutEffect({ trapped }: TrapSite, { end }: RunFacts): boolean {
+  const { run, at, commit } = trapped;
+  const [erasure] = listErasures(trapped);
+  const written = new WrittenTables([commit]);
+  const [repeat, further] = listPositions(run, 'commit').filter(
+    (later) => later.at > at && later.at < (erasure?.at ?? Infinity) && written.overlaps(later.commit),
+  );
+  const [before] = run.snapshots;
+  const after = erasure === undefined ? end : erasure.before;
+  if (!repeat || further || !before || !after || before.at > repeat.at || before.data.unread.length > 0)
+    return false;
+  const [changed] = cancelEqual(
+    new DataItems(before.data).contrast(new DataItems(after)),
+    ({ text }) => text,
+  );
+  return !changed.some(({ owner }) => written.names(owner));
 }
 
 /** Undefined if the statement does not write the field. A Redis command that names no field may write each. */

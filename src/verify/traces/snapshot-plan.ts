@@ -69,9 +69,13 @@ export class SnapshotPlan {
     this.#unseen.push(commit);
     if (step.type === 'commit') this.#noteValues(commit);
     if (step.type === 'trap') {
-      this.#allowedSnapshots = limits.snapshotsAfterTrap;
+      // Only the data at the trap can show that the repeat of a script has changed no random value.
+      const isCall = commit.writes?.some(({ kind }) => kind === 'call') === true;
+      this.#allowedSnapshots = limits.snapshotsAfterTrap + Number(isCall);
       this.#trapped = { pattern: commit.pattern, tables: new WrittenTables([commit]) };
-    } else if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
+      return isCall;
+    }
+    if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
     else if (
       this.#trapped !== null &&
       this.snapshots.length >= this.#allowedSnapshots &&
