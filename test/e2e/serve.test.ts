@@ -75,6 +75,33 @@ describe.skipIf(!hasClients)('--serve', () => {
     },
   );
 
+  test('a kept server that crashes once between two runs starts again', { timeout: 120_000 }, async () => {
+    enterTempDir();
+    const server = serveLine(
+      `if rm crash; then kill -9 $PPID; else ${redisCli} set a 1 || ${redisCli} set a 1; fi`,
+    );
+    const crashOnce = `echo >>resets; [ $(wc -l <resets) != 3 ] || { touch crash; ${sendRequest}; true; }`;
+    const { document } = await own.say(serve('sweep', server, '--keep-server', '--before-each', crashOnce));
+    expect(document).toMatchObject({
+      exit: 0,
+      runs: [{ verdict: 'passed' }, { verdict: 'passed' }],
+      warnings: [expect.stringContaining('the server')],
+    });
+  });
+
+  test(
+    'a server that ends at the error has crashed, although the test passes after a lost reply',
+    { timeout: 120_000 },
+    async () => {
+      const words = serve('sweep', serveLine(`${redisCli} set a 1 || kill -9 $PPID`), '--strict');
+      const { document, stdout } = await own.say(
+        words.with(-1, `${sendRequest}; [ "$(${redisCli} get a)" = 1 ]`),
+      );
+      expect(document).toMatchObject({ runs: [{ verdict: 'passed' }, { verdict: 'failed' }] });
+      expect(stdout).toContain('the server crashed in 1');
+    },
+  );
+
   test.for([
     ['false', /--before-each ended with exit 1/],
     [sendRequest, /leave out --keep-server/],

@@ -181,7 +181,9 @@ describe.skipIf(!(await isEngineInstalled('redis')) || !installed(['redis-cli'],
       };
       const first = await run('r incr b', '--jobs', '2');
       expect(first).toMatchObject({ exit: 2, results: ['1:lose-request passed', '2:lose-request halfway'] });
-      expect(first.stdout).toMatch(/1 passed, 1 failed honestly \(1 stopped halfway\), 2 not tried\n$/);
+      expect(first.stdout).toMatch(
+        /not decided: 1 stopped halfway\n.* 2 traps in \S+: 1 not decided, 1 passed; 2 more not tried\n$/s,
+      );
       expect((await run('r incr b', '--accept')).exit).toBe(0);
       const written = ['replab.accepted.yaml', 'junit.xml'].map((name) =>
         readFileSync(join(dir, name), 'utf8'),

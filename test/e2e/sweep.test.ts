@@ -77,7 +77,11 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     expect(stdout).toMatch(/^failed honestly .*exit 7.*\| gave <up>$/ms);
     expect(stdout).toMatch(/^differences in {3}x$/m);
     expect(stdout).toContain(`The page of the sweep is ${join(dir, 'sweep.html')}.`);
-    expect(readFileSync(join(dir, 'sweep.html'), 'utf8')).toContain('written twice');
+    const [overview] = /<table class="overview">.*?<\/table>/s.exec(
+      readFileSync(join(dir, 'sweep.html'), 'utf8'),
+    )!;
+    expect(overview.match(/(?<=<code>)\d|(?<=badge )\w+/g)!.join(' ')).toBe('3 bad 1 warn 2 good');
+    expect(overview).toContain('written twice');
     expect(readFileSync(junit, 'utf8')).toMatch(/tests="4" failures="1" errors="0".*gave &lt;up&gt;/s);
 
     const again = await own.say(wordsOf(swept.runs[2]!.again).toSpliced(0, 2, 'sweep', '--leave-up'));
@@ -101,12 +105,28 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
   test.each([
     ['no commit', 'r get x'],
     ['exit 4 in the clean run', 'r incr x; exit 4'],
-    ['none reported success', 'r incr x'],
+    ['none reported success', 'r incr x && r incr y'],
     ['may have missed commits', String.raw`r set x 1 || r set x 1; printf '*x\r\n' | r --pipe; true`],
     ['never reached the commit', 'echo >>"$0"; [ $(wc -l <"$0") -gt 2 ] || r incr x'],
   ])('is not decided: %s', async (doubt, text) => {
     const swept = await sweep(...script(text), join(tempDir(), 'runs'));
     expect(swept).toMatchObject({ exit: 2, doubts: [expect.stringContaining(doubt)] });
+  });
+
+  test('a program that reports each error passes, and its result begins on a line of its own', async () => {
+    const { exit, stdout } = await own.run([
+      ...small,
+      '--strict',
+      '--setup',
+      'printf seeded',
+      'sh',
+      '-c',
+      `${cli} incr x`,
+    ]);
+    expect(stdout).toMatch(
+      /^\nfailed honestly .*\nnothing found: redis-cli .* incr x on .* 2 traps in \S+: 2 passed\n?$/s,
+    );
+    expect(exit).toBe(0);
   });
 
   test('a run that leaves no leader is not judged, and the sweep goes on', async () => {

@@ -465,3 +465,53 @@ test('a run whose data are all unread decides nothing, whatever is ignored', () 
     for (const end of [lost, full]) expect(tell(clean, end, 'lose-reply')).toBe(`unknown | ${sentence}`);
   }
 });
+
+describe('a column with random values', () => {
+  const salts = ['9f86d081884c7d65', '2c26b46b68ffc68f', 'fcde2b2edba56bf4'];
+
+  test.for([
+    [salts, 98, 'a a b', "twice | options name='credits': value is 98; the clean run left 99"],
+    [salts, 100, 'b', "absent | options name='credits': value is 100; the clean run left 99"],
+    [salts, 98, 'a b', "differs | options name='credits': value is 98; the clean run left 99"],
+    [salts, 99, 'a a b', 'equal'],
+    [['2', '5', '3'], 98, 'a a b', "differs | options name='credits': value is 98; the clean run left 99"],
+    [['2', '5', '3'], 98, 'a b', 'equal'],
+    [['60', '70', '80'], 98, 'a a b', 'equal'],
+  ] as const)('beside %j, a counter of %i after the commits %s', ([draws, credits, made, expected]) => {
+    const run = (at: number, value = 99): Dataset =>
+      data({
+        ...table(
+          'options',
+          'id name value',
+          [uuid(at), 'credits', value],
+          [uuid(at + 3), 'salt', draws[at]!],
+        ),
+        serial: [],
+      });
+    const clean = learn(run(0), { second: run(1), made: 'a b' });
+    expect(tell(clean, run(2, credits), 'lose-reply', commits(made))).toBe(expected);
+  });
+
+  test('dice that agree in some rows give no alarm', () => {
+    const dice = fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 30, maxLength: 30 });
+    const run = (all: number[]) => data(table('players', 'n die', ...all.entries()));
+    fc.assert(
+      fc.property(dice, dice, dice, (first, second, third) => {
+        const clean = learn(run(first), { second: run(second) });
+        expect(tell(clean, run(third), 'lose-reply', commits('a a'))).toBe('equal');
+      }),
+    );
+  });
+
+  test.for([
+    [30, 'equal'],
+    [3600, 'twice'],
+  ] as const)('beside a short-lived key, one that lives %i s gives %s', ([seconds, verdict]) => {
+    const run = (used: number): Dataset =>
+      data(
+        { ...text('quota:1', 5), expiresAtMs: nowMs + 5000 },
+        { ...text('quota:2', used), expiresAtMs: nowMs + seconds * 1000 },
+      );
+    expect(learn(run(10)).compare(run(20), 'lose-reply', commits('a a')).verdict).toBe(verdict);
+  });
+});

@@ -364,6 +364,29 @@ test('a column whose name only ends in "id" holds no id', () => {
   expect(['paid', 'valid', 'id', 'user_id', '"userId"'].filter(isId)).toEqual(['id', 'user_id', '"userId"']);
 });
 
+test.for([
+  ['incr t', 'incr t!, incr t', 'differs'],
+  ['incr t', 'incr t?', 'differs'],
+  ['incr t', 'incr t?, incr t', ''],
+  ['get t, set t #1', 'get t, set t #1!, get t, set t #2', 'differs'],
+  ['get t, set t #1', 'get t, set t #1!, get t, set t #1', ''],
+  ['set t #1', 'set t #1!, set t #2', ''],
+  ['mark t 1', 'mark t 1?', ''],
+] as const)(
+  'on a random value that a fixture removes, %s and then %s give "%s"',
+  ([usual, trapped, expected]) => {
+    const suite = (steps: string, draw: string) => `add t #, ${steps}, wipe t`.replaceAll('#', draw);
+    const { site, facts } = playTrap(suite(usual, '30'), suite(trapped, '50'), {
+      secondClean: suite(usual, '70'),
+    });
+    expect(
+      judgeErasedWrites(site, facts)
+        .flatMap(({ verdict }) => (verdict === 'equal' ? [] : verdict))
+        .join(),
+    ).toBe(expected);
+  },
+);
+
 test('random values that look alike without their digits give no doubt', () => {
   const { site, facts } = playTrap('once t a, put u 1f, set u 0', 'once t a!, put u e3, set u 0', {
     secondClean: 'once t a, put u 2c, set u 0',
