@@ -91,15 +91,14 @@ export interface TrapView {
  */
 export type StatementEffect = 'read' | 'add' | 'set' | 'erase' | 'take' | 'call' | 'schema' | 'other';
 
-/** The clauses that a rule asks for. `ttl` stands for the options of a Redis SET that make its key expire. */
-export const statementClauses = [
+/** The clauses that a rule asks for, as SQL spells them. */
+export const sqlClauses = [
   'where',
   'limit',
   'returning',
   'skip locked',
   'do nothing',
   'insert ignore',
-  'ttl',
 ] as const;
 
 /** The description of an SQL statement or a Redis command. Apart from keys, its names are in lower case. */
@@ -116,12 +115,13 @@ export interface TracedStatement {
   /** Absent for SQL, and if the command does not name all keys that it touches. */
   readonly keys?: readonly string[];
   readonly calls: readonly string[];
-  /** The columns of its SET clauses. The old value is `read` in `n = coalesce(n, 1)`, and `accumulated` in `n = n + 1`. */
+  /** The columns of its SET clauses, or the fields of a hash. The old value is `read` in `n = coalesce(n, 1)`, and `accumulated` in `n = n + 1`. */
   readonly assigned: readonly {
     readonly column: string;
     readonly oldValue: 'unused' | 'read' | 'accumulated';
   }[];
-  readonly clauses: readonly (typeof statementClauses)[number][];
+  /** `ttl`: a Redis SET makes its key expire. */
+  readonly clauses: readonly ((typeof sqlClauses)[number] | 'ttl')[];
   /** replab has not seen its end, so each list may be incomplete. */
   readonly isCut: boolean;
 }

@@ -102,7 +102,7 @@ function dropWrapper(tokens: readonly SqlToken[]): readonly SqlToken[] {
   const isWrapper =
     first?.word === 'prepare' ||
     (first?.word === 'set' && second?.word === 'statement') ||
-    (first?.word === 'explain' && tokens.slice(0, inner).some(({ word }) => word === 'analyze'));
+    (first?.word === 'explain' && tokens.slice(0, inner).some(({ word }) => word.startsWith('analy')));
   return isWrapper && inner !== -1 ? tokens.slice(inner) : tokens;
 }
 

@@ -1,10 +1,10 @@
 /** Builds the one description of an SQL statement that the rules of a sweep read. */
-import { statementClauses, type StatementEffect, type TracedStatement } from '../model/commit.ts';
+import { sqlClauses, type StatementEffect, type TracedStatement } from '../model/commit.ts';
 import { readSqlTokens, type SqlDialect, type SqlExpression, type SqlToken } from './sql-tokens.ts';
 import { isPureFunction, sqlWords } from './sql-words.ts';
 
 /** A longer statement counts as cut, because the proxy serves no other connection while it reads one. */
-export const maxTracedBytes = 2 ** 20;
+export const maxTracedBytes = 256 * 1024;
 
 export function traceSql(
   sql: string,
@@ -18,14 +18,19 @@ export function traceSql(
   const first = verbs[0] ?? '';
   const tables = tokens.filter(({ role }) => role === 'table');
   const isTarget = ({ clause }: SqlToken): boolean => clause === 'target' && !has('to stdout');
+  const written = new Set(tables.filter(isTarget).map(nameOf));
+  const sources = [...new Set(tables.filter((token) => !isTarget(token)).map(nameOf))];
   const statement = {
     pattern,
     verbs: sqlWords.schemaChanges.has(first) ? [first, tokens[1]?.word ?? ''] : [...new Set(verbs)],
-    tables: [...new Set(tables.filter(isTarget).map(nameOf))],
-    sources: [...new Set(tables.filter((token) => !isTarget(token)).map(nameOf))],
+    tables: [...written],
+    sources,
     calls: [...new Set(tokens.filter(({ role }) => role === 'call').map(nameCall))],
-    assigned: listAssignments(tokens),
-    clauses: statementClauses.filter(has),
+    assigned: listAssignments(
+      tokens,
+      sources.some((name) => written.has(name)),
+    ),
+    clauses: sqlClauses.filter(has),
     isCut,
   };
   return { ...statement, kind: classify(statement, has) };
@@ -37,7 +42,7 @@ function classify(
 ): StatementEffect {
   const [verb = '', object = ''] = verbs;
   if (verb === 'truncate' || (verb === 'drop' && sqlWords.containers.has(object))) return 'erase';
-  if (verb === 'create' && (has('temp table') || has('temporary table'))) return 'other';
+  if (verb === 'create' && ['temp', 'temporary', 'local', 'global'].includes(object)) return 'other';
   if (sqlWords.schemaChanges.has(verb)) return 'schema';
   const mayCallWrite = isCut || !calls.every(isPureFunction);
   if (sqlWords.utilities.has(verb)) return verb === 'declare' && mayCallWrite ? 'call' : 'other';
@@ -53,7 +58,8 @@ function classify(
   return has('into') ? 'schema' : 'read';
 }
 
-function listAssignments(tokens: readonly SqlToken[]): TracedStatement['assigned'] {
+/** `readsTarget`: a subquery or a join reads the written table, so an old value may come under any alias. */
+function listAssignments(tokens: readonly SqlToken[], readsTarget: boolean): TracedStatement['assigned'] {
   // These include the aliases. `excluded.n` and MySQL's `VALUES(n)` are new values.
   const targets = new Set(tokens.filter(({ clause }) => clause === 'target').map(nameOf));
   const oldValues = tokens.filter(
@@ -62,7 +68,7 @@ function listAssignments(tokens: readonly SqlToken[]): TracedStatement['assigned
       token.clause !== 'values' &&
       token.columns!.some((column) => column.toLowerCase() === nameOf(token)) &&
       token.expression!.opener?.word !== 'values' &&
-      (token.path.length === 1 || targets.has(token.path.at(-2)!.toLowerCase())),
+      (token.path.length === 1 || readsTarget || targets.has(token.path.at(-2)!.toLowerCase())),
   );
   return Array.from(new Set(tokens.filter(({ role }) => role === 'assigned').map(nameOf)), (column) => {
     const uses = oldValues.filter((token) => nameOf(token) === column);

@@ -27,11 +27,11 @@ export class WrittenTables {
 
   /** Takes a name from a dataset. A script may write to keys that it does not declare. */
   mayHave(owner: string): boolean {
-    return this.#isOpaque || this.names(owner);
+    return this.#isOpaque || this.has(owner);
   }
 
   /** Like `mayHave`, but trusts the keys that a script declares. */
-  names(owner: string): boolean {
+  has(owner: string): boolean {
     return this.#isUnknown || this.#owners.has(owner);
   }
 

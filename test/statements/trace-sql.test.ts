@@ -56,6 +56,7 @@ const statements = [
   ['add', 'insert into a values (#) on conflict (id) where # do update set m = #, n = a.n + excluded.n'],
   ['set', 'insert into a (n) select # from b on conflict (id) do update set n = excluded.n + 1, m = #'],
   ['set', "update t set n = u.n + 1, j = j->'a', k = greatest(k, 1 + 2), set = #, l[i] = # from u"],
+  ['add', 'with c as (select # from a for update) update a set n = c.n - 1 from c'],
   ['set', 'with q as (select # from b) update a set m = # returning m, n'],
   [
     'set',

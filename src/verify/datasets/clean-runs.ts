@@ -24,7 +24,8 @@ import { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, DataItems, type DataItem } from './items.ts';
 import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason } from './masks.ts';
 import { RandomValues, type RandomField } from './random-values.ts';
-import { isJobRetryRecord, isRetryCount, mayRetryStamp } from './recovery.ts';
+import { isJobRetryRecord } from './job-records.ts';
+import { isRetryCount, mayRetryStamp } from './recovery.ts';
 import { MaskedChecks } from './masked-checks.ts';
 import { findNewIds } from './sequences.ts';
 import { timeMark } from './text-mask.ts';
@@ -169,15 +170,18 @@ export class CleanRuns {
       mayLack: locateLack(this.#commits[0], commits, this.#end.data),
       mayRepeat: locateRepeats(this.#commits[0], commits, this.#end.data),
     };
+    const random = this.#compareRandom(items, evidence);
     if (count === 0)
       return (
         this.#compareHidden(items, counted) ??
         this.#reportUnread(this.#unread) ??
-        this.#compareRandom(items, evidence) ?? { verdict: 'equal', differences: [], count: 0 }
+        random ?? { verdict: 'equal', differences: [], count: 0 }
       );
     const weighed = this.#changes.weigh(differences, evidence);
     const hasMore = weighed.has('more') || excess.length > 0;
     const direction: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
+    // A harmless difference, which a user may accept, must not hide a finding.
+    if (direction === null && random !== null && random.verdict !== 'differs') return random;
     const ordered = alternateTables([...new Set([...(weighed.get(direction) ?? []), ...differences])]);
     const countPeers = (kind: 'row' | 'member', owner: string) =>
       [items.countOf(kind, this.#findPeers(owner)), this.#end.countOf(kind, this.#findPeers(owner))] as const;

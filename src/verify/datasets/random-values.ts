@@ -11,7 +11,7 @@ import { uuidMark } from './text-mask.ts';
 /** A field of a table or key whose value no comparison can predict. */
 export interface RandomField {
   readonly owner: string;
-  /** As `MaskedLeaf` has them. */
+  /** Such as `order:*.total`. */
   readonly name: string;
   readonly field: string;
   readonly isNumeric: boolean;

@@ -16,6 +16,7 @@ import { listErasures } from './erasures.ts';
 import { findUsualNext, hasRetried } from './failure-signs.ts';
 import { listMaskedWrites } from './masked-writes.ts';
 import { findHidingOfDeviation, findOverwrite } from './overwrites.ts';
+import { recordsJobRetry } from './own-work.ts';
 import { listErasedPhases, listUnpairedDeletes, type ErasedPhase } from './phases.ts';
 import { listDeviations, listMiscounted } from './suspects.ts';
 import {
@@ -124,7 +125,7 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal')
     return { ...doubtSnapshot(pair!.trapped.commit, compared), ...(!facts.hasSucceeded && doubt) };
   const isSuspect = surplus !== 0 || site.change === 'value' || (site.change === 'maybe-id' && isComparable);
-  if (!isSuspect) return null;
+  if (!isSuspect || (surplus > 0 && recordsJobRetry(site.trapped))) return null;
   const overwrite = site.change === 'maybe-id' ? undefined : findHidingOfDeviation(site.trapped, surplus);
   const later = overwrite ?? (compared?.verdict === 'equal' ? undefined : erasure);
   if (later === undefined) return null;

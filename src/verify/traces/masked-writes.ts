@@ -20,8 +20,10 @@ export function listMaskedWrites(site: TrapSite, facts: RunFacts): readonly stri
   ];
   if (random.length === 0 || (surplus > 0 && isRepeatWithoutEffect(site, facts))) return [];
   const isRecomputed = surplus > 0 && hasRecomputed(site);
-  const mayBeWrong = (write: TracedStatement, { field, isNumeric }: RandomField): boolean => {
-    if (write.kind === 'call' || write.isCut) return isNumeric;
+  const mayBeWrong = (write: TracedStatement, { field, isNumeric }: RandomField, table?: string): boolean => {
+    const isIndirect = table !== undefined && !write.tables.includes(table.split('.').at(-1)!.toLowerCase());
+    // A function, a script or a trigger may have computed any number.
+    if (write.kind === 'call' || write.isCut || isIndirect) return isNumeric;
     const use = findOldValueUse(write, field.toLowerCase());
     if (use === undefined || surplus < 0) return use !== undefined;
     // An increment inside JSON leaves the random strings beside it alone.
@@ -30,7 +32,8 @@ export function listMaskedWrites(site: TrapSite, facts: RunFacts): readonly stri
   const listFields = (part: Commit): readonly RandomField[] => {
     const written = new WrittenTables([part]);
     return random.filter(
-      (field) => written.names(field.owner) && part.writes?.some((write) => mayBeWrong(write, field)),
+      (field) =>
+        written.has(field.owner) && part.writes?.some((write) => mayBeWrong(write, field, part.tables[0])),
     );
   };
   return [
@@ -58,15 +61,15 @@ function isRepeatWithoutEffect({ trapped }: TrapSite, { end }: RunFacts): boolea
     new DataItems(before.data).contrast(new DataItems(after)),
     ({ text }) => text,
   );
-  return !changed.some(({ owner }) => written.names(owner));
+  return !changed.some(({ owner }) => written.has(owner));
 }
 
-/** Undefined if the statement does not write the field. A Redis command that names no field may write each. */
+/** Undefined if the statement does not write the field. In Redis, it may do so unless both name a definite field. */
 function findOldValueUse(
   { kind, keys, assigned }: TracedStatement,
   field: string,
 ): TracedStatement['assigned'][number]['oldValue'] | undefined {
-  if (keys === undefined || (assigned.length > 0 && field !== ''))
+  if (keys === undefined || (assigned.length > 0 && field !== '' && !/[*<]/.test(field)))
     return assigned.find(({ column }) => field === column || field.startsWith(`${column}.`))?.oldValue;
   return kind === 'add' ? 'accumulated' : kind === 'set' ? 'unused' : undefined;
 }

@@ -3,17 +3,15 @@ import { nameCommitValues } from '../../statements/commit-values.ts';
 import type { Commit, StatementEffect, TracedStatement } from '../../model/commit.ts';
 import { beginsWith, usesOldValue } from '../../statements/effects.ts';
 import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
-import { isJobQueue, isRetryField } from '../datasets/recovery.ts';
 import { listErasures } from './erasures.ts';
+import { recordsJobRetry } from './own-work.ts';
 import {
   findExactRetry,
   findUseSurplus,
   isCumulative,
   listPositions,
-  listSent,
   onlyErases,
   type RunPosition,
-  type TracedRun,
   type TrapSite,
 } from './traced-run.ts';
 
@@ -50,7 +48,7 @@ export function findHidingOfDeviation(position: RunPosition, surplus: number): C
 /** `commit` is that of the position, or a part of it. */
 function findHidingCommit(position: RunPosition, commit: Commit, surplus: number): Commit | undefined {
   const { run, at } = position;
-  if (surplus >= 0 && recordsJobRetry(run, commit)) return undefined;
+  if (surplus >= 0 && recordsJobRetry({ ...position, commit })) return undefined;
   const until = listErasures(position)[0]?.at ?? Infinity;
   const hiding = listHidingEffects(commit);
   const tables = new WrittenTables([commit]);
@@ -66,20 +64,6 @@ function findHidingCommit(position: RunPosition, commit: Commit, surplus: number
           tables.overlaps(later, write.keys),
       ),
     );
-}
-
-/** The commit only claims or releases a job, which a queue does again for each attempt. */
-function recordsJobRetry(run: TracedRun, { tables, writes = [] }: Commit): boolean {
-  const listColumns = (all: readonly TracedStatement[]): readonly string[] =>
-    all.flatMap(({ assigned }) => assigned.map(({ column }) => column));
-  const [table] = writes[0]?.tables ?? [];
-  return (
-    table !== undefined &&
-    tables.length === 1 &&
-    writes.every(({ assigned, isCut }) => assigned.length > 0 && !isCut) &&
-    listColumns(writes).every(isRetryField) &&
-    isJobQueue(table, listColumns(listSent(run).filter((sent) => sent.tables.includes(table))))
-  );
 }
 
 /** The `later` write only adds missing rows, or both are plain UPDATEs of different columns. */

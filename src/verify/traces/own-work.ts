@@ -5,6 +5,7 @@
 import type { TracedStatement } from '../../model/commit.ts';
 import { mayChangeData } from '../../statements/effects.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
+import { isJobQueue, isRetryField } from '../datasets/job-records.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import {
   findSurplus,
@@ -63,6 +64,25 @@ export function weighConsumption(write: RunPosition, site: ErasureSite): OwnWork
     next.commit.pattern !== write.commit.pattern &&
     !tables.overlaps(next.commit);
   return isNarrow && isResult && listErasures(next).length === 0 ? 'possible' : 'no';
+}
+
+/** The commit only claims or releases a job, or records its error. A queue does that again for each attempt. */
+export function recordsJobRetry({ run, commit: { tables, writes = [] } }: RunPosition): boolean {
+  const nameTarget = (write: TracedStatement): string => write.keys?.[0] ?? write.tables[0] ?? '';
+  const listColumns = ({ assigned }: TracedStatement): readonly string[] =>
+    assigned.map(({ column }) => column);
+  const isRecord = (write: TracedStatement): boolean =>
+    write.assigned.length > 0 &&
+    // A queue may assign each column, as in `queue = coalesce($1, queue)`.
+    write.assigned.every(({ column, oldValue }) => isRetryField(column) || oldValue === 'read') &&
+    listColumns(write).some(isRetryField) &&
+    isJobQueue(
+      nameTarget(write),
+      listSent(run)
+        .filter((sent) => nameTarget(sent) === nameTarget(write))
+        .flatMap(listColumns),
+    );
+  return tables.length <= 1 && writes.length > 0 && writes.every(isRecord);
 }
 
 /** The last commit between the two is on other tables, and the erasures of that moment leave it. */

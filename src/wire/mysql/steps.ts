@@ -59,6 +59,7 @@ function* passQuery(exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uin
   };
   for (const { from, to, isLast } of parts) {
     const statement = new MysqlStatement(sql.subarray(from, to), session.lexing);
+    // The statement caches its description, and only this request has its whole text.
     if (exchange.host.trace !== undefined) statement.trace(sql.subarray(from, to));
     const saved = exchange.savedWarnings;
     if (saved !== null && isLast && statement.outline === 'show warnings') {

@@ -48,10 +48,10 @@ export class ReadFindings {
 
   /** A fresh answer of a replica ends a polling loop, so it recovers each read of that loop. */
   recoverAtReplica(repeat: Pick<LeaderRead, 'identify' | 'rows' | 'sentAt'>): void {
-    const polls = this.#listRepeated(repeat);
-    // A program that has gone on to write after a single read did not wait, and asks again only by chance.
-    if (polls.length === 1 && this.#open[polls[0]!]!.writes !== this.writes) return;
-    for (const at of polls) this.#recoverAt(at, { ...repeat, wroteAt: 0, written: null });
+    // A program that has gone on to write did not wait for the replica, and asks again only by chance.
+    for (const at of this.#listRepeated(repeat))
+      if (this.#open[at]!.writes === this.writes)
+        this.#recoverAt(at, { ...repeat, wroteAt: 0, written: null });
   }
 
   /** The indexes of the open findings that this read repeats. */
@@ -84,7 +84,7 @@ export class ReadFindings {
         ...finding,
         id: null,
         list: 'unjudged',
-        detail: `${finding.detail}; the program repeated it, but may have used the old answer in a write before that`,
+        detail: `${finding.detail}; the program repeated it at the leader, but may have used the old answer in a write before that`,
       };
   }
 

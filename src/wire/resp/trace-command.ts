@@ -24,7 +24,7 @@ export function traceCommand(
   kind = classifyWrite(command),
 ): TracedStatement {
   const { name, args } = command;
-  const [first = '', field = '', ...options] = args;
+  const [first = '', ...options] = args;
   if (name === 'RL.SQL') {
     const isCut = first.length >= spellingLimits.valueBytes;
     return traceSql(readUtf8(writeLatin1(first)), sqliteGrammar, { pattern, isCut });
@@ -38,12 +38,19 @@ export function traceCommand(
     sources: [],
     ...findCommandKeys(command),
     calls: [],
-    assigned: name.startsWith('HINCRBY')
-      ? [{ column: readUtf8(writeLatin1(field)).toLowerCase(), oldValue: 'accumulated' }]
-      : [],
+    assigned: listHashFields(command),
     clauses: hasTtl ? ['ttl'] : [],
     isCut: false,
   };
+}
+
+/** Empty if the scanner has not kept them all. */
+function listHashFields({ name, args, argCount }: WriteCommand): TracedStatement['assigned'] {
+  if (!/^(?:HM?SET$|HINCRBY)/.test(name) || args.length < argCount) return [];
+  const oldValue = name.endsWith('SET') ? 'unused' : 'accumulated';
+  return args
+    .filter((_, at) => at % 2 === 1)
+    .map((field) => ({ column: readUtf8(writeLatin1(field)).toLowerCase(), oldValue }));
 }
 
 function classifyWrite({ name, args, isOpaque }: WriteCommand): StatementEffect {

@@ -15,7 +15,8 @@ export async function startCheckedRun(engine: string, schema: string, accepted =
   );
   const acceptedFile = join(dir, 'replab.accepted.yaml');
   writeFileSync(acceptedFile, accepted);
-  const script = 'trap "exit 0" USR1; sleep 900 & echo $DATABASE_URL $REPLICA_URL; wait';
+  const script =
+    'trap "exit 0" USR1; trap "exit 255" USR2; sleep 900 & echo $DATABASE_URL $REPLICA_URL; wait';
   const run = own.start([
     'run',
     '--json',
@@ -33,8 +34,8 @@ export async function startCheckedRun(engine: string, schema: string, accepted =
   return {
     own,
     urls: run.seen.stdout.trim().split(' '),
-    async end() {
-      run.child.kill('SIGUSR1');
+    async end(exitCode: 0 | 255 = 0) {
+      run.child.kill(exitCode === 0 ? 'SIGUSR1' : 'SIGUSR2');
       const { exit, stdout } = await run.ended;
       const json = JSON.parse(stdout.trim().split('\n').at(-1)!) as { staleReads: ReviewedReads };
       return { exit, json, page: readFileSync(page, 'utf8'), accepted: readFileSync(acceptedFile, 'utf8') };

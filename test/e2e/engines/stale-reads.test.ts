@@ -292,6 +292,34 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
     },
   );
 
+  test(
+    'a read that is polled until it is fresh recovers, and exit 255 hides no other',
+    { timeout: 120_000 },
+    async () => {
+      const { own, connectBoth, end } = await startRun();
+      const [leader, replica] = await connectBoth();
+      const poll = '(select min(balance) = 90 from users)';
+      await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
+      await leader.query(pay, [10]);
+      await replica.query('table users');
+      const isFresh = async () =>
+        (await replica.query<{ fresh: boolean }>(`select ${poll} fresh`)).rows[0]!.fresh;
+      expect([await isFresh(), await isFresh()]).toEqual([false, false]);
+      await own.ok('heal');
+      await until('a fresh read', isFresh);
+      expect(await end(255)).toMatchObject({
+        exit: 1,
+        json: {
+          commandExit: 255,
+          staleReads: {
+            stale: [{ statement: 'table users' }],
+            recovered: [{ statement: `select ${poll} fresh` }],
+          },
+        },
+      });
+    },
+  );
+
   test('does not pass data that change without a commit of the program', { timeout: 120_000 }, async () => {
     const { own, connectBoth, end } = await startRun();
     const [leader, replica] = await connectBoth();

@@ -515,3 +515,15 @@ describe('a column with random values', () => {
     expect(learn(run(10)).compare(run(20), 'lose-reply', commits('a a')).verdict).toBe(verdict);
   });
 });
+
+test.for([
+  ['jobs', 'attempts status', 2, 'equal'],
+  ['emails', 'attempts last_error', 2, 'equal'],
+  ['jobs', 'worker state', 2, 'equal'],
+  ['import_jobs', 'rows_retrieved status', 2, 'twice'],
+  ['tasks', 'attempts_left updated_at', 0, 'twice'],
+  ['logins', 'failed_attempts last_error', 2, 'differs'],
+] as const)('in %s (%s), %i instead of 1 gives %s', ([name, columns, found, verdict]) => {
+  const run = (value: number) => data(table(name, columns, [value, null]));
+  expect(learn(run(1)).compare(run(found), 'lose-reply', commits('a a')).verdict).toBe(verdict);
+});

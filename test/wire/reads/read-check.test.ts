@@ -154,3 +154,46 @@ test('a read whose answer breaks off after a row is not judged, also after a res
     unjudged: [{ times: 1, detail: 'its answer broke off after some rows' }],
   });
 });
+
+test.for([
+  ['stale stale fresh', 'recovered'],
+  ['stale stale', 'stale'],
+  ['stale fresh stale', 'stale,recovered'],
+  ['stale other fresh', 'stale'],
+  ['stale stale other fresh', 'stale'],
+  ['stale stale t fresh', 'stale'],
+] as const)(
+  'reads at a replica and writes to tables, in the order %s, give: %s',
+  async ([steps, expected]) => {
+    const check = new ReadCheck([], () => Promise.resolve(differs));
+    check.ledger.begin(write(1))(true);
+    const watch = check.watchAt(
+      'n2',
+      (resume) => resume(),
+      () => {},
+    );
+    for (const step of steps.split(' ')) {
+      const next = { stale: 1, fresh: 9 }[step];
+      if (next === undefined) check.ledger.begin({ ...write(2), tables: [step] })(true);
+      else {
+        const read = {
+          name,
+          moment: now(check.ledger, next),
+          tables: ['t'],
+          error: null,
+          doubt: null,
+          rows: next,
+          uncommitted: [],
+          repeat: {} as SuspectRead,
+        };
+        await new Promise<void>((resolve) => {
+          if (!watch.judge(read, resolve)) resolve();
+        });
+      }
+    }
+    const report = await check.report();
+    expect(
+      (['stale', 'unjudged', 'recovered'] as const).filter((list) => report[list].length > 0).join(),
+    ).toBe(expected);
+  },
+);

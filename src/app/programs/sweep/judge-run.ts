@@ -1,7 +1,12 @@
 /** Applies the rules to one run with a trap. Those that read its data come first, because each further run changes them. */
 import { count } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
-import { describeSurplus, isCommitIgnored, judgeErasedWrites } from '../../../verify/traces/erased-writes.ts';
+import {
+  describeSurplus,
+  isCommitIgnored,
+  judgeErasedWrites,
+  type ErasedWrite,
+} from '../../../verify/traces/erased-writes.ts';
 import {
   findExactRepeat,
   findUsualNext,
@@ -65,22 +70,7 @@ export async function judgeTrappedRun(
     randomFields: judge.comparison?.randomFields,
   });
   if (erased.some(({ verdict }) => verdict !== 'erased' && verdict !== 'differs')) further.noteSeen();
-  // A doubt about a random value adds nothing to another result, whose accepted entry would lack its places.
-  const isFlagged =
-    (hasSucceeded && left.judgement.verdict !== 'passed') ||
-    erased.some(({ verdict }) => ['twice', 'absent', 'erased'].includes(verdict));
-  const signs = erased.flatMap(({ verdict, ...rest }): RunJudgement[] =>
-    // If the clean run leaves no data, the comparison at the end cannot speak for the program.
-    verdict === 'equal' || verdict === 'partial' || (verdict === 'differs' && isFlagged)
-      ? []
-      : [
-          {
-            verdict,
-            ...rest,
-            ...(judge.comparison?.isBlind === true && verdict !== 'differs' && { needsStrict: false }),
-          },
-        ],
-  );
+  const signs = listSigns(job, erased, hasSucceeded ? [left.judgement] : []);
   if (hasSucceeded) return allowForSwap(pickGravest([left.judgement, ...signs]), site);
   // A test may fail because it has noticed its double write. But a program that stops halfway can also leave more than a
   // clean run, such as a job that it would have deleted. So the data count only if the commit was repeated too.
@@ -105,6 +95,26 @@ export async function judgeTrappedRun(
     : [...signs, ...(await judgeFailure(job, target, run, site, data, further))];
   const gravest = allowForSwap(pickGravest(judged), site);
   return { ...gravest, details: [end, ...gravest.details] };
+}
+
+/** The results of the rules that read the trace. `others`: the further results of the run. */
+function listSigns(
+  { parts: { judge, options } }: SweepJob,
+  erased: readonly ErasedWrite[],
+  others: readonly RunJudgement[],
+): RunJudgement[] {
+  const signs = erased.flatMap(({ verdict, ...rest }) =>
+    verdict === 'equal' || verdict === 'partial' ? [] : { verdict, ...rest },
+  );
+  // If the clean run leaves no data, the comparison at the end cannot speak for the program.
+  const definite = signs
+    .filter(({ verdict }) => verdict !== 'differs')
+    .map((sign) => (judge.comparison?.isBlind === true ? { ...sign, needsStrict: false } : sign));
+  // A doubt about a random value has places that the accepted entry of a graver result lacks, so it would undo that entry.
+  const hasGraver = [...others, ...definite].some((sign) =>
+    options.strict ? isFinding(sign) : sign.verdict !== 'passed',
+  );
+  return hasGraver ? definite : [...signs.filter(({ verdict }) => verdict === 'differs'), ...definite];
 }
 
 async function judgeFailure(
