@@ -46,12 +46,9 @@ export class MaskedChecks {
 
   /** Takes a run that is equal under the masks. A change counts only where the clean runs agree. */
   list(run: DataItems, lacksCommit: boolean): readonly HiddenChange[] {
-    const changes = this.#compare(run, this.#ends[0], lacksCommit).filter(
+    return this.#compare(run, this.#ends[0], lacksCommit).filter(
       ({ location }) => !this.#unsteady.has(location),
     );
-    if (changes.length === 0) return [];
-    const confirmed = new Set(this.#compare(run, this.#ends[1], lacksCommit).map(({ location }) => location));
-    return changes.filter(({ location }) => confirmed.has(location));
   }
 
   spanUntil({ readAtMs }: Dataset): ClockSpan {

@@ -4,7 +4,7 @@ import { createHashedSet, type TextSet } from './hashed-set.ts';
 /** Learns which parts of names a program draws at random, such as the token in `session:V1StGXR8`. */
 export class RandomNames {
   readonly #fixed: TextSet;
-  /** Null stands for any part. The most exact template comes first. */
+  /** Null stands for any part. */
   readonly #templates: readonly (readonly (string | null)[])[];
 
   /** Takes the names from before the runs and at least the new ones of two clean runs, each as the list of its parts. */
@@ -22,11 +22,9 @@ export class RandomNames {
       return new Map(all.map((template) => [JSON.stringify(template), template]));
     };
     const confirmed = listTemplates(there!, here!);
-    const countOpen = (template: readonly unknown[]): number =>
-      template.filter((part) => part === null).length;
-    this.#templates = [...listTemplates(here!, there!)]
-      .flatMap(([text, template]) => (confirmed.has(text) ? [template] : []))
-      .toSorted((a, b) => countOpen(a) - countOpen(b));
+    this.#templates = [...listTemplates(here!, there!)].flatMap(([text, template]) =>
+      confirmed.has(text) ? [template] : [],
+    );
   }
 
   /** Puts `*` in place of the random parts. */

@@ -1,8 +1,8 @@
 /** Finds the uses of one statement that have other values than in the clean runs. */
-import { hashSpelledWrites, hasUnknownValue, nameCommitValues } from '../../statements/commit-values.ts';
+import { hashSpelledWrites, nameCommitValues } from '../../statements/commit-values.ts';
 import { cancelEqual } from '../datasets/items.ts';
 import type { SteadyValueLister } from './steady-values.ts';
-import { onlyErases, replaceCommit, type RunPosition, type TrapSite } from './traced-run.ts';
+import type { RunPosition, TrapSite } from './traced-run.ts';
 import { findRandomIndexes } from './value-changes.ts';
 
 export interface Deviation extends TrapSite {
@@ -30,19 +30,10 @@ export function listChangedUses(
   const nameValues = ({ commit }: RunPosition): string => nameCommitValues(commit);
   const hasAllValues = cancelEqual([first, uses], nameValues)[0].length === 0;
   const wrong = hasAllValues ? undefined : findWrongUse(sites, all, listSteady);
-  const isInStep = uses.length === first.length;
-  const differs = isInStep && !hasAllValues;
-  // A random value, or one that the trace has cut, may be wrong too. Only the data can tell.
-  const unreadable = sites.find(
-    ({ trapped, clean }) =>
-      isInStep &&
-      !onlyErases(trapped.commit) &&
-      (hasUnknownValue(nameValues(trapped)) || (differs && nameValues(trapped) !== nameValues(clean[0]))),
-  );
+  const differs = uses.length === first.length && !hasAllValues;
   return sites.flatMap((one): readonly Deviation[] => {
-    if (one === wrong) return [{ ...joinKeys(one), change: 'value' }];
-    if (differs && picked.has(one.trapped.at)) return [{ ...joinKeys(one), change: 'maybe-id' }];
-    return one === unreadable ? [one] : [];
+    if (one === wrong) return [{ ...one, change: 'value' }];
+    return differs && picked.has(one.trapped.at) ? [{ ...one, change: 'maybe-id' }] : [];
   });
 }
 
@@ -60,16 +51,6 @@ function findWrongUse(
   return sites.find(({ trapped, clean: [twin] }) =>
     cancelEqual([listSteady(twin), listSteady(trapped)], String)[0].some((value) => lacking.has(value)),
   );
-}
-
-/** A DEL of the wrong key leaves the right one to the fixture, so both keys count in each run. */
-function joinKeys(site: TrapSite): TrapSite {
-  const { trapped, clean } = site;
-  if (!onlyErases(trapped.commit)) return site;
-  return replaceCommit(site, {
-    ...trapped.commit,
-    writes: [trapped, clean[0]].flatMap(({ commit }) => commit.writes ?? []),
-  });
 }
 
 /** Each trace may run out of room at another commit. */

@@ -12,9 +12,7 @@ import {
   haveSameItems,
   isNarrowEraser,
   listPositions,
-  nameCommitGroup,
   onlyErases,
-  tallySurplus,
   type RunPosition,
   type TrapSite,
 } from './traced-run.ts';
@@ -54,14 +52,9 @@ export function maySwapIds({ trapped, clean }: TrapSite): boolean {
   );
 }
 
-/** The run has made each write to these tables as often as a clean run, and its retry has changed no value. */
+/** The run has committed the statement as often as a clean run, and its retry has changed no value. */
 export function hasSameWrites(site: TrapSite): boolean {
   const { run, at, commit } = site.trapped;
-  const tables = new WrittenTables([commit]);
-  const hasOtherCounts = tallySurplus(site, nameCommitGroup).some(
-    (one) => tables.overlaps(one.commit) && nameCommitGroup(one.commit) !== nameCommitGroup(commit),
-  );
-  if (hasOtherCounts) return false;
   const surplus = findUseSurplus(site);
   if (surplus === 0)
     return listPositions(run, 'commit').some(

@@ -115,12 +115,12 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const { commit } = site.trapped;
   const surplus = site.change === undefined ? findUseSurplus(site) : 0;
   const doubt = { verdict: facts.hasSucceeded ? 'erased' : 'partial', needsStrict: true } as const;
-  const erasure = findFixture(site, facts);
+  const erasure = findFixture(site);
   const isComparable =
     erasure !== undefined &&
     !isEraserConcurrent(site, erasure) &&
     (surplus !== 0 || !maySwapKeys(site, erasure));
-  const pair = isComparable ? countAtErasure(site, facts, [])?.pair : null;
+  const pair = isComparable ? countAtErasure(site, facts)?.pair : null;
   const compared = pair ? compareWithoutRandom(site, pair, facts) : null;
   if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal')
     return { ...doubtSnapshot(pair!.trapped.commit, compared), ...(!facts.hasSucceeded && doubt) };
@@ -137,11 +137,10 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
 }
 
 /** The next erasure, apart from those with which a program cleans up after its error. */
-function findFixture({ trapped, clean: [clean] }: TrapSite, { hasSucceeded }: RunFacts): Commit | undefined {
+function findFixture({ trapped, clean: [clean] }: TrapSite): Commit | undefined {
   const usual = collectPatterns(clean.run);
-  const own = listErasures(trapped).find(({ commit }) => commit.followsListing ?? usual.has(commit.pattern));
-  // After an extra delete, the fixture finds nothing, and makes no commit.
-  return (own ?? (hasSucceeded && onlyErases(trapped.commit) ? listErasures(clean)[0] : undefined))?.commit;
+  return listErasures(trapped).find(({ commit }) => commit.followsListing ?? usual.has(commit.pattern))
+    ?.commit;
 }
 
 export function isCommitIgnored({ tables, writes = [] }: Commit, ignored: readonly string[]): boolean {
@@ -171,14 +170,12 @@ function judgeOverwrite(site: TrapSite, { hasSucceeded, ignore }: RunFacts): Era
   return { verdict: 'erased', details, needsStrict: true };
 }
 
-/** `skipped`: the patterns of erasures before which the runs are not comparable. */
-function judgeErasure(site: TrapSite, facts: RunFacts, skipped: readonly string[] = []): ErasedWrite | null {
-  const counted = countAtErasure(site, facts, skipped);
+function judgeErasure(site: TrapSite, facts: RunFacts): ErasedWrite | null {
+  const counted = countAtErasure(site, facts);
   if (counted === null) return null;
   const { eraser } = counted;
   if (!facts.hasSucceeded || !isEraserConcurrent(site, eraser)) return judgeDataBefore(site, counted, facts);
-  if (hasSameWrites(site))
-    return judgeErasure(site, facts, [...skipped, eraser.pattern]) ?? { verdict: 'equal', details: [] };
+  if (hasSameWrites(site)) return { verdict: 'equal', details: [] };
   const { commit } = site.trapped;
   const repeats = findUseSurplus(site) > 0;
   const details = [

@@ -22,14 +22,13 @@ export interface ErasureCounts {
 export function countAtErasure(
   site: TrapSite,
   { hasSucceeded, end }: { readonly hasSucceeded: boolean; readonly end?: Dataset | undefined },
-  skipped: readonly string[],
 ): ErasureCounts | null {
-  const clean = [listErasures(site.clean[0], skipped), listErasures(site.clean[1], skipped)] as const;
+  const clean = [listErasures(site.clean[0]), listErasures(site.clean[1])] as const;
   if (clean.some(({ length }) => length === 0)) return null;
   const { commit } = site.trapped;
   const surplus = findUseSurplus(site);
   const lacks = surplus < 0 && hasSucceeded && !commit.isBlocking;
-  const own = listErasures(site.trapped, skipped);
+  const own = listErasures(site.trapped);
   const usual = [
     ...keepUsualErasures(own, clean[0]),
     ...(hasSucceeded ? [] : [endAsErasure(site.trapped, clean[0][0]!, end)]),

@@ -21,14 +21,8 @@ export interface ErasureSite {
   readonly clean: readonly [Erasure, Erasure];
 }
 
-/**
- * The erasures of the statement of `commit` after `at`. Those without a write between them count as one.
- * `skipped` has the patterns of those that do not count.
- */
-export function listErasures(
-  { run, at: from, commit: own }: RunPosition,
-  skipped: readonly string[] = [],
-): readonly Erasure[] {
+/** The erasures of the statement of `commit` after `at`. Those without a write between them count as one. */
+export function listErasures({ run, at: from, commit: own }: RunPosition): readonly Erasure[] {
   const group = nameCommitGroup(own);
   const tables = new WrittenTables([own]);
   const erasures: Erasure[] = [];
@@ -38,8 +32,7 @@ export function listErasures(
     const { commit } = step;
     const isUse = nameCommitGroup(commit) === group;
     if (isUse) [uses, lastUseAt] = [uses + 1, at];
-    if (isUse && at > from) tables.add(commit);
-    const erases = !isUse && at > from && !skipped.includes(commit.pattern) && erasesFrom(step, tables);
+    const erases = !isUse && at > from && erasesFrom(step, tables);
     if (erases && isWritten) {
       // Another connection may have caused a later snapshot while the erasure ran.
       const before = run.snapshots.find(

@@ -25,9 +25,8 @@ export class SnapshotPlan {
   #steps = 0;
   #values = 0;
   #allowedSnapshots: number;
-  /** The patterns of the first erasure beyond the allowed snapshots, and of all writes since. */
-  readonly #usedUp = new Set<string>();
-  /** It gets snapshots beyond the allowed number: until its rows are erased, and then before each other kind of erasure. */
+  #isTrappedErased = false;
+  /** It gets snapshots beyond the allowed number, until its rows are erased. */
   #trapped: FollowedWrite | null = null;
   /** Commits with other values than in the clean runs get further snapshots too, until their rows are erased. */
   #changed: FollowedWrite[] = [];
@@ -59,9 +58,7 @@ export class SnapshotPlan {
     if (step.type === 'sent')
       return (
         mayHideRows(step.statement) &&
-        this.#unseen.some(
-          (commit) => this.#isFollowed(commit, step.statement) && endangers(step.statement, commit),
-        )
+        this.#unseen.some((commit) => this.#isFollowed(commit) && endangers(step.statement, commit))
       );
     if (step.type !== 'commit' && step.type !== 'trap') return false;
     const { commit } = step;
@@ -76,12 +73,8 @@ export class SnapshotPlan {
       return isCall;
     }
     if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
-    else if (
-      this.#trapped !== null &&
-      this.snapshots.length >= this.#allowedSnapshots &&
-      (this.#usedUp.size > 0 || erasesFrom(step, this.#trapped.tables))
-    )
-      for (const { pattern } of commit.writes ?? []) this.#usedUp.add(pattern);
+    else if (this.#trapped !== null && this.snapshots.length >= this.#allowedSnapshots)
+      this.#isTrappedErased ||= erasesFrom(step, this.#trapped.tables);
     return false;
   }
 
@@ -94,11 +87,10 @@ export class SnapshotPlan {
       this.#changed.push({ pattern: commit.pattern, tables: new WrittenTables([commit]) });
   }
 
-  #isFollowed(commit: Commit, sent: TracedStatement): boolean {
+  #isFollowed(commit: Commit): boolean {
     if (this.snapshots.length < this.#allowedSnapshots) return true;
     if (this.#changed.some(({ tables }) => tables.overlaps(commit))) return true;
-    const isNew = this.#usedUp.size === 0 || (sent.kind === 'erase' && !this.#usedUp.has(sent.pattern));
-    return isNew && this.#trapped?.tables.overlaps(commit) === true;
+    return !this.#isTrappedErased && this.#trapped?.tables.overlaps(commit) === true;
   }
 }
 
