@@ -95,7 +95,7 @@ describe.skipIf(!hasClients)('--serve', () => {
     async () => {
       const words = serve('sweep', serveLine(`${redisCli} set a 1 || kill -9 $PPID`), '--strict');
       const { document, stdout } = await own.say(
-        words.with(-1, `${sendRequest}; [ "$(${redisCli} get a)" = 1 ]`),
+        words.toSpliced(-1, 1, `${sendRequest}; [ "$(${redisCli} get a)" = 1 ]`),
       );
       expect(document).toMatchObject({ runs: [{ verdict: 'passed' }, { verdict: 'failed' }] });
       expect(stdout).toContain('the server crashed in 1');

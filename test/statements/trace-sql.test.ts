@@ -9,6 +9,16 @@ import { fc } from '../support/property.ts';
 const trace = (sql: string, grammar = pgGrammar) => traceSql(sql, grammar, { pattern: '', isCut: false });
 const sorted = (names: readonly string[]) => [...new Set(names.map((name) => name.toLowerCase()))].toSorted();
 
+/** The fields that this test reads, of all types of nodes. */
+interface ParseNode {
+  relation: ParseNode;
+  relname: string;
+  funcformat: string;
+  funcname: { String: { sval: string } }[];
+  commandType: string;
+  targetList?: { ResTarget: { name: string } }[];
+}
+
 /** The tables, calls and assigned columns according to PostgreSQL's own parser. */
 async function parseNames(sql: string) {
   const found = {
@@ -17,17 +27,17 @@ async function parseNames(sql: string) {
     calls: [] as string[],
     assigned: [] as string[],
   };
-  const visit = (node: Record<string, any>, type: string) => {
-    if (/^(?:Insert|Update|Delete|Merge)Stmt$/.test(type)) found.tables.push(node['relation'].relname);
-    if (type === 'RangeVar') found.sources.push(node['relname']);
-    if (type === 'FuncCall' && node['funcformat'] === 'COERCE_EXPLICIT_CALL')
-      found.calls.push(node['funcname'].map((part: any) => part.String.sval).join('.'));
-    if (type === 'UpdateStmt' || type === 'onConflictClause' || node['commandType'] === 'CMD_UPDATE')
-      for (const { ResTarget } of node['targetList'] ?? []) found.assigned.push(ResTarget.name);
+  const visit = (node: ParseNode, type: string) => {
+    if (/^(?:Insert|Update|Delete|Merge)Stmt$/.test(type)) found.tables.push(node.relation.relname);
+    if (type === 'RangeVar') found.sources.push(node.relname);
+    if (type === 'FuncCall' && node.funcformat === 'COERCE_EXPLICIT_CALL')
+      found.calls.push(node.funcname.map((part) => part.String.sval).join('.'));
+    if (type === 'UpdateStmt' || type === 'onConflictClause' || node.commandType === 'CMD_UPDATE')
+      for (const { ResTarget } of node.targetList ?? []) found.assigned.push(ResTarget.name);
     for (const [name, child] of Object.entries(node))
-      if (typeof child === 'object' && name !== 'lockingClause') visit(child, name);
+      if (typeof child === 'object' && name !== 'lockingClause') visit(child as ParseNode, name);
   };
-  visit(await parse(sql), '');
+  visit((await parse(sql)) as ParseNode, '');
   return Object.values(found).map(sorted);
 }
 
@@ -80,7 +90,7 @@ test.for(statements)('%s: %s', async ([kind, template]) => {
     .map((all) => all.reduce((inner, outer) => outer.replace('#', () => inner), '$1'));
   await fc.assert(
     fc.asyncProperty(fc.infiniteStream(expression), async (expressions) => {
-      const sql = template.replaceAll('#', () => expressions.next().value);
+      const sql = template.replaceAll('#', () => expressions.next().value as string);
       expect(traceNames(sql), sql).toEqual(await parseNames(sql));
     }),
   );
