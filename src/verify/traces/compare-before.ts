@@ -1,5 +1,5 @@
 import type { TrapEffect } from '../../model/commit.ts';
-import { addOwners, allDataName, type Dataset } from '../../model/dataset.ts';
+import { addOwners, type Dataset } from '../../model/dataset.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import type { RandomField } from '../datasets/random-values.ts';
@@ -116,7 +116,7 @@ export function learnBeforeErasures(
 
 /** A snapshot reads only what its run has written, but another run may have written more. The rest is as at the start. */
 function completeSnapshot({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
-  if (before === undefined || before.unread.some(({ name }) => name === allDataName)) return undefined;
+  if (before === undefined) return undefined;
   const written = new WrittenTables(
     listPositions(run, 'commit').flatMap((one) => (one.at < at ? one.commit : [])),
   );
