@@ -18,7 +18,7 @@ const serialFiles: string[] = [
 ];
 
 /** Only `npm run test:long` runs these. They are in no suite and in no area. */
-export const longFiles: string[] = ['test/e2e/paced-labs.test.ts'];
+export const longFiles: string[] = ['test/e2e/paced-labs.test.ts', 'test/e2e/sweep-scripts.test.ts'];
 
 /** The other projects of vitest. */
 export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e' | 'serial', Patterns>> = {

@@ -1,61 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { CommitList } from '../../../src/model/commit.ts';
-import type { DataKey, DataTable, Dataset } from '../../../src/model/dataset.ts';
-import type { ColumnValue } from '../../../src/replication/log/entry.ts';
+import type { DataKey, Dataset } from '../../../src/model/dataset.ts';
 import { CleanRuns, describeLeftOut } from '../../../src/verify/datasets/clean-runs.ts';
 import { fc } from '../../support/property.ts';
-
-const nowMs = 1_800_000_000_000;
-const uuid = (n: number): string => `0000000${n}-aaaa-4aaa-8aaa-aaaaaaaaaaaa`;
-
-/** A column `id` is a serial primary key, and a column `buyer` refers to `users`. */
-function table(name: string, header: string, ...rows: ColumnValue[][]): DataTable {
-  const columns = header.split(' ');
-  const key = columns.filter((column) => column === 'id');
-  const references = columns.includes('buyer') ? [{ column: 'buyer', table: 'users', target: 'id' }] : [];
-  return { name, columns, rows, key, serial: key, references };
-}
-
-const text = (name: string, value: string | number): DataKey => ({ name, fields: [['', String(value)]] });
-const hash = (name: string, fields: Record<string, string>): DataKey => ({
-  name,
-  fields: Object.entries(fields),
-});
-const list = (name: string, ...members: string[]): DataKey => ({
-  name,
-  members: members.map((one) => [['', one]]),
-});
-
-function data(...parts: (DataTable | DataKey)[]): Dataset {
-  const keys = parts.filter((part): part is DataKey => !('rows' in part));
-  return {
-    tables: parts.filter((part) => 'rows' in part),
-    keys,
-    unread: [],
-    readAtMs: nowMs,
-  };
-}
-
-function commits(patterns: string): CommitList {
-  const all = patterns
-    .split(' ')
-    .map((pattern) => ({ pattern, statement: pattern, statements: [], tables: [], node: 'n1' }));
-  return { commits: all, unlisted: 0, unread: [] };
-}
-
-function learn(
-  first: Dataset,
-  { second = first, start = data(), ignore = [] as string[], made = 'a' } = {},
-): CleanRuns {
-  return new CleanRuns({ start, ends: [first, second], ignore, commits: [commits(made), commits(made)] });
-}
-
-function tell(clean: CleanRuns, ...run: Parameters<CleanRuns['compare']>): string {
-  const { verdict, differences } = clean.compare(...run);
-  return [verdict, ...differences].join(' | ');
-}
-
-const balance = (amount: number): Dataset => data(table('users', 'id balance', [1, amount], [2, 80]));
+import { balance, commits, data, hash, learn, list, nowMs, table, tell, text, uuid } from './builders.ts';
 
 describe('no alarm', () => {
   test('from shifted ids, with and without a foreign key, nor from times and UUIDs that the clean runs hide', () => {

@@ -1,6 +1,7 @@
 import type { Dataset } from '../../../src/model/dataset.ts';
 import { traceSql } from '../../statements/trace.ts';
 import type { TraceStep } from '../../../src/model/trace.ts';
+import type { ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
 import { markListedDeletes } from '../../../src/verify/traces/listed-deletes.ts';
 import { SnapshotPlan } from '../../../src/verify/traces/snapshot-plan.ts';
 import { locateTrap, type TracedRun } from '../../../src/verify/traces/traced-run.ts';
@@ -16,6 +17,8 @@ const verbs: Record<string, readonly [string, (rows: string[], value: string) =>
   incr: ['update T set v = v + *', ([old]) => [String(Number(old ?? 0) + 1)]],
   set: ['update T set v = *', (_, value) => [value]],
   mark: ['update T set other = *', (rows) => rows],
+  flip: ['update T set v = case when v then false else true end', ([old]) => [String(old !== 'true')]],
+  sell: ['update T set v = null where sku = *', (rows) => rows],
   clear: ['delete from T', () => []],
   claim: ['update T set v = * where id = (select id for update skip locked)', (_, value) => [value]],
   wipe: ['truncate T', () => []],
@@ -40,10 +43,10 @@ export const toData = (all: ReadonlyMap<string, readonly string[]>): Dataset => 
     rows: rows.map((one) => [one]),
   })),
 });
-const emptyData = toData(new Map());
+export const emptyData = toData(new Map());
 
 /** Plays a script such as `add t a!, add t a, wipe t`. A `!` loses the reply, and a `?` the request. */
-function play(script: string, clean?: readonly TracedRun[]) {
+function playSql(script: string, clean?: readonly TracedRun[]) {
   const tables = new Map<string, string[]>();
   const plan = new SnapshotPlan(emptyData, clean);
   const wiped: string[] = [];
@@ -81,7 +84,11 @@ function play(script: string, clean?: readonly TracedRun[]) {
   };
 }
 
-export function playTrap(clean: string, trapped: string, { hasLooks = true, secondClean = clean } = {}) {
+export function playTrap(
+  clean: string,
+  trapped: string,
+  { hasLooks = true, secondClean = clean, play = playSql } = {},
+) {
   const played = [play(clean), play(secondClean)] as const;
   const run = { ...play(trapped, played), ...(!hasLooks && { snapshots: [] }) };
   const effect = trapped.includes('!') ? 'lose-reply' : 'lose-request';
@@ -93,3 +100,8 @@ export function playTrap(clean: string, trapped: string, { hasLooks = true, seco
     facts: { effect, hasSucceeded: true, ignore: [], start: emptyData, end: run.end } as const,
   };
 }
+
+export const summarize = (all: readonly ErasedWrite[]) =>
+  all
+    .flatMap(({ verdict, needsStrict }) => (verdict === 'equal' ? [] : needsStrict ? 'doubt' : verdict))
+    .join();

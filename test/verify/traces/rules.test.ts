@@ -3,7 +3,7 @@ import { hashSpelledWrites } from '../../../src/statements/commit-values.ts';
 import { usesOldValue } from '../../../src/statements/effects.ts';
 import { splitByTable } from '../../../src/statements/written-tables.ts';
 import { maySwapIds } from '../../../src/verify/traces/concurrency.ts';
-import { judgeErasedWrites, type ErasedWrite } from '../../../src/verify/traces/erased-writes.ts';
+import { judgeErasedWrites } from '../../../src/verify/traces/erased-writes.ts';
 import {
   findExactRepeat,
   findLeftTime,
@@ -15,12 +15,7 @@ import { dropIds, prepareSteadyValues } from '../../../src/verify/traces/steady-
 import { isCumulative } from '../../../src/verify/traces/traced-run.ts';
 import { traceSql } from '../../statements/trace.ts';
 import { fc } from '../../support/property.ts';
-import { playTrap, toData } from './play.ts';
-
-const summarize = (all: readonly ErasedWrite[]) =>
-  all
-    .flatMap(({ verdict, needsStrict }) => (verdict === 'equal' ? [] : needsStrict ? 'doubt' : verdict))
-    .join();
+import { playTrap, summarize, toData } from './play.ts';
 
 test.for([
   ['a blind retry', 'add t a, wipe t, add t b', 'add t a!, add t a, wipe t, add t b', 'twice'],
