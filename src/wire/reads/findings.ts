@@ -10,6 +10,8 @@ export interface OpenFinding extends ReadFinding, Pick<ReplicaRead, 'moment' | '
   list: List;
   /** See `ReadName.identify`. */
   readonly id: number | null;
+  /** Its position among all reads at replicas. */
+  readonly number: number;
   /** `CommitLedger.resets` at the read. */
   readonly resets: number;
   /** `ReadFindings.writes` when the program got the answer. */
@@ -47,11 +49,11 @@ export class ReadFindings {
   }
 
   /** A fresh answer of a replica ends a polling loop, so it recovers each read of that loop. */
-  recoverAtReplica(repeat: Pick<LeaderRead, 'identify' | 'rows' | 'sentAt'>): void {
+  recoverAtReplica(repeat: Pick<LeaderRead, 'identify' | 'rows' | 'sentAt'>, number: number): void {
     // A program that has gone on to write did not wait for the replica, and asks again only by chance.
-    for (const at of this.#listRepeated(repeat))
-      if (this.#open[at]!.writes === this.writes)
-        this.#recoverAt(at, { ...repeat, wroteAt: 0, written: null });
+    const polls = this.#listRepeated(repeat).filter((at) => this.#open[at]!.writes === this.writes);
+    const isLoop = polls.length > 1 || polls.every((at) => this.#open[at]!.number === number - 1);
+    for (const at of polls) this.#recoverAt(at, { ...repeat, wroteAt: 0, written: null }, isLoop);
   }
 
   /** The indexes of the open findings that this read repeats. */
@@ -67,7 +69,7 @@ export class ReadFindings {
     );
   }
 
-  #recoverAt(at: number, repeat: LeaderRead): void {
+  #recoverAt(at: number, repeat: LeaderRead, isRetry = true): void {
     const closed = this.count - this.#open.length;
     const finding = this.#open[at];
     if (finding === undefined || finding.list === 'allowed') return;
@@ -78,13 +80,13 @@ export class ReadFindings {
     const written = repeat.wroteAt > closed + at ? repeat.written : null;
     if (written === 'unknown' || (written !== null && mayHaveWritten(written, tables))) return;
     if (this.#ledger.hasLaterWrite(moment, tables, null)) return;
-    if (this.writes === finding.writes && written === null) finding.list = 'recovered';
+    if (isRetry && this.writes === finding.writes && written === null) finding.list = 'recovered';
     else if (list === 'stale' || list === 'failed')
       this.#open[at] = {
         ...finding,
         id: null,
         list: 'unjudged',
-        detail: `${finding.detail}; the program repeated it at the leader, but may have used the old answer in a write before that`,
+        detail: `${finding.detail}; the program repeated it later, but may have used the old answer before that`,
       };
   }
 

@@ -93,14 +93,14 @@ export class ReadCheck {
     const { name, moment, tables, error, repeat } = read;
     const allowing = this.#allow.filter((pattern) => matchesStatement(pattern, name.text));
     for (const pattern of allowing) this.#unused.delete(pattern);
-    this.#reads += 1;
+    const number = (this.#reads += 1);
     if (moment !== null && lacking.length > 0) this.#readsWhileLate += 1;
     const { resets } = this.ledger;
     const sentAt = this.#findings.count;
     const note = (repeated: Repeated): void => {
       const verdict = this.#decide(read, lacking, repeated) ?? findUncommitted(read);
       if (verdict === null && read.rows !== null)
-        this.#findings.recoverAtReplica({ identify: () => name.identify(), rows: read.rows, sentAt });
+        this.#findings.recoverAtReplica({ identify: () => name.identify(), rows: read.rows, sentAt }, number);
       if (verdict === null) return;
       this.#findings.add({
         ...name.findOrigin(),
@@ -117,6 +117,7 @@ export class ReadCheck {
         rows: read.rows,
         node,
         moment,
+        number,
         resets,
         writes: this.#findings.writes,
       });

@@ -158,6 +158,8 @@ test('a read whose answer breaks off after a row is not judged, also after a res
 test.for([
   ['stale stale fresh', 'recovered'],
   ['stale stale', 'stale'],
+  ['stale fresh', 'recovered'],
+  ['stale unrelated fresh', 'unjudged'],
   ['stale fresh stale', 'stale,recovered'],
   ['stale other fresh', 'stale'],
   ['stale stale other fresh', 'stale'],
@@ -173,11 +175,11 @@ test.for([
       () => {},
     );
     for (const step of steps.split(' ')) {
-      const next = { stale: 1, fresh: 9 }[step];
+      const next = { stale: 1, fresh: 9, unrelated: 9 }[step];
       if (next === undefined) check.ledger.begin({ ...write(2), tables: [step] })(true);
       else {
         const read = {
-          name,
+          name: step === 'unrelated' ? { ...name, identify: () => 2 } : name,
           moment: now(check.ledger, next),
           tables: ['t'],
           error: null,
