@@ -1,5 +1,5 @@
 import { hash48 } from '../lib/hash.ts';
-import { sqliteGrammar } from '../lib/sql/sqlite.ts';
+import { pgGrammar } from '../lib/sql/postgres.ts';
 import type { Commit } from '../model/commit.ts';
 import { readSqlTokens, type SqlToken } from './sql-tokens.ts';
 
@@ -61,9 +61,11 @@ export function nameCommitValues(commit: Commit): string {
 export function listSpelledTokens(
   spelled: string,
 ): readonly (Pick<SqlToken, 'text' | 'clause'> & { readonly column: string | undefined })[] {
-  // The lexicon of SQLite knows the quoted names of all dialects.
-  return readSqlTokens(spelled, sqliteGrammar).map(({ text, clause = 'other', columns }, at, tokens) => {
-    const compared = tokens[at - 1]?.word === '=' ? tokens[at - 2]?.path.at(-1) : undefined;
-    return { text, clause, column: compared ?? columns![0] };
-  });
+  // A commit does not name its dialect, but with other quotes PostgreSQL's lexicon fits all.
+  return readSqlTokens(spelled.replaceAll('`', '"'), pgGrammar).map(
+    ({ text, clause = 'other', columns }, at, tokens) => {
+      const compared = tokens[at - 1]?.word === '=' ? tokens[at - 2]?.path.at(-1) : undefined;
+      return { text, clause, column: compared ?? columns![0] };
+    },
+  );
 }

@@ -61,12 +61,14 @@ export function readSqlTokens(sql: string, dialect: SqlDialect): readonly SqlTok
       beginStatement(level, near);
     } else if (token.word === '(' || token.word === '[') levels.push(openLevel(level, tokens[at - 1]));
     else if (token.word === ')' || token.word === ']') levels.length = Math.max(1, levels.length - 1);
-    else if (!followKeyword(level, near) && token.path.length > 0) {
+    else if ((token.word === '' || !followKeyword(level, near)) && token.path.length > 0) {
       token.role = findRole(level, near);
       if (token.role === 'assigned') level.columns.push(token.path.at(-1)!);
       if (level.clause === 'columns') levels.at(-2)!.inserted.push(token.path.at(-1)!);
     }
-    Object.assign(token, { clause: level.clause, columns: level.columns, expression: level.expression });
+    token.clause = level.clause;
+    token.columns = level.columns;
+    token.expression = level.expression;
   }
   return tokens;
 }

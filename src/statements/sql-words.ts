@@ -32,7 +32,7 @@ export const sqlWords = {
     current_setting current_timestamp currval date date_bin date_part date_trunc decode dense_rank encode every exp
     extract first_value floor format format_type gen_random_uuid generate_series generate_subscripts greatest
     hashtext hashtextextended if ifnull initcap lag last_insert_id last_value lastval lead least left length ln log
-    lower lpad ltrim make_interval max md5 min mod nextval now ntile nullif obj_description octet_length
+    lower lpad ltrim make_date make_interval make_timestamp max md5 min mod nextval now ntile nullif obj_description octet_length
     percentile_cont percentile_disc plainto_tsquery position pow power quote_ident quote_literal random rank repeat
     replace right round row_number row_to_json rpad rtrim set_config sha256 sign split_part sqrt starts_with
     statement_timestamp stddev string_agg string_to_array strpos substr substring sum timezone to_char to_date
@@ -45,5 +45,6 @@ const purePrefixes = ['pg_', 'txid_', 'json_', 'jsonb_', 'array_', 'regexp_'];
 
 /** Takes a name in lower case, with its schema if the call has one. */
 export function isPureFunction(name: string): boolean {
+  if (name.startsWith('pg_temp.')) return false;
   return sqlWords.pureFunctions.has(name) || purePrefixes.some((prefix) => name.startsWith(prefix));
 }

@@ -47,8 +47,9 @@ function classify(
   const mayCallWrite = isCut || !calls.every(isPureFunction);
   if (sqlWords.utilities.has(verb)) return verb === 'declare' && mayCallWrite ? 'call' : 'other';
   const inserts = verbs.includes('insert') || (['copy', 'load'].includes(verb) && tables.length > 0);
+  const movesRows = has('insert into') && verbs.indexOf('insert') > verbs.indexOf('delete');
   if (verbs.includes('delete'))
-    return has('skip locked') || has('insert into') || (has('limit') && has('returning')) ? 'take' : 'erase';
+    return has('skip locked') || movesRows || (has('limit') && has('returning')) ? 'take' : 'erase';
   if (assigned.some(({ oldValue }) => oldValue === 'accumulated')) return 'add';
   const isGuarded = ['on conflict', 'on duplicate', 'not exists', 'insert or', 'insert ignore'].some(has);
   if (inserts && !isGuarded && !verbs.includes('merge')) return 'add';
@@ -64,6 +65,7 @@ function listAssignments(tokens: readonly SqlToken[], readsTarget: boolean): Tra
   const targets = new Set(tokens.filter(({ clause }) => clause === 'target').map(nameOf));
   const oldValues = tokens.filter(
     (token) =>
+      token.path.length > 0 &&
       token.role === undefined &&
       token.clause !== 'values' &&
       token.columns!.some((column) => column.toLowerCase() === nameOf(token)) &&

@@ -77,6 +77,15 @@ export function splitByTable(commit: Commit): readonly Commit[] {
   });
 }
 
+/** The descriptions of its statements do not show all that it does: it runs a function, a script or a trigger. */
+export function hasOpaqueWrite({ tables, writes = [] }: Commit): boolean {
+  const named = new Set(writes.flatMap((write) => write.tables));
+  return (
+    writes.some(({ kind, isCut }) => kind === 'call' || isCut) ||
+    tables.some((table) => !named.has(table.split('.').at(-1)!.toLowerCase()))
+  );
+}
+
 function listTablesOrKeys({ tables, writes = [] }: Commit): readonly string[] | undefined {
   if (tables.length > 0) return tables;
   return writes.length > 0 && writes.every(({ keys }) => keys)

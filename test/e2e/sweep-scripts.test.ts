@@ -283,6 +283,22 @@ test.for<
     'does not recover',
     1,
   ],
+  [
+    'postgres',
+    'stores a duration beside a salt, and measures it again',
+    `q "create table s (k text primary key, v text)"; for n in 0 1; do q "insert into s values ('salt', md5(random()::text)), ('took', '$n') on conflict (k) do update set v = excluded.v" && break; done`,
+    '1:lose-reply',
+    'other data (warning)',
+    0,
+  ],
+  [
+    'postgres',
+    'stores a shifted id beside a salt',
+    `q "create table s (k text, v text)"; retry "with u as (insert into users default values returning id) insert into s select 'user', id::text from u"; q "insert into s values ('salt', md5(random()::text))"`,
+    '1:lose-request',
+    'passed',
+    0,
+  ],
 ])('on %s, a program %s', async ([engine, , script, trap, ...expected], { skip }) => {
   const { isInstalled, client } = engines[engine];
   skip(!isInstalled);

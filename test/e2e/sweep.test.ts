@@ -74,7 +74,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
     const swept = document as unknown as Swept;
     expect(verdictsOf(swept)).toEqual(['1:lose-reply failed', '2:lose-reply failed', '3:lose-reply twice']);
     expect(stdout).toMatch(/^written twice {4}commit 3 of 3, lose-reply: incr x$/im);
-    expect(stdout).toMatch(/^failed honestly .*exit 7.*\| gave <up>$/ms);
+    expect(stdout).toMatch(/^stopped halfway .*exit 7.*^failed honestly .*exit 7.*\| gave <up>$/ms);
     expect(stdout).toMatch(/^differences in {3}x$/m);
     expect(stdout).toContain(`The page of the sweep is ${join(dir, 'sweep.html')}.`);
     const [overview] = /<table class="overview">.*?<\/table>/s.exec(
@@ -124,7 +124,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
       `${cli} incr x`,
     ]);
     expect(stdout).toMatch(
-      /^\nfailed honestly .*\nnothing found: redis-cli .* incr x on .* 2 traps in \S+: 2 passed\n?$/s,
+      /^\nfailed honestly .*\nnothing found: redis-cli -e on .* 2 traps in \S+: 2 passed\n?$/s,
     );
     expect(exit).toBe(0);
   });

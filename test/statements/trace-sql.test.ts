@@ -4,6 +4,7 @@ import { mysqlGrammar } from '../../src/lib/sql/mysql.ts';
 import { pgGrammar } from '../../src/lib/sql/postgres.ts';
 import { traceSql } from '../../src/statements/trace-sql.ts';
 import { PgSql } from '../../src/wire/postgres/statements.ts';
+import { traceCommand } from '../../src/wire/resp/trace-command.ts';
 import { fc } from '../support/property.ts';
 
 const trace = (sql: string, grammar = pgGrammar) => traceSql(sql, grammar, { pattern: '', isCut: false });
@@ -135,4 +136,18 @@ test('any sequence of tokens gets a description', () => {
     fc.property(fc.array(words, { size: 'medium' }), (all) => trace(all.join(' ')).kind !== undefined),
     { numRuns: 2000 },
   );
+});
+
+test('a statement that is cut anywhere gets a description', () => {
+  for (const [, sql] of [...statements, ['', 'update t set "a" = 1, "b" = 2']])
+    for (let end = 0; end < sql.length; end += 1) expect(() => trace(sql.slice(0, end))).not.toThrow();
+});
+
+test.for([
+  ['begin; delete from a; commit', 'erase'],
+  ['update b set n = 1; insert into a values (1)', 'add'],
+] as const)('RL.SQL "%s" is of the kind %s', ([sql, kind]) => {
+  expect(
+    traceCommand({ name: 'RL.SQL', args: [sql], argCount: 1, isOpaque: false, isBlocking: false }, '').kind,
+  ).toBe(kind);
 });

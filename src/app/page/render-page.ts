@@ -142,7 +142,7 @@ function writeRun(run: PageRun, id: string, isOneOfSeveral: boolean): Markup {
     'article',
     { id },
     // A green "passed" above a lost write would read as good news.
-    tag('h1', {}, title, ' ', verdict?.tone !== 'good' && writeVerdict(run)),
+    tag('h1', {}, title, ' ', (verdict?.tone !== 'good' || run.overview !== undefined) && writeVerdict(run)),
     run.lesson !== undefined && writeLesson(run.lesson, writePacked),
     run.overview !== undefined && writeOverview(run.overview),
     run.summary !== undefined && tag('pre', { class: 'summary' }, run.summary),

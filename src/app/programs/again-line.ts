@@ -24,9 +24,14 @@ export function formatAgain(
 
 /** A short name for a heading, such as `node app.js`. Hide the passwords first, because this truncates the command. */
 export function nameProgram([program = '', ...args]: readonly string[]): string {
-  const isShellLine = program.endsWith('sh') && /^-\w*c$/.test(args[0] ?? '');
+  const isShellLine = /^(?:ba|da|z)?sh$/.test(basename(program)) && /^-\w*c$/.test(args[0] ?? '');
   const words = isShellLine
     ? args.slice(1, 2)
     : [program, ...args].map((word) => (word.startsWith('/') ? basename(word) : word));
-  return shortenToCells(escapeControls(words.join(' ').replaceAll(/\s+/g, ' ').trim()), 40);
+  // A heading reaches logs and dashboards, so it omits variables, and ends before an option that may take a secret.
+  const [start = ''] = words
+    .join(' ')
+    .replaceAll(/(?<!\S)\w+=(?:"[^"]*"|'[^']*'|\S)*/g, '')
+    .split(/\s-(?:[apuH]|\S*(?:pass|secret|token|key|auth|user|header))/);
+  return shortenToCells(escapeControls(start.replaceAll(/\s+/g, ' ').trim()), 40) || basename(program);
 }

@@ -1,6 +1,7 @@
 import { Fifo } from '../../lib/fifo.ts';
 import { hashSpelledWrites } from '../../statements/commit-values.ts';
 import { mayHideRows } from '../../statements/effects.ts';
+import { RetryWatch } from '../../statements/retry-watch.ts';
 import type { TracePage, TraceStep } from '../../model/trace.ts';
 import type { CommitListener, CommitWatch, WatchedConnection } from '../../wire/commit-watch.ts';
 import { UnreadTally } from '../../wire/unread-tally.ts';
@@ -30,6 +31,7 @@ export class Tracer implements CommitListener {
   readonly #entries = new Fifo<Entry>();
   readonly #bytes = { commits: 0, others: 0 };
   readonly #releasedAt = new WeakMap<WatchedConnection, number>();
+  readonly #retry = new RetryWatch();
   #readSteps = 0;
   #spelledChars = 0;
   #delivered: readonly Entry[] = [];
@@ -46,7 +48,10 @@ export class Tracer implements CommitListener {
   noteStep(raw: TraceStep, connection: WatchedConnection): void {
     const step = this.#complete(raw, connection);
     const bytes = Buffer.byteLength(JSON.stringify(step)) + 1;
-    const holds = step.type === 'trap' || (step.type === 'sent' && mayHideRows(step.statement));
+    const holds =
+      this.#retry.isBoundary(step) ||
+      step.type === 'trap' ||
+      (step.type === 'sent' && mayHideRows(step.statement));
     const total = (this.#bytes[step.type === 'sent' ? 'others' : 'commits'] += bytes);
     if (total > maxBytes || bytes > pageBytes) {
       if (step.type === 'commit') this.#unlisted += 1;

@@ -43,6 +43,11 @@ export interface Comparison {
   readonly needsStrict?: true;
 }
 
+export interface ComparedCommits extends CommitList {
+  /** The repeated commits only assign values, so another value in a random field proves no double write. */
+  readonly onlyOverwrites?: boolean;
+}
+
 export interface LeftOut {
   readonly name: string;
   readonly reason: LeftOutReason;
@@ -147,7 +152,7 @@ export class CleanRuns {
   }
 
   /** `tookMs`: the time from the start of the program until its data were read. */
-  compare(data: Dataset, effect: TrapEffect, commits?: CommitList, tookMs = 0): Comparison {
+  compare(data: Dataset, effect: TrapEffect, commits?: ComparedCommits, tookMs = 0): Comparison {
     const unknown = this.#reportUnread([
       ...this.#unread.filter(isAllData),
       ...data.unread.filter(({ name }) => !this.#unreadNames.has(name)),
@@ -170,7 +175,8 @@ export class CleanRuns {
       mayLack: locateLack(this.#commits[0], commits, this.#end.data),
       mayRepeat: locateRepeats(this.#commits[0], commits, this.#end.data),
     };
-    const random = this.#compareRandom(items, evidence);
+    const canProve = counted === 'less' || (counted === 'more' && commits?.onlyOverwrites !== true);
+    const random = this.#compareRandom(items, { ...evidence, isSure: canProve });
     if (count === 0)
       return (
         this.#compareHidden(items, counted) ??
@@ -215,7 +221,7 @@ export class CleanRuns {
   #compareRandom(run: DataItems, { lean, isSure, mayLack, mayRepeat }: CommitEvidence): Comparison | null {
     const { randomValues } = this;
     if (randomValues.fields.length === 0) return null;
-    const ids = findNewIds(this.#start, this.#end.data, run.data).all;
+    const { all: ids, shifted } = findNewIds(this.#start, this.#end.data, run.data);
     const [first, second] = this.#ends.map((end) =>
       this.#masks.maskUnequal(run.contrast(this.#list(end)), ids, this.#maskedChecks.spanUntil(run.data)),
     );
@@ -224,6 +230,8 @@ export class CleanRuns {
     const isNoDraw = ({ expected }: FieldChange): boolean => randomValues.hasUniqueDraws(expected[0]!.name);
     const changes = randomValues
       .listChanges(first!, second!)
+      // A table of names and values also holds ids, which a rollback shifts.
+      .filter(({ found, expected }) => ![...found, ...expected].every(({ value }) => shifted.has(value)))
       .filter((change) => isExplained(change) || isNoDraw(change));
     if (changes.length === 0) return null;
     const isProven = isSure && changes.some((change) => isExplained(change) && isNoDraw(change));

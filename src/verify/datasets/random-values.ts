@@ -14,6 +14,7 @@ export interface RandomField {
   /** Such as `order:*.total`. */
   readonly name: string;
   readonly field: string;
+  /** It is a number, or its draws differ only in numbers, as `$1,000.00` does. */
   readonly isNumeric: boolean;
 }
 
@@ -35,11 +36,13 @@ export class RandomValues {
     const uuids = clean[0].flatMap((row) =>
       row.leaves.flatMap((leaf) => (leaf.value === uuidMark ? { row, leaf } : [])),
     );
+    const dropDigits = (name: string, value: string): string => name + value.replaceAll(/[-\d.,]+/g, '0');
+    const shapes = Map.groupBy(differing, ({ leaf }) => dropDigits(leaf.name, leaf.value));
     this.fields = [...differing, ...uuids].map(({ row, leaf: { name, field, value } }) => ({
       owner: row.item.owner,
       name,
       field,
-      isNumeric: isNumber(value),
+      isNumeric: isNumber(value) || (/\d/.test(value) && shapes.get(dropDigits(name, value))!.length > 1),
     }));
   }
 

@@ -4,6 +4,7 @@ import { WrittenTables } from '../../statements/written-tables.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import type { RandomField } from '../datasets/random-values.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
+import { onlyOverwrites } from './repeats.ts';
 import { listPositions, nameCommitGroup, type TrapSite } from './traced-run.ts';
 
 export interface RunFacts {
@@ -65,7 +66,10 @@ export function compareBefore(
   });
   if (clean.doubts.length > 0)
     return { verdict: 'unknown', differences: clean.doubts, count: clean.doubts.length, isBlind: true };
-  return { ...clean.compare(found, effect, own), isBlind: clean.isBlind };
+  return {
+    ...clean.compare(found, effect, { ...own!, onlyOverwrites: onlyOverwrites(site) }),
+    isBlind: clean.isBlind,
+  };
 }
 
 /** Like `compareBefore`, but it also hides the columns that differ between the clean runs in other tests. */

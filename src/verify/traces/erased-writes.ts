@@ -18,7 +18,7 @@ import { listMaskedWrites } from './masked-writes.ts';
 import { findHidingOfDeviation, findOverwrite } from './overwrites.ts';
 import { recordsJobRetry } from './own-work.ts';
 import { listErasedPhases, listUnpairedDeletes, type ErasedPhase } from './phases.ts';
-import { listDeviations, listMiscounted } from './suspects.ts';
+import { listDeviations, listMiscounted, needsOwnComparison } from './suspects.ts';
 import {
   collectPatterns,
   findUseSurplus,
@@ -44,16 +44,15 @@ export interface ErasedWrite {
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
   const isWanted = (one: TrapSite): boolean => !isCommitIgnored(one.trapped.commit, facts.ignore);
   const miscounted = [site, ...listMiscounted(site, facts.hasSucceeded)].filter(isWanted);
+  const deviations = listDeviations(site, facts).filter(isWanted);
   const judged = [
     ...miscounted.flatMap((one) => [
       judgeErasure(one, facts) ?? judgeLostDelete(one, facts),
       judgeOverwrite(one, facts),
     ]),
-    ...listDeviations(site, facts)
-      .filter(isWanted)
-      .map((one) => judgeDeviation(one, facts)),
+    ...deviations.filter((one) => needsOwnComparison(one, site)).map((one) => judgeDeviation(one, facts)),
   ].filter((one) => one !== null);
-  const masked = miscounted.flatMap((suspect) => judgeMaskedWrite(suspect, facts) ?? []);
+  const masked = [...miscounted, ...deviations].flatMap((suspect) => judgeMaskedWrite(suspect, facts) ?? []);
   if (!facts.hasSucceeded) return [...judged, ...masked];
   const known = new Set(judged.flatMap(({ places = [] }) => places));
   const wouldPass = judged.every(({ verdict }) => verdict === 'equal');
@@ -64,11 +63,11 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
   return [...judged, ...further, ...masked];
 }
 
-function judgeMaskedWrite(site: TrapSite, facts: RunFacts): ErasedWrite | null {
+function judgeMaskedWrite(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const places = listMaskedWrites(site, facts);
   if (places.length === 0) return null;
   const details = [
-    describeSurplus(site.trapped.commit, findUseSurplus(site) > 0),
+    describeDeviation(site),
     `replab cannot check its effect on ${showName(places.join(', '))}, which is random or expires; use a fixed value in the test, or --verify`,
   ];
   return { verdict: 'differs', details, places, needsStrict: true };
@@ -112,7 +111,6 @@ function judgePhase(
 
 /** A correct program may take another way after an error, so this gives no finding. */
 function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
-  const { commit } = site.trapped;
   const surplus = site.change === undefined ? findUseSurplus(site) : 0;
   const doubt = { verdict: facts.hasSucceeded ? 'erased' : 'partial', needsStrict: true } as const;
   const erasure = findFixture(site);
@@ -129,11 +127,7 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const overwrite = site.change === 'maybe-id' ? undefined : findHidingOfDeviation(site.trapped, surplus);
   const later = overwrite ?? (compared?.verdict === 'equal' ? undefined : erasure);
   if (later === undefined) return null;
-  const change =
-    surplus === 0
-      ? `this had other values than in the clean runs: ${shortenStatement(commit.pattern, 60)}`
-      : describeSurplus(commit, surplus > 0);
-  return { ...doubt, details: [describeHiding(later), change] };
+  return { ...doubt, details: [describeHiding(later), describeDeviation(site)] };
 }
 
 /** The next erasure, apart from those with which a program cleans up after its error. */
@@ -222,6 +216,13 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
     places,
     needsStrict,
   };
+}
+
+function describeDeviation(site: Deviation): string {
+  const { commit } = site.trapped;
+  return site.change === undefined
+    ? describeSurplus(commit, findUseSurplus(site) > 0)
+    : `this had other values than in the clean runs: ${shortenStatement(commit.pattern, 60)}`;
 }
 
 function describeSnapshot({ statement }: Commit): string {

@@ -19,7 +19,9 @@ import {
 export function findOverwrite(site: TrapSite, isWanted: (part: Commit) => boolean): Commit | undefined {
   const [clean] = site.clean;
   const surplus = findUseSurplus(site);
-  if (surplus === 0 || clean.commit.isBlocking) return undefined;
+  // A consumer reads its pending entries again after an error, which changes no data.
+  const rereads = surplus > 0 && clean.commit.writes?.every((write) => beginsWith(write, 'xreadgroup'));
+  if (surplus === 0 || clean.commit.isBlocking || rereads) return undefined;
   // A plain UPDATE does no harm twice, unless the program has read its own result and computed new values.
   const isExact = surplus > 0 && findExactRetry(site) !== undefined;
   return splitByTable(clean.commit)

@@ -5,7 +5,7 @@
 import type { TracedStatement } from '../../model/commit.ts';
 import { mayChangeData } from '../../statements/effects.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
-import { isJobQueue, isRetryField } from '../datasets/job-records.ts';
+import { isJobField, isJobQueue, isRetryField } from '../datasets/job-records.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import {
   findSurplus,
@@ -74,7 +74,7 @@ export function recordsJobRetry({ run, commit: { tables, writes = [] } }: RunPos
   const isRecord = (write: TracedStatement): boolean =>
     write.assigned.length > 0 &&
     // A queue may assign each column, as in `queue = coalesce($1, queue)`.
-    write.assigned.every(({ column, oldValue }) => isRetryField(column) || oldValue === 'read') &&
+    write.assigned.every(({ column, oldValue }) => isJobField(column) || oldValue === 'read') &&
     listColumns(write).some(isRetryField) &&
     isJobQueue(
       nameTarget(write),

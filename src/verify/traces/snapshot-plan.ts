@@ -2,6 +2,7 @@ import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { DataChoice, Dataset } from '../../model/dataset.ts';
 import { beginsWith, mayHideRows } from '../../statements/effects.ts';
 import type { TraceStep } from '../../model/trace.ts';
+import { RetryWatch } from '../../statements/retry-watch.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { erasesFrom, listErasures } from './erasures.ts';
 import { onlyErases, type DataSnapshot, type TracedRun } from './traced-run.ts';
@@ -25,6 +26,7 @@ export class SnapshotPlan {
   #steps = 0;
   #values = 0;
   #allowedSnapshots: number;
+  readonly #retry = new RetryWatch();
   #isTrappedErased = false;
   /** It gets snapshots beyond the allowed number, until its rows are erased. */
   #trapped: FollowedWrite | null = null;
@@ -42,7 +44,14 @@ export class SnapshotPlan {
   follow(steps: readonly TraceStep[]): DataChoice | null {
     this.#steps += steps.length;
     const isWanted = steps.map((step) => this.#take(step)).includes(true);
-    if (!isWanted || this.snapshots.length >= limits.snapshots || this.#values > limits.values) return null;
+    const boundaries = steps.filter((step) => this.#retry.isBoundary(step)).length;
+    this.#allowedSnapshots += boundaries;
+    if (
+      (!isWanted && boundaries === 0) ||
+      this.snapshots.length >= limits.snapshots ||
+      this.#values > limits.values
+    )
+      return null;
     const only: DataChoice = (name) => this.#written.mayHave(name);
     return countValues(this.#start, only) <= limits.valuesPerSnapshot ? only : null;
   }
@@ -66,13 +75,9 @@ export class SnapshotPlan {
     this.#unseen.push(commit);
     if (step.type === 'commit') this.#noteValues(commit);
     if (step.type === 'trap') {
-      // Only the data at the trap can show that the repeat of a script has changed no random value.
-      const isCall = commit.writes?.some(({ kind }) => kind === 'call') === true;
-      this.#allowedSnapshots = limits.snapshotsAfterTrap + Number(isCall);
+      this.#allowedSnapshots = limits.snapshotsAfterTrap;
       this.#trapped = { pattern: commit.pattern, tables: new WrittenTables([commit]) };
-      return isCall;
-    }
-    if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
+    } else if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
     else if (this.#trapped !== null && this.snapshots.length >= this.#allowedSnapshots)
       this.#isTrappedErased ||= erasesFrom(step, this.#trapped.tables);
     return false;

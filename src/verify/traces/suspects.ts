@@ -34,13 +34,16 @@ export function listMiscounted(site: TrapSite, hasSucceeded: boolean): readonly 
 
 /** The statements that the run has skipped, added, or sent with other values. */
 export function listDeviations(site: TrapSite, facts: RunFacts): readonly Deviation[] {
-  // The rules for the trapped commit compare its tables, but cannot see behind an overwrite.
+  return [...listChangedWrites(site, facts), ...listChangedDeletes(site)];
+}
+
+/** The rules for the trapped commit compare its tables, but cannot see behind an overwrite. */
+export function needsOwnComparison(deviation: Deviation, site: TrapSite): boolean {
   const compared = new WrittenTables([site.trapped.commit]);
-  return [...listChangedWrites(site, facts), ...listChangedDeletes(site)].filter(
-    (one) =>
-      one.change !== undefined ||
-      splitByTable(one.trapped.commit).some((part) => !compared.overlaps(part)) ||
-      isSetBack(one, site),
+  return (
+    deviation.change !== undefined ||
+    splitByTable(deviation.trapped.commit).some((part) => !compared.overlaps(part)) ||
+    isSetBack(deviation, site)
   );
 }
 

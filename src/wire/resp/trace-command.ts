@@ -1,6 +1,8 @@
+import { listSpans } from '../../lib/sql/split.ts';
 import { sqliteGrammar } from '../../lib/sql/sqlite.ts';
 import type { StatementEffect, TracedStatement } from '../../model/commit.ts';
 import { spellingLimits } from '../../statements/commit-values.ts';
+import { mayChangeData } from '../../statements/effects.ts';
 import { traceSql } from '../../statements/trace-sql.ts';
 import { writeLatin1 } from '../latin1.ts';
 import { readUtf8 } from '../utf8.ts';
@@ -25,10 +27,7 @@ export function traceCommand(
 ): TracedStatement {
   const { name, args } = command;
   const [first = '', ...options] = args;
-  if (name === 'RL.SQL') {
-    const isCut = first.length >= spellingLimits.valueBytes;
-    return traceSql(readUtf8(writeLatin1(first)), sqliteGrammar, { pattern, isCut });
-  }
+  if (name === 'RL.SQL') return traceSqlScript(first, pattern);
   const hasTtl = /^P?SETEX$/.test(name) || (name === 'SET' && options.some((arg) => /^[EP]X$/i.test(arg)));
   return {
     pattern,
@@ -42,6 +41,19 @@ export function traceCommand(
     clauses: hasTtl ? ['ttl'] : [],
     isCut: false,
   };
+}
+
+/** `RL.SQL` takes several statements. The one that matters most to a sweep stands for all, and its lists are then incomplete. */
+function traceSqlScript(latin1: string, pattern: string): TracedStatement {
+  const sql = readUtf8(writeLatin1(latin1));
+  const isCut = latin1.length >= spellingLimits.valueBytes;
+  const trace = (text: string): TracedStatement => traceSql(text, sqliteGrammar, { pattern, isCut });
+  const writes = Array.from(listSpans(sql, sqliteGrammar), ({ from, to }) =>
+    trace(sql.slice(from, to)),
+  ).filter(mayChangeData);
+  const main =
+    writes.find(({ kind }) => kind === 'erase') ?? writes.find(({ kind }) => kind === 'add') ?? writes[0];
+  return { ...(main ?? trace(sql)), isCut: isCut || writes.length > 1 };
 }
 
 /** Empty if the scanner has not kept them all. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { nameProgram } from '../../../src/app/programs/again-line.ts';
 import { runCaptured } from '../../../src/app/programs/captured-run.ts';
 import { chooseNodeCount } from '../../../src/app/commands/testing/series-options.ts';
 import type { StartValues } from '../../../src/app/commands/clusters/up-options.ts';
@@ -137,4 +138,12 @@ test.each([
 ])('a sweep starts two nodes, unless an option may need more: %j', (given, count) => {
   const absent = { nodes: null, mode: null, preset: null, shards: null, regions: null, env: [], config: [] };
   expect(chooseNodeCount({ ...absent, ...given } as unknown as StartValues)).toBe(count);
+});
+
+test.for([
+  [['/usr/bin/node', '/srv/shop/app.js'], 'node app.js'],
+  [['sh', '-ec', 'PGPASSWORD="a b" npm test'], 'npm test'],
+  [['./publish', '-c', 'conf.yml', '--db-password', 'x'], './publish -c conf.yml'],
+] as const)('a heading names %j as: %s', ([command, name]) => {
+  expect(nameProgram(command)).toBe(name);
 });

@@ -467,6 +467,7 @@ test.for([
   ['jobs', 'attempts status', 2, 'equal'],
   ['emails', 'attempts last_error', 2, 'equal'],
   ['jobs', 'worker state', 2, 'equal'],
+  ['student_tasks', 'attempts updated_at', 2, 'differs'],
   ['import_jobs', 'rows_retrieved status', 2, 'twice'],
   ['tasks', 'attempts_left updated_at', 0, 'twice'],
   ['logins', 'failed_attempts last_error', 2, 'differs'],

@@ -2,7 +2,7 @@ import { openAccepted, type AcceptedResult, type AcceptedResults } from '../acce
 import type { ProgramHost } from '../host.ts';
 import type { SweepOptions } from './options.ts';
 import { sweptEffects } from './plan.ts';
-import { halfwayLabel, labelRun, verdicts, type SweepResult, type TrappedRun } from './result.ts';
+import { halfwayLabel, isFinding, labelRun, verdicts, type SweepResult, type TrappedRun } from './result.ts';
 
 export interface Acceptance {
   readonly file: string;
@@ -64,12 +64,15 @@ export class SweepAcceptor {
     // Commits on other tables or keys may have the same pattern.
     const { target, places: locations = target.tables } = run;
     const unseen = run.hasUnseenLocations === true ? [...target.tables, ...target.testTables] : [];
-    return {
+    const entry = {
       statement: this.#hide(target.name),
       trap: target.trap.effect,
       result: labelRun(run),
       places: [...new Set([...locations, ...unseen])].map(this.#hide),
     };
+    // 0.3.0 took a server that crashed at the error for one that ignored it, and its entries stay valid.
+    const released = { ...entry, result: verdicts.swallowed.label };
+    return run.program.crash && !isFinding(run) && this.#file.find(released) ? released : entry;
   }
 }
 

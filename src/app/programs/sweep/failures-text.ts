@@ -18,7 +18,6 @@ export function describeFailures(
   clean: CapturedRun,
   cells: number,
 ): readonly string[] {
-  const halfway = runs.filter((run) => run.halfway).length;
   const crashed = runs.filter(({ program }) => program.crash).length;
   const exits = [...new Set(runs.map(({ program }) => program.exit))].join(' or ');
   const groups = [...Map.groupBy(runs, ({ program }) => nameFailure(program, clean)).values()].slice(
@@ -36,14 +35,7 @@ export function describeFailures(
       room - output.length,
     );
     const full = commits
-      .flatMap((some) => [
-        nameCommit(some),
-        ...describeOrigin(some[0]!),
-        ...(some
-          .find((run) => run.halfway)
-          ?.details.slice(1)
-          .map((line) => `* ${line}`) ?? []),
-      ])
+      .flatMap((some) => [nameCommit(some), ...describeOrigin(some[0]!), ...some[0]!.details.slice(1)])
       .flatMap((line) => fold(line, cells - 1));
     unlisted -= commits.flat().length;
     const brief = commits.flatMap((some) => [nameCommit(some), ...describeOrigin(some[0]!)]);
@@ -52,13 +44,13 @@ export function describeFailures(
     return [...origins.map((line) => shortenToCells(line, cells - 1)), ...output];
   });
   return [
-    `${count(runs.length, 'run')} ended with exit ${exits}${halfway === 0 ? '' : `; ${halfway} stopped halfway (*)`}${crashed === 0 ? '' : `; the server crashed in ${crashed}`}`,
+    `${count(runs.length, 'run')} ended with exit ${exits}${crashed === 0 ? '' : `; the server crashed in ${crashed}`}`,
     ...lines,
     ...(unlisted === 0 ? [] : [`and ${count(unlisted, 'more run')}; --json and --junit list all`]),
   ];
 }
 
 function nameCommit(runs: readonly TrappedRun[]): string {
-  const traps = runs.map(({ target, halfway }) => target.trap.effect + (halfway === true ? '*' : ''));
+  const traps = runs.map(({ target }) => target.trap.effect);
   return `commit ${runs[0]!.target.number}, ${traps.join(', ')}: ${shortenStatement(runs[0]!.statement)}`;
 }

@@ -13,6 +13,7 @@ import {
   hasSwappedWorkers,
   measureExtent,
 } from '../../../verify/traces/failure-signs.ts';
+import { onlyOverwrites } from '../../../verify/traces/repeats.ts';
 import { findUseSurplus, type TrapSite } from '../../../verify/traces/traced-run.ts';
 import { describeEnd } from '../captured-run.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
@@ -60,7 +61,7 @@ export async function judgeTrappedRun(
     };
   if (run.program.exit === null) return { verdict: 'hung', details: [end] };
   if (site === null) return { verdict: 'unknown', details: ['the run has more commits than replab lists'] };
-  const left = await judge.judge(effect, run);
+  const left = await judge.judge(effect, { ...run, onlyOverwrites: onlyOverwrites(site) });
   const erased = judgeErasedWrites(site, {
     effect,
     hasSucceeded,

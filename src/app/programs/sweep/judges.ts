@@ -3,7 +3,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
 import type { CommitList, TrapEffect } from '../../../model/commit.ts';
 import type { Dataset } from '../../../model/dataset.ts';
-import { CleanRuns } from '../../../verify/datasets/clean-runs.ts';
+import { CleanRuns, type ComparedCommits } from '../../../verify/datasets/clean-runs.ts';
 import { findLeftTime, type LeftTime } from '../../../verify/traces/failure-signs.ts';
 import {
   deriveLimitMs,
@@ -23,7 +23,7 @@ export interface Judge {
   readonly comparison?: CleanRuns | undefined;
   /** Call this after each clean run. */
   learn(list: CommitList): Promise<Pick<RunJudgement, 'verify'>>;
-  judge(effect: TrapEffect, run: CommitList & { readonly program: CapturedRun }): Promise<JudgedData>;
+  judge(effect: TrapEffect, run: ComparedCommits & { readonly program: CapturedRun }): Promise<JudgedData>;
 }
 
 export interface JudgedData {

@@ -50,7 +50,8 @@ export const verdicts = {
   differs: {
     weight: 'open',
     label: 'other data',
-    doubt: 'may have left other data than the clean runs. If these are right too, use --ignore or --verify.',
+    doubt:
+      'may have left other data than the clean runs. --verify can check them; use --ignore only if they do not matter.',
   },
   blocked: { weight: 'open', label: 'may not recover', doubt: 'left data on which the program fails again.' },
   unsteady: {
@@ -222,7 +223,7 @@ export function findCleanFailure({ cleanRuns }: SweepResult): CapturedRun | unde
 }
 
 /** Each run has failed, so no comparison speaks for the program. */
-function hasOnlyFailures(runs: readonly TrappedRun[]): boolean {
+export function hasOnlyFailures(runs: readonly TrappedRun[]): boolean {
   return runs.every(({ verdict, program }) => verdict === 'missed' || program.exit !== 0);
 }
 

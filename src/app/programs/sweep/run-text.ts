@@ -1,7 +1,7 @@
 /** The sentences about one result, for the report and for JUnit. */
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
-import type { TrappedRun } from './result.ts';
+import { labelRun, type TrappedRun } from './result.ts';
 
 const shownTables = 12;
 
@@ -10,6 +10,10 @@ export function nameRun(
   commits: number,
 ): string {
   return `commit ${target.number} of ${commits}, ${target.trap.effect}: ${shortenStatement(statement)}`;
+}
+
+export function labelWithCrash(run: TrappedRun): string {
+  return labelRun(run) + (run.program.crash === undefined ? '' : ' (server crashed)');
 }
 
 /** The lines that lead to the place in the program. */

@@ -3,6 +3,7 @@ import { shortenStatement } from '../../../model/trap-words.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { sweptEffects } from './plan.ts';
 import { groupRun, labelRun, resultGroups, sortByGravity } from './result.ts';
+import { labelWithCrash } from './run-text.ts';
 import { describeSweepEnd, headSweep, listRunLines, type SweepReport } from './sweep-text.ts';
 
 export function buildSweepPage(report: SweepReport): Partial<PageRun> {
@@ -16,7 +17,7 @@ export function buildSweepPage(report: SweepReport): Partial<PageRun> {
         ofCommit
           .filter(({ target }) => target.trap.effect === effect)
           .map((run) => ({
-            text: labelRun(run) + (run.accepted ? ' (accepted)' : ''),
+            text: labelWithCrash(run) + (run.accepted ? ' (accepted)' : ''),
             tone: resultGroups[groupRun(run)],
             caseIndex: explained.indexOf(run),
           })),

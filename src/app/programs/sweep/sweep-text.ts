@@ -13,14 +13,17 @@ import {
   concludeSweep,
   countResults,
   findCleanFailure,
+  groupRun,
   groupTraps,
   isFinding,
   labelRun,
+  resultGroups,
+  sortByGravity,
   verdicts,
   type SweepResult,
   type TrappedRun,
 } from './result.ts';
-import { describeOrigin, describeVariants, listDetails, nameRun } from './run-text.ts';
+import { describeOrigin, describeVariants, labelWithCrash, listDetails, nameRun } from './run-text.ts';
 
 const labelCells = 17;
 const { labelLines, foldSentences } = layOutRows(labelCells);
@@ -43,7 +46,7 @@ export function describeSweep(
   columns?: number,
   pages: readonly string[] = [],
 ): string {
-  const blocks = joinEqualRuns(listShown(report), report).map((equal) =>
+  const blocks = joinEqualRuns(sortByGravity(listShown(report)), report).map((equal) =>
     describeRuns(equal, report, style, columns).join('\n'),
   );
   return [...blocks, describeSweepEnd(report, style, columns, pages)].join('\n\n');
@@ -66,10 +69,14 @@ export function describeSweepEnd(
   const row = (label: string, sentences: readonly string[], paint = style.dim): readonly string[] =>
     labelLines(label, foldSentences(sentences, columns), paint);
   const tally = Array.from(groupTraps(runs), ([group, traps]) => {
-    const labels = Array.from(Map.groupBy(traps, labelRun), ([label, { length }]) => `${length} ${label}`);
+    const labels = Array.from(
+      Map.groupBy(traps, labelWithCrash),
+      ([label, { length }]) => `${length} ${label}`,
+    );
     return `${group}: ${labels.join(', ')}`;
   });
   const shown = listShown(report);
+  const found = new Set(runs.filter(isFinding).flatMap(({ places = [] }) => places));
   const { text, tone } = headSweep(report);
   const mayAccept = tone === 'warn' && listAcceptable(runs).length > 0;
   const blocks = [
@@ -94,7 +101,9 @@ export function describeSweepEnd(
       ...row('differences in', describeLocations(shown, runs)),
       ...row(
         'not compared',
-        runs.every(({ verdict }) => verdict === 'failed') ? [] : describeLeftOut(leftOut),
+        runs.every(({ verdict }) => verdict === 'failed')
+          ? []
+          : describeLeftOut(leftOut.filter(({ name }) => !found.has(name))),
       ),
       ...row('accepted', describeAcceptance(report)),
       ...row('warning', warnings, style.caution),
@@ -186,9 +195,7 @@ function describeExtent(report: SweepReport, separator: string): string {
   const groups = groupTraps(runs);
   const counts = Array.from(groups, ([group, { length }]) => {
     const isWarning = group === 'not decided' && concludeSweep(report) === 'ok';
-    return group === 'bug'
-      ? count(length, group)
-      : `${length} ${group}${isWarning ? ' (exit 2 with --strict)' : ''}`;
+    return group === 'bug' ? count(length, group) : `${length} ${group}${isWarning ? ' (warning)' : ''}`;
   });
   const { size } = new Set(runs.map(({ target }) => target));
   const traps = (size < plan.targets.length ? `${size} of ` : '') + count(plan.targets.length, 'trap');
@@ -201,7 +208,7 @@ function joinEqualRuns(
   { cleanRuns }: SweepResult,
 ): readonly (readonly TrappedRun[])[] {
   const keyOf = (run: TrappedRun): unknown => {
-    if (run.verdict === 'failed') return run.verdict;
+    if (run.verdict === 'failed') return labelRun(run);
     const details = run.verdict === 'hung' ? [] : run.details;
     return run.program.exit === 0
       ? run
@@ -243,15 +250,14 @@ function describeRuns(
   columns: number | undefined,
 ): readonly string[] {
   const { cleanRuns, again } = report;
-  const run = equal.find(({ halfway }) => halfway) ?? equal[0]!;
-  const { label, weight } = verdicts[run.verdict];
+  const run = equal[0]!;
   const lines =
     run.verdict === 'failed'
       ? describeFailures(equal, cleanRuns[0]!.program, (columns ?? Infinity) - labelCells)
       : listRunLines(equal, report, columns);
   return labelLines(
-    label,
+    labelRun(run),
     [...lines.map((line) => (line.startsWith('| ') ? style.dim(line) : line)), `again: ${again(run.target)}`],
-    { finding: style.bad, open: style.caution, skipped: style.bold, passed: style.good }[weight],
+    { bad: style.bad, warn: style.caution, good: style.bold, plain: style.bold }[resultGroups[groupRun(run)]],
   );
 }

@@ -5,7 +5,7 @@ import type { SweepJob } from './job.ts';
 import type { SweepOptions } from './options.ts';
 import { planSweep, type Plan } from './plan.ts';
 import { RecoveryCheck } from './recovery-check.ts';
-import { isNewFinding, type SweepResult, type TrappedRun } from './result.ts';
+import { hasOnlyFailures, isNewFinding, type SweepResult, type TrappedRun } from './result.ts';
 import { nameRun } from './run-text.ts';
 import { differsInOrder, TrapTrial, type TrialSetting } from './trial.ts';
 
@@ -138,6 +138,14 @@ export class Sweeper {
     )
       result.doubts.add(
         'The kept server may have spent its retry on a connection that the reset had closed. Let --before-each send a request that makes it reconnect.',
+      );
+    if (
+      this.#parts.options['keep-server'] &&
+      hasOnlyFailures(result.runs) &&
+      result.runs.some((run) => run.program.crash && !run.accepted)
+    )
+      result.doubts.add(
+        'No run reported success, and the reset may have caused the crash of the kept server. Try without --keep-server.',
       );
     if (settings.some(({ job }) => !job.maySnapshot))
       result.warnings.push(

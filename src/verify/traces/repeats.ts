@@ -1,0 +1,36 @@
+/** Tells a repeat that builds on its own first attempt from one that only overwrites it. */
+import { usesOldValue } from '../../statements/effects.ts';
+import { hasOpaqueWrite, WrittenTables } from '../../statements/written-tables.ts';
+import {
+  findExactRetry,
+  listPositions,
+  listSent,
+  nameCommitGroup,
+  tallySurplus,
+  type TrapSite,
+} from './traced-run.ts';
+
+/** The program has read the data again, and then retried with other values: a read-modify-write that met its own write. */
+export function hasRecomputed(site: TrapSite): boolean {
+  const { run, at, commit } = site.trapped;
+  const retry = listPositions(run, 'commit').find(
+    (later) => later.at > at && later.commit.pattern === commit.pattern,
+  );
+  const tables = new WrittenTables([commit]);
+  return (
+    findExactRetry(site) === undefined &&
+    listSent(run, at, retry?.at).some(
+      (sent) => sent.kind === 'call' || (sent.kind === 'read' && tables.isNamedIn(sent)),
+    )
+  );
+}
+
+/** Each repeated commit only assigns values. It may draw or measure them anew, but it has not applied them twice. */
+export function onlyOverwrites(site: TrapSite): boolean {
+  const buildsOnItself = tallySurplus(site, nameCommitGroup).some(
+    ({ commit, surplus }) =>
+      surplus > 0 &&
+      commit.writes?.some((write) => write.kind === 'add' || usesOldValue(write) || hasOpaqueWrite(commit)),
+  );
+  return !buildsOnItself && !hasRecomputed(site);
+}
