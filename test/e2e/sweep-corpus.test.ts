@@ -9,9 +9,9 @@ const { env } = shell();
 
 /** Avoid pairs with dice or fake names here: both clean runs can draw the same value by chance. */
 const slice = {
-  postgres: ['settings-table', 'orm-wide-update', 'outbox'],
+  postgres: ['settings-table', 'orm-wide-update', 'queue-attempts'],
   mysql: ['options-counter'],
-  redis: ['rate-limit', 'random-balance'],
+  redis: ['rate-limit', 'random-script'],
 };
 
 for (const [engine, names] of Object.entries(slice)) {

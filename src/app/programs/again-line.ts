@@ -32,6 +32,6 @@ export function nameProgram([program = '', ...args]: readonly string[]): string 
   const [start = ''] = words
     .join(' ')
     .replaceAll(/(?<!\S)\w+=(?:"[^"]*"|'[^']*'|\S)*/g, '')
-    .split(/\s-(?:[apuH]|\S*(?:pass|secret|token|key|auth|user|header))/);
+    .split(/\s-(?:[apH]|u ?\S*:|\S*(?:pass|secret|token|key|auth|user|header))/);
   return shortenToCells(escapeControls(start.replaceAll(/\s+/g, ' ').trim()), 40) || basename(program);
 }

@@ -2,7 +2,7 @@
 import type { DataDifference } from './differences.ts';
 import type { MaskedItem } from './masks.ts';
 
-const queueNames = /job|queue|outbox/i;
+const queueNames = /job|queue|outbox|(?:^|\.)tasks?(?:$|:)/i;
 const attemptNames = /(?:^|\.)(?:num_?)?(?:attempts?|(?:re)?tries|retry)(?:_?(?:count|made|number))?$/i;
 const errorNames = /(?:error|exception|backtrace|fail(?:ed|ure)_?reason)(?:_?(?:message|msg|class|text))?$/i;
 const workerNames = /^(?:worker(?:_?id)?|locked_?by)$/i;
@@ -13,10 +13,9 @@ const stateNames =
 
 /** Whether a table or key holds jobs: by its name, or because it records attempts together with an error or a lease. */
 export function isJobQueue(owner: string, fields: readonly string[]): boolean {
-  return (
-    queueNames.test(owner) ||
-    (fields.some((field) => attemptNames.test(field)) && fields.filter(isRetryField).length > 1)
-  );
+  // The lockout of a login has `attempts` and `locked_until` too.
+  const signs = fields.filter((field) => isRetryField(field) && !/^lock\w*(?:at|until)$/i.test(field));
+  return queueNames.test(owner) || (fields.some((field) => attemptNames.test(field)) && signs.length > 1);
 }
 
 /** In such a field, a queue records the attempts of a job, their errors, or its lease. */
@@ -44,8 +43,8 @@ export function isJobRetryRecord(difference: DataDifference, isErased: boolean):
 }
 
 function countAttempts({ leaves }: MaskedItem): number {
-  return leaves.reduce(
-    (sum, { field, value }) => sum + (attemptNames.test(field) ? Number(value) || 0 : 0),
+  return Math.max(
     0,
+    ...leaves.filter(({ field }) => attemptNames.test(field)).map(({ value }) => Number(value) || 0),
   );
 }

@@ -25,7 +25,7 @@ export function listMaskedWrites(site: Deviation, facts: RunFacts): readonly str
   if (surplus >= 0 && recordsJobRetry(site.trapped)) return [];
   if (surplus === 1 && isRepeatWithoutEffect(site, facts)) return [];
   const isTrapped = listPositions(site.trapped.run, 'trap')[0]!.commit === site.trapped.commit;
-  const isRecomputed = hasRecomputed(site);
+  const isRecomputed = surplus > 0 && hasRecomputed(site);
   const mayBeWrong = (part: Commit, write: TracedStatement, { field, isNumeric }: RandomField): boolean => {
     // A lost INSERT or script may have replaced any value. Another script that lacks is mostly an idle poll.
     if (surplus < 0 && isTrapped && write.assigned.length === 0) return write.kind !== 'erase';

@@ -20,7 +20,9 @@ export function hasRecomputed(site: TrapSite): boolean {
   return (
     findExactRetry(site) === undefined &&
     listSent(run, at, retry?.at).some(
-      (sent) => sent.kind === 'call' || (sent.kind === 'read' && tables.isNamedIn(sent)),
+      (sent) =>
+        (sent.kind === 'call' && sent.calls.length > 0) ||
+        (['read', 'call'].includes(sent.kind) && tables.isNamedIn(sent)),
     )
   );
 }

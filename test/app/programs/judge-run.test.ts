@@ -78,12 +78,24 @@ test('an accepted result names all data that its run may have left wrong', () =>
   const target = planSweep(commits, commits, { only: [], match: null, sample: 3 }, 1).targets.at(-1)!;
   const listPlaces = (...signs: RunJudgement[]) =>
     new SweepAcceptor({ find: ({ places }) => ({ reason: places!.join() }) } as AcceptedResults, String).mark(
-      { target, ...pickGravest(signs) } as never,
+      { target, program: {}, ...pickGravest(signs) } as never,
     ).accepted!.reason;
   const twice = { verdict: 'twice', details: [], places: ['log'] } as const;
   expect(listPlaces(twice)).toBe('log');
   expect(listPlaces(twice, { verdict: 'erased', details: [] })).toBe('log,credit,debit');
   expect(listPlaces({ verdict: 'failed', details: [], halfway: true })).toBe('credit,debit');
+});
+
+test('an "error ignored" that 0.3.0 has accepted covers the crash that it stood for', () => {
+  const [{ commits }] = playTrap('add t a', 'add t a!').clean;
+  const [target] = planSweep(commits, commits, { only: [], match: null, sample: 3 }, 1).targets;
+  const file = {
+    find: ({ result }) => (result === 'error ignored' ? { reason: 'known' } : undefined),
+  } as AcceptedResults;
+  const mark = (program: object) =>
+    new SweepAcceptor(file, String).mark({ target, verdict: 'failed', halfway: true, program } as never)
+      .accepted;
+  expect([mark({ crash: 'the server ended' }), mark({})]).toEqual([{ reason: 'known' }, undefined]);
 });
 
 test('each DEL of several keys has its own sample, unless their order may vary', () => {
