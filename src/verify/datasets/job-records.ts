@@ -38,13 +38,12 @@ export function isJobRetryRecord(difference: DataDifference, isErased: boolean):
     return false;
   // Another worker may have finished the job. But if the clean run leaves no worker, the job is still locked.
   if (workerNames.test(field)) return expected.length > 0;
-  const wasRetried = countAttempts(job) === countAttempts(clean) + 1;
-  return attemptNames.test(field) ? wasRetried : errorNames.test(field) && (wasRetried || isErased);
+  // Some queues count the remaining attempts down.
+  const showsRetry = (name: string): boolean =>
+    attemptNames.test(name) && Math.abs(readCount(job, name) - readCount(clean, name)) === 1;
+  return showsRetry(field) || (errorNames.test(field) && (isErased || fields.some(showsRetry)));
 }
 
-function countAttempts({ leaves }: MaskedItem): number {
-  return Math.max(
-    0,
-    ...leaves.filter(({ field }) => attemptNames.test(field)).map(({ value }) => Number(value) || 0),
-  );
+function readCount({ leaves }: MaskedItem, field: string): number {
+  return Number(leaves.find((leaf) => leaf.field === field)?.value ?? 0);
 }

@@ -470,6 +470,7 @@ test.for([
   ['student_tasks', 'attempts updated_at', 2, 'differs'],
   ['users', 'attempts locked_until', 2, 'differs'],
   ['tasks', 'attempts status', 2, 'equal'],
+  ['jobs', 'attempts state', 0, 'equal'],
   ['import_jobs', 'rows_retrieved status', 2, 'twice'],
   ['tasks', 'attempts_left updated_at', 0, 'twice'],
   ['logins', 'failed_attempts last_error', 2, 'differs'],
