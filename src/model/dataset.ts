@@ -1,4 +1,4 @@
-import { appendKept, type Paged } from '../lib/paged.ts';
+import { appendKept, pickEach, type Paged } from '../lib/paged.ts';
 import type { ColumnValue } from '../replication/log/entry.ts';
 import type { TableShape } from '../replication/sql/tables.ts';
 
@@ -6,6 +6,8 @@ import type { TableShape } from '../replication/sql/tables.ts';
 export interface Dataset extends StoredData {
   /** On the wall clock. */
   readonly readAtMs: number;
+  /** Only in a snapshot of one of two stores: the ids that the sequences of the other gave out in the run. */
+  readonly otherIds?: ReadonlySet<string>;
 }
 
 /** The name in `unread` if replab could read nothing at all. */
@@ -56,5 +58,21 @@ export function addOwners(data: Dataset, other: Dataset, only: DataChoice): Data
     ...data,
     tables: [...data.tables, ...other.tables.filter(({ name }) => only(name))],
     keys: appendKept(data.keys, other.keys, ({ name }) => only(name)),
+  };
+}
+
+/** The data of a main store and of a second one. A key with the name of a table gets its database as a prefix, so that no rule confuses them. */
+export function joinDatasets([main, second]: readonly Dataset[]): Dataset {
+  if (second === undefined) return main!;
+  const { tables, keys, unread } = main!;
+  const names = new Set(tables.map(({ name }) => name));
+  const renamed = pickEach(second.keys, (key) =>
+    names.has(key.name) ? { ...key, name: `(db 0) ${key.name}` } : undefined,
+  );
+  return {
+    tables,
+    keys: appendKept([...keys, ...renamed], second.keys, ({ name }) => !names.has(name)),
+    unread: [...unread, ...second.unread],
+    readAtMs: second.readAtMs,
   };
 }

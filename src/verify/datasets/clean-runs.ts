@@ -2,6 +2,7 @@ import { escapeControls } from '../../lib/controls.ts';
 import { compareText } from '../../lib/text.ts';
 import type { CommitList, TrapEffect } from '../../model/commit.ts';
 import { allDataName, type DataChoice, type Dataset } from '../../model/dataset.ts';
+import { CacheKeys } from './cache-keys.ts';
 import {
   alternateTables,
   describeChange,
@@ -59,6 +60,7 @@ interface CleanData {
   readonly ends: readonly [Dataset, Dataset];
   readonly commits?: readonly CommitList[];
   readonly ignore: readonly string[];
+  readonly cache?: readonly string[] | undefined;
   /** For a comparison before an erasure: its tables and keys. */
   readonly only?: DataChoice;
 }
@@ -81,18 +83,20 @@ export class CleanRuns {
   readonly #isBeforeErasure: boolean;
   readonly #commits: readonly CommitList[];
   readonly #ignore: IgnoreList;
+  readonly #cache: CacheKeys;
   readonly #masks: DataMasks;
   readonly #changes: CleanChanges;
   readonly #maskedChecks: MaskedChecks;
   readonly #unread: Dataset['unread'];
   readonly #unreadNames: ReadonlySet<string>;
 
-  constructor({ start, ends, commits = [], ignore, only }: CleanData) {
+  constructor({ start, ends, commits = [], ignore, cache, only }: CleanData) {
     this.#start = start;
     this.#ends = ends;
     this.#isBeforeErasure = only !== undefined;
     this.#commits = commits;
     this.#ignore = new IgnoreList(ignore, only);
+    this.#cache = new CacheKeys(cache);
     const unread = [start, ...ends].flatMap((data) => data.unread);
     this.#unread = unread;
     this.#unreadNames = new Set(unread.map(({ name }) => name));
@@ -100,7 +104,7 @@ export class CleanRuns {
     this.#end = this.#list(ends[0]);
     const listed = [this.#end, this.#list(ends[1])] as const;
     this.#masks = new DataMasks(before, listed, this.#ignore);
-    this.#maskedChecks = new MaskedChecks(before, listed, this.#masks, this.#ignore);
+    this.#maskedChecks = new MaskedChecks(before, listed, this.#masks, this.#ignore, this.#cache);
     const ids = findNewIds(start, ...ends).all;
     const written = before.contrast(this.#end);
     this.randomValues = new RandomValues(this.#masks.maskUnequal(listed[0].contrast(listed[1]), ids));
@@ -172,6 +176,7 @@ export class CleanRuns {
     const evidence: CommitEvidence = {
       lean,
       isSure: counted !== undefined,
+      cache: this.#cache,
       mayLack: locateLack(this.#commits[0], commits, this.#end.data),
       mayRepeat: locateRepeats(this.#commits[0], commits, this.#end.data),
     };
@@ -263,7 +268,9 @@ export class CleanRuns {
       side.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
     const [found, clean] = items.contrast(this.#end);
     const sides = this.#masks.subtract([keep(found), keep(clean)], ids, this.#maskedChecks.spanUntil(data));
+    const isCacheMiss = this.#cache.locateAbsence(data, this.#end.data, (key) => this.#masks.maskOwner(key));
     return listDifferences(sides).filter((difference) => {
+      if (isCacheMiss(difference)) return false;
       // The commit that lacks may be the one that sets the count back to 0.
       if (!lacksCommit && (isRetryCount(difference) || isJobRetryRecord(difference, this.#isBeforeErasure))) {
         this.#masks.leftOut.set(nameLocation(difference), 'retries');

@@ -1,6 +1,7 @@
 import type { CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
+import type { CacheKeys } from './cache-keys.ts';
 import type { DataDifference, FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
@@ -36,7 +37,9 @@ export function locateLack(
   );
   const known = new Set(data.tables.map(({ name }) => name));
   return ({ kind, one }) =>
-    lacking.some(({ tables, isOpaque, isBlocking }) => {
+    lacking.some(({ tables, writes, isOpaque, isBlocking }) => {
+      // With two stores, a command of Redis explains no row.
+      if (one.item.kind === 'row' && writes?.[0]?.keys !== undefined) return false;
       // The last poll of a worker may write nothing, and it leaves a signal behind if it does not come.
       if (isOpaque || isBlocking) return kind !== 'extra';
       // A commit may name a partition, whose rows the dataset has under another name.
@@ -73,6 +76,7 @@ export interface CommitEvidence {
   readonly isSure: boolean;
   mayLack(difference: DataDifference): boolean;
   mayRepeat(difference: DataDifference): boolean;
+  readonly cache: CacheKeys;
 }
 
 /** Weighs differences against the changes that the clean run made to the start. */
@@ -104,7 +108,10 @@ export class CleanChanges {
     return Map.groupBy(differences, (difference) => {
       if (isAttemptCount(difference)) return null;
       const direction = this.#weighOne(difference, evidence);
-      return direction === 'more' && noticed.has(difference.one.item.owner) ? null : direction;
+      const { item } = difference.one;
+      // A retry may fill a cache key that the clean run lacks.
+      const mayBeFill = difference.kind === 'extra' && item.kind === 'key' && evidence.cache.hasItem(item);
+      return direction === 'more' && (mayBeFill || noticed.has(item.owner)) ? null : direction;
     });
   }
 

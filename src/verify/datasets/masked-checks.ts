@@ -1,6 +1,7 @@
 /** A run that repeats or lacks a commit may differ only in what the masks hide. These checks look behind them. */
 import { pickEach } from '../../lib/paged.ts';
 import type { DataKey, Dataset } from '../../model/dataset.ts';
+import type { CacheKeys } from './cache-keys.ts';
 import { isStampedBetween, minuteMs, outrunsClock, type ClockSpan } from './clock.ts';
 import { showName } from './differences.ts';
 import type { IgnoreList } from './ignore-list.ts';
@@ -25,15 +26,23 @@ export class MaskedChecks {
   readonly #ends: readonly [DataItems, DataItems];
   readonly #masks: DataMasks;
   readonly #ignore: IgnoreList;
+  readonly #cache: CacheKeys;
   /** The items of the start that the clean run has changed. */
   readonly #replaced: ReadonlyMap<string, readonly MaskedLeaf[]>;
   readonly #unsteady: ReadonlySet<string>;
 
-  constructor(start: DataItems, ends: readonly [DataItems, DataItems], masks: DataMasks, ignore: IgnoreList) {
+  constructor(
+    start: DataItems,
+    ends: readonly [DataItems, DataItems],
+    masks: DataMasks,
+    ignore: IgnoreList,
+    cache: CacheKeys,
+  ) {
     this.#start = start;
     this.#ends = ends;
     this.#masks = masks;
     this.#ignore = ignore;
+    this.#cache = cache;
     const [before, after] = masks.maskUnequal(start.contrast(ends[0]));
     this.#replaced = groupLeaves(before);
     const [, written] = cancelEqual(
@@ -114,7 +123,12 @@ export class MaskedChecks {
       )
         yield noteChange(name, otherOrder);
       if (!lacksCommit || expected.expiresAtMs === undefined) continue;
-      if (found === undefined && old === undefined && expiresSoon(expected, clean))
+      if (
+        found === undefined &&
+        old === undefined &&
+        expiresSoon(expected, clean) &&
+        !this.#cache.has(expected.name)
+      )
         yield noteChange(name, 'is absent or has expired; the clean run left it');
       if (
         keys.length === 1 &&

@@ -64,13 +64,24 @@ interface SequenceUse {
 }
 
 export function findNewIds(start: Dataset, clean: Dataset, found: Dataset): NewIds {
-  const uses = [...listColumnUses(start, clean, found), ...listCounterUses(start, clean, found)];
+  const uses = [
+    ...listColumnUses(start, clean, found),
+    ...listCounterUses(start, clean, found),
+    compareIds(clean.otherIds, found.otherIds),
+  ];
   const shifted = uses.filter(({ isShifted }) => isShifted);
   return {
     all: new Set(uses.flatMap(({ ids }) => ids)),
     shifted: new Set(shifted.flatMap(({ ids }) => ids)),
     counters: shifted.flatMap(({ counter }) => counter ?? []),
   };
+}
+
+function compareIds(
+  clean: ReadonlySet<string> = new Set(),
+  found: ReadonlySet<string> = new Set(),
+): SequenceUse {
+  return { ids: [...found, ...clean], isShifted: [...found].some((id) => !clean.has(id)) };
 }
 
 function listColumnUses(start: Dataset, clean: Dataset, found: Dataset): readonly SequenceUse[] {
@@ -83,8 +94,7 @@ function listColumnUses(start: Dataset, clean: Dataset, found: Dataset): readonl
         const rows = before === undefined ? table.rows : dropCommonRows(table, before)[0];
         return new Set([...readColumn({ ...table, rows }, column)].filter((id) => !old.has(id)));
       };
-      const [there, here] = [readNew(clean), [...readNew(found)]];
-      return { ids: [...here, ...there], isShifted: here.some((id) => !there.has(id)) };
+      return compareIds(readNew(clean), readNew(found));
     }),
   );
 }

@@ -11,6 +11,9 @@ export interface RunFacts {
   readonly effect: TrapEffect;
   readonly hasSucceeded: boolean;
   readonly ignore: readonly string[];
+  readonly cache?: readonly string[];
+  /** The trap has fired in another store: see `other-store.ts`. */
+  readonly isStandIn?: boolean;
   /** Both are absent if replab reads no data. */
   readonly start?: Dataset | undefined;
   readonly end?: Dataset | undefined;
@@ -25,7 +28,7 @@ const testsToLearnFrom = 12;
 export function compareBefore(
   site: TrapSite,
   pair: ErasureSite,
-  { start, ignore, effect }: RunFacts,
+  { start, ignore, cache, effect }: RunFacts,
 ): (Comparison & { readonly isBlind: boolean }) | null {
   const erasures = [pair.trapped, ...pair.clean];
   const [found, first, second] = erasures.map((one) => start && completeSnapshot(one, start));
@@ -62,6 +65,7 @@ export function compareBefore(
     ends: [first, second],
     commits,
     ignore,
+    cache,
     only: (name) => written.mayHave(name),
   });
   if (clean.doubts.length > 0)

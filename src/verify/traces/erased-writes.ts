@@ -5,9 +5,11 @@
  */
 import type { Commit } from '../../model/commit.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
+import { CacheKeys } from '../datasets/cache-keys.ts';
 import type { Comparison } from '../datasets/clean-runs.ts';
 import { showName } from '../datasets/differences.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
+import { locateOptionalWrites } from './cache-writes.ts';
 import type { Deviation } from './changed-uses.ts';
 import { compareBefore, compareWithoutRandom, type RunFacts } from './compare-before.ts';
 import { hasSameWrites, isEraserConcurrent, maySwapKeys } from './concurrency.ts';
@@ -42,7 +44,9 @@ export interface ErasedWrite {
 }
 
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
-  const isWanted = (one: TrapSite): boolean => !isCommitIgnored(one.trapped.commit, facts.ignore);
+  const isOptional = locateOptionalWrites(site, new CacheKeys(facts.cache));
+  const isWanted = (one: TrapSite): boolean =>
+    !isCommitIgnored(one.trapped.commit, facts.ignore) && !isOptional(one);
   const miscounted = [site, ...listMiscounted(site, facts.hasSucceeded)].filter(isWanted);
   const deviations = listDeviations(site, facts).filter(isWanted);
   const judged = [

@@ -3,8 +3,10 @@ import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { beginsWith, mayChangeData } from '../../statements/effects.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
+import { CacheKeys } from '../datasets/cache-keys.ts';
 import { cancelEqual, DataItems, listLeaves } from '../datasets/items.ts';
 import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
+import { listFills } from './cache-writes.ts';
 import { listErasures } from './erasures.ts';
 import {
   collectPatterns,
@@ -15,7 +17,9 @@ import {
   onlyErases,
   tallySurplus,
   type RunPosition,
+  type RunStatements,
   type TracedRun,
+  type TrapMoment,
   type TrapSite,
 } from './traced-run.ts';
 
@@ -87,23 +91,29 @@ export interface RunExtent {
   readonly hidesData: boolean;
 }
 
-export function measureExtent(site: TrapSite): RunExtent {
+/** A run may lack any write to a `cache`, because the data show whether that has left a stale value. */
+export function measureExtent(site: TrapMoment, cache: CacheKeys = new CacheKeys()): RunExtent {
   const { run, at } = site.trapped;
-  const countAll = (one: TracedRun): number => one.commits.length + listPositions(one, 'schema').length;
+  const countAll = (one: TracedRun): number =>
+    one.commits.filter((commit) => !cache.hasCommit(commit)).length + listPositions(one, 'schema').length;
   const hasSchema = listPositions(run, 'schema').length > 0;
   const usual = collectPatterns(site.clean[0].run);
-  const last = listPositions(run, 'commit').findLast((one) => one.at < at && !onlyErases(one.commit));
+  const fills = listFills(run, cache);
+  const work = listPositions(run, 'commit').filter(
+    ({ commit }) => !fills.has(commit) && !(cache.hasCommit(commit) && onlyErases(commit)),
+  );
+  const last = work.findLast((one) => one.at < at && !onlyErases(one.commit));
   return {
-    hasWritten: countAll(run) > 0,
+    hasWritten: hasSchema || work.length > 0,
     hasAllCommits:
       site.clean.some((one) => countAll(run) >= countAll(one.run)) &&
-      tallySurplus(site, ({ pattern }) => pattern).every(({ surplus }) => surplus > 0),
+      tallySurplus(site, ({ pattern }) => pattern).every(
+        ({ commit, surplus }) => surplus > 0 || cache.hasCommit(commit),
+      ),
     hasMoreCommits: site.clean.every((one) => countAll(run) > countAll(one.run)),
     hidesData:
       hasSchema ||
-      listPositions(run, 'commit').some(
-        (one) => one.at > at && usual.has(one.commit.pattern) && !isCumulative(one.commit),
-      ) ||
+      work.some((one) => one.at > at && usual.has(one.commit.pattern) && !isCumulative(one.commit)) ||
       (last !== undefined &&
         listErasures(last).some(
           (one) => one.at > at && (usual.has(one.commit.pattern) || one.commit.tables.length === 0),
@@ -112,7 +122,7 @@ export function measureExtent(site: TrapSite): RunExtent {
 }
 
 /** The failed run has taken a lock that each run takes, and the next run has not got past it. */
-export function stopsAtLock(failed: TracedRun, rerun: TracedRun, control: TracedRun): boolean {
+export function stopsAtLock(failed: RunStatements, rerun: RunStatements, control: RunStatements): boolean {
   const taken = new Set(control.commits.map(({ pattern }) => pattern));
   const usual = collectPatterns(control);
   return (
@@ -122,7 +132,7 @@ export function stopsAtLock(failed: TracedRun, rerun: TracedRun, control: Traced
 }
 
 /** The run has reached a change of the schema that a finished program skips. */
-export function reachesMigration(run: TracedRun, control: TracedRun): boolean {
+export function reachesMigration(run: RunStatements, control: RunStatements): boolean {
   const usual = collectPatterns(control);
   return listSent(run).some(({ kind, pattern }) => kind === 'schema' && !usual.has(pattern));
 }

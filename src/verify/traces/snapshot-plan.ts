@@ -19,7 +19,7 @@ interface FollowedWrite {
 /** Follows the trace of a run, and says when to look at its data: before a statement may remove what no snapshot has seen. */
 export class SnapshotPlan {
   readonly snapshots: DataSnapshot[] = [];
-  readonly #start: Dataset;
+  readonly start: Dataset;
   readonly #changes: ValueChanges;
   readonly #written = new WrittenTables();
   #unseen: Commit[] = [];
@@ -28,6 +28,8 @@ export class SnapshotPlan {
   #allowedSnapshots: number;
   readonly #retry = new RetryWatch();
   #isTrappedErased = false;
+  /** A skipped write leaves no step, so the next erasure needs a snapshot even if nothing is unseen. */
+  #mayLackWrite = false;
   /** It gets snapshots beyond the allowed number, until its rows are erased. */
   #trapped: FollowedWrite | null = null;
   /** Commits with other values than in the clean runs get further snapshots too, until their rows are erased. */
@@ -35,7 +37,7 @@ export class SnapshotPlan {
 
   /** Only a run with a trap gets the `clean` runs. */
   constructor(start: Dataset, clean?: readonly TracedRun[]) {
-    this.#start = start;
+    this.start = start;
     this.#changes = new ValueChanges(clean ?? []);
     this.#allowedSnapshots = clean === undefined ? limits.snapshots : 0;
   }
@@ -52,22 +54,35 @@ export class SnapshotPlan {
       this.#values > limits.values
     )
       return null;
+    return this.chooseWritten();
+  }
+
+  /** With two stores, call this when the trap fires in either. No commit tells what it will change in the other, so each later erasure counts. */
+  followAll(): void {
+    this.#allowedSnapshots = limits.snapshots;
+    this.#mayLackWrite = true;
+  }
+
+  /** All that the run has written so far; null if that is too much to read. */
+  chooseWritten(): DataChoice | null {
     const only: DataChoice = (name) => this.#written.mayHave(name);
-    return countValues(this.#start, only) <= limits.valuesPerSnapshot ? only : null;
+    return countValues(this.start, only) <= limits.valuesPerSnapshot ? only : null;
   }
 
   add(data: Dataset): void {
     this.snapshots.push({ at: this.#steps, data });
     // Redis lists all its keys to find the chosen ones.
-    this.#values += countValues(data, () => true) + this.#start.keys.length;
+    this.#values += countValues(data, () => true) + this.start.keys.length;
     this.#unseen = [];
+    this.#mayLackWrite = false;
   }
 
   #take(step: TraceStep): boolean {
     if (step.type === 'sent')
       return (
         mayHideRows(step.statement) &&
-        this.#unseen.some((commit) => this.#isFollowed(commit) && endangers(step.statement, commit))
+        (this.#mayLackWrite ||
+          this.#unseen.some((commit) => this.#isFollowed(commit) && endangers(step.statement, commit)))
       );
     if (step.type !== 'commit' && step.type !== 'trap') return false;
     const { commit } = step;
@@ -75,7 +90,7 @@ export class SnapshotPlan {
     this.#unseen.push(commit);
     if (step.type === 'commit') this.#noteValues(commit);
     if (step.type === 'trap') {
-      this.#allowedSnapshots = limits.snapshotsAfterTrap;
+      this.#allowedSnapshots = Math.max(this.#allowedSnapshots, limits.snapshotsAfterTrap);
       this.#trapped = { pattern: commit.pattern, tables: new WrittenTables([commit]) };
     } else if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
     else if (this.#trapped !== null && this.snapshots.length >= this.#allowedSnapshots)

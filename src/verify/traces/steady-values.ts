@@ -23,10 +23,18 @@ interface ColumnFacts {
   readonly isOld: (column: string, value: string) => boolean;
 }
 
-export function prepareSteadyValues(site: TrapSite, { start, end, ignore }: RunFacts): SteadyValueLister {
+export function prepareSteadyValues(
+  site: TrapSite,
+  { start, end, ignore, isStandIn }: RunFacts,
+): SteadyValueLister {
   const { trapped, clean } = site;
   const { run, commit: hit } = trapped;
-  const mayShift = hit.tables.length > 0 || hit.isOpaque === true || isCumulative(hit) || maySwapIds(site);
+  const mayShift =
+    isStandIn === true ||
+    hit.tables.length > 0 ||
+    hit.isOpaque === true ||
+    isCumulative(hit) ||
+    maySwapIds(site);
   const idColumns = new Set(
     Array.from(start && end ? findSequenceColumns(start, end).keys() : [], (name) => name.split('.').at(-1)),
   );

@@ -13,7 +13,12 @@ export interface DataSnapshot {
 export interface TracedRun extends CommitList {
   readonly steps: readonly TraceStep[];
   readonly snapshots: readonly DataSnapshot[];
+  /** At least so many steps came before the trap, which may have fired in another store. They include each statement that may erase. */
+  readonly stepsBeforeTrap?: number | undefined;
 }
+
+/** Enough of a trace for the rules that only ask which statements it has. */
+export type RunStatements = Pick<TracedRun, 'steps' | 'commits'>;
 
 /** A commit of a run, with the index of its step. */
 export interface RunPosition {
@@ -26,6 +31,12 @@ export interface RunPosition {
 export interface TrapSite {
   readonly trapped: RunPosition;
   readonly clean: readonly [RunPosition, RunPosition];
+}
+
+/** A site without a commit, as in a store that has no trap. */
+export interface TrapMoment {
+  readonly trapped: Omit<RunPosition, 'commit'>;
+  readonly clean: readonly [Pick<RunPosition, 'run'>, Pick<RunPosition, 'run'>];
 }
 
 export function replaceCommit({ trapped, clean }: TrapSite, commit: Commit): TrapSite {
@@ -50,12 +61,12 @@ export function listPositions(
   return run.steps.flatMap((step, at) => (step.type === type ? [{ run, at, commit: step.commit }] : []));
 }
 
-export function listSent({ steps }: TracedRun, from = 0, to = steps.length): readonly TracedStatement[] {
+export function listSent({ steps }: RunStatements, from = 0, to = steps.length): readonly TracedStatement[] {
   return steps.slice(from, to).flatMap((step) => (step.type === 'sent' ? [step.statement] : []));
 }
 
 /** Also those of statements that have found nothing to change. */
-export function collectPatterns(run: TracedRun): ReadonlySet<string> {
+export function collectPatterns(run: RunStatements): ReadonlySet<string> {
   return new Set([...listSent(run), ...run.commits].map(({ pattern }) => pattern));
 }
 
@@ -97,7 +108,7 @@ export function locateTrap(
 
 /** The surplus of commits for each key. It leaves out those with the same count as a clean run. */
 export function tallySurplus(
-  { trapped, clean }: TrapSite,
+  { trapped, clean }: TrapMoment,
   keyOf: (commit: Commit) => string,
 ): readonly { readonly commit: Commit; readonly surplus: number }[] {
   const [found, ...others] = [trapped, ...clean].map(({ run }) => Map.groupBy(run.commits, keyOf));

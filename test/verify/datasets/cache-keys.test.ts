@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { joinDatasets } from '../../../src/model/dataset.ts';
+import { CleanRuns } from '../../../src/verify/datasets/clean-runs.ts';
+import { commits, data, learn, list, nowMs, table, text } from './builders.ts';
+
+const price = text('c:1', 12);
+
+test.for([
+  ['an absent key', [price], [], 'a', 'equal'],
+  ['an absent key with a short TTL', [{ ...price, expiresAtMs: nowMs + 5000 }], [], 'a', 'equal'],
+  ['an absent list', [list('c:1', 'x', 'y')], [], 'a', 'equal'],
+  ['a partial list', [list('c:1', 'x', 'y')], [list('c:1', 'x')], 'a', 'absent'],
+  ['a stale value', [price], [text('c:1', 10)], 'a', 'absent'],
+  ['a lost invalidation', [], [price], 'a', 'absent'],
+  ['a fill that only the retry makes', [price], [price, text('c:2', 5)], 'a b b', 'differs'],
+  ['an absent key outside the pattern', [text('lock', 1)], [], 'a', 'absent'],
+  ['a table that matches the pattern', [table('carts', 'v', ['x'])], [table('carts', 'v')], 'a', 'absent'],
+] as const)('--cache with %s', ([, clean, found, made, verdict]) => {
+  const [end, usual] = [data(...clean), commits('a b')];
+  const runs = new CleanRuns({
+    start: data(),
+    ends: [end, end],
+    commits: [usual, usual],
+    ignore: [],
+    cache: ['c*'],
+  });
+  expect(runs.compare(data(...found), 'lose-request', commits(made)).verdict).toBe(verdict);
+});
+
+test('a short-lived key does not hide the table of its name', () => {
+  const join = (...rows: string[][]) =>
+    joinDatasets([
+      data(table('orders', 'v', ...rows)),
+      data({ ...text('orders', 1), expiresAtMs: nowMs + 5000 }),
+    ]);
+  expect(learn(join(['x'])).compare(join(['x'], ['x']), 'lose-reply', commits('a a')).verdict).toBe('twice');
+});
