@@ -25,7 +25,7 @@ export const areas: Readonly<Record<string, Area>> = {
       '{app/library,app/programs,statements,verify/datasets,verify/traces,wire}/**/*',
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
-      'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,init,package,run*,serve,sweep*}',
+      'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores}',
       'e2e/engines/**/stale-reads',
       'releases/{accepted-results,interface}',
     ],

@@ -42,12 +42,13 @@ test('init reads each sign, and copies no password or address', async () => {
   });
   expect(values).toEqual({
     engine: 'postgres@16',
+    with: 'redis@7',
     init: 'my: db/migrations',
     serve: 'npm start',
     test: 'npm test',
   });
   expect(text).not.toMatch(/hunter2|db\.example/);
-  expect(warnings).toContain('also has redis');
+  expect(warnings).not.toContain('also has');
   expect(await own.say(['drill', '--file', 'replab.yaml'])).toMatchObject({
     exit: 3,
     stderr: expect.stringContaining('`probe:`'),
@@ -130,7 +131,7 @@ test.for<[Record<string, string>, object, RegExp]>([
 test('each commented line is valid when uncommented', async () => {
   writeFileSync('replab.yaml', (await init({})).text.replaceAll(/^# (?=[a-z]+: | )/gm, ''));
   const { sentence } = await applyOptionsFile(drillCommand, parseWords(drillCommand, []), 'replab.yaml');
-  expect(sentence).toContain(': engine, init, setup, env, serve, probe.');
+  expect(sentence).toContain(': engine, with, init, setup, env, serve, probe.');
 });
 
 test.for(['replab.yaml', 'replab.yml', 'orders'])(

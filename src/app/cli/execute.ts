@@ -172,6 +172,8 @@ class Line {
     const runsProgram = 'command' in command.args;
     const progress = this.host.progress(!this.output.quiet && !this.output.json, runsProgram);
     if (file?.sentence && !this.output.quiet) this.host.err(`${this.output.style.dim(file.sentence)}\n`);
+    for (const warning of [...parsed.warnings, ...(file?.warnings ?? [])])
+      progress.announce(`warning: ${warning}`, true);
     try {
       return await this.runInput(command, input, timeoutMs, rng, progress, file);
     } catch (error) {

@@ -22,6 +22,7 @@ export interface UsedOptionsFile {
   readonly command: string | undefined;
   /** Tells the user what came from the file; empty if nothing did. */
   readonly sentence: string;
+  readonly warnings: readonly string[];
   /** Adds the line of the file to an error about one of its options, which only the command could find. */
   locate(error: ReplabError): ReplabError;
 }
@@ -41,7 +42,10 @@ export async function applyOptionsFile(
   const all = readFileEntries(path).map((entry) => checkEntry(run, [command, ...owners], path, entry));
   const singles = all.filter(({ name }) => !run.options[name]?.repeats);
   const twice = singles.find(({ name }, at) => singles.findIndex((one) => one.name === name) < at);
-  if (twice !== undefined) throw mistakeInFile(path, twice.line, `${twice.name} takes only one value.`);
+  if (twice !== undefined) {
+    const advice = run.options[twice.name]?.repeatAdvice ?? '';
+    throw mistakeInFile(path, twice.line, `${twice.name} takes only one value. ${advice}`.trimEnd());
+  }
   const used = all.filter((entry) => entry.takers.includes(command) && !isOverridden(run, entry, typed));
   const names = [...new Set(used.map(({ name }) => name))];
   const program = used.find(({ name }) => programKeys.includes(name));
@@ -55,6 +59,12 @@ export async function applyOptionsFile(
     parsed: parseWords(command, [...used.flatMap(({ words }) => words), ...typed.words]),
     command: program?.value,
     sentence: names.length === 0 ? '' : `replab takes these options from ${path}: ${names.join(', ')}.`,
+    warnings: all
+      .filter(({ name, value, takers }) => name === 'with' && value !== 'none' && !takers.includes(command))
+      .map(
+        () =>
+          `\`${command.name}\` ignores \`with\` in ${path}, so REDIS_URL is not set. See \`replab help two-stores\`.`,
+      ),
     locate: (error) =>
       locateError(
         error,

@@ -17,6 +17,7 @@ export interface ParsedCommand {
   readonly given: Readonly<Record<string, readonly string[]>>;
   /** The values as text. Options that were not given are absent, and flags are `''`. */
   readonly globals: Readonly<Partial<Record<GlobalName, string>>>;
+  readonly warnings: readonly string[];
 }
 
 /** Parses the words after the command's name. Throws ReplabError `usage`, which says what was expected. */
@@ -67,6 +68,7 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
   for (const [name, { placeholder, short }] of globalsOfCommand(command)) {
     parser.addOption(flagOf(name, placeholder, short));
   }
+  const listWarnings = watchRepeats(command, parser);
   try {
     parser.parse(words, { from: 'user' });
   } catch (error) {
@@ -78,7 +80,22 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
   }
   const input = inputOf(command, parser);
   const given = Object.fromEntries(Object.keys(command.options).map((name) => [name, givenOf(parser, name)]));
-  return { input, words, given, globals: globalsOf(command, parser) };
+  return { input, words, given, globals: globalsOf(command, parser), warnings: listWarnings() };
+}
+
+/** The result lists a warning for each option with `repeatAdvice` that has got different values. */
+function watchRepeats({ options }: Command, parser: Parser): () => readonly string[] {
+  const watched = Object.entries(options).flatMap(([name, { repeatAdvice }]) =>
+    repeatAdvice === undefined ? [] : { name, repeatAdvice, values: new Set<string>() },
+  );
+  for (const { name, values } of watched) parser.on(`option:${name}`, (value: string) => values.add(value));
+  return () =>
+    watched
+      .filter(({ values }) => values.size > 1)
+      .map(
+        ({ name, repeatAdvice }) =>
+          `Only the last --${name} counts: ${givenOf(parser, name)[0]}. ${repeatAdvice}`,
+      );
 }
 
 function appendValue(value: string, values: string[] = []): string[] {

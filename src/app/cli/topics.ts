@@ -48,6 +48,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['failovers', 'high availability: trigger failovers from your tests'],
     ['traps', 'drop one commit of your application, or the reply to it'],
     ['sweeps', 'test retries for idempotency: find duplicate and missing writes'],
+    ['two-stores', 'an SQL database with Redis as its cache, queue or lock'],
     ['stale-reads', 'find queries that break under replica lag on a read replica'],
     ['accepting', 'record known failures, so that only new ones fail CI'],
     ['library', 'start clusters from JavaScript and TypeScript tests'],

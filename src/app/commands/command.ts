@@ -98,6 +98,8 @@ export interface Option<T> {
   readonly completes?: Completes;
   /** The option may occur several times. `parse` then returns a list for each, and the parser joins the lists. */
   readonly repeats?: true;
+  /** Without `repeats`, the last value wins. If the values differ, the user gets a warning with this advice. */
+  readonly repeatAdvice?: string;
   /** Ignored in replab.yaml, because existing files set a key of this name for other commands. */
   readonly isCommandLineOnly?: true;
   /** `text`: undefined if the option is absent, and `''` for a flag that is present. */

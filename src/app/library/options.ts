@@ -17,6 +17,8 @@ export interface ClusterOptions extends ListSettings, ClusterFields {
 }
 
 interface ServeFields {
+  /** A second store beside the SQL database: `redis` or `valkey`, perhaps with a version. */
+  readonly with?: string;
   /** The shell command of a server or worker. It may also come from `file`. */
   readonly serve?: string;
   /** A shell command that ends with exit 0 once the server is ready. */
@@ -39,6 +41,8 @@ export interface SweepSettings extends ClusterOptions, ServeFields {
   readonly keepServer?: boolean;
   /** A shell command that cleans up before each run. */
   readonly beforeEach?: string;
+  /** The keys that may be absent, but are compared if they are present: `['price:*']`. */
+  readonly cache?: string | readonly string[];
   readonly jobs?: number;
 }
 
@@ -61,8 +65,10 @@ export interface DrillSettings extends ClusterOptions, ServeFields {
 
 export interface Drilled extends Ran {
   readonly document: Document & {
-    /** One for each scenario. A `verdict` is a result with dashes, such as `recovered` or `never-recovered`. */
-    readonly runs: readonly Readonly<Record<'scenario' | 'verdict' | 'summary', string>>[];
+    /** One for each scenario. A `verdict` is a result with dashes, such as `recovered` or `never-recovered`. `store` comes with `with`. */
+    readonly runs: readonly Readonly<
+      Record<'scenario' | 'verdict' | 'summary', string> & { store?: string }
+    >[];
   };
 }
 

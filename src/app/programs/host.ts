@@ -21,6 +21,8 @@ export interface ProgramHost {
   logLine(cluster: string): void;
   /** The name for the new cluster. */
   readonly cluster: string;
+  /** The engine of the main store, and with `--with` that of the second. */
+  readonly stores: readonly string[];
   /** The user's command as results show it, and as the file of accepted results identifies it. */
   readonly command: readonly string[];
   /** The words that start it. They differ from `command` only if it comes from replab.yaml. */
@@ -32,21 +34,25 @@ export interface ProgramHost {
 /** Runs after `--setup`, so that `reset` returns to the data that it leaves. */
 export type PrepareData = (cluster: ClusterConnection, variables: Variables) => Promise<void>;
 
-/** A cluster that exists only for a program of the user. */
+/** A cluster that exists only for a program of the user. With `--with`, it owns the cluster of the second store too. */
 export interface ProgramCluster {
   readonly name: string;
+  /** `name`, and then the name of the second store's cluster. */
+  readonly names: readonly string[];
   /** Such as `3 PostgreSQL nodes`. */
   readonly title: string;
   /** What `--json` tells of `--init`; null without it. */
   readonly init: object | null;
-  /** Opens a connection while `work` runs. */
-  use<T>(work: (cluster: ClusterConnection) => Promise<T>, signal?: AbortSignal): Promise<T>;
-  /** The variables through which the program finds the cluster, and with `--serve` two free ports. */
-  buildEnv(cluster: ClusterConnection): Promise<Variables>;
+  /** Opens a connection to one store while `work` runs. The default is the main store. */
+  use<T>(work: (cluster: ClusterConnection) => Promise<T>, storeIndex?: number): Promise<T>;
+  /** Opens a connection to each store while `work` runs. */
+  useAll<T>(work: (clusters: readonly ClusterConnection[]) => Promise<T>, signal: AbortSignal): Promise<T>;
+  /** The variables through which the program finds its stores, and with `--serve` two free ports. */
+  buildEnv(main: ClusterConnection): Promise<Variables>;
   findDrops(cluster: ClusterConnection, afterEvent: number): Promise<readonly FailoverDrop[]>;
-  /** Hides the passwords of URLs, and that of the cluster, in free text. It also works after `end`. */
+  /** Hides the passwords of URLs, and those of the stores, in free text. It also works after `end`. */
   readonly hidePasswords: (text: string) => string;
-  /** The page has no such password. Unless `head` has timelines, it shows the recording of the cluster. */
+  /** The page has no such password. Unless `head` has timelines, it shows the recording of each store. */
   writePage(file: string, head: Partial<PageRun>): Promise<void>;
   /** Lets the cluster outlive `end`. False if it is gone. */
   release(): Promise<boolean>;
@@ -63,6 +69,7 @@ export interface ServeOptions {
 
 /** The options that all commands with a program have. */
 export interface HostedOptions extends ServeOptions {
+  readonly with: string | null;
   readonly report: readonly string[];
 }
 

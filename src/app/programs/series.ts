@@ -18,6 +18,7 @@ import type { PageRun } from '../page/page-data.ts';
 import type { AcceptOptions } from './accepted.ts';
 import type { ProgramSetting } from './captured-run.ts';
 import type { HostedOptions, PrepareData, ProgramCluster, ProgramHost } from './host.ts';
+import { nameSecondCluster } from './stores.ts';
 
 export interface SeriesOptions extends HostedOptions, AcceptOptions {
   readonly jobs: number;
@@ -60,7 +61,10 @@ export class Series {
     this.#clusterNames = Array.from({ length: options.jobs }, (_, at) =>
       at === 0 ? host.cluster : `${host.cluster}-${at + 1}`,
     );
-    const taken = this.#clusterNames.find((one) => readRecord(clusterDir(host.root, one)).type === 'record');
+    const seconds = options.with === null ? [] : this.#clusterNames.map(nameSecondCluster);
+    const taken = [...this.#clusterNames, ...seconds].find(
+      (one) => readRecord(clusterDir(host.root, one)).type === 'record',
+    );
     if (taken !== undefined)
       throw usageError(
         name,

@@ -14,8 +14,8 @@ async function judgeFailed(cleanScript: string, script: string, compares: boolea
     clean: played,
     facts: { start, end, effect },
   } = playTrap(cleanScript, script);
-  const clean = played.map((run) => ({ ...run, program: { exit: 0, output: '' } }));
-  const run = { ...site.trapped.run, program: { exit: 1, output: '' } };
+  const clean = played.map((run) => ({ ...run, traces: [run], program: { exit: 0, output: '' } }));
+  const run = { ...site.trapped.run, traces: [site.trapped.run], program: { exit: 1, output: '' } };
   const comparison = new CleanRuns({
     start,
     ends: [played[0].end, played[1].end],
@@ -26,12 +26,12 @@ async function judgeFailed(cleanScript: string, script: string, compares: boolea
     ? comparison.compare(end, effect, run).verdict.replace('equal', 'passed')
     : 'unknown';
   const judge = {
-    ...(compares && { start, comparison }),
-    judge: async () => ({ ...(compares && { end }), judgement: { verdict, details: [] } }),
+    ...(compares && { starts: [start], comparison }),
+    judge: async () => ({ ...(compares && { ends: [end] }), judgement: { verdict, details: [] } }),
   };
   const judged = await judgeTrappedRun(
     { clean, parts: { judge, options: { ignore: [] } } } as never,
-    { trap: { effect, match: site.trapped.commit.pattern } } as never,
+    { storeIndex: 0, trap: { effect, match: site.trapped.commit.pattern } } as never,
     { run, site, trap: { fired: {} } } as never,
     { recover: async () => null, loseReply: async () => null, noteSeen() {} },
   );

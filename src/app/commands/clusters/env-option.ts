@@ -3,6 +3,7 @@ import type { Engine } from '../../../cluster/servers/kind.ts';
 import { engines } from '../../../engines/engines.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { parsedOption, repeated, UsageError } from '../params.ts';
+import { secondStoreWords } from './second-store.ts';
 import { splitLogin, urlFormats, urlParts, type UrlPart } from './url-formats.ts';
 
 /** A value of `--env`: the name of a variable, and the words of `replab url` that give its value. */
@@ -16,6 +17,8 @@ export interface NamedUrl {
   readonly part: UrlPart | null;
   /** Stands between the URLs of Sentinels. */
   readonly separator: string;
+  /** `second`: the store of `--with`. `any`: that too, but the main store if there is no other. Absent: the main store. */
+  readonly store?: 'second' | 'any';
 }
 
 const meanings = new Map<string, Partial<NamedUrl>>([
@@ -26,6 +29,7 @@ const meanings = new Map<string, Partial<NamedUrl>>([
     .map((format) => [format, { options: { format } }] as const),
   ['celery', { options: { sentinel: '' }, scheme: 'sentinel://', separator: ';' }],
   ...urlParts.map((part) => [part, { part }] as const),
+  ...secondStoreWords.map((word) => [word, { store: 'second' }] as const),
 ]);
 
 /** Users also name a URL by its usual variable: `--env READ_URL=REPLICA_URL`. */
@@ -39,14 +43,14 @@ const otherWords = new Map<string, string>([
 export const envOption = repeated(
   parsedOption(
     'NAME[=WHICH]',
-    'also pass a URL in this environment variable; WHICH: replicas, a node, hosts, jdbc, go, celery, a part such as port, or a scheme such as postgresql://',
+    'also pass a URL in this environment variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port, or a scheme such as postgresql://',
     parseNamedUrl,
   ),
 );
 
 /** Finds the usual mistakes before the cluster starts. `url` finds the others. */
 export function checkNamedUrls(urls: readonly NamedUrl[], engine: Engine, nodes: readonly string[]): void {
-  for (const { name, node, options } of urls) {
+  for (const { name, node, options } of urls.filter(({ store }) => store !== 'second')) {
     if (node !== null && !nodes.includes(node))
       throw usageError('up', `--env ${name} has no URL. The cluster has no node ${node}.`);
     if (options['format']?.startsWith('jdbc') === true && engine.urlForms?.jdbc === undefined)
@@ -93,6 +97,8 @@ export function parseNamedUrl(given: string): NamedUrl {
         `${[...meanings.keys()].join(', ')}, one node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,
       );
   }
+  if (words.some((word) => /^(?:redis_url|(?:redis|valkey):\/\/|celery|sentinel)$/.test(word)))
+    url.store ??= 'any';
   if (url.part !== null && (url.scheme !== null || 'format' in url.options))
     throw new UsageError(`${url.part} without a format or a scheme`);
   return url;

@@ -1,7 +1,11 @@
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { summarizeClusters } from '../../../cluster/state/attach.ts';
 import { quoteLiterally } from '../../../lib/shell-words.ts';
+import { nameSecondCluster } from '../../programs/stores.ts';
 import { defineCommand } from '../command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';
+import { withOption } from './second-store.ts';
 import { startOptions } from './up-options.ts';
 
 export const envCommand = defineCommand({
@@ -12,14 +16,24 @@ export const envCommand = defineCommand({
   ],
   args: {},
   readsOptionsFile: true,
-  options: { env: startOptions.env, file: startOptions.file },
+  options: {
+    env: startOptions.env,
+    with: {
+      ...withOption,
+      summary:
+        'also print the variables of the second store, the cluster NAME-redis; `none` overrides replab.yaml',
+    },
+    file: startOptions.file,
+  },
   examples: [
     { run: 'replab env', does: 'print the variables in shell syntax' },
     { run: 'replab env --env READ_URL=replicas', does: 'also set READ_URL to the read replica URL' },
   ],
   run: (context, { options }) =>
     withCluster(context, async (cluster) => {
-      const variables = await buildProgramEnv(context, cluster, options.env);
+      const second =
+        options.with === null ? undefined : requireSecondCluster(context.root, cluster.name, options.with);
+      const variables = await buildProgramEnv(context, cluster, options.env, second);
       const lines = Object.entries(variables).map(([name, value]) =>
         value === null ? `unset ${name}` : `export ${name}=${quoteLiterally(value)}`,
       );
@@ -30,3 +44,13 @@ export const envCommand = defineCommand({
       };
     }),
 });
+
+/** Without REDIS_URL, a program would connect to its usual Redis. */
+function requireSecondCluster(root: string, main: string, engine: string): string {
+  const second = nameSecondCluster(main);
+  if (summarizeClusters(root).some(({ name, state }) => name === second && state === 'up')) return second;
+  throw usageError(
+    'env',
+    `--with needs the cluster ${second}. Start it with \`replab up -c ${second} --engine ${engine} --file none\`, or pass \`--with none\`.`,
+  );
+}

@@ -39,7 +39,7 @@ export interface BaselinePlan {
 /** Checks `--init` and `--setup` before the cluster starts. */
 export async function planBaseline(
   context: Context,
-  { init, setup, env, prepare }: StartValues,
+  { init, setup, env, prepare, awaitSecond }: StartValues,
   kind: ClusterKind,
   kept: ClusterRecord | null,
   config: DumpSetting['config'],
@@ -81,17 +81,22 @@ export async function planBaseline(
       spool.close();
       // The command may read from a follower.
       if (init.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
-      if (setup !== null) await runSetupCommand(own, cluster, setup, env);
-      await awaitAllNodes(own, cluster);
-      if (prepare !== undefined) await prepare(cluster).then(() => awaitAllNodes(own, cluster));
-      // This step also restores the table of replab, which a set-up may have dropped.
-      await cluster.request('baseline', {}, relayProgress(context));
+      const second = await awaitSecond?.();
+      if (setup !== null) await runSetupCommand(own, cluster, setup, env, second);
+      if (prepare !== undefined) await awaitAllNodes(own, cluster).then(() => prepare(cluster));
+      await saveBaseline(own, cluster);
       return await cluster.freshSnapshot();
     } finally {
       cluster.close();
     }
   };
   return { report: init.length === 0 ? null : { folders, messages }, make, close: () => spool.close() };
+}
+
+export async function saveBaseline(context: Context, cluster: ClusterConnection): Promise<void> {
+  await awaitAllNodes(context, cluster);
+  // This step also restores the table of replab, which a set-up may have dropped.
+  await cluster.request('baseline', {}, relayProgress(context));
 }
 
 async function awaitAllNodes(context: Context, cluster: ClusterConnection): Promise<void> {

@@ -7,30 +7,55 @@ import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import type { AddressView } from '../../../model/snapshot.ts';
 import type { Context } from '../command.ts';
 import { callCommand } from '../shared/call-command.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { plain } from '../../../lib/style.ts';
 import { writeNamedUrl, type NamedUrl } from './env-option.ts';
 import { splitLogin } from './url-formats.ts';
 import { urlCommand } from './url.ts';
 
-/** The variables through which a program of the user finds the cluster. `named`: the values of `--env`. */
+/**
+ * The variables through which a program of the user finds its stores. `named`: the values of `--env`. `second`: the cluster of
+ * `--with`. Without it, the values of `--env` that need it are left out, because `up` shares replab.yaml with `run`.
+ */
 export async function buildProgramEnv(
   context: Context,
   cluster: ClusterConnection,
   named: readonly NamedUrl[],
+  second?: string,
 ): Promise<Variables> {
+  const variables: Record<string, string | null> = {
+    ...(await listMainVariables(cluster)),
+    ...(second !== undefined && (await withCluster({ ...context, cluster: second }, listSecondVariables))),
+  };
+  for (const url of named) {
+    const source = { main: cluster.name, any: second ?? cluster.name, second }[url.store ?? 'main'];
+    if (source !== undefined) variables[url.name] = await findNamedUrl({ ...context, cluster: source }, url);
+  }
+  return variables;
+}
+
+async function findUrls(
+  cluster: ClusterConnection,
+): Promise<{ readonly url: string; readonly replicaUrl: string | null }> {
   const { nodes, addresses, replicaAddresses } = await cluster.recentSnapshot();
-  const { access, engine } = cluster.kind;
+  const { access } = cluster.kind;
   // With several shards, this is the address of the first.
   const reveal = (all: readonly AddressView[]): string =>
     access.revealUrl(cluster, {
       node: nodes[0]!.id,
       address: all.find(({ region }) => region === null)!.address,
     }).url;
-  const url = reveal(addresses);
-  const replicaUrl = replicaAddresses === undefined ? null : reveal(replicaAddresses);
-  const variables: Record<string, string | null> = {
+  return {
+    url: reveal(addresses),
+    replicaUrl: replicaAddresses === undefined ? null : reveal(replicaAddresses),
+  };
+}
+
+async function listMainVariables(cluster: ClusterConnection): Promise<Variables> {
+  const { url, replicaUrl } = await findUrls(cluster);
+  return {
     REPLAB_CLUSTER: cluster.name,
-    [engine.variables.url]: url,
+    [cluster.kind.engine.variables.url]: url,
     REPLICA_URL: replicaUrl,
     ...(!hasOwnReplicaVariables(process.env) && {
       REPLICA_HOST: replicaUrl && splitLogin(replicaUrl).host,
@@ -38,24 +63,31 @@ export async function buildProgramEnv(
     }),
     ...listClientVariables(cluster, url),
   };
-  for (const one of named) {
-    const { name, node, options } = one;
-    const result = await callCommand(
-      urlCommand,
-      { ...context, cluster: cluster.name },
-      node === null ? [] : [node],
-      options,
-    ).catch((error: unknown) => {
+}
+
+async function listSecondVariables(cluster: ClusterConnection): Promise<Variables> {
+  const { url, replicaUrl } = await findUrls(cluster);
+  return {
+    REPLAB_REDIS_CLUSTER: cluster.name,
+    REDIS_URL: url,
+    REDIS_REPLICA_URL: replicaUrl,
+    ...listClientVariables(cluster, url),
+  };
+}
+
+async function findNamedUrl(context: Context, url: NamedUrl): Promise<string> {
+  const { name, node, options } = url;
+  const result = await callCommand(urlCommand, context, node === null ? [] : [node], options).catch(
+    (error: unknown) => {
       if (!hasErrorCode(error, 'usage', 'unsupported', 'no-such-node')) throw error;
       const advice =
         'sentinel' in options && hasErrorCode(error, 'unsupported')
           ? ' Add `--engine redis --failover sentinel`.'
           : '';
       throw usageError('env', `--env ${name} has no URL. ${summarizeError(error)}${advice}`);
-    });
-    variables[name] = writeNamedUrl(one, result.text(plain).split('\n'));
-  }
-  return variables;
+    },
+  );
+  return writeNamedUrl(url, result.text(plain).split('\n'));
 }
 
 /** 0.2.0 passes these two on, so a program may have its own use for them. Those that only repeat REPLICA_URL change with it. */

@@ -17,9 +17,10 @@ export async function runSetupCommand(
   cluster: ClusterConnection,
   line: string,
   named: readonly NamedUrl[],
+  second?: string,
 ): Promise<void> {
   refuseProgramInLab(context, 'up', '--setup');
-  const variables = await buildProgramEnv(context, cluster, named);
+  const variables = await buildProgramEnv(context, cluster, named, second);
   context.progress('');
   const program = startUserProgram(['/bin/sh', '-c', line], variables, ['ignore', 2, 2]);
   const code = await awaitUserProgram(program, context.signal);

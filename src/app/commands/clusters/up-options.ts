@@ -17,7 +17,7 @@ import { configOption } from './config-option.ts';
 /** `--engine`, with these names in help and completion. It parses all engines, so that a command can say why it refuses one. */
 export function offerEngines(names: readonly string[]): Option<string | null> {
   const words = engines.filter(({ name }) => names.includes(name)).flatMap(listEngineWords);
-  return withCompletion(
+  const option = withCompletion(
     fixedAnd(words, () => listDownloadWords(words)),
     text(
       'ENGINE',
@@ -25,6 +25,10 @@ export function offerEngines(names: readonly string[]): Option<string | null> {
       parseEngineWord,
     ),
   );
+  return {
+    ...option,
+    repeatAdvice: 'For Redis beside an SQL database, run, drill and sweep take `--with redis`.',
+  };
 }
 
 export const startDefaults = { nodes: 3, shards: 1, durability: 'normal' } as const;
@@ -92,4 +96,6 @@ export type StartValues = ValuesOf<typeof startOptions> & {
   readonly isResetOften?: true;
   /** The last step before that baseline is saved. */
   readonly prepare?: (cluster: ClusterConnection) => Promise<void>;
+  /** With `--with`: gives the name of the second store's cluster once that is up. */
+  readonly awaitSecond?: () => Promise<string>;
 };

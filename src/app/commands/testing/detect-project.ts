@@ -14,7 +14,7 @@ import { tryOr } from '../../../lib/try-or.ts';
 import { engineWords, findEngineByAlias, findEngineOf } from '../shared/engine-names.ts';
 import { isSensitiveCommand } from './sensitive-command.ts';
 
-export type ProjectKey = 'engine' | 'init' | 'setup' | 'env' | 'serve' | 'probe' | 'test';
+export type ProjectKey = 'engine' | 'with' | 'init' | 'setup' | 'env' | 'serve' | 'probe' | 'test';
 
 export interface Detected {
   readonly key: ProjectKey;

@@ -1,13 +1,25 @@
 import { engineNames, nameDefaultMode } from '../../../engines/engines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import type { ScenarioSelection } from '../../programs/drill/options.ts';
 import { drillScenarios, scenarioNames } from '../../programs/drill/scenarios.ts';
 import { defineCommand } from '../command.ts';
-import { choice, flag, lasting, repeated, span, text, verbatim, withCompletion } from '../params.ts';
-import { files } from '../shared/completes.ts';
+import {
+  flag,
+  lasting,
+  parsedOption,
+  parseWordOf,
+  repeated,
+  span,
+  text,
+  verbatim,
+  withCompletion,
+} from '../params.ts';
+import { files, fixed } from '../shared/completes.ts';
 import { findEngineOf } from '../shared/engine-names.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
+import { secondStoreWords, splitStore } from '../clusters/second-store.ts';
 import { offerEngines, startOptions, type StartValues } from '../clusters/up-options.ts';
 
 const mode = 'single-leader';
@@ -42,7 +54,14 @@ export const drillCommand = defineCommand({
       ...serveOptions,
       within: span('the recovery deadline, from when the database is back', 60_000),
       only: repeated(
-        choice('SCENARIO', `try only this scenario: ${scenarioNames.join(', ')}`, scenarioNames),
+        withCompletion(
+          fixed(...scenarioNames, ...secondStoreWords),
+          parsedOption(
+            'SCENARIO',
+            `try only this scenario: ${scenarioNames.join(', ')}; redis:crash names a store`,
+            parseSelection,
+          ),
+        ),
       ),
       all: flag(`also try ${scenarioNames.filter((name) => drillScenarios[name].isOptIn).join(', ')}`),
       outage: lasting(
@@ -74,7 +93,7 @@ export const drillCommand = defineCommand({
     },
     mode,
   ),
-  mainOptions: ['engine', 'init', 'setup', 'serve', 'env', 'only', 'all', 'within'],
+  mainOptions: ['engine', 'with', 'init', 'setup', 'serve', 'only', 'all', 'within'],
   examples: [
     {
       run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,
@@ -105,9 +124,13 @@ export const drillCommand = defineCommand({
     if ((options.outage ?? 0) > longestOutageMs) throw usageError('drill', '--outage can be at most 1h.');
     // An option on the command line overrides the other one in replab.yaml.
     const isTyped = (name: string): boolean => (context.typed?.options[name]?.length ?? 0) > 0;
-    if (options.all && options.only.length > 0 && isTyped('all') === isTyped('only'))
+    if (
+      options.all &&
+      options.only.some(({ scenario }) => scenario !== null) &&
+      isTyped('all') === isTyped('only')
+    )
       throw usageError('drill', '--all and --only exclude each other.');
-    const only = isTyped('all') ? [] : options.only;
+    const only = isTyped('all') ? options.only.filter(({ scenario }) => scenario === null) : options.only;
     const misnamed = report.find((file) => !/\.html?$/i.test(file));
     if (misnamed !== undefined)
       throw usageError(
@@ -117,9 +140,14 @@ export const drillCommand = defineCommand({
     const start = shapeCluster({ ...options, ...fixedValues });
     const host = await (await import('./program-cluster.ts')).hostProgram(context, 'drill', command, start);
     const { drillOnNewCluster } = await import('../../programs/drill/drill-on-cluster.ts');
-    return drillOnNewCluster(host, { ...start, engine: findEngineOf(start.engine).name, serve, only });
+    return drillOnNewCluster(host, { ...start, serve, only });
   },
 });
+
+function parseSelection(given: string): ScenarioSelection {
+  const { store, rest } = splitStore(given);
+  return { store, scenario: store !== null && rest === '' ? null : parseWordOf(...scenarioNames)(rest) };
+}
 
 function shapeCluster<T extends StartValues>(options: T): T {
   const { shards, nodes } = options;

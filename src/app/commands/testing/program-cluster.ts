@@ -1,6 +1,7 @@
 /** `run`, `sweep` and `drill` start a cluster that exists only for a program of the user. */
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { beginJunitFile } from '../../../cluster/user-files/replace.ts';
 import { locateAccepted, type AcceptOptions } from '../../programs/accepted.ts';
 import { recordOrThrow } from '../../../cluster/state/attach.ts';
@@ -10,12 +11,14 @@ import { describeLimit } from '../../../cluster/control/errors/facts.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { derivePassword } from '../../../cluster/servers/drivers/login.ts';
 import { reservePorts } from '../../../cluster/servers/process/reserve-ports.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
 import { waitable } from '../../../lib/duration.ts';
 import { dropFolder, quoteLiterally } from '../../../lib/shell-words.ts';
 import { count } from '../../../lib/text.ts';
 import { hideInJson, hideUrlPasswords } from '../../../lib/url-password.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import type { PrepareData, ProgramCluster, ProgramHost, HostedOptions } from '../../programs/host.ts';
+import { nameSecondCluster } from '../../programs/stores.ts';
 import { requireUserProgram } from '../../programs/user-program.ts';
 import type { Context } from '../command.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
@@ -24,10 +27,13 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
 import { buildProgramEnv } from '../clusters/program-env.ts';
 import { refuseProgramInLab } from '../clusters/setup-command.ts';
-import { asksForBaseline, endStarted, startCluster, type StartedCluster } from '../clusters/start-cluster.ts';
+import { asksForBaseline, endStarted, type StartedCluster } from '../clusters/start-cluster.ts';
 import type { StartValues } from '../clusters/up-options.ts';
+import { listStores } from '../clusters/second-store.ts';
+import { startStores } from './start-stores.ts';
 
-type ProgramValues = StartValues & HostedOptions;
+type ProgramValues = StartValues &
+  HostedOptions & { readonly only?: readonly { readonly store: string | null }[] };
 
 /**
  * With these traps, the shell waits for its child, which gets each signal too. Without them it would die at once, and replab
@@ -55,11 +61,26 @@ export async function hostProgram(
     ...context,
     command: fileCommand === undefined ? typed : toTypedWords(dropFolder(fileCommand).trim()),
     argv,
+    stores: requireStores(command, options),
     // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
     cluster: context.typedCluster ?? `${command}-${randomBytes(3).toString('hex')}`,
     start: (name, prepare, stop) =>
       startForProgram({ ...context, cluster: name }, command, options, prepare, stop),
   };
+}
+
+/** Returns the engines of the stores, and refuses an option that names another. */
+function requireStores(command: ProgramCommand, options: ProgramValues): readonly string[] {
+  const stores = listStores(command, options);
+  const stray = options.only?.find(({ store }) => store !== null && !stores.includes(store));
+  if (stray !== undefined)
+    throw usageError(
+      command,
+      `--only names the store ${stray.store}, but neither --engine nor --with starts it.`,
+    );
+  const orphan = stores.length === 1 && options.env.find(({ store }) => store === 'second');
+  if (orphan) throw usageError(command, `--env ${orphan.name} names the second store, so it needs --with.`);
+  return stores;
 }
 
 function describeMissing({ optionsFile }: Context, command: ProgramCommand): string {
@@ -116,50 +137,72 @@ async function startForProgram(
 ): Promise<ProgramCluster> {
   const reservation = new AbortController();
   const [port, sparePort] = await reservePorts(options.serve === null ? 0 : 2, reservation.signal);
+  const name = context.cluster!;
+  const names = options.with === null ? [name] : [name, nameSecondCluster(name)];
   const buildEnv: ProgramCluster['buildEnv'] = async (cluster) => ({
-    ...(await buildProgramEnv(context, cluster, options.env)),
+    ...(await buildProgramEnv(context, cluster, options.env, names[1])),
     ...(port !== undefined && { PORT: String(port), REPLAB_SPARE_PORT: String(sparePort) }),
   });
   const stoppable = { ...context, signal: AbortSignal.any([context.signal, stop]) };
-  const started = await startInTime(stoppable, context.cluster!, {
+  const started = await startInTime(stoppable, name, {
     ...options,
     ...(prepare && { prepare: async (cluster) => prepare(cluster, await buildEnv(cluster)) }),
   }).catch((error: unknown) => {
     reservation.abort();
     throw error;
   });
-  const { spec, kind, client } = started;
   let isReleased = false;
-  const { token } = recordOrThrow(readRecord(clusterDir(context.root, spec.name)), spec.name, context.root);
-  const password = derivePassword(token);
-  const hidePasswords = (text: string): string => hideUrlPasswords(text).replaceAll(password, '…');
+  const passwords = names.map((cluster) =>
+    derivePassword(recordOrThrow(readRecord(clusterDir(context.root, cluster)), cluster, context.root).token),
+  );
+  const hidePasswords = (text: string): string =>
+    passwords.reduce((rest, password) => rest.replaceAll(password, '…'), hideUrlPasswords(text));
+  const [main, ...others] = started.map(({ kind }) => kind.engine.productTitle ?? 'built-in');
   return {
-    name: spec.name,
-    title: count(spec.nodes.length, `${kind.engine.productTitle ?? 'built-in'} node`),
-    init: started.init,
-    use: (work, signal = context.signal) => withCluster({ ...context, signal }, work),
+    name,
+    names,
+    title: [count(started[0]!.spec.nodes.length, `${main} node`), ...others].join(' with '),
+    init: started[0]!.init,
+    use: (work, storeIndex = 0) => withCluster({ ...context, cluster: names[storeIndex]! }, work),
+    useAll: (work, signal) => withClusters({ ...context, signal }, names, work),
     buildEnv,
     findDrops: async (cluster, after) => (await import('../status/lost/drops.ts')).findDrops(cluster, after),
     hidePasswords,
-    writePage: (file, head) => writePage(context, command, file, head, hidePasswords),
-    release: async () => (isReleased = await started.release()),
+    writePage: (file, head) => writePage(context, command, names, file, head, hidePasswords),
+    release: async () =>
+      (isReleased = (await awaitAll(started.map((store) => store.release()))).every(Boolean)),
     async end() {
       reservation.abort();
-      if (isReleased) client.close();
-      else await endStarted(context, started);
+      if (isReleased) for (const { client } of started) client.close();
+      else await awaitAll(started.map((store) => endStarted(context, store)));
     },
   };
 }
 
+function withClusters<T>(
+  context: Context,
+  [cluster, ...rest]: readonly string[],
+  work: (clusters: readonly ClusterConnection[]) => Promise<T>,
+): Promise<T> {
+  if (cluster === undefined) return work([]);
+  return withCluster({ ...context, cluster }, (first) =>
+    withClusters(context, rest, (others) => work([first, ...others])),
+  );
+}
+
 /** The user's files and set-up can hang too. Without them, a start has its own limits. */
-async function startInTime(context: Context, name: string, options: ProgramValues): Promise<StartedCluster> {
+async function startInTime(
+  context: Context,
+  name: string,
+  options: ProgramValues,
+): Promise<readonly StartedCluster[]> {
   const { timeout } = options;
-  if (timeout === null || !asksForBaseline(options)) return await startCluster(context, name, options, true);
+  if (timeout === null || !asksForBaseline(options)) return await startStores(context, name, options);
   const late = new AbortController();
   const error = new ReplabError('timeout', { what: 'The set-up', ...describeLimit(timeout) });
   const timer = setTimeout(() => late.abort(error), waitable(timeout));
   try {
-    return await startCluster(
+    return await startStores(
       { ...context, signal: AbortSignal.any([context.signal, late.signal]) },
       name,
       options,
@@ -174,22 +217,30 @@ async function startInTime(context: Context, name: string, options: ProgramValue
 async function writePage(
   context: Context,
   command: ProgramCommand,
+  names: readonly string[],
   file: string,
   head: Partial<PageRun>,
   hide: (text: string) => string,
 ): Promise<void> {
   const { writeReportFile } = await import('../status/report-file.ts');
   context.progress('writing the page');
-  const run = head.timelines === undefined ? await readRecordedRun(context) : emptyRun;
+  const run = head.timelines === undefined ? await readRecordedRun(context, names) : emptyRun;
   await writeReportFile(command, file, [hideInJson({ ...run, ...head }, hide)], null);
 }
 
 const emptyRun: PageRun = { title: '', verdict: null, facts: [], again: [], timelines: [], story: [] };
 
-async function readRecordedRun(context: Context): Promise<PageRun> {
+async function readRecordedRun(context: Context, names: readonly string[]): Promise<PageRun> {
   const { describeRecordedRun } = await import('../status/report-page.ts');
-  const found = { dir: clusterDir(context.root, context.cluster!), load: null };
-  const { run } = await describeRecordedRun({ ...context, progress() {} }, found);
+  const recorded = await awaitAll(
+    names.map((cluster) =>
+      describeRecordedRun(
+        { ...context, progress() {} },
+        { dir: clusterDir(context.root, cluster), load: null },
+      ),
+    ),
+  );
+  const timelines = recorded.flatMap(({ run }) => run.timelines);
   // A suite resets before each test, and the page would open on the empty time before the first one.
-  return { ...run, timelines: run.timelines.map((one) => ({ ...one, scenes: [] })) };
+  return { ...recorded[0]!.run, timelines: timelines.map((one) => ({ ...one, scenes: [] })) };
 }

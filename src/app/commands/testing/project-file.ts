@@ -9,6 +9,7 @@ import { escapeControls } from '../../../lib/controls.ts';
 import { fold, textWidth } from '../../../lib/fold.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import type { DocumentResult } from '../command.ts';
+import { secondStoreWords } from '../clusters/second-store.ts';
 import { findEngineOf } from '../shared/engine-names.ts';
 import { table } from '../shared/table.ts';
 import { detectProject, type Detected, type ProjectKey } from './detect-project.ts';
@@ -29,6 +30,11 @@ const template: readonly TemplateEntry[] = [
     sample: 'postgres',
   },
   {
+    key: 'with',
+    comment: 'A queue, cache or lock beside the SQL database: redis or valkey.',
+    sample: 'redis',
+  },
+  {
     key: 'init',
     comment:
       'The schema: an SQL file or a migration directory. Leave this out if the server runs its migrations at startup.',
@@ -42,7 +48,7 @@ const template: readonly TemplateEntry[] = [
   {
     key: 'env',
     comment:
-      'Your program gets DATABASE_URL or REDIS_URL. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, user, password or database. Set constants in your shell.',
+      'Your program gets DATABASE_URL or REDIS_URL. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, user, password or database. For the store of `with`, write redis or "redis,host". Set constants in your shell.',
     sample: '{ DB_URL: leader, DB_HOST: host, DB_PORT: port }',
   },
   {
@@ -100,11 +106,12 @@ export function writeProjectFile(): DocumentResult {
 /** At most one value for each key. */
 function chooseValues(found: readonly Detected[], warn: (sentence: string) => void): readonly Detected[] {
   const { engine: engines = [], init = [], serve = [] } = Object.groupBy(found, ({ key }) => key);
-  // Beside an SQL database, Redis is usually a cache.
   const engine = engines.find(hasSql) ?? engines[0];
-  const others = new Set(engines.map(nameEngine).filter((name) => name !== nameEngine(engine!)));
+  const second = engines.find((other) => hasSql(engine!) && secondStoreWords.includes(nameEngine(other)));
+  const started = [engine, second].filter((store) => store !== undefined).map(nameEngine);
+  const others = new Set(engines.map(nameEngine).filter((name) => !started.includes(name)));
   if (others.size > 0)
-    warn(`The project also has ${joinWithAnd([...others])}, but replab starts only ${nameEngine(engine!)}.`);
+    warn(`The project also has ${joinWithAnd([...others])}, but replab starts only ${joinWithAnd(started)}.`);
   // `web: npm start` in a Procfile migrates if that script does.
   const migratesItself = serve.some(({ value, migrates }) => migrates && value === serve[0]!.value);
   const migrations = migratesItself ? [] : narrowMigrations(init, engine);
@@ -115,6 +122,7 @@ function chooseValues(found: readonly Detected[], warn: (sentence: string) => vo
     );
   const chosen: Partial<Record<ProjectKey, Detected | undefined>> = {
     engine,
+    with: second && { ...second, key: 'with' },
     init: isClear ? migrations[0] : undefined,
   };
   return template.flatMap(({ key }) => {

@@ -20,6 +20,7 @@ export const runProgramCommand = defineCommand({
   summary: 'run your tests against a temporary replicated cluster',
   notes: [
     "The command gets DATABASE_URL (or REDIS_URL, ETCD_ENDPOINTS, COUCHDB_URL), REPLICA_URL and the environment variables of the engine's own client. REPLAB_CLUSTER is set too, so a test can call `replab kill @leader` or any other command.",
+    'With --with redis, it also gets REDIS_URL, REDIS_REPLICA_URL and REPLAB_REDIS_CLUSTER: see `replab help two-stores`.',
     'replab exits with the exit code of the command, and prints a summary of faults and connections on standard error. With --json, the summary is the last line of standard output.',
     'With --check stale-reads, it exits with 1 if a read on a replica missed an earlier write of the program, and with 2 if it cannot decide: see `replab help stale-reads`.',
     '`replab help testing` goes from a failing test to its fix. `replab help running` explains the environment variables, signals and replab.yaml.',
@@ -28,7 +29,7 @@ export const runProgramCommand = defineCommand({
   takesModeOptions: true,
   readsOptionsFile: true,
   options: withModeFlags({ ...startOptions, ...runOptions, ...readCheckOptions }),
-  mainOptions: ['engine', 'init', 'setup', 'env', 'lag', 'check', 'leave-up'],
+  mainOptions: ['engine', 'with', 'init', 'setup', 'env', 'lag', 'check', 'leave-up'],
   examples: [
     { run: 'replab run -- printenv REDIS_URL', does: 'run a program on three built-in nodes' },
     {

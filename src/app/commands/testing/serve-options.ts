@@ -1,5 +1,6 @@
 import type { Option } from '../command.ts';
 import { parsedOption, text, UsageError, verbatim, withCompletion } from '../params.ts';
+import { withOption } from '../clusters/second-store.ts';
 import { files } from '../shared/completes.ts';
 
 export const programArgument = withCompletion(
@@ -8,6 +9,7 @@ export const programArgument = withCompletion(
 );
 
 export const serveOptions = {
+  with: withOption,
   serve: parsedOption(
     'COMMAND',
     'shell command that starts your server or worker; it and your command get the free ports PORT and REPLAB_SPARE_PORT; `none` overrides replab.yaml',

@@ -18,6 +18,7 @@ import { files, fixed } from '../shared/completes.ts';
 import { findEngineOf } from '../shared/engine-names.ts';
 import { seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
+import { secondStoreWords, splitStore } from '../clusters/second-store.ts';
 import type { StartValues } from '../clusters/up-options.ts';
 import { sweptEffects, type Selection } from '../../programs/sweep/plan.ts';
 
@@ -31,10 +32,10 @@ export const sweepOptions = {
   ...seriesOptions,
   only: repeated(
     withCompletion(
-      fixed(...sweptEffects),
+      fixed(...sweptEffects, ...secondStoreWords),
       parsedOption(
         'N:TRAP',
-        'test only this commit or trap: 3:lose-reply, 3, or lose-request',
+        'test only this commit or trap: 3:lose-reply, 3, or lose-request; for the store of --with: redis, or redis:3',
         parseSelection,
       ),
     ),
@@ -50,6 +51,7 @@ export const sweepOptions = {
     3,
   ),
   ignore: repeated(text('TABLE[.COLUMN]', 'do not compare this table, column or key; * is a wildcard')),
+  cache: repeated(text('PATTERN', 'keys that may be absent, but are compared if present; * is a wildcard')),
   verify: shellOption(
     'validate the data with this shell command instead of comparing it; exit code 0 passes',
   ),
@@ -76,14 +78,15 @@ export function requireSweepable({ engine }: StartValues): void {
 }
 
 function parseSelection(given: string): Selection {
-  const [, head = '', word = ''] = /^([1-9]\d{0,8}(?::|$))?(.*)$/s.exec(given)!;
+  const { store, rest } = splitStore(given);
+  const [, head = '', word = ''] = /^([1-9]\d{0,8}(?::|$))?(.*)$/s.exec(rest)!;
   const commit = head === '' ? null : Number(head.replace(':', ''));
   const effect = sweptEffects.find((one) => one === findSpelled(word, sweptEffects)) ?? null;
-  if (effect !== null || (commit !== null && word === '')) return { commit, effect };
+  if (effect !== null || ((commit ?? store) !== null && word === '')) return { store, commit, effect };
   const meant = closestWord(word, sweptEffects);
   throw new UsageError(
     'the number of a commit, lose-reply or lose-request, or both as in 3:lose-reply',
     [],
-    meant === null ? null : `${head}${meant}`,
+    meant === null ? null : given.slice(0, -word.length) + meant,
   );
 }

@@ -25,7 +25,7 @@ export const sweepCommand = defineCommand({
     engine: offerEngines(sweptEngines),
     nodes: seriesNodesOption,
   }),
-  mainOptions: ['engine', 'init', 'setup', 'strict', 'only', 'accept', 'jobs', 'junit'],
+  mainOptions: ['engine', 'with', 'init', 'setup', 'strict', 'only', 'accept', 'jobs', 'junit'],
   examples: [
     {
       run: `replab sweep --strict --nodes 1 -- sh -c 'until replab put x 1 --as-app; do :; done'`,

@@ -1,6 +1,7 @@
 import { engineNames } from '../../../engines/engines.ts';
 import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted.ts';
 import type { ProgramHost } from '../host.ts';
+import { prefixStore } from '../stores.ts';
 import type { DrillOptions } from './options.ts';
 import { weighScenario, type DrillReport, type ScenarioEntry, type ScenarioRun } from './result.ts';
 import { drillVerdicts } from './verdicts.ts';
@@ -12,11 +13,11 @@ const waitLabels: readonly string[] = [drillVerdicts.hangs.label, drillVerdicts[
 /** Holds the results of a drill against the file of accepted results. */
 export class DrillAcceptor {
   readonly #file: AcceptedResults;
-  readonly #engine: string;
+  readonly #stores: readonly string[];
 
-  private constructor(file: AcceptedResults, engine: string) {
+  private constructor(file: AcceptedResults, stores: readonly string[]) {
     this.#file = file;
-    this.#engine = engine;
+    this.#stores = stores;
   }
 
   static async open(
@@ -31,7 +32,7 @@ export class DrillAcceptor {
     const words = { results, statements: scenarioNames, traps: engineNames };
     return new DrillAcceptor(
       await openAccepted(host, 'drill', ['--serve', serve, '--', ...probe], options, words),
-      options.engine,
+      host.stores,
     );
   }
 
@@ -45,7 +46,12 @@ export class DrillAcceptor {
   }
 
   review(runs: readonly ScenarioRun[]): DrillReport['acceptance'] {
-    return { file: this.#file.path, isSaved: false, added: [], gone: this.#listGone(runs).map(toEntry) };
+    return {
+      file: this.#file.path,
+      isSaved: false,
+      added: [],
+      gone: this.#listGone(runs).map((gone) => this.#toEntry(gone)),
+    };
   }
 
   save(runs: readonly ScenarioRun[]): DrillReport['acceptance'] {
@@ -54,7 +60,7 @@ export class DrillAcceptor {
       .filter((run) => weighScenario(this.mark(run)) === 'failure')
       .map((run) => this.#toResult(run));
     this.#file.save(added, this.#listGone(runs));
-    return { ...review, isSaved: true, added: added.map(toEntry) };
+    return { ...review, isSaved: true, added: added.map((result) => this.#toEntry(result)) };
   }
 
   #listGone(runs: readonly ScenarioRun[]): readonly AcceptedResult[] {
@@ -65,15 +71,19 @@ export class DrillAcceptor {
   }
 
   /** The fields have the names of a sweep. The file calls them `scenario` and `engine`. */
-  #toResult({ scenario, verdict }: ScenarioRun): AcceptedResult {
-    const exact = { statement: scenario, trap: this.#engine, result: drillVerdicts[verdict].label };
+  #toResult({ scenario, store, verdict }: ScenarioRun): AcceptedResult {
+    const exact = {
+      statement: scenario,
+      trap: store ?? this.#stores[0]!,
+      result: drillVerdicts[verdict].label,
+    };
     if (!drillScenarios[scenario].addresses.includes('blackhole') || !waitLabels.includes(exact.result))
       return exact;
     const matches = [exact, ...waitLabels.map((result) => ({ ...exact, result }))];
     return matches.find((result) => this.#file.find(result) !== undefined) ?? exact;
   }
-}
 
-function toEntry({ statement, result }: AcceptedResult): ScenarioEntry {
-  return { scenario: statement, result };
+  #toEntry({ statement, trap, result }: AcceptedResult): ScenarioEntry {
+    return { scenario: prefixStore(this.#stores.length > 1 ? trap : undefined, statement), result };
+  }
 }

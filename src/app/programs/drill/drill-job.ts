@@ -5,17 +5,20 @@ import {
   summarizeError,
   usageError,
 } from '../../../cluster/control/errors/errors.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
 import { shortDuration } from '../../../lib/duration.ts';
 import { runCaptured } from '../captured-run.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Series } from '../series.ts';
+import { titleStore } from '../stores.ts';
 import { UserServer } from '../user-server.ts';
 import { DrilledCluster } from './drilled-cluster.ts';
 import type { DrillOptions } from './options.ts';
+import { nameTask, type DrillTask } from './plan.ts';
 import { Prober } from './prober.ts';
 import type { DrillResult } from './result.ts';
 import { ScenarioTrial, type TrialRecord } from './scenario-trial.ts';
-import { drillScenarios, unmetNeeds, type ScenarioName } from './scenarios.ts';
+import { drillScenarios, unmetNeeds } from './scenarios.ts';
 import { watchStandstill } from './standstill.ts';
 import { drillVerdicts, PossibleDamage, ScenarioStop, type ScenarioJudgement } from './verdicts.ts';
 
@@ -26,8 +29,8 @@ export interface JobParts {
   readonly series: Series;
   readonly result: DrillResult;
   readonly canDropPackets: boolean;
-  /** What the scenarios need, as far as it is known. One read at a follower counts for all scenarios. */
-  readonly has: Partial<Record<keyof typeof unmetNeeds, boolean>>;
+  /** For each store, what the scenarios need, as far as it is known. One read at a follower counts for all scenarios. */
+  readonly has: readonly Partial<Record<keyof typeof unmetNeeds, boolean>>[];
   takeProbeNumber(): number;
 }
 
@@ -40,44 +43,49 @@ const standstillMs = 2000;
 const verifyMs = 60_000;
 
 /**
- * Runs scenarios on one cluster, each with a new server. The data stay from one to the next, because a server may note in
+ * Runs scenarios on the stores of one job, each with a new server. The data stay from one to the next, because a server may note in
  * its own files that it has set up the database. Only data that a fault may have damaged are reset.
  */
 export class DrillJob {
   readonly #parts: JobParts;
   readonly #index: number;
-  readonly #connection: ClusterConnection;
+  readonly #connections: readonly ClusterConnection[];
   readonly #signal: AbortSignal;
   /** A server has used the nodes. */
   #isWarm = false;
   #mayBeDamaged = false;
 
-  constructor(parts: JobParts, index: number, connection: ClusterConnection, signal: AbortSignal) {
+  constructor(
+    parts: JobParts,
+    index: number,
+    connections: readonly ClusterConnection[],
+    signal: AbortSignal,
+  ) {
     this.#parts = parts;
     this.#index = index;
-    this.#connection = connection;
+    this.#connections = connections;
     this.#signal = signal;
   }
 
-  async run(name: ScenarioName): Promise<Attempt> {
+  async run(task: DrillTask): Promise<Attempt> {
     const { options, result } = this.#parts;
     const mayReset = this.#mayBeDamaged && !options['leave-up'];
-    let attempt = await this.#repeatAfterStandstill(name, name).catch((error: unknown) => {
+    let attempt = await this.#repeatAfterStandstill(task, nameTask(task)).catch((error: unknown) => {
       if (mayReset && hasErrorCode(error, 'serve-failed')) return null;
       throw error;
     });
     if (attempt === null || (mayReset && hasStoppedEarly(attempt))) {
       result.warnings.push(
-        `replab reset the data, because the scenario ${name} could not begin with what earlier ones had left.`,
+        `replab reset the data, because the scenario ${nameTask(task)} could not begin with what earlier ones had left.`,
       );
-      await this.#reset(name);
-      attempt = await this.#repeatAfterStandstill(name, name);
+      await this.#reset(task);
+      attempt = await this.#repeatAfterStandstill(task, nameTask(task));
     }
     const { outcome, course } = attempt;
-    if (outcome instanceof PossibleDamage) return await this.#confirmDamage(name, attempt, outcome);
+    if (outcome instanceof PossibleDamage) return await this.#confirmDamage(task, attempt, outcome);
     // The checks of the probe interrupt requests after `--verify` has run, which can break the user's rule too.
     this.#mayBeDamaged ||=
-      (course !== null && options.verify !== null) ||
+      (course !== null && (options.verify !== null || task.scenario === 'lost-writes')) ||
       (!(outcome instanceof ScenarioStop) && drillVerdicts[outcome.verdict].weight === 'failure');
     return attempt;
   }
@@ -86,7 +94,7 @@ export class DrillJob {
    * The probe fails even with a new server. Either the fault has damaged the data, or the probes have used something up,
    * such as a quota or a session. The fault is to blame only if it does so again, and the same probes then pass without it.
    */
-  async #confirmDamage(name: ScenarioName, first: Attempt, stop: ScenarioStop): Promise<Attempt> {
+  async #confirmDamage(task: DrillTask, first: Attempt, stop: ScenarioStop): Promise<Attempt> {
     const keepDoubt = (note: string): Attempt => {
       const { kind, message, details } = stop;
       return { ...first, outcome: new ScenarioStop(kind, message, { ...details, notes: [note] }) };
@@ -96,13 +104,13 @@ export class DrillJob {
         'the fault may have damaged the data; without --leave-up, replab resets them to check that',
       );
     try {
-      await this.#reset(name);
-      const again = await this.#repeatAfterStandstill(name, `${name}, again after a reset`);
+      await this.#reset(task);
+      const again = await this.#repeatAfterStandstill(task, `${nameTask(task)}, again after a reset`);
       if (hasStoppedEarly(again)) return keepDoubt(uncheckedDamage);
       if (!(again.outcome instanceof PossibleDamage))
         return keepDoubt('that did not happen when the scenario ran again after a reset');
-      await this.#reset(name);
-      const control = await this.#attempt(name, `${name}, without the fault`, (trial) =>
+      await this.#reset(task);
+      const control = await this.#attempt(task, `${nameTask(task)}, without the fault`, (trial) =>
         trial.replay(again.course!.probes),
       );
       return control.outcome === true
@@ -114,55 +122,61 @@ export class DrillJob {
     }
   }
 
-  async #reset(name: ScenarioName): Promise<void> {
-    this.#parts.host.progress(`${name}: resetting the data`);
-    await this.#connection.request('gate', { rule: null });
-    await this.#connection.request('reset', {});
+  async #reset(task: DrillTask): Promise<void> {
+    this.#parts.host.progress(`${nameTask(task)}: resetting the data`);
+    for (const connection of this.#connections) {
+      await connection.request('gate', { rule: null });
+      await connection.request('reset', {});
+    }
     this.#mayBeDamaged = false;
   }
 
-  async #repeatAfterStandstill(name: ScenarioName, label: string): Promise<Attempt> {
+  async #repeatAfterStandstill(task: DrillTask, label: string): Promise<Attempt> {
     for (let isFirst = true; ; isFirst = false) {
       const endWatch = watchStandstill();
       let gapMs = 0;
-      const done = await this.#attempt(name, label, (trial) => this.#injectFault(name, trial)).finally(
+      const done = await this.#attempt(task, label, (trial) => this.#injectFault(task, trial)).finally(
         () => (gapMs = endWatch()),
       );
       if (gapMs < standstillMs) return done;
       const reason = `the machine stood still for ${shortDuration(gapMs)}`;
       if (!isFirst) return { ...done, outcome: new ScenarioStop('not-decided', reason) };
-      this.#parts.result.warnings.push(`replab repeated ${name}, because ${reason}.`);
+      this.#parts.result.warnings.push(`replab repeated ${nameTask(task)}, because ${reason}.`);
     }
   }
 
-  async #injectFault(name: ScenarioName, trial: ScenarioTrial): Promise<ScenarioJudgement> {
-    const { has } = this.#parts;
-    const hasPassedBefore = has.address !== undefined;
-    const { address, followers } = await trial.warmUp(hasPassedBefore);
-    [has.address, has.followers] = [address, followers || has.followers === true];
-    this.#requireNeed(name);
+  async #injectFault(task: DrillTask, trial: ScenarioTrial): Promise<ScenarioJudgement> {
+    const has = this.#parts.has[task.storeIndex]!;
+    const hasPassedBefore = this.#parts.has.some(({ address }) => address !== undefined);
+    const { address, followers, writes } = await trial.warmUp(hasPassedBefore);
+    [has.address, has.writes, has.followers] = [address, writes, followers || has.followers === true];
+    this.#requireNeed(task);
     return await trial.run().catch(blameDatabase);
   }
 
   /** Prepares the cluster, and runs `work` with a new server. */
   async #attempt<T>(
-    name: ScenarioName,
+    task: DrillTask,
     label: string,
     work: (trial: ScenarioTrial) => Promise<T>,
   ): Promise<Attempt<T>> {
-    const { host, options, series, canDropPackets, takeProbeNumber } = this.#parts;
-    const [scenario, connection, signal] = [drillScenarios[name], this.#connection, this.#signal];
-    const { buildEnv, findDrops } = series.clusters[this.#index]!;
+    const { host, options, series, takeProbeNumber } = this.#parts;
+    const [scenario, connection, signal] = [
+      drillScenarios[task.scenario],
+      this.#connections[0]!,
+      this.#signal,
+    ];
+    const { buildEnv } = series.clusters[this.#index]!;
     const progress = (line: string): void => host.progress(`${label}: ${line}`);
     let server: UserServer | undefined;
     let prober: Prober | undefined;
     let trial: ScenarioTrial | undefined;
     const run = async (): Promise<T> => {
-      this.#requireNeed(name);
+      this.#requireNeed(task);
       progress('preparing the cluster');
-      const plan = { addresses: scenario.addresses, canDropPackets, isWarm: this.#isWarm, findDrops };
-      const cluster = await DrilledCluster.prepare(connection, plan);
-      this.#isWarm = true;
+      const clusters = await this.#prepare(task);
+      const cluster = clusters[task.storeIndex]!;
+      const optional = task.storeIndex === 0 ? null : { title: titleStore(task.store!), main: clusters[0]! };
       // A list of URLs begins with the present leader, so each scenario needs new variables.
       const setting = {
         ...series.buildSetting(this.#index, connection.dir, await buildEnv(connection)),
@@ -175,7 +189,17 @@ export class DrillJob {
       const { within: withinMs, outage: outageMs, verify: line, timeout } = options;
       const verify =
         line === null ? null : () => runCaptured(['/bin/sh', '-c', line], setting, timeout ?? verifyMs);
-      trial = new ScenarioTrial({ scenario, withinMs, outageMs, cluster, server, prober, verify, progress });
+      trial = new ScenarioTrial({
+        scenario,
+        withinMs,
+        outageMs,
+        cluster,
+        optional,
+        server,
+        prober,
+        verify,
+        progress,
+      });
       return await work(trial);
     };
     try {
@@ -199,9 +223,27 @@ export class DrillJob {
     }
   }
 
-  #requireNeed(name: ScenarioName): void {
-    const { needs } = drillScenarios[name];
-    if (needs !== undefined && this.#parts.has[needs] === false)
+  /** The store that the scenario leaves alone only needs to be healthy. */
+  async #prepare({ scenario, storeIndex }: DrillTask): Promise<readonly DrilledCluster[]> {
+    const { series, canDropPackets } = this.#parts;
+    const { findDrops } = series.clusters[this.#index]!;
+    const clusters = await awaitAll(
+      this.#connections.map((connection, at) =>
+        DrilledCluster.prepare(connection, {
+          addresses: at === storeIndex ? drillScenarios[scenario].addresses : ['close', 'close'],
+          isWarm: at === storeIndex && this.#isWarm,
+          canDropPackets,
+          findDrops,
+        }),
+      ),
+    );
+    this.#isWarm = true;
+    return clusters;
+  }
+
+  #requireNeed(task: DrillTask): void {
+    const { needs } = drillScenarios[task.scenario];
+    if (needs !== undefined && this.#parts.has[task.storeIndex]![needs] === false)
       throw new ScenarioStop('does-not-apply', unmetNeeds[needs]);
   }
 }

@@ -2,6 +2,7 @@ import { exactDuration } from '../../../lib/duration.ts';
 import { formatJunit, type JunitCase } from '../../../lib/junit.ts';
 import { plain } from '../../../lib/style.ts';
 import { listScenarioLines } from './drill-text.ts';
+import { nameTask } from './plan.ts';
 import { weighScenario, type DrillReport } from './result.ts';
 
 const elements = {
@@ -26,7 +27,7 @@ export function formatDrillJunit({ title, tookMs, withinMs, runs, doubts }: Dril
     const text = listScenarioLines(run, plain).join('\n');
     return {
       classname,
-      name: run.scenario,
+      name: nameTask(run),
       ms: run.tookMs,
       problem: element && { element, text, output: run.output },
     };

@@ -1,19 +1,18 @@
 import { availableParallelism } from 'node:os';
 import { whyNoPacketLoss } from '../../../cluster/os/packet-loss.ts';
-import { findEngine } from '../../../engines/engines.ts';
-import { advise } from '../../../lib/advice.ts';
 import { dropFolder } from '../../../lib/shell-words.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import { formatAgain } from '../again-line.ts';
 import type { ProgramCluster, ProgramHost, ProgramResult } from '../host.ts';
 import { Series } from '../series.ts';
+import { adviseOnLeftUp, describeLeftUp, listSecondStore } from '../stores.ts';
 import { DrillAcceptor } from './acceptance.ts';
-import type { JobParts } from './drill-job.ts';
 import { formatDrillJunit } from './drill-junit.ts';
 import { buildDrillPage } from './drill-page.ts';
 import { describeDrillEnd, describeScenario } from './drill-text.ts';
 import { Driller } from './driller.ts';
 import type { DrillOptions } from './options.ts';
+import { answersLoading, nameTask, planDrill, selectsTask, type DrillTask } from './plan.ts';
 import {
   concludeDrill,
   countFailures,
@@ -22,16 +21,17 @@ import {
   type DrillResult,
   type ScenarioRun,
 } from './result.ts';
-import { drillScenarios, scenarioNames, type ScenarioName } from './scenarios.ts';
+import { drillScenarios, type ScenarioName } from './scenarios.ts';
 import { doClosedPortsRefuse, noRefusal } from '../../../cluster/os/loopback.ts';
 
 export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions): Promise<ProgramResult> {
-  const { command } = host;
-  const { only } = options;
-  const { names, leftOut, has } = chooseScenarios(options);
+  const { command, stores } = host;
+  const { tasks, leftOut } = planDrill(stores, options);
+  const names = tasks.map(nameTask);
+  const has = stores.map((engine) => ({ loading: answersLoading(engine) }));
   const serve = dropFolder(options.serve);
   const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
-  const canDropPackets = await checkSystem(names, result);
+  const canDropPackets = await checkSystem([...new Set(tasks.map(({ scenario }) => scenario))], result);
   const series = new Series(
     host,
     'drill',
@@ -41,59 +41,61 @@ export async function drillOnNewCluster(host: ProgramHost, options: DrillOptions
   const acceptor = await DrillAcceptor.open(host, serve, command, options);
   const addAgain = (run: ScenarioRun): DrillReport['runs'][number] => ({
     ...run,
-    again: formatAgain(host, 'drill', { only: [run.scenario] }),
+    again: formatAgain(host, 'drill', { only: [nameTask(run)] }),
   });
   const addRun = (run: ScenarioRun): void => {
     result.runs.push(run);
-    if (run.verdict === 'does-not-apply' && only.length > 0)
-      result.doubts.add(`--only names ${run.scenario}, which does not apply.`);
+    for (const doubt of describeUnmet(options.only, tasks, result.runs)) result.doubts.add(doubt);
     host.show((style, columns) => describeScenario(addAgain(acceptor.mark(run)), style, columns));
   };
   const isNewFailure = (run: ScenarioRun): boolean =>
     !options.accept && weighScenario(acceptor.mark(run)) === 'failure';
   const driller = new Driller(
     { host, options, series, result, canDropPackets, has, addRun, isNewFailure },
-    names,
+    tasks,
   );
   try {
     // A start keeps a core busy. Later jobs also do their heavy steps while the first ones wait.
     await series.startFirst(availableParallelism());
     const beganMs = performance.now();
     await series.run(() => driller.drill());
-    result.runs.sort((a, b) => names.indexOf(a.scenario) - names.indexOf(b.scenario));
+    result.runs.sort((a, b) => names.indexOf(nameTask(a)) - names.indexOf(nameTask(b)));
     let acceptance = acceptor.review(result.runs);
     await series.accept(result.doubts.size === 0, () => (acceptance = acceptor.save(result.runs)));
     const leftUp = (await driller.failedCluster?.release()) === true ? driller.failedCluster : null;
-    if (leftUp !== null)
-      result.warnings.push(`The cluster ${leftUp.name} is still up, in its state after the failure.`);
+    if (leftUp !== null) result.warnings.push(`${describeLeftUp(leftUp)}, in the state after the failure.`);
     const report: DrillReport = {
-      title: `${serve} on ${series.clusters[0]!.title}`,
+      title: `${serve.trim().replaceAll(/\s*\\?\n\s*/g, ' ')} on ${series.clusters[0]!.title}`,
       tookMs: Math.round(performance.now() - beganMs),
       withinMs: options.within,
       runs: result.runs.map((run) => addAgain(acceptor.mark(run))),
-      notTried: names.filter((name) => !result.runs.some(({ scenario }) => scenario === name)),
+      notTried: names.filter((name) => !result.runs.some((run) => nameTask(run) === name)),
       leftOut,
       doubts: [...result.doubts],
       warnings: result.warnings,
       acceptance,
     };
-    return await publishDrill(series, report, { serve, command }, leftUp);
+    return await publishDrill(host, series, report, serve, leftUp);
   } finally {
     await series.end();
   }
 }
 
-function chooseScenarios({
-  only,
-  all,
-  engine,
-}: DrillOptions): Record<'names' | 'leftOut', readonly ScenarioName[]> & Pick<JobParts, 'has'> {
-  const has = { loading: findEngine(engine)!.loadReloader !== undefined };
-  if (only.length > 0)
-    return { names: scenarioNames.filter((name) => only.includes(name)), leftOut: [], has };
-  const ofEngine = scenarioNames.filter((name) => has.loading || drillScenarios[name].needs !== 'loading');
-  const leftOut = all ? [] : ofEngine.filter((name) => drillScenarios[name].isOptIn);
-  return { names: ofEngine.filter((name) => !leftOut.includes(name)), leftOut, has };
+/** A doubt for each scenario of `--only` that has applied to none of its stores. */
+function describeUnmet(
+  only: DrillOptions['only'],
+  tasks: readonly DrillTask[],
+  runs: readonly ScenarioRun[],
+): readonly string[] {
+  const skipped = new Set(runs.filter(({ verdict }) => verdict === 'does-not-apply').map(nameTask));
+  return only
+    .filter((selection) =>
+      tasks.every((task) => !selectsTask(selection, task) || skipped.has(nameTask(task))),
+    )
+    .map(
+      ({ store, scenario }) =>
+        `--only names ${[store, scenario].filter(Boolean).join(':')}, which does not apply.`,
+    );
 }
 
 /** Warns of the faults that this system cannot give. Returns whether the scenarios will drop packets. */
@@ -113,9 +115,10 @@ async function checkSystem(names: readonly ScenarioName[], { warnings }: DrillRe
 }
 
 async function publishDrill(
+  host: ProgramHost,
   series: Series,
   report: DrillReport,
-  program: { readonly serve: string; readonly command: readonly string[] },
+  serve: string,
   leftUp: ProgramCluster | null,
 ): Promise<ProgramResult> {
   const main = leftUp ?? series.clusters[0]!;
@@ -128,7 +131,9 @@ async function publishDrill(
   const json = {
     schema: 'replab.drill/1',
     cluster: main.name,
-    ...program,
+    ...listSecondStore(host, main),
+    serve,
+    command: host.command,
     failures: countFailures(report),
     ...report,
     leftUp: leftUp !== null,
@@ -140,6 +145,6 @@ async function publishDrill(
     json,
     text: (style, columns) => describeDrillEnd(report, style, columns, { pages }),
     exit: series.chooseExit(concludeDrill(report)),
-    ...(leftUp !== null && { next: ['status', 'env', 'down'].map((name) => advise(name, main.name)) }),
+    ...(leftUp !== null && { next: adviseOnLeftUp(main, ['status', 'env']) }),
   };
 }

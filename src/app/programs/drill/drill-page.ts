@@ -1,5 +1,6 @@
 import { plain } from '../../../lib/style.ts';
 import type { PageRun, RequestChart } from '../../page/page-data.ts';
+import { titleStore } from '../stores.ts';
 import { describeDrillEnd, headDrill, headScenario, listScenarioLines } from './drill-text.ts';
 import { weighScenario, type DrillReport, type ScenarioCourse } from './result.ts';
 
@@ -12,7 +13,7 @@ export function buildDrillPage(report: DrillReport): Partial<PageRun> {
     summary: describeDrillEnd(report, plain, 100, { isOnPage: true }).trim().replaceAll(/^/gm, '  '),
     timelines: [],
     cases: report.runs.map((run) => ({
-      title: headScenario(run),
+      title: headScenario(run) + (run.store === undefined ? '' : ` (${titleStore(run.store)})`),
       tone: tones[weighScenario(run)],
       text: listScenarioLines(run, plain).join('\n'),
       chart: run.course && chartCourse(run.course),

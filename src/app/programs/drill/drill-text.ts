@@ -4,6 +4,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { Style } from '../../../lib/style.ts';
 import { count } from '../../../lib/text.ts';
 import { layOutRows } from '../labelled-rows.ts';
+import { titleStore } from '../stores.ts';
 import { concludeDrill, countFailures, weighScenario, type DrillReport } from './result.ts';
 import type { ScenarioWeight } from './verdicts.ts';
 import { drillScenarios } from './scenarios.ts';
@@ -30,7 +31,8 @@ export function headScenario(run: ShownRun): string {
 }
 
 export function listScenarioLines(run: ShownRun, style: Style, columns?: number): readonly string[] {
-  const { summary, errors = [], fix, notes = [], accepted, again } = run;
+  const { store, errors = [], fix, notes = [], accepted, again } = run;
+  const summary = store === undefined ? run.summary : `${titleStore(store)}: ${run.summary}`;
   if (accepted !== undefined)
     return foldSentences([summary, `accepted: ${accepted.reason || 'without a reason'}`], columns);
   const quoted = errors.map((error) => shortenToCells(error, 300));

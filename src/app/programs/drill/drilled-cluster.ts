@@ -290,6 +290,12 @@ export class DrilledCluster {
     };
   }
 
+  async listLiveNodes(which: 'leader' | 'all'): Promise<readonly NodeId[]> {
+    const snapshot = await takeSnapshot(this.#cluster);
+    if (which === 'leader') return listWriters(snapshot);
+    return snapshot.nodes.filter(({ state }) => state === 'running').map(({ id }) => id);
+  }
+
   async countConnections(): Promise<AddressConnections> {
     return (await this.#cluster.recentSnapshot()).addressConnections!;
   }

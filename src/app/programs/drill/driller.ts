@@ -6,9 +6,10 @@ import { isReaderFailure } from '../../../model/trap-outcomes.ts';
 import type { ProgramCluster } from '../host.ts';
 import { jobsAdvice } from '../user-server.ts';
 import { DrillJob, type JobParts } from './drill-job.ts';
+import type { DrillTask } from './plan.ts';
 import type { ScenarioRun } from './result.ts';
 import { ScenarioStop } from './verdicts.ts';
-import { drillScenarios, type ScenarioName } from './scenarios.ts';
+import { drillScenarios } from './scenarios.ts';
 
 interface DrillParts extends Omit<JobParts, 'takeProbeNumber'> {
   addRun(run: ScenarioRun): void;
@@ -21,19 +22,19 @@ export class Driller {
   /** With `--leave-up`: the cluster on which the drill has stopped. */
   failedCluster: ProgramCluster | null = null;
   readonly #parts: DrillParts;
-  readonly #waiting: ScenarioName[];
+  readonly #waiting: DrillTask[];
   /** Ends the other jobs after a bad probe or an error. */
   readonly #stop = new AbortController();
   /** Ends the start of a cluster for which no scenario is left. */
   readonly #allTaken = new AbortController();
   #probes = 0;
 
-  constructor(parts: DrillParts, names: readonly ScenarioName[]) {
+  constructor(parts: DrillParts, tasks: readonly DrillTask[]) {
     this.#parts = parts;
     // One job shows the likely failures first. Several jobs can each end with a scenario that needs a repair, and save that.
-    const rank = (name: ScenarioName): number =>
-      Number(parts.options.jobs > 1 && drillScenarios[name].losesLeader === true);
-    this.#waiting = names.toSorted((a, b) => rank(a) - rank(b));
+    const rank = ({ scenario }: DrillTask): number =>
+      Number(parts.options.jobs > 1 && drillScenarios[scenario].losesLeader === true);
+    this.#waiting = tasks.toSorted((a, b) => rank(a) - rank(b));
   }
 
   async drill(): Promise<void> {
@@ -45,7 +46,7 @@ export class Driller {
       throw error;
     };
     const runJob = (job: number): Promise<unknown> =>
-      series.clusters[job]!.use((cluster) => this.#work(job, cluster, signal), signal)
+      series.clusters[job]!.useAll((clusters) => this.#work(job, clusters, signal), signal)
         // The removal of a cluster takes time, which passes beside the work of the other jobs. The page needs no cluster.
         .then(() => (series.clusters[job] === this.failedCluster ? null : series.clusters[job]!.end()))
         .catch(stopOthers);
@@ -57,32 +58,32 @@ export class Driller {
     await awaitAll([...series.clusters.map((_, job) => runJob(job)), addJobs()]);
   }
 
-  async #work(job: number, connection: ClusterConnection, signal: AbortSignal): Promise<void> {
+  async #work(job: number, connections: readonly ClusterConnection[], signal: AbortSignal): Promise<void> {
     const mayStayUp = this.#parts.options['leave-up'];
     // A drill compares no data, and each pause between two probes would make the servers read all of theirs.
     // But `status` needs the digests of a cluster that stays up.
-    if (!mayStayUp) await connection.request('end-digests', {});
+    if (!mayStayUp) for (const connection of connections) await connection.request('end-digests', {});
     const parts = { ...this.#parts, takeProbeNumber: (): number => (this.#probes += 1) };
-    const runner = new DrillJob(parts, job, connection, signal);
-    for (let name = this.#waiting.shift(); name !== undefined; name = this.#waiting.shift()) {
+    const runner = new DrillJob(parts, job, connections, signal);
+    for (let task = this.#waiting.shift(); task !== undefined; task = this.#waiting.shift()) {
       if (this.#waiting.length === 0) this.#allTaken.abort();
-      const [scenario, beganMs] = [name, performance.now()];
-      const { outcome, output, course } = await runner.run(scenario);
+      const [{ storeIndex, ...names }, beganMs] = [task, performance.now()];
+      const { outcome, output, course } = await runner.run(task);
       signal.throwIfAborted();
       const judgement = outcome instanceof ScenarioStop ? outcome.toJudgement() : outcome;
-      const run = { scenario, ...judgement, tookMs: Math.round(performance.now() - beganMs), output, course };
+      const run = { ...names, ...judgement, tookMs: Math.round(performance.now() - beganMs), output, course };
       this.#parts.addRun(run);
       const isBadProbe = outcome instanceof ScenarioStop && outcome.kind === 'bad-probe';
       if (mayStayUp && (isBadProbe || this.#parts.isNewFailure(run))) {
         this.failedCluster ??= this.#parts.series.clusters[job]!;
         // The gate would hold the queries with which the user inspects the cluster.
-        await connection.request('gate', { rule: null });
+        await connections[storeIndex]!.request('gate', { rule: null });
         this.#stop.abort();
       }
       if (isBadProbe) return this.#refuseProbe();
       if (this.failedCluster !== null) break;
     }
-    if (readRecordedEvents(connection.dir, []).some(isReaderFailure))
+    if (connections.some(({ dir }) => readRecordedEvents(dir, []).some(isReaderFailure)))
       this.#parts.result.doubts.add(`The drill may have disturbed a connection, because ${readerFailure}.`);
   }
 

@@ -7,7 +7,14 @@
  * that is sent after the loss stays unacknowledged, which suspends keepalive, and needs `tcp_user_timeout`.
  */
 import { exactDuration, wholeUnits } from '../../../lib/duration.ts';
-import type { GateRule, GateTarget, GateView, RequestKind } from '../../../model/query-gate.ts';
+import type {
+  GateRule,
+  GateTarget,
+  GateView,
+  KindTarget,
+  OtherTarget,
+  RequestKind,
+} from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { UserServer } from '../user-server.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
@@ -33,6 +40,8 @@ const loopPauseMs = 6000;
 export interface HolderParts {
   readonly prober: Prober;
   readonly cluster: DrilledCluster;
+  /** Set if `cluster` is the second store, without which a probe may pass. */
+  readonly optional: { readonly title: string; readonly main: DrilledCluster } | null;
   /** It is ready. */
   readonly server: UserServer;
   readonly withinMs: number;
@@ -87,7 +96,7 @@ export class QueryHolder {
     const isComplete = await this.#holdTargets(samples);
     await this.#arm('all');
     if (!isComplete)
-      return `probes did not pass again within ${within} after the proxy had held a query, so later queries are untested`;
+      return `${this.#parts.optional === null ? 'probes did not pass again' : 'the server did not resume its requests'} within ${within} after the proxy had held a query, so later queries are untested`;
     return (await this.#holdLogin())
       ? null
       : `the server opened no connection during ${within} of silence, so its timeout to connect is untested`;
@@ -137,20 +146,22 @@ export class QueryHolder {
   }
 
   /** A request is `gone` only if probes pass without it. An earlier hold can also make them fail, as with a circuit breaker. */
-  async #hold(target: GateTarget): Promise<'held' | 'gone' | 'blocked'> {
-    const { prober, cluster, progress } = this.#parts;
+  async #hold(target: KindTarget | OtherTarget): Promise<'held' | 'gone' | 'blocked'> {
+    const { prober, cluster, optional, progress } = this.#parts;
+    // Probes also pass while a server avoids its second store, so they do not show that a usual request is gone.
+    const isAwaited = optional !== null && 'kind' in target;
     for (let tries = 0; tries < maxTries && (await this.#awaitPass()); tries += 1) {
       const before = prober.probes.length;
       progress(`the proxy holds query ${this.#queries + 1}`);
       await this.#arm(target);
-      if (await this.#probeUntil(({ held }) => held > 0, cachedMs)) {
+      if (await this.#probeUntil(({ held }) => held > 0, isAwaited ? this.#waitMs : cachedMs)) {
         this.#queries += 1;
         // A timeout of the client itself ends both moments alike, so only keepalive calls for the second.
         if (!this.#isTimely((await cluster.viewGate()).keepaliveMs)) return 'held';
         this.#hasKeepalive = true;
         return (await this.#repeatUnacknowledged()) ? 'held' : 'blocked';
       }
-      if (prober.probes.slice(before).every(({ exit }) => exit === 0)) return 'gone';
+      if (prober.probes.slice(before).every(({ exit }) => exit === 0)) return isAwaited ? 'blocked' : 'gone';
     }
     return 'blocked';
   }

@@ -91,6 +91,13 @@ function describeFailure(
         notes: isDrainingPool(facts) ? [notes.manyTimeouts] : stay === undefined ? listStays(facts) : [],
       };
     }
+    case 'abandoned':
+      return {
+        verdict: 'never-recovered',
+        summary: `never recovered: probes pass, but after ${within} the server still does not use ${outcome.title} as before`,
+        fix: adviseOnFailure(facts, false),
+        notes: listStays(facts),
+      };
     case 'lasting-damage':
       return {
         verdict: 'lasting-damage',

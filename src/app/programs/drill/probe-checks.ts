@@ -2,8 +2,10 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { findLastError } from '../output.ts';
 import type { UserServer } from '../user-server.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
+import type { HolderParts } from './hold-queries.ts';
 import { firstProbeMs, type Prober } from './prober.ts';
 import { hasFailed, type ProbeRun } from './recovery.ts';
+import type { StoreUsage } from './store-usage.ts';
 import { ScenarioStop } from './verdicts.ts';
 
 /** With `synchronous_commit=off`, PostgreSQL moves its log up to 200 ms after the commit. */
@@ -26,11 +28,14 @@ const fixes = {
 export class ProbeChecks {
   readonly #prober: Prober;
   readonly #cluster: DrilledCluster;
+  /** A probe has to write to one of these, and to fail without all of them. */
+  readonly #stores: readonly DrilledCluster[];
   readonly #server: UserServer;
   /** The size of the server's output when it became ready. */
   #readyAt: number;
 
-  constructor(prober: Prober, cluster: DrilledCluster, server: UserServer) {
+  constructor({ prober, cluster, optional, server }: HolderParts) {
+    this.#stores = optional === null ? [cluster] : [cluster, optional.main];
     this.#prober = prober;
     this.#cluster = cluster;
     this.#server = server;
@@ -38,12 +43,14 @@ export class ProbeChecks {
   }
 
   /** Tries the probe without a fault. The burst also fills the pool of the server. */
-  async warmUp(hasPassedBefore: boolean): Promise<void> {
+  async warmUp(hasPassedBefore: boolean, usage: StoreUsage | null): Promise<void> {
     const prober = this.#prober;
     const single = await this.tryWrites(firstProbeMs);
     if (single !== null && (hasPassedBefore || prober.probes.length > 1))
       throw this.#blame(single, 'the probe cannot be repeated', fixes.repeat);
     if (single !== null) throw this.#blame(single, 'the probe fails without a fault', fixes.start);
+    // The burst delays requests, which can open a circuit breaker.
+    await usage?.learn();
     const { connections } = await this.#cluster.readUse();
     prober.burstSize = Math.min(largestBurst, Math.max(prober.burstSize, connections));
     let burst = await prober.burst(firstProbeMs);
@@ -59,11 +66,13 @@ export class ProbeChecks {
 
   /** Returns the first of a few probes that does not pass, or null. Each that passes has to move the log of the leader. */
   async tryWrites(withinMs: number): Promise<ProbeRun | null> {
-    let position = await this.#cluster.readPosition();
+    const readIndexes = (): Promise<readonly (number | undefined)[]> =>
+      Promise.all(this.#stores.map(async (store) => (await store.readPosition())?.index));
+    let indexes = await readIndexes();
     const hasMoved = async (): Promise<boolean> => {
-      const before = position;
-      position = await this.#cluster.readPosition();
-      return position === null || position.index !== before?.index;
+      const before = indexes;
+      indexes = await readIndexes();
+      return indexes.some((index, at) => index === undefined || index !== before[at]);
     };
     for (let done = 0, needed = 3; done < needed; done += 1) {
       const probe = await this.#probeWhileUp(withinMs);
@@ -108,7 +117,7 @@ export class ProbeChecks {
         },
       );
     // A hidden error would pass in about the time that it took during the fault.
-    await this.#cluster.cutClients('reset', async () => {
+    await cutAll(this.#stores, async () => {
       const { fromMs } = await prober.single(
         Math.min(maxWaitMs, findLongestMs(sinceFault.filter((one) => !hasFailed(one)))) + 500,
       );
@@ -160,6 +169,10 @@ export class ProbeChecks {
       fix,
     });
   }
+}
+
+function cutAll([store, ...rest]: readonly DrilledCluster[], work: () => Promise<void>): Promise<void> {
+  return store === undefined ? work() : store.cutClients('reset', () => cutAll(rest, work));
 }
 
 function findLongestMs(ended: readonly ProbeRun[]): number {

@@ -15,6 +15,8 @@ export interface ScenarioCourse {
 
 export interface ScenarioRun extends ScenarioJudgement {
   readonly scenario: ScenarioName;
+  /** The engine of the broken store; only with `--with`. */
+  readonly store?: string | undefined;
   readonly tookMs: number;
   /** The output of the server, without the middle of a long one. */
   readonly output: string;
@@ -37,8 +39,8 @@ export interface DrillReport {
   readonly tookMs: number;
   readonly withinMs: number;
   readonly runs: readonly (ScenarioRun & { readonly again: string })[];
-  /** The drill has ended before these were done. */
-  readonly notTried: readonly ScenarioName[];
+  /** The drill has ended before these were done. See `nameTask`. */
+  readonly notTried: readonly string[];
   /** `--all` would add these. Empty with `--only`. */
   readonly leftOut: readonly ScenarioName[];
   readonly doubts: readonly string[];

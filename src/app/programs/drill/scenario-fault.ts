@@ -116,13 +116,15 @@ export class ScenarioFault implements ScenarioActor {
   }
 
   async withoutWrites(why: string, work: () => Promise<void>): Promise<void> {
-    const { scenario, prober } = this.#parts;
+    const { scenario, prober, optional } = this.#parts;
     const fromMs = prober.nowMs;
     await work();
     // Only the migration of a client of several hosts may have used the address.
     if (scenario.needs === 'address' && this.#use!.nodes && prober.hasPassedSince(fromMs))
       throw new ScenarioStop('does-not-apply', unmetNeeds.address);
-    this.#checks.requireNoPass(fromMs, why);
+    if (optional === null) this.#checks.requireNoPass(fromMs, why);
+    else if (prober.hasPassedSince(fromMs))
+      this.caveats.add(`probes passed while ${why}; that suits a cache, but may not suit a queue or a lock`);
   }
 
   async pauseDuringQueries(nodes: readonly NodeId[]): Promise<void> {

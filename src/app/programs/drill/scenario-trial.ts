@@ -8,6 +8,7 @@ import { firstProbeMs } from './prober.ts';
 import { hasFailed, judgeRecovery, type ProbeRun } from './recovery.ts';
 import type { ScenarioRun } from './result.ts';
 import { ScenarioFault, type FaultParts } from './scenario-fault.ts';
+import { StoreUsage } from './store-usage.ts';
 import {
   isReadOnlyError,
   PossibleDamage,
@@ -36,13 +37,16 @@ export class ScenarioTrial {
   readonly #checks: ProbeChecks;
   readonly #parts: TrialParts;
   readonly #fault: ScenarioFault;
+  /** Only for the second store. */
+  readonly #usage: StoreUsage | null;
   /** The checks after the verdict break the server on purpose, so the record ends before them. */
   #record: TrialRecord | null = null;
   #use: ClusterUse | undefined;
 
   constructor(parts: TrialParts) {
     this.#parts = parts;
-    this.#checks = new ProbeChecks(parts.prober, parts.cluster, parts.server);
+    this.#checks = new ProbeChecks(parts);
+    this.#usage = parts.optional && new StoreUsage(parts, parts.optional.title);
     this.#fault = new ScenarioFault(parts, this.#checks);
   }
 
@@ -57,20 +61,22 @@ export class ScenarioTrial {
     );
   }
 
-  async warmUp(hasPassedBefore: boolean): Promise<ClusterUse> {
+  async warmUp(hasPassedBefore: boolean): Promise<ClusterUse & { readonly writes: boolean }> {
     this.#parts.progress('trying the probe');
-    await this.#checks.warmUp(hasPassedBefore).catch(async (error: unknown) => {
+    await this.#checks.warmUp(hasPassedBefore, this.#usage).catch(async (error: unknown) => {
       if (!(error instanceof ScenarioStop)) throw error;
       await this.#parts.prober.until(() => this.#parts.server.exit !== null, lateExitMs);
       await this.#checks.requireServer();
       throw error;
     });
-    return (this.#use = await this.#parts.cluster.readUse());
+    this.#use = await this.#parts.cluster.readUse();
+    return { ...this.#use, writes: this.#usage?.writes ?? true };
   }
 
   async run(): Promise<ScenarioJudgement> {
     const { scenario, cluster, server, prober } = this.#parts;
     const fault = this.#fault;
+    await this.#usage?.require();
     // A failover must not lose the tables that the server has made at its start.
     await cluster.settle();
     await this.#verify('before the fault');
@@ -178,6 +184,7 @@ export class ScenarioTrial {
 
   async #awaitOutcome(backMs: number): Promise<ServerOutcome> {
     const { cluster, prober, server, withinMs } = this.#parts;
+    let [isUsed, unusedMs] = [this.#usage === null, 0];
     for (let leakEndMs: number | null = null; ;) {
       const { probes, nowMs, patienceMs } = prober;
       this.#parts.progress(
@@ -195,13 +202,22 @@ export class ScenarioTrial {
         const queries = waiting.filter(({ forMs }) => forMs > withinMs).length;
         const isHung = next.verdict === 'never-recovered' && server.mayBeWorker && queries > 0;
         return await this.#preferCrash(isHung ? { verdict: 'worker-hangs', queries } : next);
+      } else if (!isUsed) {
+        isUsed = await this.#usage!.isAsUsual();
+        if (!isUsed) unusedMs = prober.nowMs - backMs;
+        if (!isUsed && nowMs - backMs > withinMs)
+          return await this.#preferCrash({ verdict: 'abandoned', title: this.#usage!.title });
       }
       // A server may hide just the error that this fault has left it with.
       else if (leakEndMs === null) {
         if ((await this.#checks.tryWrites(withinMs + patienceMs)) === null)
           leakEndMs = Math.max(backMs + withinMs, prober.nowMs + patienceMs);
       } else if (waiting.length === 0)
-        return await this.#preferCrash(this.#hasForbiddenFailure() ? { verdict: 'request-failed' } : next);
+        return await this.#preferCrash(
+          this.#hasForbiddenFailure()
+            ? { verdict: 'request-failed' }
+            : { ...next, afterMs: Math.max(next.afterMs, unusedMs) },
+        );
       // Some clients close a connection only in a garbage collection, which needs traffic.
       else if (nowMs < leakEndMs) await this.#fault.probe();
       // A timeout around a request can leave its query waiting. Each failover then takes a part of the pool or of the workers.

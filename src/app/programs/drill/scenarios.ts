@@ -49,6 +49,7 @@ export const unmetNeeds = {
   address: 'the program finds the leader without the cluster address',
   followers: 'the program reads at no follower',
   loading: 'this engine never answers LOADING',
+  writes: 'the probe does not make the server write to this store',
 };
 
 /** Long enough that the first attempts to reconnect fail. */
@@ -153,6 +154,7 @@ const scenarios = {
   'lost-writes': {
     title: 'a failover loses writes',
     addresses: ['stale:0s', 'close'],
+    needs: 'writes',
     losesLeader: true,
     isOptIn: true,
     countsTraffic: true,

@@ -8,13 +8,13 @@ import {
 } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
-import { advise } from '../../../lib/advice.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { capitalize } from '../../../lib/text.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { plain, type Style } from '../../../lib/style.ts';
 import { awaitUserProgram, isSignalExit, startUserProgram } from '../user-program.ts';
 import { excerptOutput } from '../output.ts';
+import { adviseOnLeftUp, describeLeftUp, listSecondStore, titleStore, type SecondStore } from '../stores.ts';
 import { UserServer } from '../user-server.ts';
 import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
@@ -39,8 +39,16 @@ interface Ended {
   readonly server?: { readonly crash: string | null; readonly output: string };
 }
 
+interface ReviewedRun extends Ended {
+  /** A snapshot of each store from just before the program began. */
+  readonly before: readonly Snapshot[];
+  readonly known: AcceptedResults | null;
+}
+
 interface Review {
   readonly summary: ProgramSummary | null;
+  /** Only with `--with`. */
+  readonly second?: SecondStore & { readonly summary: ProgramSummary | null };
   /** Only with `--check stale-reads`. Null if the cluster could not give it. */
   readonly staleReads?: ReviewedReads | null;
   /** The last of `pages`, which are the files of `--report` that were written. */
@@ -51,6 +59,8 @@ interface Review {
   /** The error of `--report` or `--accept`. */
   readonly unwritten: ReplabError | null;
 }
+
+type Findings = Pick<Review, 'summary' | 'second' | 'staleReads'>;
 
 export async function runOnNewCluster(host: ProgramHost, options: RunValues): Promise<ProgramResult> {
   const { cluster, command } = host;
@@ -105,7 +115,7 @@ export async function runOnNewCluster(host: ProgramHost, options: RunValues): Pr
         verdict?.tone !== 'caution'
           ? ''
           : describeEnd(started, { ...json, pages }, style),
-      ...(leftUp && { next: ['status', 'env', 'down'].map((name) => advise(name, cluster)) }),
+      ...(leftUp && { next: adviseOnLeftUp(started, ['status', 'env']) }),
     };
   } finally {
     await started.end();
@@ -113,8 +123,12 @@ export async function runOnNewCluster(host: ProgramHost, options: RunValues): Pr
 }
 
 /** A reader of the proxy has failed under a trap or a check. That may have hidden a commit, or made the program fail. */
-function isSpoiled({ summary, staleReads }: Pick<Review, 'summary' | 'staleReads'>): boolean {
-  return summary?.isUndecided === true || hasReaderFailed(staleReads?.unread ?? []);
+function isSpoiled(findings: Findings): boolean {
+  return hasSpoiledTrap(findings) || hasReaderFailed(findings.staleReads?.unread ?? []);
+}
+
+function hasSpoiledTrap({ summary, second }: Findings): boolean {
+  return summary?.isUndecided === true || second?.summary?.isUndecided === true;
 }
 
 /** Null: that of the command. A timeout or a signal says more than a finding, because the run is not complete. */
@@ -134,11 +148,16 @@ async function runUntilEnd(
   host: ProgramHost,
   started: ProgramCluster,
   options: RunValues,
-): Promise<Ended & { readonly before: Snapshot }> {
-  const [variables, before, dir] = await started.use(async (cluster) => {
-    await startCheck(cluster, options);
-    return [await started.buildEnv(cluster), await cluster.recentSnapshot(), cluster.dir] as const;
-  });
+): Promise<Ended & { readonly before: readonly Snapshot[] }> {
+  const [variables, before, dir] = await started.useAll(async (clusters) => {
+    const main = clusters[0]!;
+    await startCheck(main, options);
+    return [
+      await started.buildEnv(main),
+      await Promise.all(clusters.map((cluster) => cluster.recentSnapshot())),
+      main.dir,
+    ] as const;
+  }, host.signal);
   if (options.serve === null) return { ...(await runInTerminal(host, variables, options)), before };
   const server = new UserServer(options, { variables, dir, signal: host.signal });
   try {
@@ -177,12 +196,7 @@ async function runInTerminal(
 async function reviewRun(
   host: ProgramHost,
   started: ProgramCluster,
-  {
-    before,
-    known,
-    exit,
-    timedOut,
-  }: Ended & { readonly before: Snapshot; readonly known: AcceptedResults | null },
+  { before, known, exit, timedOut }: ReviewedRun,
   { report: files, accept }: RunValues,
   heading: Pick<PageRun, 'title' | 'verdict'>,
 ): Promise<Review> {
@@ -195,12 +209,7 @@ async function reviewRun(
     );
     return error;
   };
-  const summary = await started
-    .use((cluster) => summarizeRun(cluster, before, started.findDrops))
-    .catch((error: unknown) => {
-      addProblem('replab cannot say what the program went through.', error);
-      return null;
-    });
+  const summaries = await summarizeStores(host, started, before, addProblem);
   let unwritten: ReplabError | null = null;
   const stopCheck = async (accepted: AcceptedResults): Promise<ReviewedReads | null> => {
     const reads = await started
@@ -219,7 +228,7 @@ async function reviewRun(
       return acceptReads(reads, accepted, exit === 0, false);
     }
   };
-  const found = { summary, problems, ...(known !== null && { staleReads: await stopCheck(known) }) };
+  const found = { ...summaries, problems, ...(known !== null && { staleReads: await stopCheck(known) }) };
   const pages: string[] = [];
   for (const file of files) {
     try {
@@ -240,6 +249,25 @@ async function reviewRun(
   return { ...found, report: pages.at(-1) ?? null, pages, unwritten };
 }
 
+async function summarizeStores(
+  host: ProgramHost,
+  started: ProgramCluster,
+  before: readonly Snapshot[],
+  addProblem: (what: string, thrown: unknown) => void,
+): Promise<Findings> {
+  const summarize = (storeIndex: number, where: string): Promise<ProgramSummary | null> =>
+    started
+      .use((cluster) => summarizeRun(cluster, before[storeIndex]!, started.findDrops), storeIndex)
+      .catch((error: unknown) => {
+        addProblem(`replab cannot say what the program went through${where}.`, error);
+        return null;
+      });
+  const summary = await summarize(0, '');
+  const { second } = listSecondStore(host, started);
+  if (second === undefined) return { summary };
+  return { summary, second: { ...second, summary: await summarize(1, ` on ${titleStore(second.store)}`) } };
+}
+
 function addReadVerdict(
   end: NonNullable<PageRun['verdict']>,
   reads: ReviewedReads | null,
@@ -252,12 +280,18 @@ function addReadVerdict(
 }
 
 function describeFindings(
-  { summary, staleReads }: Pick<Review, 'summary' | 'staleReads'>,
+  { summary, second, staleReads }: Findings,
   style: Style,
   isForPage = false,
 ): readonly string[] {
   return [
     ...(summary === null ? [] : [describeRun(summary, style, isForPage)]),
+    ...(second?.summary
+      ? [
+          `${titleStore(second.store)}:`,
+          describeRun(second.summary, style, isForPage, 'REDIS_URL or REDIS_REPLICA_URL'),
+        ]
+      : []),
     // The page has the verdict in its heading.
     ...(staleReads === undefined
       ? []
@@ -290,10 +324,10 @@ function describeEnd(
   return [
     `replab: ${run.command[0]} ${style[tone](text)} after ${formatDuration(run.tookMs)}, on ${started.title}`,
     ...describeFindings(run, style),
-    ...(run.summary?.isUndecided ? [style.caution(`The run is not decided, because ${readerFailure}.`)] : []),
+    ...(hasSpoiledTrap(run) ? [style.caution(`The run is not decided, because ${readerFailure}.`)] : []),
     ...describeServer(run, style),
     ...run.problems.map((line) => style.caution(line)),
     ...run.pages.map((page) => `The page of the run is ${page}.`),
-    ...(run.leftUp ? [style.caution(`The cluster ${started.name} is still up.`)] : []),
+    ...(run.leftUp ? [style.caution(`${describeLeftUp(started)}.`)] : []),
   ].join('\n');
 }

@@ -14,7 +14,13 @@ const limits = { faults: 12, rows: 8 };
 /** A page may be all that remains of a run in CI. */
 const onPage = { rows: 30, width: 500 };
 
-export function describeRun(summary: ProgramSummary, style: Style, isForPage = false): string {
+/** `addresses` names the ways by which the program should have connected. */
+export function describeRun(
+  summary: ProgramSummary,
+  style: Style,
+  isForPage = false,
+  addresses = 'the cluster address or REPLICA_URL',
+): string {
   const room = isForPage ? onPage : { rows: limits.rows, width };
   const { faults, resets, noWrites, lateWritesMs, dropped, gaps } = summary;
   const drops = describeDrops(dropped ?? [], room.rows, room.width, style);
@@ -33,7 +39,7 @@ export function describeRun(summary: ProgramSummary, style: Style, isForPage = f
         : []),
       ...describeStaleAddress(summary, style),
     ],
-    connections: describeConnections(summary, style),
+    connections: describeConnections(summary, addresses, style),
     dropped:
       dropped === null || drops.length > 0 ? drops : [style.good('no committed change that reached a log')],
     incomplete: gaps.map((gap) => style.caution(gap)),
@@ -94,12 +100,13 @@ function describeStaleAddress(
 
 function describeConnections(
   { connections, dropped, address, hasNoSingleLeader }: ProgramSummary,
+  addresses: string,
   style: Style,
 ): readonly string[] {
   const { opened, openedToReplicas, stayed, stuck, sentToOldLeader, silenced } = connections;
   const { openedToNodes = 0, readersStayed = 0, readersAtLeader = 0, readersSilenced = 0 } = connections;
   if (opened + openedToReplicas + openedToNodes === 0)
-    return [style.caution('the program never connected to the cluster address or REPLICA_URL')];
+    return [style.caution(`the program never connected to ${addresses}`)];
   const old = [
     ...(stayed > 0 ? [`${stayed} stayed at an old leader`] : []),
     ...(stuck > 0 ? [`${stuck} even after the address had moved on`] : []),

@@ -7,7 +7,7 @@ import { shortenStatement } from '../../../model/trap-words.ts';
 import type { CapturedRun } from '../captured-run.ts';
 import { excerptOutput, nameFailure } from '../output.ts';
 import type { TrappedRun } from './result.ts';
-import { describeOrigin } from './run-text.ts';
+import { describeOrigin, nameCommit } from './run-text.ts';
 
 const maxLines = 8;
 const maxErrors = 3;
@@ -30,17 +30,17 @@ export function describeFailures(
     const output = excerptOutput(equal[0]!.program, groups.length === 1 ? 2 : 1, clean.output).map((line) =>
       runs.length > maxLines ? cutOutMiddle(line, cells - 3) : line,
     );
-    const commits = [...Map.groupBy(equal, ({ target }) => target.number).values()].slice(
+    const commits = [...Map.groupBy(equal, ({ target }) => nameCommit(target)).values()].slice(
       0,
       room - output.length,
     );
     const full = commits
-      .flatMap((some) => [nameCommit(some), ...describeOrigin(some[0]!), ...some[0]!.details.slice(1)])
+      .flatMap((some) => [headCommit(some), ...describeOrigin(some[0]!), ...some[0]!.details.slice(1)])
       .flatMap((line) => fold(line, cells - 1));
     unlisted -= commits.flat().length;
-    const brief = commits.flatMap((some) => [nameCommit(some), ...describeOrigin(some[0]!)]);
+    const brief = commits.flatMap((some) => [headCommit(some), ...describeOrigin(some[0]!)]);
     const origins =
-      [full, brief].find(({ length }) => length + output.length <= room) ?? commits.map(nameCommit);
+      [full, brief].find(({ length }) => length + output.length <= room) ?? commits.map(headCommit);
     return [...origins.map((line) => shortenToCells(line, cells - 1)), ...output];
   });
   return [
@@ -50,7 +50,7 @@ export function describeFailures(
   ];
 }
 
-function nameCommit(runs: readonly TrappedRun[]): string {
+function headCommit(runs: readonly TrappedRun[]): string {
   const traps = runs.map(({ target }) => target.trap.effect);
-  return `commit ${runs[0]!.target.number}, ${traps.join(', ')}: ${shortenStatement(runs[0]!.statement)}`;
+  return `${nameCommit(runs[0]!.target)}, ${traps.join(', ')}: ${shortenStatement(runs[0]!.statement)}`;
 }

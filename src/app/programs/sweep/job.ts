@@ -6,17 +6,24 @@ import { count } from '../../../lib/text.ts';
 import type { TrapManner, TrapView } from '../../../model/commit.ts';
 import { mayChangeData } from '../../../statements/effects.ts';
 import { SnapshotPlan } from '../../../verify/traces/snapshot-plan.ts';
-import { listPositions, listSent, locateTrap, type TrapSite } from '../../../verify/traces/traced-run.ts';
+import {
+  listPositions,
+  listSent,
+  locateTrap,
+  type TracedRun,
+  type TrapSite,
+} from '../../../verify/traces/traced-run.ts';
 import { deriveLimitMs, describeEnd } from '../captured-run.ts';
 import type { Judge } from './judges.ts';
 import type { SweepOptions } from './options.ts';
 import type { Target } from './plan.ts';
 import type { CleanRun } from './result.ts';
-import { runTraced, type WatchedRun } from './runner.ts';
+import { pickTraces, runTraced, type WatchedRun } from './runner.ts';
 import type { SweptProgram } from './swept-program.ts';
 
 interface JobParts {
-  readonly cluster: ClusterConnection;
+  /** One for each store. */
+  readonly clusters: readonly ClusterConnection[];
   readonly swept: SweptProgram;
   readonly options: SweepOptions;
   readonly judge: Judge;
@@ -30,7 +37,7 @@ export interface SprungTrap {
   readonly site: TrapSite | null;
 }
 
-/** The runs on one cluster. Each job has its own clean runs, because `--setup` may give each cluster other ids and times. */
+/** The runs on one cluster, or on one pair with `--with`. Each job has its own clean runs, because `--setup` may give each cluster other ids and times. */
 export class SweepJob {
   readonly parts: JobParts;
   readonly clean: WatchedRun[] = [];
@@ -43,28 +50,29 @@ export class SweepJob {
   }
 
   async reset(): Promise<void> {
-    await this.parts.swept.reset(this.parts.cluster);
+    await this.parts.swept.reset(this.parts.clusters);
   }
 
   /** Runs the program on the present data. */
   async run(snapshots?: 'always' | 'after-trap'): Promise<WatchedRun> {
-    const { cluster, swept, options, judge, noteRun } = this.parts;
+    const { clusters, swept, options, judge, noteRun } = this.parts;
     const limitMs =
       options.timeout ??
       (this.clean.length < 2 ? null : deriveLimitMs(this.clean.map(({ program }) => program)));
     const clean = snapshots === 'after-trap' ? this.clean : undefined;
-    const plan =
-      snapshots && this.maySnapshot && judge.start ? new SnapshotPlan(judge.start, clean) : undefined;
-    const run = await runTraced(cluster, swept, limitMs, plan);
+    const starts = snapshots && this.maySnapshot ? (judge.starts ?? []) : [];
+    const plans = starts.map((start, at) => new SnapshotPlan(start, clean && pickTraces(clean, at)));
+    const run = await runTraced(clusters, swept, limitMs, plans);
     noteRun(run);
     return run;
   }
 
   async runTrapped(
+    storeIndex: number,
     rule: Target['trap'] & TrapManner,
     mayRepeat = this.parts.options['keep-server'],
   ): Promise<SprungTrap> {
-    const { cluster } = this.parts;
+    const cluster = this.parts.clusters[storeIndex]!;
     await this.reset();
     const fault = await cluster.request('fault', { fault: { kind: 'trap', ...rule } });
     const run = await this.run('after-trap');
@@ -72,24 +80,28 @@ export class SweepJob {
     const trap = (await cluster.recentSnapshot()).faults.find(({ id }) => id === fault.id)?.trap;
     // The reset may end a kept server only after the run has begun. Such a run has not tried its trap.
     if (mayRepeat && run.program.crash !== undefined && trap?.fired === null)
-      return this.runTrapped(rule, false);
+      return this.runTrapped(storeIndex, rule, false);
     return {
       run,
       trap,
-      site: locateTrap(run, [this.clean[0]!, this.clean[1]!], rule.effect === 'lose-reply'),
+      site: locateTrap(
+        run.traces[storeIndex]!,
+        pickTraces(this.clean, storeIndex),
+        rule.effect === 'lose-reply',
+      ),
     };
   }
 
   /** Says why the sweep cannot go on; null if it can. */
   async runClean(mayRepeat = this.parts.options['keep-server']): Promise<string | null> {
-    const { cluster, options, judge } = this.parts;
+    const { clusters, options, judge } = this.parts;
     const isFirst = this.clean.length === 0;
     if (!isFirst) await this.reset();
-    const incarnation = cluster.incarnation();
+    const incarnations = clusters.map((cluster) => cluster.incarnation());
     const run = await this.run('always');
     const { program, commits } = run;
     const mayBlameReset = mayRepeat && program.crash !== undefined;
-    if (program.exit !== 0 && (mayBlameReset || run.snapshots.length > 0)) {
+    if (program.exit !== 0 && (mayBlameReset || run.traces.some(({ snapshots }) => snapshots.length > 0))) {
       this.maySnapshot &&= mayBlameReset;
       if (isFirst) await this.reset();
       return this.runClean(false);
@@ -122,12 +134,12 @@ export class SweepJob {
         jobsHint +
         keptHint
       );
-    if (cluster.incarnation() !== incarnation)
+    if (clusters.some((cluster, at) => cluster.incarnation() !== incarnations[at]))
       return 'The program resets its cluster, which would end each trap. Sweep one scenario without `reset`.';
     if (commits.length === 0)
       return blame(
         'replab saw no commit of the program',
-        describeIdleRun(run, cluster.kind.engine.variables.url),
+        explainIdleRun(run.traces[0]!, clusters[0]!) ?? 'It connected, but only read.',
       );
     if (verify !== undefined && verify.exit !== 0)
       return blame(`--verify ${describeEnd(verify)}`, 'It has to accept the data of a clean run.');
@@ -135,7 +147,8 @@ export class SweepJob {
   }
 }
 
-function describeIdleRun(run: WatchedRun, variable: string): string {
+/** Says why a trace has no commit; null if the program has only read. */
+export function explainIdleRun(run: TracedRun, { kind }: ClusterConnection): string | null {
   const sent = listSent(run);
   const advice = 'A trap needs a commit, so let the test commit, and delete its data afterwards.';
   const schemaChanges = listPositions(run, 'schema').length;
@@ -145,8 +158,8 @@ function describeIdleRun(run: WatchedRun, variable: string): string {
   if (sent.some((one) => mayChangeData(one) && one.kind !== 'call'))
     return `Its writes were rolled back, failed or changed nothing. ${advice}`;
   return sent.length > 0
-    ? 'It connected, but only read.'
-    : `Does it connect to ${variable}? Commands of replab count only with --as-app.`;
+    ? null
+    : `Does it connect to ${kind.engine.variables.url}? Commands of replab count only with --as-app.`;
 }
 
 function describeServerChoice(): string {

@@ -1,6 +1,8 @@
 /** Applies the rules to one run with a trap. Those that read its data come first, because each further run changes them. */
 import { count } from '../../../lib/text.ts';
+import { joinDatasets } from '../../../model/dataset.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
+import { CacheKeys } from '../../../verify/datasets/cache-keys.ts';
 import {
   describeSurplus,
   isCommitIgnored,
@@ -12,16 +14,19 @@ import {
   findUsualNext,
   hasSwappedWorkers,
   measureExtent,
+  type RunExtent,
 } from '../../../verify/traces/failure-signs.ts';
+import { locateStandIn, type StandIn } from '../../../verify/traces/other-store.ts';
 import { onlyOverwrites } from '../../../verify/traces/repeats.ts';
 import { findUseSurplus, type TrapSite } from '../../../verify/traces/traced-run.ts';
 import { describeEnd } from '../captured-run.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
 import type { JudgedData } from './judges.ts';
 import { nameFailure } from '../output.ts';
+import type { StoreRef } from '../stores.ts';
 import { countMatches, type Target } from './plan.ts';
 import { isFinding, pickGravest, type RunJudgement } from './result.ts';
-import type { WatchedRun } from './runner.ts';
+import { pickTraces, type WatchedRun } from './runner.ts';
 
 /** The run that lost the reply to the same commit. The program saw the same error there, but the write existed. */
 export interface LostReply {
@@ -61,32 +66,39 @@ export async function judgeTrappedRun(
     };
   if (run.program.exit === null) return { verdict: 'hung', details: [end] };
   if (site === null) return { verdict: 'unknown', details: ['the run has more commits than replab lists'] };
-  const left = await judge.judge(effect, { ...run, onlyOverwrites: onlyOverwrites(site) });
-  const erased = judgeErasedWrites(site, {
-    effect,
-    hasSucceeded,
-    ignore: options.ignore,
-    start: judge.start,
-    end: left.end,
-    randomFields: judge.comparison?.randomFields,
+  const stores = listStoreSites(job, target, run, site);
+  const left = await judge.judge(effect, {
+    ...run,
+    onlyOverwrites: stores.every((store) => onlyOverwrites(store.site)),
   });
+  const erasedByStore = stores.map((store) =>
+    judgeErasedWrites(store.site, {
+      effect: store.effect,
+      isStandIn: store.site !== site,
+      hasSucceeded,
+      ignore: options.ignore,
+      cache: listCachePatterns(job),
+      start: judge.starts?.[store.storeIndex],
+      end: left.ends?.[store.storeIndex],
+      randomFields: judge.comparison?.randomFields,
+    }),
+  );
+  const erased = erasedByStore.flat();
   if (erased.some(({ verdict }) => verdict !== 'erased' && verdict !== 'differs')) further.noteSeen();
   const signs = listSigns(job, erased, hasSucceeded ? [left.judgement] : []);
   if (hasSucceeded) return allowForSwap(pickGravest([left.judgement, ...signs]), site);
   // A test may fail because it has noticed its double write. But a program that stops halfway can also leave more than a
   // clean run, such as a job that it would have deleted. So the data count only if the commit was repeated too.
-  const isRepeated = job.clean.every(
-    ({ commits }) => countMatches(match, run.commits) > countMatches(match, commits),
-  );
-  const seen = new Set(erased.map(({ verdict }) => verdict));
-  const repeat = seen.size === 1 && seen.has('equal') ? undefined : findExactRepeat(site);
+  const countTrapped = ({ traces }: WatchedRun): number =>
+    countMatches(match, traces[target.storeIndex]!.commits);
+  const isRepeated =
+    job.clean.every((clean) => countTrapped(run) > countTrapped(clean)) ||
+    stores.slice(1).some((store) => findUseSurplus(store.site) > 0);
   if (isRepeated && left.judgement.verdict === 'twice') signs.push(left.judgement);
-  else if (
-    repeat !== undefined &&
-    !isCommitIgnored(repeat, options.ignore) &&
-    (seen.size > 0 || left.judgement.verdict !== 'passed')
-  )
-    signs.push({ verdict: 'repeated', details: [describeSurplus(repeat, true)] });
+  else
+    signs.push(
+      ...stores.flatMap((store, at) => judgeRepeat(job, store.site, erasedByStore[at]!, left) ?? []),
+    );
   const partial = erased.find(({ verdict }) => verdict === 'partial');
   const data: JudgedData = partial
     ? { ...left, judgement: { verdict: 'differs', details: partial.details.slice(1) } }
@@ -96,6 +108,42 @@ export async function judgeTrappedRun(
     : [...signs, ...(await judgeFailure(job, target, run, site, data, further))];
   const gravest = allowForSwap(pickGravest(judged), site);
   return { ...gravest, details: [end, ...gravest.details] };
+}
+
+/** The site of the trap, and then its stand-in in the other store. */
+function listStoreSites(
+  job: SweepJob,
+  target: Target,
+  run: WatchedRun,
+  site: TrapSite,
+): readonly (StandIn & StoreRef)[] {
+  const others = run.traces.flatMap((trace, storeIndex) => {
+    const standIn =
+      storeIndex === target.storeIndex ? null : locateStandIn(trace, pickTraces(job.clean, storeIndex));
+    return standIn === null ? [] : { ...standIn, storeIndex };
+  });
+  return [{ site, effect: target.trap.effect, storeIndex: target.storeIndex }, ...others];
+}
+
+/** The rules may excuse a write to a cache only because a comparison would find its stale value. */
+function listCachePatterns({ parts: { judge, options } }: SweepJob): readonly string[] {
+  return judge.starts === undefined ? [] : options.cache;
+}
+
+/** A failed run has repeated a cumulative commit, and its data do not show that this was harmless. */
+function judgeRepeat(
+  job: SweepJob,
+  site: TrapSite,
+  erased: readonly ErasedWrite[],
+  left: JudgedData,
+): RunJudgement | null {
+  const isHarmless =
+    erased.length === 0
+      ? left.judgement.verdict === 'passed'
+      : erased.every(({ verdict }) => verdict === 'equal');
+  const repeat = isHarmless ? undefined : findExactRepeat(site);
+  if (repeat === undefined || isCommitIgnored(repeat, job.parts.options.ignore)) return null;
+  return { verdict: 'repeated', details: [describeSurplus(repeat, true)] };
 }
 
 /** The results of the rules that read the trace. `others`: the further results of the run. */
@@ -126,15 +174,9 @@ async function judgeFailure(
   left: JudgedData,
   further: FurtherRuns,
 ): Promise<readonly RunJudgement[]> {
-  const { hasWritten, hasAllCommits, hasMoreCommits, hidesData } = measureExtent(site);
-  const isDone =
-    hasAllCommits && (left.end === undefined ? !hasMoreCommits : left.judgement.verdict === 'passed');
-  const isUndone =
-    !hasWritten ||
-    (!hidesData && left.end !== undefined && job.parts.judge.comparison!.isUntouched(left.end));
-  const halfway = !isDone && !isUndone;
+  const halfway = isHalfway(job, run, site, left);
   const extent = [
-    `it made ${run.commits.length} of ${count(site.clean[1].run.commits.length, 'commit')}`,
+    `it made ${run.commits.length} of ${count(job.clean[1]!.commits.length, 'commit')}`,
     ...left.judgement.details.slice(0, 1),
   ];
   const failed: RunJudgement = { verdict: 'failed', details: halfway ? [extent.join('; ')] : [], halfway };
@@ -147,6 +189,26 @@ async function judgeFailure(
   const hasCrashedAtError = run.program.crash !== undefined && twin?.hasCrashed !== false;
   const ignored = mayHaveIgnored && !hasCrashedAtError ? findIgnoredError(site, failure, twin) : null;
   return [ignored, recovery, failed].filter((one) => one !== null);
+}
+
+/** The run has done neither all of its work nor none, in its stores taken together. */
+function isHalfway(job: SweepJob, run: WatchedRun, site: TrapSite, { ends, judgement }: JudgedData): boolean {
+  const cache = new CacheKeys(listCachePatterns(job));
+  const extents = run.traces.map((trace, storeIndex) => {
+    const [first, second] = pickTraces(job.clean, storeIndex);
+    const at = trace === site.trapped.run ? site.trapped.at : (trace.stepsBeforeTrap ?? 0);
+    return measureExtent({ trapped: { run: trace, at }, clean: [{ run: first }, { run: second }] }, cache);
+  });
+  const inAny = (sign: keyof RunExtent): boolean => extents.some((extent) => extent[sign]);
+  const isDone =
+    extents.every(({ hasAllCommits }) => hasAllCommits) &&
+    (ends === undefined ? !inAny('hasMoreCommits') : judgement.verdict === 'passed');
+  const isUndone =
+    !inAny('hasWritten') ||
+    (!inAny('hidesData') &&
+      ends !== undefined &&
+      job.parts.judge.comparison!.isUntouched(joinDatasets(ends)));
+  return !isDone && !isUndone;
 }
 
 /** A program cannot tell a lost request from a lost reply. If it fails only after the first, a later check has failed. */

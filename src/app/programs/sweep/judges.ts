@@ -1,8 +1,9 @@
 /** The two ways to judge the data that a run has left: a comparison with the clean runs, and `--verify`. */
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
 import type { CommitList, TrapEffect } from '../../../model/commit.ts';
-import type { Dataset } from '../../../model/dataset.ts';
+import { joinDatasets, type Dataset } from '../../../model/dataset.ts';
 import { CleanRuns, type ComparedCommits } from '../../../verify/datasets/clean-runs.ts';
 import { findLeftTime, type LeftTime } from '../../../verify/traces/failure-signs.ts';
 import {
@@ -12,14 +13,15 @@ import {
   type CapturedRun,
   type ProgramSetting,
 } from '../captured-run.ts';
+import type { SweepOptions } from './options.ts';
 import type { RunJudgement } from './result.ts';
 
 /** The time to read all data once. */
 const readMs = 300_000;
 
 export interface Judge {
-  /** Only a comparer has these, and `comparison` only after the clean runs. */
-  readonly start?: Dataset;
+  /** Only a comparer has these, and `comparison` only after the clean runs. `starts` has the data of each store before a run. */
+  readonly starts?: readonly Dataset[];
   readonly comparison?: CleanRuns | undefined;
   /** Call this after each clean run. */
   learn(list: CommitList): Promise<Pick<RunJudgement, 'verify'>>;
@@ -28,34 +30,39 @@ export interface Judge {
 
 export interface JudgedData {
   readonly judgement: RunJudgement;
-  readonly end?: Dataset;
+  /** The data of each store. */
+  readonly ends?: readonly Dataset[];
   findTime?(): LeftTime;
 }
 
 /** Call this before the first run. */
 export async function createComparer(
-  cluster: ClusterConnection,
+  clusters: readonly ClusterConnection[],
   signal: AbortSignal,
-  ignore: readonly string[],
+  { ignore, cache }: Pick<SweepOptions, 'ignore' | 'cache'>,
 ): Promise<Judge> {
-  const read = (): Promise<Dataset> => readDataset(cluster, { withinMs: readMs, signal });
-  const start = await read();
+  const read = (): Promise<readonly Dataset[]> =>
+    awaitAll(clusters.map((cluster) => readDataset(cluster, { withinMs: readMs, signal })));
+  const starts = await read();
+  const start = joinDatasets(starts);
   let first: { readonly end: Dataset; readonly list: CommitList } | undefined;
   let clean: CleanRuns | undefined;
   return {
-    start,
+    starts,
     get comparison() {
       return clean;
     },
     async learn(list) {
-      const end = await read();
+      const end = joinDatasets(await read());
       if (first === undefined) first = { end, list };
-      else clean = new CleanRuns({ start, ends: [first.end, end], commits: [first.list, list], ignore });
+      else
+        clean = new CleanRuns({ start, ends: [first.end, end], commits: [first.list, list], ignore, cache });
       return {};
     },
     async judge(effect, run) {
       const beganMs = Date.now() - run.program.tookMs;
-      const end = await read();
+      const ends = await read();
+      const end = joinDatasets(ends);
       const { verdict, differences, count, ...rest } = clean!.compare(
         end,
         effect,
@@ -68,7 +75,7 @@ export async function createComparer(
         ...rest,
         ...(count > differences.length && { omitted: count - differences.length }),
       };
-      return { judgement, end, findTime: () => findLeftTime(start, first!.end, end) };
+      return { judgement, ends, findTime: () => findLeftTime(start, first!.end, end) };
     },
   };
 }

@@ -6,6 +6,7 @@ export interface SweepOptions extends SeriesOptions, PlanOptions {
   readonly strict: boolean;
   readonly seed: number;
   readonly ignore: readonly string[];
+  readonly cache: readonly string[];
   readonly verify: string | null;
   readonly 'leave-up': boolean;
   readonly 'keep-server': boolean;

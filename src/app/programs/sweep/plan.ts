@@ -3,21 +3,24 @@ import { createRng, type Rng } from '../../../lib/rng.ts';
 import type { Commit } from '../../../model/commit.ts';
 import { matchCommit } from '../../../statements/patterns.ts';
 import { isNarrowEraser, onlyErases } from '../../../verify/traces/traced-run.ts';
+import type { StoreRef } from '../stores.ts';
 
 export const sweptEffects = ['lose-reply', 'lose-request'] as const;
 type SweptEffect = (typeof sweptEffects)[number];
 
-/** A value of `--only`. Null stands for all. */
+/** A value of `--only`. Null stands for all, but a commit without a store is one of the main store. */
 export interface Selection {
+  readonly store: string | null;
   readonly commit: number | null;
   readonly effect: SweptEffect | null;
 }
 
 /** One trap at one commit. */
-export interface Target {
-  /** Counts from 1, among the commits that `--match` leaves. */
+export interface Target extends StoreRef {
+  /** Counts from 1 to `total`, among the commits of its store that `--match` leaves. */
   readonly number: number;
-  /** Counts from 0, among all commits. */
+  readonly total: number;
+  /** Counts from 0, among all commits of its store. */
   readonly index: number;
   readonly commit: Commit;
   /** The pattern of the commit without random names, so that it is the same in each sweep. */
@@ -37,6 +40,8 @@ export interface Plan {
   /** The number of those that the sample leaves out. */
   readonly unsampled: number;
   readonly targets: readonly Target[];
+  /** The tables or keys of all commits, as in `Target.tables`. */
+  readonly tables: readonly string[];
 }
 
 export interface PlanOptions {
@@ -45,12 +50,13 @@ export interface PlanOptions {
   readonly sample: number;
 }
 
-/** The plan follows the second clean run, because the first may also fill caches, which the later runs find full. */
+/** Plans the pass over one store. It follows the second clean run, because the first may also fill caches, which the later runs find full. */
 export function planSweep(
   first: readonly Commit[],
   second: readonly Commit[],
   { only, match, sample }: PlanOptions,
   seed: number,
+  store: StoreRef = { storeIndex: 0 },
 ): Plan {
   const known = new Set(first.map(({ pattern }) => pattern));
   const knownWords = new Set([...known].join(' ').match(/\w+/g));
@@ -80,7 +86,10 @@ export function planSweep(
       drawSample(all, sample, rng),
     ),
   );
-  const selections = only.length === 0 ? [{ commit: null, effect: null }] : only;
+  const selections =
+    only.length === 0
+      ? [{ commit: null, effect: null }]
+      : only.filter((selection) => selectsStore(selection, store));
   const targets = candidates.flatMap((candidate) => {
     const { at, number, commit, group } = candidate;
     const asked = selections.filter((one) =>
@@ -90,7 +99,9 @@ export function planSweep(
     return sweptEffects
       .filter((effect) => asked.some((one) => (one.effect ?? effect) === effect))
       .map((effect) => ({
+        ...store,
         number,
+        total: candidates.length,
         index: at,
         tables: generalize(listNames(commit)),
         testTables: generalize(listTestCommits(second, second[at]!).flatMap(listNames)),
@@ -105,7 +116,30 @@ export function planSweep(
   });
   const tried = new Set(targets.map(({ number }) => number)).size;
   const isSampled = selections.some(({ commit }) => commit === null);
-  return { commits: candidates.length, unsampled: isSampled ? candidates.length - tried : 0, targets };
+  return {
+    commits: candidates.length,
+    unsampled: isSampled ? candidates.length - tried : 0,
+    targets,
+    tables: generalize(second.flatMap(listNames)),
+  };
+}
+
+export function selectsStore({ store, commit }: Selection, ref: StoreRef): boolean {
+  if (ref.store === undefined) return true;
+  return store === null ? commit === null || ref.storeIndex === 0 : store === ref.store;
+}
+
+/** One pass after the other. No trace tells which writes to the other store belong to the test of a commit, so all count. */
+export function joinPlans(plans: readonly Plan[]): Plan {
+  return {
+    commits: plans.reduce((sum, { commits }) => sum + commits, 0),
+    unsampled: plans.reduce((sum, { unsampled }) => sum + unsampled, 0),
+    tables: plans.flatMap(({ tables }) => tables),
+    targets: plans.flatMap((plan) => {
+      const others = plans.flatMap((other) => (other === plan ? [] : other.tables));
+      return plan.targets.map((target) => ({ ...target, testTables: [...target.testTables, ...others] }));
+    }),
+  };
 }
 
 /** Counts as a trap with this pattern does. */

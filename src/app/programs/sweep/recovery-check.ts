@@ -28,7 +28,11 @@ export class RecoveryCheck {
   }
 
   /** Null if nothing speaks against the program. This changes the data of the cluster. */
-  async judge({ trap }: Target, failed: WatchedRun, left: JudgedData): Promise<RunJudgement | null> {
+  async judge(
+    { trap, storeIndex }: Target,
+    failed: WatchedRun,
+    left: JudgedData,
+  ): Promise<RunJudgement | null> {
     if (this.isImpossible) return null;
     const reruns = [await this.#job.run()];
     // The first rerun of a test suite may fail at the old rows, and then delete them.
@@ -44,7 +48,7 @@ export class RecoveryCheck {
     const control = (this.#control ??= await this.#runControl());
     if (this.isImpossible) return null;
     // Work that a second run skips is meant to happen once, as a migration is.
-    const isOnce = countMatches(trap.match, control.run.commits) === 0;
+    const isOnce = countMatches(trap.match, control.run.traces[storeIndex]!.commits) === 0;
     if (data !== null) {
       if (!isOnce || !control.keepsData) return null;
       const details = [

@@ -1,15 +1,19 @@
 /** The sentences about one result, for the report and for JUnit. */
 import { count, joinWithAnd } from '../../../lib/text.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
+import { titleStore } from '../stores.ts';
+import type { Target } from './plan.ts';
 import { labelRun, type TrappedRun } from './result.ts';
 
 const shownTables = 12;
 
-export function nameRun(
-  { target, statement }: Pick<TrappedRun, 'target' | 'statement'>,
-  commits: number,
-): string {
-  return `commit ${target.number} of ${commits}, ${target.trap.effect}: ${shortenStatement(statement)}`;
+/** Such as `commit 3`, or `Redis commit 3` if there are two stores. */
+export function nameCommit({ store, number }: Target): string {
+  return `${store === undefined ? '' : `${titleStore(store)} `}commit ${number}`;
+}
+
+export function nameRun({ target, statement }: Pick<TrappedRun, 'target' | 'statement'>): string {
+  return `${nameCommit(target)} of ${target.total}, ${target.trap.effect}: ${shortenStatement(statement)}`;
 }
 
 export function labelWithCrash(run: TrappedRun): string {

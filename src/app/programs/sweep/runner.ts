@@ -1,61 +1,112 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
+import type { CommitList } from '../../../model/commit.ts';
+import type { DataChoice, Dataset } from '../../../model/dataset.ts';
 import type { TraceStep } from '../../../model/trace.ts';
 import { markListedDeletes } from '../../../verify/traces/listed-deletes.ts';
+import { addOtherIds } from '../../../verify/traces/other-store.ts';
 import type { SnapshotPlan } from '../../../verify/traces/snapshot-plan.ts';
-import type { TracedRun } from '../../../verify/traces/traced-run.ts';
+import type { RunStatements, TracedRun } from '../../../verify/traces/traced-run.ts';
 import type { CapturedRun } from '../captured-run.ts';
 import type { SweptProgram } from './swept-program.ts';
 
 const snapshotTimeoutMs = 10_000;
 
-export interface WatchedRun extends TracedRun {
+/** Its own lists are those of all stores, one after the other. */
+export interface WatchedRun extends RunStatements, CommitList {
   readonly program: CapturedRun;
+  /** One for each store. */
+  readonly traces: readonly TracedRun[];
 }
 
-/** Runs a program on the present data of a cluster, under a trace. */
+/** The traces of one store in the two clean runs. */
+export function pickTraces(
+  clean: readonly WatchedRun[],
+  storeIndex: number,
+): readonly [TracedRun, TracedRun] {
+  return [clean[0]!.traces[storeIndex]!, clean[1]!.traces[storeIndex]!];
+}
+
+/** Runs a program on the present data of its stores, under a trace of each. `plans` is empty, or has a plan for each store. */
 export async function runTraced(
-  cluster: ClusterConnection,
+  clusters: readonly ClusterConnection[],
   swept: SweptProgram,
   limitMs: number | null,
-  plan?: SnapshotPlan,
+  plans: readonly SnapshotPlan[],
 ): Promise<WatchedRun> {
   const { setting } = swept;
-  await cluster.request('trace', { isOn: true });
+  const setTraces = (isOn: boolean, options = {}): Promise<unknown> =>
+    awaitAll(clusters.map((cluster) => cluster.request('trace', { isOn }, options)));
+  await setTraces(true);
   const trapFired = new AbortController();
+  // The trapped connection waits for the reader, so this comes before the program can react.
+  if (plans.length > 1)
+    for (const plan of plans) trapFired.signal.addEventListener('abort', () => plan.followAll());
   const lost = new AbortController();
-  const following = followTrace(cluster, setting.signal, () => trapFired.abort(), plan);
+  const following = Promise.all(
+    clusters.map((cluster, at) => followTrace(cluster, setting.signal, trapFired, plans[at])),
+  );
   // Without a reader of the trace, the program would wait for ever.
   following.catch((error: unknown) => lost.abort(error));
   const signal = AbortSignal.any([setting.signal, lost.signal]);
-  // With --leave-up, the cluster may outlive a signal, and its trace must then hold no connection.
-  const stop = (): Promise<unknown> =>
-    cluster.request('trace', { isOn: false }, { signal: AbortSignal.timeout(snapshotTimeoutMs) });
   const program = await swept.run(limitMs, signal, trapFired.signal).catch(async (error: unknown) => {
-    await stop().catch(() => {});
+    // With --leave-up, the cluster may outlive a signal, and its trace must then hold no connection.
+    await setTraces(false, { signal: AbortSignal.timeout(snapshotTimeoutMs) }).catch(() => {});
     throw error;
   });
-  await cluster.request('trace', { isOn: false });
-  return { program, ...(await following) };
+  await setTraces(false);
+  const traces = await awaitAll(
+    (await following).map(async (trace, at) => {
+      const [cluster, plan] = [clusters[1 - at]!, plans[1 - at]];
+      if (plan === undefined || trace.snapshots.length === 0) return trace;
+      const end = await readSnapshot(cluster, setting.signal, plan.chooseWritten());
+      return addOtherIds(trace, plan.start, [...plan.snapshots.map(({ data }) => data), end ?? plan.start]);
+    }),
+  );
+  return {
+    program,
+    traces,
+    steps: traces.flatMap(({ steps }) => steps),
+    commits: traces.flatMap(({ commits }) => commits),
+    unlisted: traces.reduce((sum, { unlisted }) => sum + unlisted, 0),
+    unread: traces.flatMap(({ unread }) => unread),
+  };
 }
 
 async function followTrace(
   cluster: ClusterConnection,
   signal: AbortSignal,
-  onTrap: () => void,
+  trapFired: AbortController,
   plan: SnapshotPlan | undefined,
 ): Promise<TracedRun> {
   const pages: (readonly TraceStep[])[] = [];
+  let stepsBeforeTrap: number | undefined;
+  trapFired.signal.addEventListener('abort', () => (stepsBeforeTrap = pages.flat().length));
   for (;;) {
     const { steps, end } = await cluster.request('trace-next', {});
+    if (steps.some(({ type }) => type === 'trap')) trapFired.abort();
     pages.push(steps);
-    if (steps.some(({ type }) => type === 'trap')) onTrap();
+    const only = plan?.follow(steps) ?? null;
     if (end !== undefined)
-      return { ...markListedDeletes(pages.flat()), snapshots: plan?.snapshots ?? [], ...end };
-    const only = plan?.follow(steps);
-    // Another worker may drop its database during the snapshot. The rules then treat the data as unseen.
-    const data =
-      only && (await readDataset(cluster, { withinMs: snapshotTimeoutMs, signal }, only).catch(() => null));
+      return {
+        ...markListedDeletes(pages.flat()),
+        snapshots: plan?.snapshots ?? [],
+        stepsBeforeTrap,
+        ...end,
+      };
+    const data = await readSnapshot(cluster, signal, only);
     if (data) plan!.add(data);
   }
+}
+
+/** Another worker may drop its database during the snapshot. The rules then treat the data as unseen. */
+async function readSnapshot(
+  cluster: ClusterConnection,
+  signal: AbortSignal,
+  only: DataChoice | null,
+): Promise<Dataset | null> {
+  return (
+    only && (await readDataset(cluster, { withinMs: snapshotTimeoutMs, signal }, only).catch(() => null))
+  );
 }

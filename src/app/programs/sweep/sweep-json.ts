@@ -16,6 +16,7 @@ export function listSweepFields(report: SweepReport): object {
     runs: runs.map((whole) => {
       const { target, needsStrict: _, hasUnseenLocations: __, ...run } = whole;
       return {
+        store: target.store,
         commit: target.number,
         trap: target.trap.effect,
         ...run,

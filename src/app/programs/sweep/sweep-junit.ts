@@ -30,7 +30,7 @@ export function formatSweepJunit(report: SweepReport): string {
   ]);
 }
 
-function toCase(run: TrappedRun, { runs, plan, strict, again }: SweepReport): JunitCase {
+function toCase(run: TrappedRun, { runs, strict, again }: SweepReport): JunitCase {
   const { target, program, verify, rerun, accepted } = run;
   const element = elements[weighRun(run, strict)];
   const variants = describeVariants(run, runs);
@@ -39,7 +39,7 @@ function toCase(run: TrappedRun, { runs, plan, strict, again }: SweepReport): Ju
     classname,
     // A CI server follows a test by its name, so that has no values.
     name: [
-      nameRun({ target, statement: target.commit.fullPattern ?? target.commit.pattern }, plan!.commits),
+      nameRun({ target, statement: target.commit.fullPattern ?? target.commit.pattern }),
       ...(isFirst ? [] : variants),
     ].join(', '),
     ms: program.tookMs,

@@ -1,10 +1,10 @@
-import { advise } from '../../../lib/advice.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import { hasReaderFailed } from '../../../model/commit.ts';
 import type { AcceptedResults } from '../accepted.ts';
 import type { ProgramHost, ProgramResult } from '../host.ts';
 import { Series } from '../series.ts';
+import { adviseOnLeftUp, describeLeftUp, listSecondStore, prefixStore } from '../stores.ts';
 import { openSweepAccepted, SweepAcceptor } from './acceptance.ts';
 import { formatAgain, nameProgram } from '../again-line.ts';
 import { SweepJob } from './job.ts';
@@ -52,13 +52,20 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   const { seed, strict } = options;
   const { clusters, hidePasswords: hide } = series;
   const acceptor = new SweepAcceptor(accepted, hide);
-  if (options.verify !== null && options.ignore.length > 0)
-    result.warnings.push('--ignore has no effect, because --verify judges the data.');
+  for (const name of ['ignore', 'cache'] as const)
+    if (options.verify !== null && options[name].length > 0)
+      result.warnings.push(`--${name} has no effect, because --verify judges the data.`);
   const beganMs = performance.now();
   await series.run(() =>
     withJobs(sweep, (jobs) =>
       new Sweeper(
-        { jobs, options, progress: host.progress, markAccepted: (run) => acceptor.mark(run) },
+        {
+          jobs,
+          stores: host.stores,
+          options,
+          progress: host.progress,
+          markAccepted: (run) => acceptor.mark(run),
+        },
         result,
       ).sweep(),
     ),
@@ -85,10 +92,11 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   );
   const hasEvidence = result.runs.some(isNewFinding) || findCleanFailure(result) !== undefined;
   const leftUp = options['leave-up'] && hasEvidence && (await main.release());
-  if (leftUp) report.warnings.push(`The cluster ${cluster} is still up, with the data of the last run.`);
+  if (leftUp) report.warnings.push(`${describeLeftUp(main)}, with the data of the last run.`);
   const json = {
     schema: 'replab.sweep/1',
     cluster,
+    ...listSecondStore(host, main),
     command,
     ...listSweepFields(report),
     leftUp,
@@ -100,19 +108,22 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
     json,
     text: (style, columns) => describeSweep(report, style, columns, pages),
     exit: series.chooseExit(concludeSweep(result)),
-    ...(leftUp && { next: ['env', 'down'].map((name) => advise(name, cluster)) }),
+    ...(leftUp && { next: adviseOnLeftUp(main, ['env']) }),
   };
 }
 
 function formatTrapAgain(
   { host, result }: StartedSweep,
-  { number, trap }: Target,
+  { store, storeIndex, number, trap }: Target,
   hide?: (word: string) => string,
 ): string {
+  const select = (nth: number): readonly string[] => [
+    prefixStore(storeIndex === 0 ? undefined : store, `${nth}:${trap.effect}`),
+  ];
   const chosen =
     result.orderVaries && trap.match !== null
-      ? { only: [`${trap.nth}:${trap.effect}`], match: [trap.match] }
-      : { only: [`${number}:${trap.effect}`] };
+      ? { only: select(trap.nth), match: [trap.match] }
+      : { only: select(number) };
   return formatAgain(host, 'sweep', chosen, hide);
 }
 
@@ -123,8 +134,8 @@ function withJobs(
   jobs: readonly SweepJob[] = [],
 ): Promise<void> {
   const { options, series, programs, result } = sweep;
-  const { clusters, signal } = series;
-  const started = clusters[jobs.length];
+  const { signal } = series;
+  const started = series.clusters[jobs.length];
   if (started === undefined) return work(jobs);
   const noteRun = ({ unread, program }: WatchedRun): void => {
     result.programRuns.count += 1;
@@ -132,15 +143,15 @@ function withJobs(
     result.isSpoiled ||= hasReaderFailed(unread);
     for (const { reason } of unread) result.doubts.add(`replab may have missed commits, because ${reason}.`);
   };
-  return started.use(async (cluster) => {
+  return started.useAll(async (clusters) => {
     const swept = programs.get(jobs.length)!;
-    await swept.prepareRun(cluster);
-    const { verify, ignore, timeout } = options;
+    await swept.prepareRun(clusters);
+    const { verify, timeout } = options;
     const judge =
       verify === null
-        ? await createComparer(cluster, signal, ignore)
+        ? await createComparer(clusters, signal, options)
         : createVerifier(verify, swept.setting, timeout);
-    await withJobs(sweep, work, [...jobs, new SweepJob({ cluster, swept, options, judge, noteRun })]);
+    await withJobs(sweep, work, [...jobs, new SweepJob({ clusters, swept, options, judge, noteRun })]);
   }, signal);
 }
 

@@ -1,6 +1,7 @@
 import { plain } from '../../../lib/style.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
 import type { PageRun } from '../../page/page-data.ts';
+import { prefixStore } from '../stores.ts';
 import { sweptEffects } from './plan.ts';
 import { groupRun, labelRun, resultGroups, sortByGravity } from './result.ts';
 import { labelWithCrash } from './run-text.ts';
@@ -10,7 +11,7 @@ export function buildSweepPage(report: SweepReport): Partial<PageRun> {
   const runs = sortByGravity(report.runs);
   const explained = runs.filter(({ verdict }) => verdict !== 'passed');
   const rows = Array.from(
-    Map.groupBy(runs, ({ target }) => target.number),
+    Map.groupBy(runs, ({ target }) => prefixStore(target.store, String(target.number))),
     ([number, ofCommit]) => ({
       heading: `${number}: ${shortenStatement(ofCommit[0]!.statement)}`,
       cells: sweptEffects.map((effect) =>

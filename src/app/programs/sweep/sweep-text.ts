@@ -220,13 +220,13 @@ function joinEqualRuns(
 /** The lines about runs with the same outcome. */
 export function listRunLines(
   equal: readonly TrappedRun[],
-  { runs, plan, cleanRuns }: SweepReport,
+  { runs, cleanRuns }: SweepReport,
   columns?: number,
 ): readonly string[] {
   const run = equal[0]!;
   const clean = cleanRuns[0]!.program;
   const origins = equal.flatMap((one) => [
-    nameRun(one, plan!.commits),
+    nameRun(one),
     ...describeOrigin(one),
     ...describeVariants(one, runs),
   ]);

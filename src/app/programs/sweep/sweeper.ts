@@ -1,16 +1,20 @@
 import { awaitAll } from '../../../lib/await-all.ts';
 import { count } from '../../../lib/text.ts';
-import { listPositions } from '../../../verify/traces/traced-run.ts';
-import type { SweepJob } from './job.ts';
+import { CacheKeys } from '../../../verify/datasets/cache-keys.ts';
+import { listPositions, listSent } from '../../../verify/traces/traced-run.ts';
+import { referToStore, titleStore } from '../stores.ts';
+import { explainIdleRun, type SweepJob } from './job.ts';
 import type { SweepOptions } from './options.ts';
-import { planSweep, type Plan } from './plan.ts';
+import { joinPlans, planSweep, selectsStore, type Plan } from './plan.ts';
 import { RecoveryCheck } from './recovery-check.ts';
 import { hasOnlyFailures, isNewFinding, type SweepResult, type TrappedRun } from './result.ts';
 import { nameRun } from './run-text.ts';
+import { pickTraces } from './runner.ts';
 import { differsInOrder, TrapTrial, type TrialSetting } from './trial.ts';
 
 interface SweepParts {
   readonly jobs: readonly SweepJob[];
+  readonly stores: readonly string[];
   readonly options: SweepOptions;
   progress(line: string): void;
   markAccepted(run: TrappedRun): TrappedRun;
@@ -55,7 +59,7 @@ export class Sweeper {
     const at = obstacles.findIndex((one) => one !== null);
     this.#result.cleanRuns = (jobs[at] ?? jobs[0]!).cleanRuns;
     if (at === -1) return true;
-    this.#result.evidenceAt = jobs[at]!.parts.cluster.name;
+    this.#result.evidenceAt = jobs[at]!.parts.clusters[0]!.name;
     this.#result.doubts.add(obstacles[at]!);
     return false;
   }
@@ -63,21 +67,21 @@ export class Sweeper {
   async #work(setting: TrialSetting): Promise<void> {
     const { options, progress, markAccepted } = this.#parts;
     const result = this.#result;
-    const { targets, commits } = result.plan!;
+    const { targets } = result.plan!;
     while (
       this.#taken < targets.length &&
       !this.#hasFailed &&
       !(options['leave-up'] && result.evidenceAt !== null)
     ) {
       const target = targets[this.#taken++]!;
-      const name = nameRun({ target, statement: target.commit.statement }, commits);
+      const name = nameRun({ target, statement: target.commit.statement });
       progress(
         `trap ${this.#taken} of ${targets.length}, ${result.runs.filter(isNewFinding).length} found; ${name}`,
       );
       try {
         const runs = (await new TrapTrial(setting, target).run()).map(markAccepted);
         result.runs.push(...runs);
-        if (runs.some(isNewFinding)) result.evidenceAt ??= setting.job.parts.cluster.name;
+        if (runs.some(isNewFinding)) result.evidenceAt ??= setting.job.parts.clusters[0]!.name;
       } catch (error) {
         this.#hasFailed = true;
         throw error;
@@ -86,31 +90,47 @@ export class Sweeper {
   }
 
   #plan(): Plan {
-    const { jobs, options } = this.#parts;
+    const { jobs, stores, options } = this.#parts;
     const result = this.#result;
-    const { doubts, warnings } = result;
-    const [one, other] = [jobs[0]!.clean[0]!, jobs[0]!.clean[1]!];
+    const clean = jobs[0]!.clean[1]!;
+    const plan = joinPlans(stores.map((_, at) => this.#planStore(at)));
+    result.schemaChanges = listPositions(clean.traces[0]!, 'schema').map(({ commit }) => commit.statement);
+    result.rolledBack = clean.steps.flatMap((step) =>
+      step.type === 'rollback' ? step.commit.statement : [],
+    );
+    if (plan.commits === 0)
+      result.doubts.add(
+        `--match fits no commit. The clean run made ${clean.commits.length}, such as: ${clean.commits[0]!.statement}`,
+      );
+    result.warnings.push(
+      ...new CacheKeys(options.cache).describeUnmatched(listSent(clean).flatMap(({ keys = [] }) => keys)),
+    );
+    return plan;
+  }
+
+  #planStore(storeIndex: number): Plan {
+    const { jobs, stores, options } = this.#parts;
+    const { doubts, warnings } = this.#result;
+    const ref = referToStore(stores, storeIndex);
+    const where = ref.store === undefined ? '' : ` on ${titleStore(ref.store)}`;
+    const [one, other] = pickTraces(jobs[0]!.clean, storeIndex);
     const [first, second] = [one.commits, other.commits];
-    const plan = planSweep(first, second, options, options.seed);
-    result.orderVaries = differsInOrder(one, other, second.length);
-    result.schemaChanges = listPositions(other, 'schema').map(({ commit }) => commit.statement);
-    result.rolledBack = listPositions(other, 'rollback').map(({ commit }) => commit.statement);
+    const plan = planSweep(first, second, options, options.seed, ref);
+    this.#result.orderVaries ||= differsInOrder(one, other, second.length);
+    const idle = second.length === 0 && explainIdleRun(other, jobs[0]!.parts.clusters[storeIndex]!);
+    if (idle) doubts.add(`replab saw no commit of the program${where}. ${idle}`);
     if (other.unlisted > 0)
       doubts.add(
-        `The sweep covers the first ${second.length} commits, and not the other ${other.unlisted}. Use a shorter scenario.`,
+        `The sweep covers the first ${second.length} commits${where}, and not the other ${other.unlisted}. Use a shorter scenario.`,
       );
     if (first.length !== second.length)
       warnings.push(
-        `The first clean run made ${count(first.length, 'commit')}, and the second ${second.length}. The sweep follows the second.`,
+        `The first clean run made ${count(first.length, 'commit')}${where}, and the second ${second.length}. The sweep follows the second.`,
       );
-    if (plan.commits === 0)
-      doubts.add(
-        `--match fits no commit. The clean run made ${second.length}, such as: ${second[0]!.statement}`,
-      );
-    for (const { commit } of options.only)
-      if (commit !== null && commit > plan.commits)
+    for (const { commit, store } of options.only.filter((selection) => selectsStore(selection, ref)))
+      if (commit === null ? store !== null && plan.commits === 0 : commit > plan.commits)
         doubts.add(
-          `--only names commit ${commit}, but the clean run made ${count(plan.commits, options.match === null ? 'commit' : 'matching commit')}.`,
+          `--only names ${commit === null ? store : `commit ${commit}`}, but the clean run made ${count(plan.commits, options.match === null ? 'commit' : 'matching commit')}${where}.`,
         );
     return plan;
   }

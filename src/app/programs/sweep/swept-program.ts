@@ -1,5 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { describeEnd, runCaptured, type CapturedRun, type ProgramSetting } from '../captured-run.ts';
 import type { ProgramHost } from '../host.ts';
@@ -41,21 +42,26 @@ export class SweptProgram {
   }
 
   /** Prepares a run on the data of the baseline. */
-  async reset(cluster: ClusterConnection, attempt = 1): Promise<void> {
+  async reset(clusters: readonly ClusterConnection[], attempt = 1): Promise<void> {
+    const resetAll = (): Promise<unknown> =>
+      awaitAll(clusters.map((cluster) => cluster.request('reset', {})));
+    const takeSnapshots = (): Promise<readonly Snapshot[]> =>
+      awaitAll(clusters.map((cluster) => cluster.recentSnapshot()));
     const kept = this.#keptServer;
     if (kept !== null && (!kept.isStarted || (await kept.findCrash()) !== null)) {
       await kept.stop();
       // The server must not start on the data of a broken run, and the next reset removes what it writes at its start.
-      await cluster.request('reset', {});
+      await resetAll();
       await kept.require(this.#host);
     }
-    const before = kept && (await cluster.recentSnapshot());
-    await cluster.request('reset', {});
-    await this.prepareRun(cluster, attempt);
-    this.hasRunUnconnected ||= before !== null && isUnconnected(before, await cluster.recentSnapshot());
+    const before = kept && (await takeSnapshots());
+    await resetAll();
+    await this.prepareRun(clusters, attempt);
+    this.hasRunUnconnected ||=
+      before !== null && (await takeSnapshots()).some((after, at) => isUnconnected(before[at]!, after));
   }
 
-  async prepareRun(cluster: ClusterConnection, attempt = 1): Promise<void> {
+  async prepareRun(clusters: readonly ClusterConnection[], attempt = 1): Promise<void> {
     const { 'before-each': line, timeout } = this.#options;
     const run =
       line === null
@@ -64,7 +70,7 @@ export class SweptProgram {
     const crash = await this.#keptServer?.findCrash();
     if (crash && attempt < maxResets) {
       this.resetCrashes.add(crash);
-      return this.reset(cluster, attempt + 1);
+      return this.reset(clusters, attempt + 1);
     }
     if (crash)
       throw new ReplabError('server-not-kept', {

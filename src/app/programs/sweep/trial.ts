@@ -1,4 +1,4 @@
-import type { TrapEnding } from '../../../model/commit.ts';
+import type { CommitList, TrapEnding } from '../../../model/commit.ts';
 import { listStatementComments } from '../../../statements/comments.ts';
 import { hasFollowedUp } from '../../../verify/traces/failure-signs.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
@@ -15,7 +15,7 @@ import {
   type TrappedRun,
   type TrapVariant,
 } from './result.ts';
-import type { WatchedRun } from './runner.ts';
+import { nameCommit } from './run-text.ts';
 
 /** The parts of a sweep that a trial uses. */
 export interface TrialSetting {
@@ -54,7 +54,7 @@ export class TrapTrial {
 
   async #tryOthers(): Promise<readonly TrappedRun[]> {
     const reset = { ending: 'reset', pipeline: false } as const;
-    const { number, trap } = this.#target;
+    const { storeIndex, number, trap } = this.#target;
     if (trap.effect === 'lose-request') return [await this.#try(reset)];
     // Only a trap with --pipeline shows whether there is a pipeline. If there is none, it has acted as the plain one.
     const sprung = await this.#spring({ ending: 'reset', pipeline: true });
@@ -64,7 +64,8 @@ export class TrapTrial {
       !pipeline.isFirst &&
       this.#setting.job.parts.options.match === null &&
       this.#setting.result.plan!.targets.some(
-        (one) => one.number === number - 1 && one.trap.effect === trap.effect,
+        (one) =>
+          one.storeIndex === storeIndex && one.number === number - 1 && one.trap.effect === trap.effect,
       );
     if (isTriedEarlier) return [await this.#try(reset)];
     const whole = await this.#judge(sprung, { ending: 'reset', pipeline: true });
@@ -86,7 +87,7 @@ export class TrapTrial {
   }
 
   #spring(variant: TrapVariant): Promise<SprungTrap> {
-    return this.#setting.job.runTrapped({ ...this.#target.trap, ...variant });
+    return this.#setting.job.runTrapped(this.#target.storeIndex, { ...this.#target.trap, ...variant });
   }
 
   async #judge(sprung: SprungTrap, variant: TrapVariant): Promise<TrappedRun> {
@@ -95,9 +96,13 @@ export class TrapTrial {
     const { run, trap, site } = sprung;
     const hit = site?.trapped.commit ?? target.commit;
     const { statement, tables } = trap?.fired ?? hit;
-    result.orderVaries ||= differsInOrder(run, job.clean[1]!, target.index);
+    result.orderVaries ||= differsInOrder(
+      run.traces[target.storeIndex]!,
+      job.clean[1]!.traces[target.storeIndex]!,
+      target.index,
+    );
     if (target.trap.effect === 'lose-reply' && !variant.pipeline)
-      lostReplies.set(`${target.number} ${variant.ending}`, this.#summarize(sprung));
+      lostReplies.set(`${nameCommit(target)} ${variant.ending}`, this.#summarize(sprung));
     const judged = await judgeTrappedRun(job, target, sprung, this.#offerRuns(variant.ending));
     return {
       target,
@@ -116,7 +121,7 @@ export class TrapTrial {
 
   #offerRuns(ending: TrapEnding): FurtherRuns {
     const { job, recovery, result, lostReplies } = this.#setting;
-    const { number, trap } = this.#target;
+    const { storeIndex, trap } = this.#target;
     return {
       recover: async (run, left) => {
         const key = run.commits.map(({ pattern }) => pattern).join('\n');
@@ -127,8 +132,8 @@ export class TrapTrial {
         return judged;
       },
       loseReply: async () =>
-        lostReplies.get(`${number} ${ending}`) ??
-        this.#summarize(await job.runTrapped({ ...trap, effect: 'lose-reply', ending })),
+        lostReplies.get(`${nameCommit(this.#target)} ${ending}`) ??
+        this.#summarize(await job.runTrapped(storeIndex, { ...trap, effect: 'lose-reply', ending })),
       noteSeen: () => void (result.hasSeenData = true),
     };
   }
@@ -153,6 +158,6 @@ function softenNewDoubt(run: TrappedRun): TrappedRun {
 }
 
 /** Compares the first `length` commits of two runs. */
-export function differsInOrder(run: WatchedRun, clean: WatchedRun, length: number): boolean {
+export function differsInOrder(run: CommitList, clean: CommitList, length: number): boolean {
   return clean.commits.slice(0, length).some(({ pattern }, at) => run.commits[at]?.pattern !== pattern);
 }

@@ -1,0 +1,45 @@
+/** Starts the clusters of a program side by side. If one fails to start, none stays. */
+import { awaitAll } from '../../../lib/await-all.ts';
+import { nameSecondCluster } from '../../programs/stores.ts';
+import type { Context } from '../command.ts';
+import { withCluster } from '../shared/with-cluster.ts';
+import { endStarted, startCluster, type StartedCluster } from '../clusters/start-cluster.ts';
+import { startOptions, type StartValues } from '../clusters/up-options.ts';
+
+/** A leader and a follower are enough for REDIS_REPLICA_URL and for a failover. */
+const secondNodes = 2;
+
+/** The main store comes first. */
+export async function startStores(
+  context: Context,
+  name: string,
+  options: StartValues & { readonly with: string | null },
+): Promise<readonly StartedCluster[]> {
+  if (options.with === null) return [await startCluster(context, name, options, true)];
+  const failure = new AbortController();
+  const signal = AbortSignal.any([context.signal, failure.signal]);
+  const secondName = nameSecondCluster(name);
+  const quiet = { ...context, signal, cluster: secondName, progress() {} };
+  const second = startCluster(quiet, secondName, listSecondOptions(options.with, options), true);
+  const awaitSecond = (): Promise<string> => second.then(() => secondName);
+  const starts = [startCluster({ ...context, signal }, name, { ...options, awaitSecond }, true), second];
+  for (const start of starts) start.catch((error: unknown) => failure.abort(error));
+  try {
+    const started = await awaitAll(starts);
+    // The set-up and a kept server may have written to both stores.
+    if ((options.setup !== null || options.isResetOften === true) && !started[1]!.kept) {
+      const { saveBaseline } = await import('../clusters/make-baseline.ts');
+      await withCluster(quiet, (cluster) => saveBaseline(quiet, cluster));
+    }
+    return started;
+  } catch (error) {
+    await Promise.allSettled(starts.map(async (start) => endStarted(context, await start)));
+    throw failure.signal.aborted ? failure.signal.reason : error;
+  }
+}
+
+/** The options of `up` belong to the main store, so the second has their defaults. */
+function listSecondOptions(engine: string, { recording }: StartValues): StartValues {
+  const defaults = Object.entries(startOptions).map(([name, option]) => [name, option.parse(undefined)]);
+  return { ...(Object.fromEntries(defaults) as StartValues), engine, nodes: secondNodes, recording };
+}

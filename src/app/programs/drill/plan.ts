@@ -1,0 +1,56 @@
+/** Chooses the scenarios of a drill for each store. */
+import { findEngine } from '../../../engines/engines.ts';
+import { prefixStore, referToStore, type StoreRef } from '../stores.ts';
+import type { DrillOptions, ScenarioSelection } from './options.ts';
+import { drillScenarios, scenarioNames, type ScenarioName } from './scenarios.ts';
+
+/** One scenario on one store. */
+export interface DrillTask extends StoreRef {
+  readonly scenario: ScenarioName;
+}
+
+type NamedTask = Omit<DrillTask, 'storeIndex'>;
+
+export interface DrillPlan {
+  readonly tasks: readonly DrillTask[];
+  /** `--all` would add these. Empty with `--only`. */
+  readonly leftOut: readonly ScenarioName[];
+}
+
+export function planDrill(
+  stores: readonly string[],
+  { only, all }: Pick<DrillOptions, 'only' | 'all'>,
+): DrillPlan {
+  const candidates = stores
+    .flatMap((_, at) => scenarioNames.map((scenario) => ({ ...referToStore(stores, at), scenario })))
+    // Lost writes in one store can break the scenarios of the other too.
+    .toSorted((a, b) => Number(a.scenario === 'lost-writes') - Number(b.scenario === 'lost-writes'));
+  const possible = candidates.filter(
+    ({ scenario, storeIndex }) =>
+      drillScenarios[scenario].needs !== 'loading' || answersLoading(stores[storeIndex]!),
+  );
+  const usual = possible.filter(({ scenario }) => all || !drillScenarios[scenario].isOptIn);
+  if (only.length === 0)
+    return {
+      tasks: usual,
+      leftOut: [...new Set(possible.flatMap((task) => (usual.includes(task) ? [] : task.scenario)))],
+    };
+  const isAsked = (task: DrillTask): boolean =>
+    only.some(
+      (selection) => selectsTask(selection, task) && (selection.scenario !== null || usual.includes(task)),
+    );
+  return { tasks: candidates.filter(isAsked), leftOut: [] };
+}
+
+export function answersLoading(engine: string): boolean {
+  return findEngine(engine)!.loadReloader !== undefined;
+}
+
+export function selectsTask({ store, scenario }: ScenarioSelection, task: NamedTask): boolean {
+  return (scenario ?? task.scenario) === task.scenario && (store === null || store === (task.store ?? store));
+}
+
+/** As `--only` takes it: `crash`, or `redis:crash` if there are two stores. */
+export function nameTask({ store, scenario }: NamedTask): string {
+  return prefixStore(store, scenario);
+}

@@ -1,0 +1,60 @@
+/** A program has a main store, and with `--with` a second. Each is a cluster, and options and results name it by its engine. */
+import { findEngine } from '../../engines/engines.ts';
+import { advise, type Advice } from '../../lib/advice.ts';
+import { joinWithAnd } from '../../lib/text.ts';
+import type { ProgramCluster, ProgramHost } from './host.ts';
+
+export interface StoreRef {
+  /** 0 for the main store. */
+  readonly storeIndex: number;
+  /** Its engine. Absent without `--with`, so that results name a store only if there are two. */
+  readonly store?: string | undefined;
+}
+
+export type SecondStore = Readonly<Record<'store' | 'cluster', string>>;
+
+export function referToStore(stores: readonly string[], storeIndex: number): StoreRef {
+  return { storeIndex, ...(stores.length > 1 && { store: stores[storeIndex]! }) };
+}
+
+export function nameSecondCluster(main: string): string {
+  return `${main}-redis`;
+}
+
+/** Such as `PostgreSQL`. */
+export function titleStore(store: string): string {
+  return findEngine(store)!.title;
+}
+
+/** Such as `redis:crash`, which `--only` takes. */
+export function prefixStore(store: string | undefined, selection: string): string {
+  return store === undefined ? selection : `${store}:${selection}`;
+}
+
+/** The field `second` of the JSON results; absent without `--with`. */
+export function listSecondStore(
+  { stores: [, store] }: ProgramHost,
+  { names }: ProgramCluster,
+): { readonly second?: SecondStore } {
+  return store === undefined ? {} : { second: { store, cluster: names[1]! } };
+}
+
+/** The start of a sentence about the clusters of `--leave-up`. */
+export function describeLeftUp({ names }: ProgramCluster): string {
+  return names.length === 1
+    ? `The cluster ${names[0]} is still up`
+    : `The clusters ${joinWithAnd(names)} are still up`;
+}
+
+/** Suggests `commands` for the main cluster, and `down` for each. */
+export function adviseOnLeftUp(
+  { name, names }: ProgramCluster,
+  commands: readonly string[],
+): readonly Advice[] {
+  return [
+    ...commands.map((command) =>
+      advise(command, name, [], { with: command === 'env' && names.length > 1 && 'redis' }),
+    ),
+    ...names.map((cluster) => advise('down', cluster)),
+  ];
+}
