@@ -19,7 +19,7 @@ import { idleRecordingCost, recordingCost } from './recording.ts';
 import { replicatedWrites } from './replicated.ts';
 import { baselineResets } from './reset.ts';
 import { resp } from './resp.ts';
-import { couchdbStarts, engineStarts, memory, up } from './starts.ts';
+import { couchdbStarts, engineStarts, memory, secondStoreCost, up } from './starts.ts';
 import { stores } from './stores.ts';
 import { drillCost, keptServerGain } from './drill.ts';
 import { sweepCost, sweepJobs } from './sweep.ts';
@@ -38,6 +38,7 @@ export const parts = {
   baseline: baselineResets,
   engines: engineStarts,
   couchdb: couchdbStarts,
+  with: secondStoreCost,
   sweep: sweepCost,
   jobs: sweepJobs,
   drill: drillCost,

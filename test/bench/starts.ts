@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { couchdbEngine } from '../../src/engines/couchdb/couchdb.ts';
-import { databases } from '../../src/engines/engines.ts';
+import { databases, findEngine } from '../../src/engines/engines.ts';
 import type { Bench } from './cluster.ts';
 import { load } from './load.ts';
 import { repeat, seriesOf, timed, type Figure } from './measure.ts';
@@ -71,6 +71,21 @@ export async function engineStarts(bench: Bench, runs: number): Promise<readonly
     });
   }
   return figures;
+}
+
+export async function secondStoreCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
+  const servers = await Promise.all(
+    ['postgres', 'redis'].map((name) => findEngine(name)!.database!.find(process.env)),
+  );
+  if (servers.includes(null)) {
+    console.error('  no PostgreSQL or no Redis here: it is skipped');
+    return [];
+  }
+  const time = (second: string): Promise<number> => timeRun(bench, '--engine', 'postgres', '--with', second);
+  await time('redis');
+  const rounds = await repeat(runs, async () => ({ alone: await time('none'), pair: await time('redis') }));
+  const beside = [seriesOf('without `--with`', rounds, 'alone')];
+  return [{ ...seriesOf('PostgreSQL: `run --with redis -- true`', rounds, 'pair'), unit: 'ms', beside }];
 }
 
 /** Three nodes of CouchDB, beside a script with its own tools. */
