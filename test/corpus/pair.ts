@@ -9,6 +9,10 @@ export interface Pair {
   readonly bug: string;
   /** The text for `--init`: SQL, or one Redis command on each line. */
   readonly schema?: string;
+  /** The second store, for `--with`. It starts empty. */
+  readonly with?: 'redis';
+  /** The pattern for `--cache`, only for keys that the program can do without. */
+  readonly cache?: string;
   /** The pattern for `--match`, only to skip commits that seed data. */
   readonly match?: string;
   /** A worker or server for `--serve`. It is ready when it listens on `PORT`. */

@@ -21,7 +21,7 @@ interface Options {
 
 interface SweepDocument {
   readonly cleanRuns?: { program: { exit: number | null; output: string } }[];
-  readonly runs?: { commit: number; trap: string; verdict: string; halfway?: boolean }[];
+  readonly runs?: { store?: string; commit: number; trap: string; verdict: string; halfway?: boolean }[];
   readonly doubts?: string[];
 }
 
@@ -34,6 +34,8 @@ export async function sweepProgram(
   const program = [process.execPath, join(import.meta.dirname, 'fixtures/program.ts'), name, variant];
   const engine = dirname(name);
   const flags = ['--strict', '--json', '--nodes', '1', '--engine', engine];
+  if (pair.with) flags.push('--with', pair.with);
+  if (pair.cache) flags.push('--cache', pair.cache);
   if (pair.match) flags.push('--match', pair.match);
   if (pair.serve) flags.push('--serve', [...program, 'serve'].map(quote).join(' '));
 
@@ -85,7 +87,10 @@ export function readSweep(exit: number | undefined, output: string): Pick<Result
     return error(`no trap fired: ${doubts.join(' ') || output}`);
   const notPassed = runs
     .filter(({ verdict }) => verdict !== 'passed')
-    .map(({ commit, trap, verdict, halfway }) => `${commit}:${trap} ${verdict}${halfway ? ' halfway' : ''}`);
+    .map(
+      ({ store, commit, trap, verdict, halfway }) =>
+        `${store ? `${store}:` : ''}${commit}:${trap} ${verdict}${halfway ? ' halfway' : ''}`,
+    );
   return { exit, reason: notPassed.join(', ') || doubts.join(' ') || 'all runs passed' };
 }
 

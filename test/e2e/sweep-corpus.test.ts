@@ -9,14 +9,16 @@ const { env } = shell();
 
 /** Avoid pairs with dice or fake names here: both clean runs can draw the same value by chance. */
 const slice = {
-  postgres: ['settings-table', 'orm-wide-update', 'queue-attempts'],
+  postgres: ['settings-table', 'orm-wide-update', 'queue-attempts', 'with-redis-quota'],
   mysql: ['options-counter'],
   redis: ['rate-limit', 'random-script'],
 };
 
 for (const [engine, names] of Object.entries(slice)) {
   describe.skipIf(!(await isEngineInstalled(engine)))(`on ${engine}`, { timeout: 240_000 }, () => {
-    test.for(names)('%s passes only with its fix', async (name) => {
+    test.for(names)('%s passes only with its fix', async (name, { skip }) => {
+      const pair = await loadPair(`${engine}/${name}`);
+      if (pair.with && !(await isEngineInstalled(pair.with))) skip();
       const [bug, fix] = await Promise.all(
         variants.map((variant) => sweepProgram(`${engine}/${name}`, variant, { packageDir: root, env })),
       );
