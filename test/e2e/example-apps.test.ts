@@ -138,6 +138,29 @@ test(
   },
 );
 
+test(
+  'PostgreSQL with Redis: a sweep and a drill report the profiles as their README shows, and accept the fix',
+  { timeout: 400_000 },
+  async ({ skip }) => {
+    if (!(await isEngineInstalled('postgres')) || !(await isEngineInstalled('redis'))) skip();
+    const { cwd, run } = await copyExample('profiles');
+    const shown = codeBlocksOf('docs/examples/profiles/README.md', 'text');
+    // To save time, only the faults that the README shows.
+    const sweepAndDrill = async () => [
+      await run('sweep', '--strict', '--nodes', '1', '--only', '1:lose-reply'),
+      await run('drill', '--only', 'postgres:lost-writes', '--verify', 'node check.js'),
+    ];
+
+    for (const [index, { exit, text }] of (await sweepAndDrill()).entries()) {
+      expect(exit, text).toBe(1);
+      expect(missingLines(shown[index]!, text), text).toEqual([]);
+    }
+
+    await execa('git', ['apply', 'fix.patch'], { cwd });
+    for (const { exit, text } of await sweepAndDrill()) expect(exit, text).toBe(0);
+  },
+);
+
 test.for([
   ['testing', '(?:python|js|diff)'],
   ['drills', 'diff'],

@@ -27,6 +27,10 @@ export const examples = {
     summary: 'a Python script whose retry charges a customer twice',
     steps: [...pipInstall, 'replab sweep'],
   },
+  profiles: {
+    summary: 'a Node.js server whose Redis disagrees with PostgreSQL after a retry or a failover',
+    steps: ['npm install', 'replab sweep'],
+  },
   shop: {
     summary: 'a pytest suite that fails under replication lag and after a crash',
     steps: [...pipInstall, 'replab run'],
