@@ -103,7 +103,7 @@ export class CleanRuns {
     const before = this.#list(start);
     this.#end = this.#list(ends[0]);
     const listed = [this.#end, this.#list(ends[1])] as const;
-    this.#masks = new DataMasks(before, listed, this.#ignore);
+    this.#masks = new DataMasks(before, listed, this.#ignore, this.#cache);
     this.#maskedChecks = new MaskedChecks(before, listed, this.#masks, this.#ignore, this.#cache);
     const ids = findNewIds(start, ...ends).all;
     const written = before.contrast(this.#end);
@@ -176,7 +176,7 @@ export class CleanRuns {
     const evidence: CommitEvidence = {
       lean,
       isSure: counted !== undefined,
-      cache: this.#cache,
+      isNewFill: this.#cache.locateNewFill(this.#commits[0], commits),
       mayLack: locateLack(this.#commits[0], commits, this.#end.data),
       mayRepeat: locateRepeats(this.#commits[0], commits, this.#end.data),
     };
@@ -262,7 +262,8 @@ export class CleanRuns {
     const ids = lacksCommit ? shifted : all;
     const skipped = new Map<string, LeftOutReason>(Array.from(counters, (name) => [name, 'sequence']));
     // A key of the baseline keeps its deadline, which may pass in the middle of a sweep.
-    for (const key of this.#start.keys) if (expiresSoon(key, data)) skipped.set(key.name, 'expires');
+    for (const key of this.#start.keys)
+      if (expiresSoon(key, data) && !this.#cache.has(key.name)) skipped.set(key.name, 'expires');
     for (const [name, reason] of skipped) this.#masks.leftOut.set(name, reason);
     const keep = (side: readonly DataItem[]) =>
       side.filter(({ kind, owner }) => kind === 'row' || !skipped.has(owner));
@@ -279,7 +280,7 @@ export class CleanRuns {
       const { kind, one } = difference;
       const isFleeting =
         kind === 'extra'
-          ? expiresSoon(one.item, data)
+          ? expiresSoon(one.item, data) && !this.#cache.has(one.item.owner)
           : kind === 'missing' && !lacksCommit && expiresSoon(one.item, this.#end.data, tookMs);
       if (isFleeting) this.#masks.leftOut.set(one.family, 'expires');
       return !isFleeting;

@@ -1,7 +1,6 @@
 import type { CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
-import type { CacheKeys } from './cache-keys.ts';
 import type { DataDifference, FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
@@ -39,7 +38,7 @@ export function locateLack(
   return ({ kind, one }) =>
     lacking.some(({ tables, writes, isOpaque, isBlocking }) => {
       // With two stores, a command of Redis explains no row.
-      if (one.item.kind === 'row' && writes?.[0]?.keys !== undefined) return false;
+      if (one.item.kind === 'row' && writes?.length && writes.every(({ keys }) => keys)) return false;
       // The last poll of a worker may write nothing, and it leaves a signal behind if it does not come.
       if (isOpaque || isBlocking) return kind !== 'extra';
       // A commit may name a partition, whose rows the dataset has under another name.
@@ -76,7 +75,7 @@ export interface CommitEvidence {
   readonly isSure: boolean;
   mayLack(difference: DataDifference): boolean;
   mayRepeat(difference: DataDifference): boolean;
-  readonly cache: CacheKeys;
+  isNewFill(difference: DataDifference): boolean;
 }
 
 /** Weighs differences against the changes that the clean run made to the start. */
@@ -106,12 +105,9 @@ export class CleanChanges {
     // A blind retry writes only what the clean run wrote. A refund or a new kind of event shows that the program has noticed.
     const noticed = new Set(differences.filter((one) => this.#isNovel(one)).map(({ one }) => one.item.owner));
     return Map.groupBy(differences, (difference) => {
-      if (isAttemptCount(difference)) return null;
+      if (isAttemptCount(difference) || evidence.isNewFill(difference)) return null;
       const direction = this.#weighOne(difference, evidence);
-      const { item } = difference.one;
-      // A retry may fill a cache key that the clean run lacks.
-      const mayBeFill = difference.kind === 'extra' && item.kind === 'key' && evidence.cache.hasItem(item);
-      return direction === 'more' && (mayBeFill || noticed.has(item.owner)) ? null : direction;
+      return direction === 'more' && noticed.has(difference.one.item.owner) ? null : direction;
     });
   }
 

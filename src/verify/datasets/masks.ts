@@ -1,5 +1,6 @@
 import { dropCommon, pickEach } from '../../lib/paged.ts';
 import type { Dataset } from '../../model/dataset.ts';
+import type { CacheKeys } from './cache-keys.ts';
 import { clockLikeTexts, findClockReadings, minuteMs, type ClockSpan } from './clock.ts';
 import type { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, listLeaves, type DataItem, type DataItems, type TwoSides } from './items.ts';
@@ -63,7 +64,7 @@ export class DataMasks {
   readonly #owners: RandomNames;
   readonly #paths = new Map<string, RandomNames>();
   readonly #sequences = new Map<string, SequenceColumn>();
-  /** The families that have a key which expires soon. */
+  /** The families that have a key which expires soon. A cache key needs no mask for that, because it may be absent. */
   readonly #expiring = new Set<string>();
   /** For each key with a TTL, whether it outlives the next minute in both clean runs. */
   readonly #isLasting = new Map<string, boolean>();
@@ -71,7 +72,12 @@ export class DataMasks {
   readonly #varying = new Map<string, 'value' | 'presence'>();
   readonly #renumbered = new Set<string>();
 
-  constructor(start: DataItems, [first, second]: readonly [DataItems, DataItems], ignore: IgnoreList) {
+  constructor(
+    start: DataItems,
+    [first, second]: readonly [DataItems, DataItems],
+    ignore: IgnoreList,
+    cache: CacheKeys,
+  ) {
     this.#ignore = ignore;
     this.#maskText = createTextMask(start.data.readAtMs, [start, first, second]);
     const split = (name: string): readonly string[] => this.#splitOwner(name);
@@ -96,7 +102,7 @@ export class DataMasks {
       this.#sequences.set(name, column);
     for (const end of [first, second])
       for (const key of end.data.keys)
-        if (expiresSoon(key, end.data))
+        if (expiresSoon(key, end.data) && !cache.has(key.name))
           for (const item of end.listOfKey(key)) this.#expiring.add(this.#findFamily(item));
     for (const { data } of this.#expiring.size > 0 ? [first, second] : [])
       for (const key of data.keys) {

@@ -64,11 +64,9 @@ interface SequenceUse {
 }
 
 export function findNewIds(start: Dataset, clean: Dataset, found: Dataset): NewIds {
-  const uses = [
-    ...listColumnUses(start, clean, found),
-    ...listCounterUses(start, clean, found),
-    compareIds(clean.otherIds, found.otherIds),
-  ];
+  const columns = [...listColumnUses(start, clean, found), compareIds(clean.otherIds, found.otherIds)];
+  const shiftedRows = new Set(columns.flatMap(({ ids, isShifted }) => (isShifted ? ids : [])));
+  const uses = [...columns, ...listCounterUses(start, clean, found, shiftedRows)];
   const shifted = uses.filter(({ isShifted }) => isShifted);
   return {
     all: new Set(uses.flatMap(({ ids }) => ids)),
@@ -101,9 +99,14 @@ function listColumnUses(start: Dataset, clean: Dataset, found: Dataset): readonl
 
 /**
  * A counter is a sequence if its name says so, or if a new key has its value in the name in both runs: `order:3` here, and
- * `order:2` there.
+ * `order:2` there. That proves nothing if the value is also in `rowIds`, because the key may be named after a row.
  */
-function listCounterUses(start: Dataset, clean: Dataset, found: Dataset): readonly SequenceUse[] {
+function listCounterUses(
+  start: Dataset,
+  clean: Dataset,
+  found: Dataset,
+  rowIds: ReadonlySet<string>,
+): readonly SequenceUse[] {
   // Only a counter that the clean run has changed can be a sequence.
   const [expected, before] = dropCommon(clean.keys, start.keys, { areUnique: true }).map(readCounters);
   if (expected!.size === 0) return [];
@@ -122,7 +125,7 @@ function listCounterUses(start: Dataset, clean: Dataset, found: Dataset): readon
       const twin = name.slice(0, index) + then + name.slice(index + number.length);
       return cleanNames!.has(twin) && !(isShifted && cleanNames!.has(name));
     });
-    if (namesKey !== true && !sequenceNames.test(counter)) return [];
+    if ((namesKey !== true || rowIds.has(String(now))) && !sequenceNames.test(counter)) return [];
     return [{ counter, isShifted, ids: Array.from({ length: now - old }, (_, i) => String(old + i + 1)) }];
   });
 }

@@ -12,6 +12,8 @@ export interface RunFacts {
   readonly hasSucceeded: boolean;
   readonly ignore: readonly string[];
   readonly cache?: readonly string[];
+  /** The program also uses another store, whose writes this trace lacks. */
+  readonly hasOtherStore?: boolean;
   /** The trap has fired in another store: see `other-store.ts`. */
   readonly isStandIn?: boolean;
   /** Both are absent if replab reads no data. */

@@ -1,6 +1,7 @@
 /** Pairs an erasure of a run with the same one in the clean runs, and counts the commits before it. */
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
+import type { RunFacts } from './compare-before.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import { weighConsumption, weighInvalidation, type OwnWork } from './own-work.ts';
 import { countUses, findUseSurplus, isCumulative, type RunPosition, type TrapSite } from './traced-run.ts';
@@ -21,7 +22,7 @@ export interface ErasureCounts {
 
 export function countAtErasure(
   site: TrapSite,
-  { hasSucceeded, end }: { readonly hasSucceeded: boolean; readonly end?: Dataset | undefined },
+  { hasSucceeded, end, hasOtherStore = false }: RunFacts,
 ): ErasureCounts | null {
   const clean = [listErasures(site.clean[0]), listErasures(site.clean[1])] as const;
   if (clean.some(({ length }) => length === 0)) return null;
@@ -41,7 +42,9 @@ export function countAtErasure(
     (pair?.clean.every(({ uses }) => uses < pair.trapped.uses) ?? surplus > 0);
   const erasure = pair?.clean[0] ?? clean[0][0]!;
   const work =
-    repeats && pair ? weighConsumption(site.trapped, pair) : weighInvalidation(site.clean[0], erasure);
+    repeats && pair
+      ? weighConsumption(site.trapped, pair, hasOtherStore)
+      : weighInvalidation(site.clean[0], erasure, hasOtherStore);
   const ownWork = hasSucceeded ? work : 'no';
   const isEvident =
     ownWork !== 'likely' &&

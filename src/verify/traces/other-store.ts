@@ -31,17 +31,17 @@ export function locateStandIn(run: TracedRun, clean: readonly [TracedRun, Traced
   while (index < positions.length && identify(run.commits[index]) === identify(expected[index])) index += 1;
   const [own, usual] = [run.commits[index], expected[index]];
   if (own === undefined && usual === undefined) return null;
-  const findSurplus = (commit: Commit): number =>
+  const countExtraUses = (commit: Commit): number =>
     countUses({ run, at: 0, commit }) - countUses({ run: clean[1], at: 0, commit });
   const isLikeOwn = (commit?: Commit): boolean =>
     !!own && !!commit && nameCommitGroup(commit) === nameCommitGroup(own);
   const attempt = positions.slice(0, index).findLast(({ commit }) => isLikeOwn(commit));
-  if (attempt !== undefined && !isLikeOwn(usual) && findSurplus(own!) > 0)
+  if (attempt !== undefined && !isLikeOwn(usual) && countExtraUses(own!) > 0)
     return {
       site: locateTrap(insertTrap(run, attempt.at + 1, attempt.commit), clean, true)!,
       effect: 'lose-reply',
     };
-  const isSkipped = usual !== undefined && findSurplus(usual) < 0;
+  const isSkipped = usual !== undefined && countExtraUses(usual) < 0;
   const commit = isLikeOwn(usual) && !isSkipped ? own! : (usual ?? expected.at(-1)!);
   return {
     site: locateTrap(insertTrap(run, (positions[index - 1]?.at ?? -1) + 1, commit), clean, false)!,

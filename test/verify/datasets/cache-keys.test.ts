@@ -4,15 +4,19 @@ import { CleanRuns } from '../../../src/verify/datasets/clean-runs.ts';
 import { commits, data, learn, list, nowMs, table, text } from './builders.ts';
 
 const price = text('c:1', 12);
+const brief = { ...price, expiresAtMs: nowMs + 5000 };
 
 test.for([
   ['an absent key', [price], [], 'a', 'equal'],
-  ['an absent key with a short TTL', [{ ...price, expiresAtMs: nowMs + 5000 }], [], 'a', 'equal'],
+  ['an absent key with a short TTL', [brief], [], 'a', 'equal'],
+  ['a stale value with a short TTL', [brief], [{ ...brief, ...text('c:1', 10) }], 'a', 'absent'],
+  ['a lost invalidation with a short TTL', [], [brief], 'a', 'absent'],
   ['an absent list', [list('c:1', 'x', 'y')], [], 'a', 'equal'],
   ['a partial list', [list('c:1', 'x', 'y')], [list('c:1', 'x')], 'a', 'absent'],
   ['a stale value', [price], [text('c:1', 10)], 'a', 'absent'],
   ['a lost invalidation', [], [price], 'a', 'absent'],
   ['a fill that only the retry makes', [price], [price, text('c:2', 5)], 'a b b', 'differs'],
+  ['such a fill in place of an invalidation', [], [price], 'a c', 'differs'],
   ['an absent key outside the pattern', [text('lock', 1)], [], 'a', 'absent'],
   ['a table that matches the pattern', [table('carts', 'v', ['x'])], [table('carts', 'v')], 'a', 'absent'],
 ] as const)('--cache with %s', ([, clean, found, made, verdict]) => {
@@ -34,4 +38,10 @@ test('a short-lived key does not hide the table of its name', () => {
       data({ ...text('orders', 1), expiresAtMs: nowMs + 5000 }),
     ]);
   expect(learn(join(['x'])).compare(join(['x'], ['x']), 'lose-reply', commits('a a')).verdict).toBe('twice');
+});
+
+test('a counter is no sequence just because a key is named after a row with that id', () => {
+  const signUp = (n: number) =>
+    data(table('users', 'id', [n]), text('seats', n), text(`profile:${n}`, 'ann'));
+  expect(learn(signUp(1)).compare(signUp(2), 'lose-request', commits('a a')).verdict).toBe('twice');
 });

@@ -24,7 +24,7 @@ function readCommand(line: string) {
   const isBlocking = name === 'BZPOPMIN';
   const command = { name, args, argCount: args.length, isOpaque: false, isBlocking };
   const { statement, pattern } = describeWrite(command, new ScriptNames(String));
-  const sent = traceCommand(command, pattern);
+  const sent = traceCommand(command, pattern, name === 'GET' ? 'read' : undefined);
   const commit = {
     statement,
     pattern,
@@ -45,13 +45,15 @@ export function playRedis(script: string, clean?: readonly TracedRun[]) {
     keys: [...keys].flatMap(([name, values]) => (values.length > 0 ? text(name, values.join()) : [])),
   });
   const plan = new SnapshotPlan(emptyData, clean);
+  // Without a mark, the trap has fired in another store.
+  if (clean !== undefined && !/[!?]/.test(script)) plan.followAll();
   const steps: TraceStep[] = [];
   const note = (step: TraceStep) => steps.push(step) && plan.follow([step]) && plan.add(read());
   for (const together of script.split(', ')) {
     const commands = together.split(' & ').map(readCommand);
     for (const { sent } of commands) note({ type: 'sent', statement: sent });
     for (const { line, name, key, value, commit } of commands) {
-      if (!line.endsWith('?')) {
+      if (name !== 'GET' && !line.endsWith('?')) {
         if (name === 'FLUSHDB') keys.clear();
         keys.set(key, effects[name]!(keys.get(key) ?? [], value));
         note({ type: 'commit', commit });

@@ -74,6 +74,7 @@ export async function judgeTrappedRun(
   const erasedByStore = stores.map((store) =>
     judgeErasedWrites(store.site, {
       effect: store.effect,
+      hasOtherStore: run.traces.length > 1,
       isStandIn: store.site !== site,
       hasSucceeded,
       ignore: options.ignore,
@@ -100,9 +101,11 @@ export async function judgeTrappedRun(
       ...stores.flatMap((store, at) => judgeRepeat(job, store.site, erasedByStore[at]!, left) ?? []),
     );
   const partial = erased.find(({ verdict }) => verdict === 'partial');
-  const data: JudgedData = partial
-    ? { ...left, judgement: { verdict: 'differs', details: partial.details.slice(1) } }
-    : left;
+  // A difference in the final data, such as a stale cache, says more than a count of commits.
+  const data: JudgedData =
+    partial && (partial.places !== undefined || left.judgement.places === undefined)
+      ? { ...left, judgement: { verdict: 'differs', details: partial.details.slice(1) } }
+      : left;
   const judged = signs.some(isFinding)
     ? signs
     : [...signs, ...(await judgeFailure(job, target, run, site, data, further))];

@@ -69,7 +69,8 @@ export const verdicts = {
   failed: {
     weight: 'skipped',
     label: 'failed honestly',
-    doubt: 'stopped halfway. If the writes belong together, put them into one transaction.',
+    doubt:
+      'stopped halfway. If the writes belong together, put them into one transaction, or retry each idempotently.',
   },
   passed: { weight: 'passed', label: 'passed' },
 } as const satisfies Record<string, VerdictRow>;

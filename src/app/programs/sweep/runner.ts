@@ -58,9 +58,10 @@ export async function runTraced(
   await setTraces(false);
   const traces = await awaitAll(
     (await following).map(async (trace, at) => {
-      const [cluster, plan] = [clusters[1 - at]!, plans[1 - at]];
+      const otherAt = at === 0 ? 1 : 0;
+      const plan = plans[otherAt];
       if (plan === undefined || trace.snapshots.length === 0) return trace;
-      const end = await readSnapshot(cluster, setting.signal, plan.chooseWritten());
+      const end = await readSnapshot(clusters[otherAt]!, setting.signal, plan.chooseWritten());
       return addOtherIds(trace, plan.start, [...plan.snapshots.map(({ data }) => data), end ?? plan.start]);
     }),
   );
