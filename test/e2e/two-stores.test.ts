@@ -37,9 +37,10 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
   test('a program can reset and break the second store, and --leave-up keeps both', async () => {
     const own = shell();
     const script = `${clients} r incr n; replab reset -c $REPLAB_REDIS_CLUSTER >&2
-      REDIS_URL=$REDIS_REPLICA_URL r get n; test $A$B = $REDIS_PORT$REDIS_URL && echo $REPLAB_CLUSTER
+      REDIS_URL=$REDIS_REPLICA_URL r get n; test $A$B$MY_REDIS = $REDIS_PORT$REDIS_URL$A && echo $REPLAB_CLUSTER
       replab kill n2 -c $REPLAB_REDIS_CLUSTER >&2; false`;
-    const flags = '--json --leave-up -c x --nodes 1 --env A=redis,port --env B=REDIS_URL'.split(' ');
+    const flags =
+      '--json --leave-up -c x --nodes 1 --env A=redis,port --env B=REDIS_URL --env MY_REDIS=port'.split(' ');
     const { stdout } = await own.run([
       'run',
       ...pair,

@@ -31,7 +31,7 @@ export function nameProgram([program = '', ...args]: readonly string[]): string 
   // A heading reaches logs and dashboards, so it omits variables, and ends before an option that may take a secret.
   const [start = ''] = words
     .join(' ')
-    .replaceAll(/(?<!\S)\w+=(?:"[^"]*"|'[^']*'|\S)*/g, '')
+    .replaceAll(/(?<!\S)\w+=(?:"[^"]*"|'[^']*'|\$\([^)]*\)|\S)*/g, '')
     .split(/\s-(?:[apH]|u ?\S*:|\S*(?:pass|secret|token|key|auth|user|header))/);
   return shortenToCells(escapeControls(start.replaceAll(/\s+/g, ' ').trim()), 40) || basename(program);
 }

@@ -1,4 +1,4 @@
-/** A program has a main store, and with `--with` a second. Each is a cluster, and options and results name it by its engine. */
+/** A program has a main store, and with `--with` a second, which is always Redis. Each is a cluster, and options and results name it by its engine. */
 import { findEngine } from '../../engines/engines.ts';
 import { advise, type Advice } from '../../lib/advice.ts';
 import { joinWithAnd } from '../../lib/text.ts';

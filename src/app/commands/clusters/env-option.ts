@@ -36,6 +36,7 @@ const meanings = new Map<string, Partial<NamedUrl>>([
 const otherWords = new Map<string, string>([
   ...engines.map(({ variables }) => [variables.url.toLowerCase(), 'leader'] as const),
   ['replica_url', 'replicas'],
+  ['redis_replica_url', 'replicas'],
   ['replica', 'replicas'],
   ['followers', 'replicas'],
 ]);
@@ -97,8 +98,8 @@ export function parseNamedUrl(given: string): NamedUrl {
         `${[...meanings.keys()].join(', ')}, one node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,
       );
   }
-  if (words.some((word) => /^(?:redis_url|(?:redis|valkey):\/\/|celery|sentinel)$/.test(word)))
-    url.store ??= 'any';
+  // Such a variable is meant for a Redis client, so it must not get the address of the SQL database.
+  if (/redis|valkey|=.*(?:celery|sentinel)/i.test(given)) url.store ??= 'any';
   if (url.part !== null && (url.scheme !== null || 'format' in url.options))
     throw new UsageError(`${url.part} without a format or a scheme`);
   return url;

@@ -176,7 +176,8 @@ export class DrillJob {
       progress('preparing the cluster');
       const clusters = await this.#prepare(task);
       const cluster = clusters[task.storeIndex]!;
-      const optional = task.storeIndex === 0 ? null : { title: titleStore(task.store!), main: clusters[0]! };
+      const secondStore =
+        task.storeIndex === 0 ? null : { title: titleStore(task.store!), main: clusters[0]! };
       // A list of URLs begins with the present leader, so each scenario needs new variables.
       const setting = {
         ...series.buildSetting(this.#index, connection.dir, await buildEnv(connection)),
@@ -194,7 +195,7 @@ export class DrillJob {
         withinMs,
         outageMs,
         cluster,
-        optional,
+        secondStore,
         server,
         prober,
         verify,

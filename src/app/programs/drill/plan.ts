@@ -47,7 +47,10 @@ export function answersLoading(engine: string): boolean {
 }
 
 export function selectsTask({ store, scenario }: ScenarioSelection, task: NamedTask): boolean {
-  return (scenario ?? task.scenario) === task.scenario && (store === null || store === (task.store ?? store));
+  return (
+    (scenario ?? task.scenario) === task.scenario &&
+    (store === null || task.store === undefined || store === task.store)
+  );
 }
 
 /** As `--only` takes it: `crash`, or `redis:crash` if there are two stores. */

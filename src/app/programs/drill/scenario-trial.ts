@@ -46,7 +46,7 @@ export class ScenarioTrial {
   constructor(parts: TrialParts) {
     this.#parts = parts;
     this.#checks = new ProbeChecks(parts);
-    this.#usage = parts.optional && new StoreUsage(parts, parts.optional.title);
+    this.#usage = parts.secondStore && new StoreUsage(parts, parts.secondStore.title);
     this.#fault = new ScenarioFault(parts, this.#checks);
   }
 
