@@ -1,43 +1,22 @@
 /** Some writes to the keys of `--cache` are no part of a program's work, so a run may skip or add them. */
-import type { Commit } from '../../model/commit.ts';
-import type { CacheKeys } from '../datasets/cache-keys.ts';
-import { findUseSurplus, onlyErases, type TracedRun, type TrapSite } from './traced-run.ts';
+import { pickEach } from '../../lib/paged.ts';
+import { CacheKeys } from '../datasets/cache-keys.ts';
+import type { RunFacts } from './compare-before.ts';
+import { findUseSurplus, onlyErases, type TrapSite } from './traced-run.ts';
 
-/** The fills of a cache-aside read: each sets keys that the program has read since it last wrote to them, and that it has not filled before. */
-export function listFills({ steps }: TracedRun, cache: CacheKeys): ReadonlySet<Commit> {
-  const fills = new Set<Commit>();
-  const [read, present] = [new Set<string>(), new Set<string>()];
-  for (const step of steps) {
-    if (step.type === 'sent' && step.statement.kind === 'read')
-      for (const key of step.statement.keys ?? []) read.add(key);
-    if (step.type !== 'commit') continue;
-    const { writes = [] } = step.commit;
-    const isMiss = (key: string): boolean => read.has(key) && !present.has(key);
-    if (
-      cache.hasCommit(step.commit) &&
-      writes.every(({ kind, keys }) => kind === 'set' && keys!.every(isMiss))
-    )
-      fills.add(step.commit);
-    for (const { kind, keys } of writes)
-      for (const key of keys ?? (kind === 'erase' ? present : [])) {
-        read.delete(key);
-        present[kind === 'erase' ? 'delete' : 'add'](key);
-      }
+/** True for a fill of absent keys, and for an added invalidation. A skipped invalidation or update leaves a stale value. */
+export function isOptionalWrite(site: TrapSite, { cache: patterns, start }: RunFacts): boolean {
+  const cache = new CacheKeys(patterns);
+  const { run, commit } = site.clean[0];
+  if (start === undefined || !cache.hasCommit(commit)) return false;
+  if (onlyErases(commit)) return findUseSurplus(site) > 0;
+  const own = new Set(commit.writes!.flatMap(({ keys }) => keys!));
+  const names = pickEach(start.keys, ({ name }) => name.replace(/^\(db \d+\) /, ''));
+  const present = new Set(names.filter((name) => own.has(name)));
+  for (const earlier of run.commits) {
+    if (earlier === commit) break;
+    for (const { kind, keys } of earlier.writes ?? [])
+      for (const key of keys ?? own) present[kind === 'erase' ? 'delete' : 'add'](key);
   }
-  return fills;
-}
-
-/** Returns a test for the fills, and for added invalidations. A skipped invalidation or update leaves a stale value. */
-export function locateOptionalWrites(
-  { trapped, clean }: TrapSite,
-  cache: CacheKeys,
-): (suspect: TrapSite) => boolean {
-  const [own, usual] = [listFills(trapped.run, cache), listFills(clean[0].run, cache)];
-  return (suspect) => {
-    const { commit } = suspect.trapped;
-    if (!cache.hasCommit(commit)) return false;
-    return onlyErases(commit)
-      ? findUseSurplus(suspect) > 0
-      : own.has(commit) || usual.has(suspect.clean[0].commit);
-  };
+  return commit.writes!.every(({ kind }) => kind === 'set') && present.isDisjointFrom(own);
 }

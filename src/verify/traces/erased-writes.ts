@@ -5,11 +5,10 @@
  */
 import type { Commit } from '../../model/commit.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
-import { CacheKeys } from '../datasets/cache-keys.ts';
 import type { Comparison } from '../datasets/clean-runs.ts';
 import { showName } from '../datasets/differences.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
-import { locateOptionalWrites } from './cache-writes.ts';
+import { isOptionalWrite } from './cache-writes.ts';
 import type { Deviation } from './changed-uses.ts';
 import { compareBefore, compareWithoutRandom, type RunFacts } from './compare-before.ts';
 import { hasSameWrites, isEraserConcurrent, maySwapKeys } from './concurrency.ts';
@@ -44,9 +43,8 @@ export interface ErasedWrite {
 }
 
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
-  const isOptional = locateOptionalWrites(site, new CacheKeys(facts.cache));
   const isWanted = (one: TrapSite): boolean =>
-    !isCommitIgnored(one.trapped.commit, facts.ignore) && !isOptional(one);
+    !isCommitIgnored(one.trapped.commit, facts.ignore) && !isOptionalWrite(one, facts);
   const miscounted = [site, ...listMiscounted(site, facts.hasSucceeded)].filter(isWanted);
   const deviations = listDeviations(site, facts).filter(isWanted);
   const judged = [

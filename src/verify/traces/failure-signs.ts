@@ -6,7 +6,6 @@ import { WrittenTables } from '../../statements/written-tables.ts';
 import { CacheKeys } from '../datasets/cache-keys.ts';
 import { cancelEqual, DataItems, listLeaves } from '../datasets/items.ts';
 import { createTextMask, readTimeMs, timeMark } from '../datasets/text-mask.ts';
-import { listFills } from './cache-writes.ts';
 import { listErasures } from './erasures.ts';
 import {
   collectPatterns,
@@ -98,9 +97,9 @@ export function measureExtent(site: TrapMoment, cache: CacheKeys = new CacheKeys
     one.commits.filter((commit) => !cache.hasCommit(commit)).length + listPositions(one, 'schema').length;
   const hasSchema = listPositions(run, 'schema').length > 0;
   const usual = collectPatterns(site.clean[0].run);
-  const fills = listFills(run, cache);
+  // A fill counts as work, because its value may be one that the database never got.
   const work = listPositions(run, 'commit').filter(
-    ({ commit }) => !fills.has(commit) && !(cache.hasCommit(commit) && onlyErases(commit)),
+    ({ commit }) => !(cache.hasCommit(commit) && onlyErases(commit)),
   );
   const last = work.findLast((one) => one.at < at && !onlyErases(one.commit));
   return {

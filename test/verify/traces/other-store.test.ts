@@ -15,6 +15,7 @@ test.for([
   ['SET a x, FLUSHDB', 'SET a x, SET b x, FLUSHDB', 'doubt'],
   // A worker may have written its result to the other store.
   ['INCR job, GET job, DEL job', 'INCR job, INCR job, GET job, DEL job', 'erased'],
+  ['ZADD c x, SET c y, FLUSHDB', 'ZADD c x, FLUSHDB', 'absent'],
   ['GET c, SET c x, DEL c, FLUSHDB', 'GET c, DEL c, FLUSHDB', ''],
   ['GET c, SET c x, DEL c, FLUSHDB', 'GET c, SET c x, FLUSHDB', 'absent'],
 ] as const)('instead of `%s`, `%s` in the store without the trap gives "%s"', ([usual, script, verdict]) => {
