@@ -10,7 +10,6 @@ import { shortDuration } from '../../../lib/duration.ts';
 import { runCaptured } from '../captured-run.ts';
 import type { ProgramHost } from '../host.ts';
 import type { Series } from '../series.ts';
-import { titleStore } from '../stores.ts';
 import { UserServer } from '../user-server.ts';
 import { DrilledCluster } from './drilled-cluster.ts';
 import type { DrillOptions } from './options.ts';
@@ -176,8 +175,11 @@ export class DrillJob {
       progress('preparing the cluster');
       const clusters = await this.#prepare(task);
       const cluster = clusters[task.storeIndex]!;
-      const secondStore =
-        task.storeIndex === 0 ? null : { title: titleStore(task.store!), main: clusters[0]! };
+      const stores = {
+        cluster,
+        otherStore: clusters.find((other) => other !== cluster),
+        isSecondStore: task.storeIndex > 0,
+      };
       // A list of URLs begins with the present leader, so each scenario needs new variables.
       const setting = {
         ...series.buildSetting(this.#index, connection.dir, await buildEnv(connection)),
@@ -191,11 +193,10 @@ export class DrillJob {
       const verify =
         line === null ? null : () => runCaptured(['/bin/sh', '-c', line], setting, timeout ?? verifyMs);
       trial = new ScenarioTrial({
+        ...stores,
         scenario,
         withinMs,
         outageMs,
-        cluster,
-        secondStore,
         server,
         prober,
         verify,

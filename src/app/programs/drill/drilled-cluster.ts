@@ -10,6 +10,7 @@ import type { AddressBehaviour, AddressConnections } from '../../../model/addres
 import type { FailoverDrop } from '../../../model/dropped-rows.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
+import type { TraceStep } from '../../../model/trace.ts';
 import { conditionIn } from '../../../modes/conditions.ts';
 import { awaitSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
@@ -290,10 +291,24 @@ export class DrilledCluster {
     };
   }
 
-  async listLiveNodes(which: 'leader' | 'all'): Promise<readonly NodeId[]> {
-    const snapshot = await takeSnapshot(this.#cluster);
-    if (which === 'leader') return listWriters(snapshot);
-    return snapshot.nodes.filter(({ state }) => state === 'running').map(({ id }) => id);
+  async listLiveNodes(): Promise<readonly NodeId[]> {
+    const { nodes } = await this.#cluster.recentSnapshot();
+    return nodes.filter(({ state }) => state === 'running').map(({ id }) => id);
+  }
+
+  /** Lists what clients send and commit while `work` runs. */
+  async trace(work: () => Promise<void>): Promise<readonly TraceStep[]> {
+    const cluster = this.#cluster;
+    const follow = async (): Promise<readonly TraceStep[]> => {
+      const { steps, end } = await cluster.request('trace-next', {});
+      return end === undefined ? [...steps, ...(await follow())] : steps;
+    };
+    await cluster.request('trace', { isOn: true });
+    const [steps] = await Promise.all([
+      follow(),
+      work().finally(() => cluster.request('trace', { isOn: false })),
+    ]);
+    return steps;
   }
 
   async countConnections(): Promise<AddressConnections> {

@@ -40,8 +40,10 @@ const loopPauseMs = 6000;
 export interface HolderParts {
   readonly prober: Prober;
   readonly cluster: DrilledCluster;
-  /** Set if `cluster` is the second store, without which a probe may pass. */
-  readonly secondStore: { readonly title: string; readonly main: DrilledCluster } | null;
+  /** `cluster` is the store of `--with`, without which a probe may pass. */
+  readonly isSecondStore: boolean;
+  /** With `--with`: the store that the scenario leaves alone. */
+  readonly otherStore: DrilledCluster | undefined;
   /** It is ready. */
   readonly server: UserServer;
   readonly withinMs: number;
@@ -96,7 +98,7 @@ export class QueryHolder {
     const isComplete = await this.#holdTargets(samples);
     await this.#arm('all');
     if (!isComplete)
-      return `${this.#parts.secondStore === null ? 'probes did not pass again' : 'the server did not resume its requests'} within ${within} after the proxy had held a query, so later queries are untested`;
+      return `${this.#parts.isSecondStore ? 'the server did not resume its requests' : 'probes did not pass again'} within ${within} after the proxy had held a query, so later queries are untested`;
     return (await this.#holdLogin())
       ? null
       : `the server opened no connection during ${within} of silence, so its timeout to connect is untested`;
@@ -147,9 +149,9 @@ export class QueryHolder {
 
   /** A request is `gone` only if probes pass without it. An earlier hold can also make them fail, as with a circuit breaker. */
   async #hold(target: KindTarget | OtherTarget): Promise<'held' | 'gone' | 'blocked'> {
-    const { prober, cluster, secondStore, progress } = this.#parts;
+    const { prober, cluster, isSecondStore, progress } = this.#parts;
     // Probes also pass while a server avoids its second store, so they do not show that a usual request is gone.
-    const isAwaited = secondStore !== null && 'kind' in target;
+    const isAwaited = isSecondStore && 'kind' in target;
     for (let tries = 0; tries < maxTries && (await this.#awaitPass()); tries += 1) {
       const before = prober.probes.length;
       progress(`the proxy holds query ${this.#queries + 1}`);

@@ -94,7 +94,7 @@ function describeFailure(
     case 'abandoned':
       return {
         verdict: 'never-recovered',
-        summary: `never recovered: probes pass, but after ${within} the server still does not use ${outcome.title} as before`,
+        summary: `never recovered: probes pass, but after ${within} this still fails or is not sent: ${outcome.command}`,
         fix: adviseOnFailure(facts, false),
         notes: listStays(facts),
       };

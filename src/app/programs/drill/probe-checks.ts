@@ -34,8 +34,8 @@ export class ProbeChecks {
   /** The size of the server's output when it became ready. */
   #readyAt: number;
 
-  constructor({ prober, cluster, secondStore, server }: HolderParts) {
-    this.#stores = secondStore === null ? [cluster] : [cluster, secondStore.main];
+  constructor({ prober, cluster, isSecondStore, otherStore, server }: HolderParts) {
+    this.#stores = isSecondStore ? [cluster, otherStore!] : [cluster];
     this.#prober = prober;
     this.#cluster = cluster;
     this.#server = server;

@@ -116,13 +116,13 @@ export class ScenarioFault implements ScenarioActor {
   }
 
   async withoutWrites(why: string, work: () => Promise<void>): Promise<void> {
-    const { scenario, prober, secondStore } = this.#parts;
+    const { scenario, prober, isSecondStore } = this.#parts;
     const fromMs = prober.nowMs;
     await work();
     // Only the migration of a client of several hosts may have used the address.
     if (scenario.needs === 'address' && this.#use!.nodes && prober.hasPassedSince(fromMs))
       throw new ScenarioStop('does-not-apply', unmetNeeds.address);
-    if (secondStore === null) this.#checks.requireNoPass(fromMs, why);
+    if (!isSecondStore) this.#checks.requireNoPass(fromMs, why);
     else if (prober.hasPassedSince(fromMs))
       this.caveats.add(`probes passed while ${why}; that suits a cache, but may not suit a queue or a lock`);
   }

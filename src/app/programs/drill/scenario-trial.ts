@@ -46,7 +46,7 @@ export class ScenarioTrial {
   constructor(parts: TrialParts) {
     this.#parts = parts;
     this.#checks = new ProbeChecks(parts);
-    this.#usage = parts.secondStore && new StoreUsage(parts, parts.secondStore.title);
+    this.#usage = parts.isSecondStore ? new StoreUsage(parts) : null;
     this.#fault = new ScenarioFault(parts, this.#checks);
   }
 
@@ -112,7 +112,7 @@ export class ScenarioTrial {
       dropsPackets: cluster.dropsPackets,
       isVerified: this.#parts.verify !== null,
       lostWrites: fault.lostWrites,
-      caveats: [...fault.caveats],
+      caveats: [...fault.caveats, ...(this.#usage?.caveats ?? [])],
       error,
       output,
     };
@@ -206,7 +206,7 @@ export class ScenarioTrial {
         isUsed = await this.#usage!.isAsUsual();
         if (!isUsed) unusedMs = prober.nowMs - backMs;
         if (!isUsed && nowMs - backMs > withinMs)
-          return await this.#preferCrash({ verdict: 'abandoned', title: this.#usage!.title });
+          return await this.#preferCrash({ verdict: 'abandoned', command: this.#usage!.missing[0]! });
       }
       // A server may hide just the error that this fault has left it with.
       else if (leakEndMs === null) {
@@ -242,5 +242,7 @@ export class ScenarioTrial {
     const now = (await this.#parts.cluster.readPosition())?.epoch;
     if (!isWritable || (epoch !== undefined && now !== undefined && now !== epoch))
       throw new ScenarioStop('not-decided', 'the database failed again after the fault');
+    if ((await this.#parts.otherStore?.write(firstProbeMs)) === null)
+      throw new ScenarioStop('not-decided', 'the other store failed too');
   }
 }

@@ -23,8 +23,8 @@ export type ServerOutcome =
   | { readonly verdict: 'leaks'; readonly queries: number }
   /** The probes time out while such requests wait. */
   | { readonly verdict: 'worker-hangs'; readonly queries: number }
-  /** The probes pass, but the server no longer uses its second store, which has this title. */
-  | { readonly verdict: 'abandoned'; readonly title: string }
+  /** The probes pass, but this usual command no longer succeeds in the second store. */
+  | { readonly verdict: 'abandoned'; readonly command: string }
   | { readonly verdict: 'lasting-damage' }
   | { readonly verdict: 'request-failed' }
   | { readonly verdict: 'rejected'; readonly exit: number; readonly errors: readonly string[] };
