@@ -24,6 +24,7 @@ test.for([
   ['run --engine etcd --with valkey@8', '--with needs an SQL database'],
   ['run --engine postgres --with mysql', 'expected redis or valkey'],
   ['run --env CACHE=redis,host', 'needs --with'],
+  ['run --engine postgres --with redis --env B=celery', 'Use B=redis'],
   ['sweep --only redis:1', 'neither --engine nor --with starts it'],
   ['sweep --engine redis --engine etcd', 'Only the last --engine counts: etcd'],
 ])('`%s` is refused', async ([line, message]) => {
@@ -59,6 +60,10 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
       second: { cluster: 'x-redis', summary: { faults: [{ text: 'kill n2' }], resets: 1 } },
     });
     expect(await own.ok('env', '-c', 'x', '--with', 'redis')).toMatch(/DATABASE_URL=[^]*REDIS_URL=/);
+    await own.ok('down', '-c', 'x');
+    expect((await own.run(['run', ...pair, '-c', 'x', 'true'])).stderr).toContain(
+      'the other store of its pair',
+    );
   });
 
   test('a failed start and SIGKILL end both clusters', async () => {
@@ -108,10 +113,16 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
       2,
     ],
     [
-      'fills its cache and then fails',
-      `r get c:1; r set c:1 x; q "insert into orders (k) values ('a')"`,
+      'invalidates its cache and then fails',
+      `r del c:1; q "insert into orders (k) values ('a')"`,
       'failed honestly',
       0,
+    ],
+    [
+      'caches a value that is never committed',
+      `r get c:1; r set c:1 a; q "insert into orders (k) values ('a')"`,
+      'stopped halfway',
+      2,
     ],
     ['never connects to Redis', `retry q "insert into orders (k) values ('a')"`, 'passed', 2],
     [

@@ -123,3 +123,28 @@ test('each DEL of several keys has its own sample, unless their order may vary',
     countTried({}, { fullPattern: 'DEL x *' }),
   ]).toEqual([2, 1, 1]);
 });
+
+test.for([
+  [['postgres'], [], 1],
+  [['postgres'], ['none'], 0],
+  [['postgres', 'redis'], ['redis'], 0],
+] as const)(
+  'a sweep of %j (--with %j) that traps only SQL drops %i untried entries',
+  ([stores, typed, dropped]) => {
+    const [{ commits }] = playTrap('add t a', 'add t a!').clean;
+    const options = { only: [], match: null, sample: 3 };
+    const plan = planSweep(commits, commits, options, 1);
+    const runs = plan.targets.map((target) => ({ target, verdict: 'passed', program: {} }));
+    const file = {
+      find() {},
+      listGone: (_: unknown, __: unknown, isWhole: boolean) => (isWhole ? [{}] : []),
+    };
+    const host = { stores, typed: { options: { with: typed } } };
+    const { gone } = new SweepAcceptor(file as never, String).review(
+      { runs, plan } as never,
+      options as never,
+      host as never,
+    );
+    expect(gone).toHaveLength(dropped);
+  },
+);

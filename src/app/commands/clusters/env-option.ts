@@ -99,7 +99,7 @@ export function parseNamedUrl(given: string): NamedUrl {
       );
   }
   // Such a variable is meant for a Redis client, so it must not get the address of the SQL database.
-  if (/redis|valkey|=.*(?:celery|sentinel)/i.test(given)) url.store ??= 'any';
+  if (/redis|valkey/i.test(given)) url.store ??= 'any';
   if (url.part !== null && (url.scheme !== null || 'format' in url.options))
     throw new UsageError(`${url.part} without a format or a scheme`);
   return url;

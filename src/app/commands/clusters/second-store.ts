@@ -34,7 +34,7 @@ function parseSecondStore(given: string): string | null {
   if (given === 'none') return null;
   if (secondStoreWords.includes(readChoice(given).product)) return parseEngineWord(given);
   throw new UsageError(
-    `${secondStoreWords.join(' or ')}. The only supported pair is an SQL database in --engine with one of these`,
+    `${secondStoreWords.join(' or ')}, perhaps with @VERSION. The only supported pair is an SQL database in --engine with one of these`,
     secondStoreWords,
   );
 }

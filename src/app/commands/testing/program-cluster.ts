@@ -80,6 +80,12 @@ function requireStores(command: ProgramCommand, options: ProgramValues): readonl
     );
   const orphan = stores.length === 1 && options.env.find(({ store }) => store === 'second');
   if (orphan) throw usageError(command, `--env ${orphan.name} names the second store, so it needs --with.`);
+  const sentinel = stores.length > 1 && options.env.find((url) => 'sentinel' in url.options);
+  if (sentinel)
+    throw usageError(
+      command,
+      `--env ${sentinel.name} needs Sentinels, which the second store lacks. Use ${sentinel.name}=redis.`,
+    );
   return stores;
 }
 
@@ -170,7 +176,7 @@ async function startForProgram(
     hidePasswords,
     writePage: (file, head) => writePage(context, command, names, file, head, hidePasswords),
     release: async () =>
-      (isReleased = (await awaitAll(started.map((store) => store.release()))).every(Boolean)),
+      (isReleased = (await awaitAll(started.map((store) => store.release()))).some(Boolean)),
     async end() {
       reservation.abort();
       if (isReleased) for (const { client } of started) client.close();

@@ -1,4 +1,7 @@
 /** Starts the clusters of a program side by side. If one fails to start, none stays. */
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { readRecord } from '../../../cluster/state/cluster-record.ts';
+import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import { nameSecondCluster } from '../../programs/stores.ts';
 import type { Context } from '../command.ts';
@@ -19,6 +22,14 @@ export async function startStores(
   const failure = new AbortController();
   const signal = AbortSignal.any([context.signal, failure.signal]);
   const secondName = nameSecondCluster(name);
+  const [lone, other] = [name, secondName].filter(
+    (cluster) => readRecord(clusterDir(context.root, cluster)).type === 'record',
+  );
+  if (lone !== undefined && other === undefined)
+    throw usageError(
+      'run',
+      `The cluster ${lone} exists, but the other store of its pair does not. Give -c a new name, or run \`replab down -c ${lone}\`.`,
+    );
   const quiet = { ...context, signal, cluster: secondName, progress() {} };
   const second = startCluster(quiet, secondName, listSecondOptions(options.with, options), true);
   const awaitSecond = (): Promise<string> => second.then(() => secondName);

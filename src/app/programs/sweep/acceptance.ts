@@ -34,7 +34,11 @@ export class SweepAcceptor {
   }
 
   /** Call this after the last run. */
-  review({ runs, plan }: SweepResult, { only, match }: SweepOptions): Acceptance {
+  review(
+    { runs, plan }: SweepResult,
+    { only, match }: SweepOptions,
+    { stores, typed }: ProgramHost,
+  ): Acceptance {
     const judged = runs.filter(({ verdict }) => verdict !== 'missed' && verdict !== 'unknown');
     const isComplete = plan?.targets.every((target) => judged.some((run) => run.target === target)) === true;
     const present = judged.map((run) => this.#toEntry(run));
@@ -43,7 +47,15 @@ export class SweepAcceptor {
       isComplete &&
       only.every(({ commit }) => commit === null) &&
       present.some((one) => one.statement === statement && one.trap === trap);
-    const gone = this.#file.listGone(present, wasTried, isComplete && only.length === 0 && match === null);
+    // An entry does not name its store, so it may belong to one that this sweep has not trapped.
+    const hasAllStores =
+      new Set(runs.map(({ target }) => target.storeIndex)).size === stores.length &&
+      typed?.options['with']?.[0] !== 'none';
+    const gone = this.#file.listGone(
+      present,
+      wasTried,
+      isComplete && hasAllStores && only.length === 0 && match === null,
+    );
     const newLocations = present
       .filter((one) => this.#file.find(one) === undefined)
       .flatMap(({ places: locations = [], ...rest }) => {

@@ -20,10 +20,14 @@ export function describeFailures(
 ): readonly string[] {
   const crashed = runs.filter(({ program }) => program.crash).length;
   const exits = [...new Set(runs.map(({ program }) => program.exit))].join(' or ');
-  const groups = [...Map.groupBy(runs, ({ program }) => nameFailure(program, clean)).values()].slice(
-    0,
-    maxErrors,
-  );
+  // The errors of the stores take turns, so that those of the main store do not push out the others.
+  const groups = [...Map.groupBy(runs, ({ target }) => target.storeIndex).values()]
+    .flatMap((some) => [
+      ...[...Map.groupBy(some, ({ program }) => nameFailure(program, clean)).values()].entries(),
+    ])
+    .toSorted(([a], [b]) => a - b)
+    .slice(0, maxErrors)
+    .map(([, equal]) => equal);
   const room = Math.floor(maxLines / groups.length);
   let unlisted = runs.length;
   const lines = groups.flatMap((equal) => {

@@ -73,7 +73,7 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   const tookMs = Math.round(performance.now() - beganMs);
   const main = clusters.find(({ name }) => name === result.evidenceAt) ?? clusters[0]!;
   const cluster = main.name;
-  let acceptance = acceptor.review(result, options);
+  let acceptance = acceptor.review(result, options, host);
   const isComplete = new Set(result.runs.map(({ target }) => target)).size === result.plan?.targets.length;
   await series.accept(
     isComplete && !result.isSpoiled,
