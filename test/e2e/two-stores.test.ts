@@ -85,6 +85,13 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
     return { ...json, exit, labels: json.runs.map((run) => `${run.store}: ${labelRun(run)}`) };
   }
 
+  test('a sweep is not decided if the program takes a store down', async () => {
+    expect(await sweep('replab down -c $REPLAB_REDIS_CLUSTER', '--only 1')).toMatchObject({
+      exit: 2,
+      doubts: ['The cluster went down during the sweep.'],
+    });
+  });
+
   test('one --accept covers both passes, and no file has a password', async () => {
     const cwd = tempDir();
     const script = `echo $PGPASSWORD $REDIS_PASSWORD | tee -a secrets

@@ -123,7 +123,8 @@ function createTrafficHandlers(
       await cluster.proxy.switchTrace(isOn);
       return {};
     },
-    'trace-next': () => whileUp().then(() => cluster.proxy.readTrace()),
+    // The read can wait until `down` ends the proxy. The second check then gives that as the error.
+    'trace-next': () => whileUp().then(() => cluster.proxy.readTrace().finally(whileUp)),
   };
 }
 
