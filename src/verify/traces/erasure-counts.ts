@@ -44,7 +44,7 @@ export function countAtErasure(
   const work =
     repeats && pair
       ? weighConsumption(site.trapped, pair, hasOtherStore)
-      : weighInvalidation(site.clean[0], erasure, hasOtherStore);
+      : weighInvalidation(site.clean[0], erasure);
   const ownWork = hasSucceeded ? work : 'no';
   const isEvident =
     ownWork !== 'likely' &&

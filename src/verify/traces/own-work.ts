@@ -1,7 +1,6 @@
 /**
  * Not each erasure is a fixture. A queue or a staging table may hold a row twice if its worker copes with that, and a cache
  * may lack an entry. The best sign is that the program's other writes outlive the erasure, as a fixture would remove them too.
- * With `hasOtherStore`, those writes may be in a store that the trace does not show.
  */
 import type { TracedStatement } from '../../model/commit.ts';
 import { mayChangeData } from '../../statements/effects.ts';
@@ -22,12 +21,9 @@ import {
 export type OwnWork = 'likely' | 'possible' | 'no';
 
 /** For a write that may lack. Both positions are those of a clean run. */
-export function weighInvalidation(write: RunPosition, erasure: Erasure, hasOtherStore: boolean): OwnWork {
+export function weighInvalidation(write: RunPosition, erasure: Erasure): OwnWork {
   const expires = (write.commit.writes ?? []).some(({ clauses }) => clauses.includes('ttl'));
-  const isNote =
-    expires ||
-    (!isCumulative(write.commit) &&
-      ((hasOtherStore && !erasure.commit.followsListing) || leavesResult(write, erasure)));
+  const isNote = expires || (!isCumulative(write.commit) && leavesResult(write, erasure));
   return isNote && isNarrowEraser(erasure.commit) ? 'likely' : 'no';
 }
 
@@ -59,9 +55,11 @@ export function weighConsumption(write: RunPosition, site: ErasureSite, hasOther
   );
   if (readAt === -1) return 'no';
   const isNarrow = isNarrowEraser(site.clean[0].commit);
-  const mayWrite =
-    between.findLastIndex(isWrite) > readAt || (hasOtherStore && !site.clean[0].commit.followsListing);
-  if (mayWrite && (isNarrow || hasResult)) return sendsMore(site, 'erasures') ? 'likely' : 'possible';
+  if (between.findLastIndex(isWrite) > readAt && (isNarrow || hasResult))
+    return sendsMore(site, 'erasures') ? 'likely' : 'possible';
+  // A worker whose result is in the other store shows here only by deleting the duplicate too.
+  if (hasOtherStore && isNarrow && !site.clean[0].commit.followsListing && sendsMore(site, 'erasures'))
+    return 'possible';
   // Another kind of worker deletes first, and then writes a result that stays.
   const isResult =
     next !== undefined &&

@@ -14,7 +14,9 @@ test.for([
   ['SET a x, FLUSHDB', 'SET a y, FLUSHDB', 'doubt'],
   ['SET a x, FLUSHDB', 'SET a x, SET b x, FLUSHDB', 'doubt'],
   // A worker may have written its result to the other store.
-  ['INCR job, GET job, DEL job', 'INCR job, INCR job, GET job, DEL job', 'erased'],
+  ['INCR job, GET job, DEL job', 'INCR job, INCR job, GET job, DEL job, DEL job', 'erased'],
+  ['INCR n, GET n, DEL n', 'INCR n, INCR n, GET n, DEL n', 'twice'],
+  ['SET a x, DEL a', 'DEL a', 'absent'],
   ['ZADD c x, SET c y, FLUSHDB', 'ZADD c x, FLUSHDB', 'absent'],
   ['GET c, SET c x, DEL c, FLUSHDB', 'GET c, DEL c, FLUSHDB', ''],
   ['GET c, SET c x, DEL c, FLUSHDB', 'GET c, SET c x, FLUSHDB', 'absent'],
