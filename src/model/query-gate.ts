@@ -49,6 +49,8 @@ export interface GateView {
   readonly logins: number;
   /** The requests that the present rule has ignored. */
   readonly fromProbes: number;
+  /** The open connections on which Redis has refused a write since the gate saw a request there. */
+  readonly readOnly: number;
   /** With `dropsPackets`: the time from the last of `held` until TCP keepalive fires on its socket; null without keepalive. */
   readonly keepaliveMs: number | null;
   /** The requests that any rule has held, and that their client has not given up. */

@@ -149,6 +149,7 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
   test.for([
     ['none', 'crash --within 60s', ['postgres: recovered', 'redis: recovered']],
     ['gives-up', 'redis:crash --within 2s', ['redis: never-recovered']],
+    ['worker', 'redis:stale-dns --within 5s', ['redis: not-decided']],
     ['stays', 'redis:stale-dns --within 2s', ['redis: never-recovered']],
     ['unused', 'redis:switchover', ['redis: not-decided']],
   ] as const)('a drill of a server that goes on without its cache (bug: %s)', async ([bug, flags, rows]) => {

@@ -27,6 +27,8 @@ interface GatedClient {
   lastRequest?: SeenRequest;
   /** The gate drops the packets of the client, so only the socket table shows its next request. */
   isDropped?: true;
+  /** Undefined until the gate reads the replies. */
+  isReadOnly?: boolean;
   wait?: { readonly sinceMs: number; readonly isLogin: boolean };
 }
 
@@ -82,7 +84,8 @@ export class QueryGate {
       if (isExpected) this.#tally.held += 1;
     }
     const { matches: _, seen: __, ...counts } = this.#tally;
-    return { ...counts, waiting: [...this.#clients].flatMap((client) => this.#viewWait(client)) };
+    const readOnly = [...this.#clients].filter(({ isReadOnly }) => isReadOnly).length;
+    return { ...counts, readOnly, waiting: [...this.#clients].flatMap((client) => this.#viewWait(client)) };
   }
 
   watch(node: NodeId, connection: GatedConnection): ChunkListener {
@@ -93,6 +96,7 @@ export class QueryGate {
       const [rule, { dialled }] = [this.#rule, connection];
       if (!client.requests.note(chunk, heardAt) || dialled === null || !rule?.nodes.includes(node)) return;
       if (client.wait !== undefined || (rule.holds === 'old' && client.cameAt === this.#tally)) return;
+      if (client.isReadOnly === undefined) watchReplies(client, dialled);
       // The number has to be read now. The proxy declines TLS itself, so the next request can come while this one waits.
       void this.#stop(client, { kind: findRequestKind(chunk), number: client.requests.count }, dialled, rule);
     };
@@ -176,6 +180,11 @@ export class QueryGate {
     client.connection.dialler.destroy();
     client.connection.dialled?.destroy();
   }
+}
+
+function watchReplies(client: GatedClient, dialled: Socket): void {
+  client.isReadOnly = false;
+  dialled.on('data', (reply: Buffer) => (client.isReadOnly ||= reply.includes("-READONLY You can't write")));
 }
 
 /** The last step of a login has a new kind each time, but keeps its number. */

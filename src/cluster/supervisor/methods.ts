@@ -124,7 +124,13 @@ function createTrafficHandlers(
       return {};
     },
     // The read can wait until `down` ends the proxy. The second check then gives that as the error.
-    'trace-next': () => whileUp().then(() => cluster.proxy.readTrace().finally(whileUp)),
+    'trace-next': () =>
+      whileUp()
+        .then(() => cluster.proxy.readTrace())
+        .catch(async (error: unknown) => {
+          await whileUp();
+          throw error;
+        }),
   };
 }
 

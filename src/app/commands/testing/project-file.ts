@@ -48,7 +48,7 @@ const template: readonly TemplateEntry[] = [
   {
     key: 'env',
     comment:
-      'Your program gets DATABASE_URL or REDIS_URL. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, user, password or database. For the store of `with`, write redis or "redis,host". Set constants in your shell.',
+      'Your program gets DATABASE_URL, REDIS_URL or both. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, user, password or database. For the store of `with`, write QUEUE_URL: redis, or QUEUE_HOST: "redis,host". Set constants in your shell.',
     sample: '{ DB_URL: leader, DB_HOST: host, DB_PORT: port }',
   },
   {
@@ -84,7 +84,7 @@ export function writeProjectFile(): DocumentResult {
   const sentences = [
     ...warnings.map((warning) => `warning: ${escapeControls(warning)}`),
     `For a drill, fill in ${joinWithAnd(missing)}.${isKnown('init') ? ' If your server runs its migrations at startup, remove the init line.' : ' Unless your server creates its own schema, also fill in init or setup.'}`,
-    'If your program does not read DATABASE_URL or REDIS_URL, fill in env, or it will connect to its usual database.',
+    `If your program does not read DATABASE_URL ${isKnown('with') ? 'and' : 'or'} REDIS_URL, fill in env, or it will connect to its usual database.`,
   ];
   const rows = detected.map(({ key, value, source }) => [key, value, source]);
   // Most test suites start the application themselves, and would find its port taken.

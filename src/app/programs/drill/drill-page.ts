@@ -2,23 +2,28 @@ import { plain } from '../../../lib/style.ts';
 import type { PageRun, RequestChart } from '../../page/page-data.ts';
 import { titleStore } from '../stores.ts';
 import { describeDrillEnd, headDrill, headScenario, listScenarioLines } from './drill-text.ts';
-import { weighScenario, type DrillReport, type ScenarioCourse } from './result.ts';
+import { weighScenario, type DrillReport, type ScenarioCourse, type ScenarioRun } from './result.ts';
 
 const tones = { passed: 'good', failure: 'bad', open: 'warn', accepted: 'plain', skipped: 'plain' } as const;
 
 export function buildDrillPage(report: DrillReport): Partial<PageRun> {
+  // The scenarios of the main store would push a failure of the second several screens down.
+  const rank = (run: ScenarioRun): number =>
+    Number(run.store === undefined || weighScenario(run) !== 'failure');
   return {
     title: `drill of ${report.title}`,
     verdict: headDrill(report),
     summary: describeDrillEnd(report, plain, 100, { isOnPage: true }).trim().replaceAll(/^/gm, '  '),
     timelines: [],
-    cases: report.runs.map((run) => ({
-      title: headScenario(run) + (run.store === undefined ? '' : ` (${titleStore(run.store)})`),
-      tone: tones[weighScenario(run)],
-      text: listScenarioLines(run, plain).join('\n'),
-      chart: run.course && chartCourse(run.course),
-      output: run.output,
-    })),
+    cases: report.runs
+      .toSorted((a, b) => rank(a) - rank(b))
+      .map((run) => ({
+        title: headScenario(run) + (run.store === undefined ? '' : ` (${titleStore(run.store)})`),
+        tone: tones[weighScenario(run)],
+        text: listScenarioLines(run, plain).join('\n'),
+        chart: run.course && chartCourse(run.course),
+        output: run.output,
+      })),
   };
 }
 

@@ -304,10 +304,14 @@ export class DrilledCluster {
       return end === undefined ? [...steps, ...(await follow())] : steps;
     };
     await cluster.request('trace', { isOn: true });
-    const [steps] = await Promise.all([
-      follow(),
-      work().finally(() => cluster.request('trace', { isOn: false })),
-    ]);
+    const run = async (): Promise<void> => {
+      try {
+        await work();
+      } finally {
+        await cluster.request('trace', { isOn: false });
+      }
+    };
+    const [steps] = await Promise.all([follow(), run()]);
     return steps;
   }
 

@@ -10,6 +10,7 @@ interface ScenarioFacts extends Evidence {
   /** The probes that have failed since the fault. */
   readonly failed: number;
   readonly dropsPackets: boolean;
+  readonly isSecondStore: boolean;
   readonly isVerified: boolean;
   readonly lostWrites: LostWrites | undefined;
   /** The trial's own notes on a recovery. */
@@ -40,7 +41,9 @@ export function describeServerOutcome(outcome: ServerOutcome, facts: ScenarioFac
 function describeRecovery({ afterMs, slowMs }: Recovered, facts: ScenarioFacts): ScenarioJudgement {
   const { scenario, failed, caveats, isVerified, lostWrites } = facts;
   const time =
-    afterMs < 50 ? 'at once' : `${(afterMs / 1000).toFixed(1)}s after ${scenario.since ?? 'the database'}`;
+    afterMs < 50
+      ? 'at once'
+      : `${(afterMs / 1000).toFixed(1)}s after ${scenario.since ?? (facts.isSecondStore ? 'its return' : 'the database')}`;
   return {
     verdict: 'recovered',
     summary: `recovered ${time}; ${failed === 0 ? 'no probe' : count(failed, 'probe')} failed${isVerified ? '; --verify passed' : ''}`,

@@ -204,7 +204,8 @@ export class ScenarioTrial {
         return await this.#preferCrash(isHung ? { verdict: 'worker-hangs', queries } : next);
       } else if (!isUsed) {
         isUsed = await this.#usage!.isAsUsual();
-        if (!isUsed) unusedMs = prober.nowMs - backMs;
+        if (isUsed) await this.#usage!.requireNoneReadOnly(backMs + withinMs - prober.nowMs);
+        else unusedMs = prober.nowMs - backMs;
         if (!isUsed && nowMs - backMs > withinMs)
           return await this.#preferCrash({ verdict: 'abandoned', command: this.#usage!.missing[0]! });
       }

@@ -14,29 +14,38 @@ const probesInRow = 3;
 /** A server may answer the probe before it sends its requests. */
 const lateRequestMs = 300;
 
+/** Listed among the commands if the log of the leader has moved. A demoted node accepts PUBLISH, but passes it to no other node. */
+const leaderWrite = 'a write at the leader';
+
 export class StoreUsage {
-  /** Each probe has moved the log of the store. */
-  writes = true;
   /** The commands that the last check has not seen, such as `DEL orders:list`. */
   missing: readonly string[] = [];
-  caveats: readonly string[] = [
-    'the probe makes the server only read from Redis, so its writes are untested',
-  ];
   readonly #parts: HolderParts;
   /** The commands that each probe has caused before the fault. */
   #usual: readonly string[] = [];
+  #hasSeenCommit = false;
+  #hasSeenProbe = false;
 
   constructor(parts: HolderParts) {
     this.#parts = parts;
   }
 
+  get writes(): boolean {
+    return this.#usual.includes(leaderWrite);
+  }
+
+  get caveats(): readonly string[] {
+    if (this.#hasSeenProbe)
+      return ['the probe uses Redis itself, and its commands can hide that those of the server fail'];
+    return this.#hasSeenCommit || this.writes
+      ? []
+      : ['the probe makes the server only read from Redis, so its writes are untested'];
+  }
+
   /** Throws ScenarioStop unless each probe makes the server use the store. */
   async learn(): Promise<void> {
-    const { cluster } = this.#parts;
     for (let done = 0; done < probesInRow; done += 1) {
-      const before = await cluster.readPosition();
       const seen = await this.#probe();
-      this.writes &&= (await cluster.readPosition())?.index !== before?.index;
       this.#usual = [...seen].filter((command) => done === 0 || this.#usual.includes(command));
     }
     if (this.#usual.length === 0)
@@ -64,19 +73,37 @@ export class StoreUsage {
     return true;
   }
 
+  /** A worker beside the probe's path may be stuck on such a connection. But so may an idle one that a pool would replace. */
+  async requireNoneReadOnly(withinMs: number): Promise<void> {
+    const { cluster, prober, server } = this.#parts;
+    const isClear = async (): Promise<boolean> =>
+      server.exit !== null || (await cluster.viewGate()).readOnly === 0;
+    if (!(await isClear()) && !(await prober.until(() => prober.round().then(isClear), withinMs)))
+      throw new ScenarioStop(
+        'not-decided',
+        'probes pass, but the server keeps a connection that got READONLY',
+        {
+          fix: 'close each connection that gets a read-only error, also that of a worker',
+        },
+      );
+  }
+
   /** Lists the commands during one probe. The trace also has those of the probe itself, so the gate has to see the server too. */
   async #probe(): Promise<ReadonlySet<string>> {
     const { cluster, prober, server } = this.#parts;
     await new QueryHolder(this.#parts, await cluster.listLiveNodes()).watch();
+    const before = await cluster.readPosition();
     const steps = await cluster.trace(async () => {
       const probe = await prober.single(0);
       await prober.until(() => probe.exit !== null || server.exit !== null, firstProbeMs);
       await prober.wait(lateRequestMs);
     });
-    if (steps.some(({ type }) => type === 'commit')) this.caveats = [];
-    return new Set(
-      (await cluster.viewGate()).kinds.length === 0 ? [] : steps.flatMap(listUses).flatMap(nameCommand),
-    );
+    const { kinds, fromProbes } = await cluster.viewGate();
+    this.#hasSeenCommit ||= steps.some(({ type }) => type === 'commit');
+    this.#hasSeenProbe ||= fromProbes > 0;
+    if (kinds.length === 0) return new Set();
+    const seen = new Set(steps.flatMap(listUses).flatMap(nameCommand));
+    return (await cluster.readPosition())?.index === before?.index ? seen : seen.add(leaderWrite);
   }
 }
 
@@ -91,7 +118,11 @@ function listUses(step: TraceStep): readonly TracedStatement[] {
 /** A name for each prefix of the key, the longest first, because its end may be random. A client may switch between EVAL and EVALSHA. */
 function nameCommand({ verbs: [verb = ''], keys: [key = ''] = [] }: TracedStatement): readonly string[] {
   const command = verb.toUpperCase().replace('EVALSHA', 'EVAL');
-  const parts = key.split(':', 4).map((part) => (/\d/.test(part) ? '*' : part));
-  const prefixes = parts.map((_, at) => [...parts.slice(0, at), '*'].join(':')).toReversed();
-  return [parts.join(':'), ...prefixes].map((name) => `${command} ${name}`.trim());
+  // `k12` keeps its letters, because it has no other prefix.
+  const masked = /^[a-z]+\d+$/i.test(key)
+    ? key.replace(/\d+/, '*')
+    : key.slice(0, 100).replaceAll(/[a-z]*\d[a-z\d]*/gi, '*');
+  const parts = masked.split(/(?<=[:_./-])/, 6);
+  const prefixes = parts.map((_, at) => `${parts.slice(0, at).join('')}*`).toReversed();
+  return [parts.join(''), ...prefixes].map((name) => `${command} ${name}`.trim());
 }
