@@ -1,5 +1,4 @@
 /** Some writes to the keys of `--cache` are no part of a program's work, so a run may skip or add them. */
-import { pickEach } from '../../lib/paged.ts';
 import { CacheKeys } from '../datasets/cache-keys.ts';
 import type { RunFacts } from './compare-before.ts';
 import { findUseSurplus, onlyErases, type TrapSite } from './traced-run.ts';
@@ -11,7 +10,7 @@ export function isOptionalWrite(site: TrapSite, { cache: patterns, start }: RunF
   if (start === undefined || !cache.hasCommit(commit)) return false;
   if (onlyErases(commit)) return findUseSurplus(site) > 0;
   const own = new Set(commit.writes!.flatMap(({ keys }) => keys!));
-  const names = pickEach(start.keys, ({ name }) => name.replace(/^\(db \d+\) /, ''));
+  const names = Iterator.from(start.keys).map(({ name }) => name.replace(/^\(db \d+\) /, ''));
   const present = new Set(names.filter((name) => own.has(name)));
   for (const earlier of run.commits) {
     if (earlier === commit) break;
