@@ -6,7 +6,7 @@ import {
   findHomeDatabase,
   inMysqlSnapshot,
   listWalkedTables,
-  mysqlKeyTable,
+  walkedKeyTable,
   walkMysqlRows,
 } from './tables.ts';
 
@@ -17,8 +17,6 @@ const keyQueries = (database: string): string => `
       SELECT 1 FROM information_schema.tables WHERE table_schema = ${database} AND table_type = 'SEQUENCE'));
   SELECT table_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name
     FROM information_schema.key_column_usage WHERE table_schema = ${database} AND referenced_table_name IS NOT NULL`;
-
-const keyTable = { columns: ['key', 'value'], key: ['key'], path: mysqlKeyTable, values: ['`key`', 'value'] };
 
 /** The tables of all databases. A name outside the connection's database begins with that of its own. */
 export function readMysqlStoredData(connection: MysqlConnection, only?: DataChoice): Promise<StoredData> {
@@ -32,7 +30,7 @@ export function readMysqlStoredData(connection: MysqlConnection, only?: DataChoi
     const unread: StoredData['unread'][number][] = [];
     for (const database of await listOwnDatabases(connection)) {
       const all = [...(await listWalkedTables(connection, database))];
-      if (database === 'replab') all.push({ ...keyTable, name: 'replab_kv' });
+      if (database === 'replab') all.push(walkedKeyTable);
       const [serial, references] = await connection.ask(keyQueries(quoteMysqlText(database)));
       for (const { path, values, ...shape } of all) {
         const name = nameTable(database, shape.name);

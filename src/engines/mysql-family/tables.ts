@@ -152,7 +152,7 @@ async function selectExactly(
 export const liftMysqlRowLimit = 'SET sql_select_limit = 18446744073709551615';
 
 /** Every setting that changes how the server prints a value or a definition, which rows it shows, or whether a read ends. */
-const pinSettings = `${liftMysqlRowLimit}, ${timeLimitVariable} = 0, sql_mode = '';
+export const pinMysqlSettings = `${liftMysqlRowLimit}, ${timeLimitVariable} = 0, sql_mode = '';
   SET NAMES utf8mb4 COLLATE utf8mb4_general_ci;
   SET time_zone = '+00:00', sql_quote_show_create = 1, sql_big_selects = 1, group_concat_max_len = 1048576,
     completion_type = 'NO_CHAIN', lock_wait_timeout = 86400 ${pickSql(
@@ -163,7 +163,7 @@ const pinSettings = `${liftMysqlRowLimit}, ${timeLimitVariable} = 0, sql_mode = 
 
 /** The settings stay, so the connection must not run the statements of users afterwards. */
 export async function inMysqlSnapshot<T>(connection: MysqlConnection, read: () => Promise<T>): Promise<T> {
-  await connection.ask(`${pinSettings}; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`);
+  await connection.ask(`${pinMysqlSettings}; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`);
   try {
     return await read();
   } finally {
@@ -172,7 +172,22 @@ export async function inMysqlSnapshot<T>(connection: MysqlConnection, read: () =
 }
 
 /** `path` and `values` are for a query. */
-type WalkedTable = TableShape & { readonly path: string; readonly values: readonly string[] };
+export type WalkedTable = TableShape & { readonly path: string; readonly values: readonly string[] };
+
+/** An expression for the hash of a row. It needs the settings of `inMysqlSnapshot`. */
+export function hashMysqlRow({ values }: WalkedTable): string {
+  const hashes = values.map((value) => `IFNULL(${hashSql(value, 32)}, '-')`).join(', ');
+  return `CAST(CONV(${hashSql(`CONCAT(${hashes})`, 16)}, 16, 10) AS UNSIGNED)`;
+}
+
+/** `listWalkedTables` leaves this one out. */
+export const walkedKeyTable: WalkedTable = {
+  name: 'replab_kv',
+  columns: ['key', 'value'],
+  key: ['key'],
+  path: mysqlKeyTable,
+  values: ['`key`', 'value'],
+};
 
 export async function listWalkedTables(
   connection: MysqlConnection,
@@ -268,12 +283,8 @@ export function sumMysqlTables(
 ): Promise<{ readonly text: string; readonly keys: number }> {
   return inMysqlSnapshot(connection, async () => {
     const schema = await readSchema(connection);
-    const queries = [{ path: mysqlKeyTable, values: ['`key`', 'value'] }, ...schema.tables].map(
-      ({ path, values }) => {
-        const hashes = values.map((value) => `IFNULL(${hashSql(value, 32)}, '-')`).join(', ');
-        const hash = `CAST(CONV(${hashSql(`CONCAT(${hashes})`, 15)}, 16, 10) AS UNSIGNED)`;
-        return `SELECT COUNT(*), SUM(${hash}) FROM ${path}`;
-      },
+    const queries = [walkedKeyTable, ...schema.tables].map(
+      (table) => `SELECT COUNT(*), SUM(${hashMysqlRow(table)}) FROM ${table.path}`,
     );
     const sums = (await connection.ask(queries.join(';'))).map(({ rows }) => rows[0]!);
     return { text: JSON.stringify([schema, sums]), keys: Number(sums[0]![0]) };
