@@ -6,6 +6,7 @@
 import { hash48 } from './hash.ts';
 
 export interface Page {
+  readonly length: number;
   /** The JSON of each value. */
   readLines(): readonly string[];
 }
@@ -16,11 +17,10 @@ export interface Paged<T> extends Iterable<T> {
   readonly pages?: readonly Page[];
 }
 
-/** `length` is the number of lines in all pages. */
-export function joinPages<T>(pages: readonly Page[], length: number): Paged<T> {
+export function joinPages<T>(pages: readonly Page[]): Paged<T> {
   return {
     pages,
-    length,
+    length: pages.reduce((sum, { length }) => sum + length, 0),
     *[Symbol.iterator]() {
       for (const page of pages) for (const line of page.readLines()) yield JSON.parse(line) as T;
     },
@@ -36,22 +36,38 @@ export function* pickEach<T, U>(values: Iterable<T>, pick: (value: T) => U | und
 }
 
 function listPages(list: Paged<unknown>): readonly Page[] {
-  return list.pages ?? [{ readLines: () => Array.from(list, (value) => JSON.stringify(value)) }];
+  return (
+    list.pages ?? [
+      { length: list.length, readLines: () => Array.from(list, (value) => JSON.stringify(value)) },
+    ]
+  );
 }
 
 /** All values of `first`, and then those of `second` that `keeps` accepts. A page that loses no value stays shared. */
 export function appendKept<T>(first: Paged<T>, second: Paged<T>, keeps: (value: T) => boolean): Paged<T> {
-  let { length } = first;
-  const pages = listPages(second).map((page): Page => {
-    const lines = page.readLines();
-    const lost = new Set(lines.flatMap((line, at) => (keeps(JSON.parse(line) as T) ? [] : at)));
-    length += lines.length - lost.size;
-    return lost.size === 0 ? page : { readLines: () => page.readLines().filter((_, at) => !lost.has(at)) };
+  const lost = new Set<number>();
+  Iterator.from(second).forEach((value, at) => keeps(value) || lost.add(at));
+  return joinPages([...listPages(first), ...dropAt(second, lost)]);
+}
+
+/** The pages of a list without the values at these indexes. It opens none, and a page that loses no value stays shared. */
+export function dropAt(list: Paged<unknown>, indexes: ReadonlySet<number>): readonly Page[] {
+  let end = 0;
+  return listPages(list).map((page): Page => {
+    const start = end;
+    let length = 0;
+    for (; end < start + page.length; end += 1) if (!indexes.has(end)) length += 1;
+    if (length === page.length) return page;
+    return { length, readLines: () => page.readLines().filter((_, at) => !indexes.has(start + at)) };
   });
-  return joinPages([...listPages(first), ...pages], length);
 }
 
 type Sides<T> = readonly [T, T];
+
+export function dropSharedPages<T>(left: Paged<T>, right: Paged<T>): Sides<Paged<T>> {
+  const [one, other] = [listPages(left), listPages(right)];
+  return [joinPages(subtractPages(one, other)), joinPages(subtractPages(other, one))];
+}
 
 interface DropOptions {
   /** No list has a value twice, so the shared pages need no search for further copies. */

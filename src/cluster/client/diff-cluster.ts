@@ -132,6 +132,8 @@ export interface NodeDiff {
   readonly keys: readonly KeyDiff[];
   /** Absent if neither side has tables. */
   readonly tables?: readonly TableDiff[];
+  /** The number of further differences in tables, past `DiffContext.limit`. */
+  readonly omitted?: number;
   /** The node lacks entries, and replab cannot tell from them whether they explain all differences. */
   readonly mayHaveDiverged?: true;
   /** A server of a real engine applies no more transactions. */
@@ -147,10 +149,11 @@ export async function diffShards(
   cluster: ClusterConnection,
   snapshot: Snapshot,
   patience: Patience,
+  limit: number,
 ): Promise<readonly ClusterDiff[]> {
   const diffs: ClusterDiff[] = [];
   for (const shard of eachShard(snapshot).keys())
-    diffs.push(await diffShard(cluster, snapshot, shard, patience));
+    diffs.push(await diffShard(cluster, snapshot, shard, patience, limit));
   return diffs;
 }
 
@@ -160,9 +163,10 @@ export async function diffShard(
   whole: Snapshot,
   shard = 0,
   patience?: Patience,
+  limit?: number,
 ): Promise<ClusterDiff> {
   const diff = await cluster.kind.rules.loadDiff();
-  return await diff(ofShard(whole, shard), { cluster, shard, patience });
+  return await diff(ofShard(whole, shard), { cluster, shard, patience, limit });
 }
 
 /** Compares the data of the nodes in one shard. The snapshot shows only this shard. */
@@ -172,6 +176,8 @@ export interface DiffContext {
   readonly cluster: ClusterConnection;
   readonly shard: number;
   readonly patience: Patience | undefined;
+  /** If set, the caller shows at most this many differences of a node, and no `sample`. */
+  readonly limit?: number | undefined;
 }
 
 interface DiffSteps<Read> {

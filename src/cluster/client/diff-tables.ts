@@ -81,16 +81,32 @@ function diffNames(expected: readonly string[], found: readonly string[]) {
   ];
 }
 
+type CommonShape = Pick<TableShape, 'columns' | 'key'> & { readonly hasSameKey: boolean };
+
+/** The columns that both tables have, and their key if it is the same. */
+export function findCommonShape(expected: TableShape, found: TableShape): CommonShape {
+  const columns = expected.columns.filter((column) => found.columns.includes(column));
+  const hasSameKey = JSON.stringify(expected.key) === JSON.stringify(found.key);
+  return { columns, key: hasSameKey ? expected.key : [], hasSameKey };
+}
+
+/** The rows that differ, sorted: `pairs` with the same key, and those that only one side has. */
+export function matchRows(
+  expected: readonly Row[],
+  found: readonly Row[],
+  { columns, key }: CommonShape,
+): ReturnType<typeof pairRows> {
+  const unpaired = pairRows(expected, found, columns);
+  const order = key.length === 0 ? columns : key;
+  const [missing, extra] = [sortRows(unpaired.missing, order), sortRows(unpaired.extra, order)];
+  return key.length === 0 ? { pairs: [], missing, extra } : pairRows(missing, extra, key);
+}
+
 function diffTable(expected: TableRows, found: TableRows): readonly TableDiff[] {
   const { name: table } = expected;
-  const shared = expected.columns.filter((column) => found.columns.includes(column));
-  const hasSameKey = JSON.stringify(expected.key) === JSON.stringify(found.key);
-  const key = hasSameKey ? expected.key : [];
-  const unpaired = pairRows(expected.rows, found.rows, shared);
-  const order = key.length === 0 ? shared : key;
-  const unequal = { missing: sortRows(unpaired.missing, order), extra: sortRows(unpaired.extra, order) };
-  const { pairs, missing, extra } =
-    key.length === 0 ? { ...unequal, pairs: [] } : pairRows(unequal.missing, unequal.extra, key);
+  const shape = findCommonShape(expected, found);
+  const { columns: shared, key, hasSameKey } = shape;
+  const { pairs, missing, extra } = matchRows(expected.rows, found.rows, shape);
   const describe = (kind: TableDiff['kind'], reference: Row | null, node: Row | null): TableDiff => {
     const differs = (column: string): boolean =>
       reference === null || node === null || identify(reference, [column]) !== identify(node, [column]);
@@ -132,7 +148,7 @@ function pairRows(expected: readonly Row[], found: readonly Row[], columns: read
 }
 
 /** The order of a server depends on its collation and on its files. */
-function sortRows(rows: readonly Row[], columns: readonly string[]): readonly Row[] {
+function sortRows(rows: readonly Row[], columns: readonly string[]): Row[] {
   const compareValues = (a: unknown, b: unknown): number =>
     typeof a === 'number' && typeof b === 'number'
       ? a - b

@@ -1,6 +1,7 @@
 import { allDataName, type DataChoice, type Dataset, type StoredData } from '../../model/dataset.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { hasErrorCode, ReplabError } from '../control/errors/errors.ts';
+import type { ReadTable } from '../servers/drivers/table-scan.ts';
 import { explainUnread } from './exchange-errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';
@@ -12,6 +13,7 @@ export type ReadStoredData = (
   cluster: ClusterConnection,
   patience: Patience,
   only?: DataChoice,
+  readTable?: ReadTable,
 ) => Promise<StoredData | string>;
 
 /** Reads the effect of all committed writes. Call it while no client writes. */
@@ -19,6 +21,7 @@ export async function readDataset(
   cluster: ClusterConnection,
   patience: Patience,
   only?: DataChoice,
+  readTable?: ReadTable,
 ): Promise<Dataset> {
   const { kind } = cluster;
   const read = await kind.rules.loadDataReader();
@@ -29,7 +32,8 @@ export async function readDataset(
     (now) => (patience.signal?.aborted === true ? null : (findLack?.(now) ?? null)),
     patience.withinMs,
   );
-  const data = missing?.text ?? (await readOrExplain(() => read(snapshot, cluster, patience, only)));
+  const data =
+    missing?.text ?? (await readOrExplain(() => read(snapshot, cluster, patience, only, readTable)));
   const readAtMs = Date.now();
   return typeof data === 'string'
     ? { tables: [], keys: [], unread: [{ name: allDataName, reason: data }], readAtMs }

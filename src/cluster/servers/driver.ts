@@ -8,6 +8,7 @@ import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 import type { Endpoint } from '../state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
+import type { ReadTable, TableScan } from './drivers/table-scan.ts';
 
 /** Connects and logs in. Rejects if that fails or `signal` aborts; no operation was sent then. It writes nothing. */
 export type OpenDriver = (endpoint: Endpoint, signal: AbortSignal) => Promise<Driver>;
@@ -27,13 +28,23 @@ export interface Driver {
   locate(): Promise<{ readonly leads: boolean; readonly point: LogPoint | null }>;
   /**
    * All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. Rows
-   * and keys go into a `PagePacker` as they arrive. A part that breaks off is `unread`, or the call rejects.
+   * and keys go into a `PagePacker` as they arrive. A part that breaks off is `unread`, or the call rejects. `readTable`
+   * gives the rows of each SQL table; the default reads all.
    */
-  readContents?(isAttached?: boolean): Promise<EngineContents>;
+  readContents?(isAttached?: boolean, readTable?: ReadTable): Promise<EngineContents>;
+  /**
+   * Visits the tables of `readContents`, for their checksums. It may leave out some, or visit them again. A server does not
+   * notice a closed connection while it sums, so it ends each query after `withinMs`.
+   */
+  scanTables?(
+    isAttached: boolean,
+    withinMs: number,
+    visit: (table: TableScan) => Promise<void>,
+  ): Promise<void>;
   /** A server that keeps revisions has this in place of `readContents`. */
   readonly ownCopy?: OwnCopyReader;
   /** The same walk, in the form in which `sweep` compares runs. Only an engine with traps needs it. */
-  readStoredData?(only?: DataChoice): Promise<StoredData>;
+  readStoredData?(only?: DataChoice, readTable?: ReadTable): Promise<StoredData>;
   /** The decoded log, the oldest record first; a sentence if the engine cannot show it. */
   readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string>;
   /** Creates replab's table in a cluster that replab did not start. Only `attach --write` leads to this. */

@@ -17,11 +17,12 @@ import type {
   EngineContents,
   LogRange,
 } from '../../cluster/servers/driver.ts';
+import type { ReadTable, TableScan } from '../../cluster/servers/drivers/table-scan.ts';
 import { MysqlError, type MysqlConnection } from './connection.ts';
 import { readMysqlKeys, writeMysqlKeys } from './keys.ts';
 import { runMysqlSql } from './run-sql.ts';
 import { readMysqlStoredData } from './stored-data.ts';
-import { createKeyTable, hasKeyTable, listMysqlTables, readMysqlData } from './tables.ts';
+import { createKeyTable, hasKeyTable, listMysqlTables, readMysqlData, scanMysqlTables } from './tables.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 
 type Effect = OrRefused<{ readonly result: Result }>;
@@ -77,9 +78,17 @@ export abstract class FamilyDriver implements Driver {
     return isWrite(op) ? this.#write(op, context) : this.#read(op);
   }
 
-  async readContents(isAttached = false): Promise<EngineContents> {
+  async readContents(isAttached = false, readTable?: ReadTable): Promise<EngineContents> {
     const { point } = await this.locate();
-    return { point, ...(await readMysqlData(this.connection, isAttached)) };
+    return { point, ...(await readMysqlData(this.connection, isAttached, readTable)) };
+  }
+
+  scanTables(
+    isAttached: boolean,
+    withinMs: number,
+    visit: (table: TableScan) => Promise<void>,
+  ): Promise<void> {
+    return scanMysqlTables(this.connection, isAttached, withinMs, visit);
   }
 
   async createKeyTable(): Promise<void> {
@@ -88,8 +97,8 @@ export abstract class FamilyDriver implements Driver {
       await this.connection.ask(`CREATE DATABASE IF NOT EXISTS replab; ${createKeyTable}`);
   }
 
-  readStoredData(only?: DataChoice): Promise<StoredData> {
-    return readMysqlStoredData(this.connection, only);
+  readStoredData(only?: DataChoice, readTable?: ReadTable): Promise<StoredData> {
+    return readMysqlStoredData(this.connection, only, readTable);
   }
 
   isOpen(): boolean {

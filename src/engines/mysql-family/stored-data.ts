@@ -1,13 +1,15 @@
+import { explainRefusal, readTableRows, type ReadTable } from '../../cluster/servers/drivers/table-scan.ts';
 import type { DataChoice, DataTable, StoredData } from '../../model/dataset.ts';
 import { listOwnDatabases } from './accounts.ts';
-import { MysqlError, type MysqlConnection } from './connection.ts';
+import type { MysqlConnection } from './connection.ts';
 import { quoteMysqlText } from './sql-text.ts';
 import {
   findHomeDatabase,
   inMysqlSnapshot,
   listWalkedTables,
   walkedKeyTable,
-  walkMysqlRows,
+  scanMysqlTable,
+  toTableShape,
 } from './tables.ts';
 
 /** Hibernate and others call a sequence themselves. So if there is one, any integer primary key may come from it. */
@@ -19,7 +21,11 @@ const keyQueries = (database: string): string => `
     FROM information_schema.key_column_usage WHERE table_schema = ${database} AND referenced_table_name IS NOT NULL`;
 
 /** The tables of all databases. A name outside the connection's database begins with that of its own. */
-export function readMysqlStoredData(connection: MysqlConnection, only?: DataChoice): Promise<StoredData> {
+export function readMysqlStoredData(
+  connection: MysqlConnection,
+  only?: DataChoice,
+  readTable: ReadTable = readTableRows,
+): Promise<StoredData> {
   return inMysqlSnapshot(connection, async () => {
     // The server counts whole seconds.
     if (only !== undefined) await connection.ask('SET lock_wait_timeout = 1');
@@ -32,7 +38,8 @@ export function readMysqlStoredData(connection: MysqlConnection, only?: DataChoi
       const all = [...(await listWalkedTables(connection, database))];
       if (database === 'replab') all.push(walkedKeyTable);
       const [serial, references] = await connection.ask(keyQueries(quoteMysqlText(database)));
-      for (const { path, values, ...shape } of all) {
+      for (const walked of all) {
+        const shape = toTableShape(walked);
         const name = nameTable(database, shape.name);
         if (only?.(name) === false) continue;
         const isOwn = ([table]: readonly unknown[]): boolean => table === shape.name;
@@ -40,7 +47,7 @@ export function readMysqlStoredData(connection: MysqlConnection, only?: DataChoi
           tables.push({
             ...shape,
             name,
-            rows: await walkMysqlRows(connection, `SELECT ${values.join(', ')} FROM ${path}`),
+            rows: await readTable(scanMysqlTable(connection, walked, home)),
             serial: serial!.rows.filter(isOwn).map(([, column]) => String(column)),
             references: references!.rows.filter(isOwn).map(([, column, other, table, target]) => ({
               column: String(column),
@@ -49,8 +56,7 @@ export function readMysqlStoredData(connection: MysqlConnection, only?: DataChoi
             })),
           });
         } catch (error) {
-          if (!(error instanceof MysqlError)) throw error;
-          unread.push({ name, reason: error.message });
+          unread.push({ name, reason: explainRefusal(error) });
         }
       }
     }

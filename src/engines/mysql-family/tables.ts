@@ -1,12 +1,17 @@
-import type { Paged } from '../../lib/paged.ts';
 import { compareText } from '../../lib/text.ts';
 import type { ColumnValue } from '../../replication/log/entry.ts';
 import type { TableDefinition, TableShape, TablesResult } from '../../replication/sql/tables.ts';
 import { scalarValueOf } from '../../replication/sql/values.ts';
 import type { EngineContents } from '../../cluster/servers/driver.ts';
-import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
-import type { MysqlAnswer, MysqlConnection } from './connection.ts';
+import {
+  readTableRows,
+  ScanRefusal,
+  type ReadTable,
+  type TableScan,
+} from '../../cluster/servers/drivers/table-scan.ts';
+import { MysqlError, type MysqlAnswer, type MysqlConnection } from './connection.ts';
 import { describeOwnAccounts, listOwnDatabases } from './accounts.ts';
+import { hashMysqlColumns, hashSql, joinMysqlColumns, selectExactly, type MysqlColumn } from './row-hash.ts';
 import { pickSql, quoteMysqlName, quoteMysqlText, timeLimitVariable } from './sql-text.ts';
 
 /** An index of InnoDB holds 3072 bytes, and it counts four for each character. */
@@ -43,13 +48,10 @@ function convertRow(row: readonly unknown[], fields: MysqlAnswer['fields']): rea
 const shapeQueries = (database: string): string => `
   SELECT table_name FROM information_schema.tables
     WHERE table_schema = ${database} AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY BINARY table_name;
-  SELECT table_name, column_name FROM information_schema.columns
+  SELECT table_name, column_name, data_type, character_set_name FROM information_schema.columns
     WHERE table_schema = ${database} AND IFNULL(generation_expression, '') = '' ORDER BY ordinal_position;
   SELECT table_name, column_name FROM information_schema.statistics
     WHERE table_schema = ${database} AND index_name = 'PRIMARY' ORDER BY seq_in_index`;
-
-/** MySQL 9.6 has no MD5. */
-const hashSql = (value: string, digits = 8): string => `LEFT(SHA2(${value}, 256), ${digits})`;
 
 const objectQuery = (database: string): string => `
   SELECT CONCAT('index ', table_name, '.', index_name, ' ',
@@ -100,13 +102,33 @@ async function listDefinitions(
     .toSorted((a, b) => compareText(JSON.stringify(a), JSON.stringify(b)));
 }
 
-async function listShapes(connection: MysqlConnection, database: string): Promise<readonly TableShape[]> {
-  const [tables, columns, keys] = await connection.ask(shapeQueries(quoteMysqlText(database)));
-  const pick = ({ rows }: MysqlAnswer, table: unknown): readonly string[] =>
-    rows.filter(([name]) => name === table).map(([, column]) => String(column));
-  return tables!.rows
-    .filter(([name]) => `${database}.${String(name)}` !== mysqlKeyTable)
-    .map(([name]) => ({ name: String(name), columns: pick(columns!, name), key: pick(keys!, name) }));
+export async function listWalkedTables(
+  connection: MysqlConnection,
+  database: string,
+): Promise<readonly WalkedTable[]> {
+  const [tables, columns, keys] = (await connection.ask(shapeQueries(quoteMysqlText(database)))).map(
+    ({ rows }) => Map.groupBy(rows, ([table]) => String(table)),
+  );
+  return [...tables!.keys()]
+    .filter((name) => `${database}.${name}` !== mysqlKeyTable)
+    .map((name) => {
+      const own = columns!.get(name) ?? [];
+      return {
+        name,
+        columns: own.map(([, column]) => String(column)),
+        key: (keys!.get(name) ?? []).map(([, column]) => String(column)),
+        path: `${quoteMysqlName(database)}.${quoteMysqlName(name)}`,
+        types: own.map(([, column, type, charset]) => ({
+          name: String(column),
+          type: String(type),
+          charset: charset as string | null,
+        })),
+      };
+    });
+}
+
+export function toTableShape({ name, columns, key }: WalkedTable): TableShape {
+  return { name, columns, key };
 }
 
 async function listObjects(connection: MysqlConnection, database: string): Promise<readonly string[]> {
@@ -122,30 +144,9 @@ export async function listMysqlTables(connection: MysqlConnection): Promise<Tabl
   const home = await findHomeDatabase(connection);
   return {
     kind: 'tables',
-    tables: await listShapes(connection, home),
+    tables: (await listWalkedTables(connection, home)).map(toTableShape),
     objects: await listObjects(connection, home),
   };
-}
-
-/**
- * Returns a function that lists the columns of a table for a query. The server rounds a FLOAT to six digits, and the
- * driver drops the kind and the SRID of a geometry.
- */
-async function selectExactly(
-  connection: MysqlConnection,
-  database: string,
-): Promise<(shape: Pick<TableShape, 'name' | 'columns'>) => readonly string[]> {
-  const casts = await connection.readRows(
-    `SELECT table_name, column_name, IF(data_type = 'float', 'DOUBLE', 'BINARY') FROM information_schema.columns
-      WHERE table_schema = ${quoteMysqlText(database)} AND data_type RLIKE 'float|geom|point|linestring|polygon'`,
-  );
-  return ({ name, columns }) =>
-    columns.map((column) => {
-      const cast = casts.find(([table, inexact]) => table === name && inexact === column);
-      return cast === undefined
-        ? quoteMysqlName(column)
-        : `CAST(${quoteMysqlName(column)} AS ${String(cast[2])})`;
-    });
 }
 
 /** Without this, a global setting could cut off the result of any query of a connection. */
@@ -171,13 +172,16 @@ export async function inMysqlSnapshot<T>(connection: MysqlConnection, read: () =
   }
 }
 
-/** `path` and `values` are for a query. */
-export type WalkedTable = TableShape & { readonly path: string; readonly values: readonly string[] };
+export interface WalkedTable extends TableShape {
+  /** The name for statements, with its database and quotes. */
+  readonly path: string;
+  /** One for each of `columns`. */
+  readonly types: readonly MysqlColumn[];
+}
 
-/** An expression for the hash of a row. It needs the settings of `inMysqlSnapshot`. */
-export function hashMysqlRow({ values }: WalkedTable): string {
-  const hashes = values.map((value) => `IFNULL(${hashSql(value, 32)}, '-')`).join(', ');
-  return `CAST(CONV(${hashSql(`CONCAT(${hashes})`, 16)}, 16, 10) AS UNSIGNED)`;
+/** An expression for the hash of a row. */
+export function hashMysqlRow({ types }: WalkedTable): string {
+  return hashMysqlColumns(types);
 }
 
 /** `listWalkedTables` leaves this one out. */
@@ -186,20 +190,11 @@ export const walkedKeyTable: WalkedTable = {
   columns: ['key', 'value'],
   key: ['key'],
   path: mysqlKeyTable,
-  values: ['`key`', 'value'],
+  types: [
+    { name: 'key', type: 'varchar', charset: 'utf8mb4' },
+    { name: 'value', type: 'longtext', charset: 'utf8mb4' },
+  ],
 };
-
-export async function listWalkedTables(
-  connection: MysqlConnection,
-  database: string,
-): Promise<readonly WalkedTable[]> {
-  const select = await selectExactly(connection, database);
-  return (await listShapes(connection, database)).map((shape) => ({
-    ...shape,
-    path: `${quoteMysqlName(database)}.${quoteMysqlName(shape.name)}`,
-    values: select(shape),
-  }));
-}
 
 interface MysqlSchema {
   readonly tables: WalkedTable[];
@@ -250,31 +245,62 @@ async function findAttachedScope(
 export function readMysqlData(
   connection: MysqlConnection,
   isAttached: boolean,
+  readTable: ReadTable = readTableRows,
 ): Promise<Omit<EngineContents, 'point'>> {
   return inMysqlSnapshot(connection, async () => {
     const { only, ...scope } = isAttached ? await findAttachedScope(connection) : { only: undefined };
-    const schema = await readSchema(connection, only);
+    const [schema, home] = [await readSchema(connection, only), await findHomeDatabase(connection)];
     const tables = [];
-    for (const { path, values, ...shape } of schema.tables)
-      tables.push({
-        ...shape,
-        rows: await walkMysqlRows(connection, `SELECT ${values.join(', ')} FROM ${path}`),
-      });
-    const pairs =
-      isAttached && !(await hasKeyTable(connection))
-        ? new PagePacker().finish()
-        : await walkMysqlRows(connection, `SELECT \`key\`, value FROM ${mysqlKeyTable} ORDER BY 1`);
+    for (const table of schema.tables)
+      tables.push({ ...toTableShape(table), rows: await readTable(scanMysqlTable(connection, table, home)) });
+    const hasKeys = !isAttached || (await hasKeyTable(connection));
+    const pairs = hasKeys ? await readTable(scanMysqlTable(connection, walkedKeyTable, home)) : [];
     return { ...schema, ...scope, pairs: pairs as EngineContents['pairs'], tables };
   });
 }
 
-export async function walkMysqlRows(
+export function scanMysqlTables(
   connection: MysqlConnection,
-  query: string,
-): Promise<Paged<readonly ColumnValue[]>> {
-  const packer = new PagePacker<readonly ColumnValue[]>();
-  await connection.stream(query, (row, fields) => packer.add(convertRow(row, fields)));
-  return packer.finish();
+  isAttached: boolean,
+  withinMs: number,
+  visit: (table: TableScan) => Promise<void>,
+): Promise<void> {
+  return inMysqlSnapshot(connection, async () => {
+    await connection.ask(`SET ${timeLimitVariable} = ${pickSql(String(withinMs / 1000), String(withinMs))}`);
+    const home = await findHomeDatabase(connection);
+    const databases = isAttached
+      ? (await findAttachedScope(connection)).only
+      : await listOwnDatabases(connection);
+    for (const database of databases)
+      for (const table of await listWalkedTables(connection, database))
+        await visit(scanMysqlTable(connection, table, home));
+    await visit(scanMysqlTable(connection, walkedKeyTable, home));
+  });
+}
+
+/** The id leaves out the database `home`, whose name may differ between attached servers. */
+export function scanMysqlTable(connection: MysqlConnection, table: WalkedTable, home: string): TableScan {
+  const { path, types, key } = table;
+  const prefix = `${quoteMysqlName(home)}.`;
+  const keyTypes = types.filter(({ name }) => key.includes(name));
+  return {
+    id: path.startsWith(prefix) ? path.slice(prefix.length) : path,
+    signature: JSON.stringify([types, key]),
+    holdsKeys: table === walkedKeyTable,
+    sql: {
+      from: path,
+      values: types.map(selectExactly),
+      rowHash: hashMysqlColumns(types),
+      keyHash: `CRC32(${joinMysqlColumns(keyTypes.length === 0 ? types : keyTypes)})`,
+      bytes: '_binary',
+    },
+    stream: (query, take) =>
+      connection
+        .stream(query, (row, fields) => take(convertRow(row, fields)))
+        .catch((error: unknown) => {
+          throw error instanceof MysqlError ? new ScanRefusal(error.message) : error;
+        }),
+  };
 }
 
 /** For each table: the number of rows, and the sum of their hashes. Unlike XOR, a sum also counts equal rows. */

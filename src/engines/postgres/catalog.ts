@@ -9,6 +9,8 @@ import type { PgConnection } from './connection.ts';
 export interface PgTable extends TableShape {
   /** The name for statements, with its schema and quotes. */
   readonly path: string;
+  /** The encoding of the database, and the types of the columns in the order of their names. */
+  readonly types: string;
 }
 
 export const pgKeyTableName = 'replab_kv';
@@ -32,6 +34,8 @@ const withTables = `with tables as (select c.oid, c.relkind, c.relpartbound, ${r
 /** The tables that hold rows, including replab's own. */
 export async function listPgTables(connection: PgConnection): Promise<readonly PgTable[]> {
   const rows = await connection.query<Record<keyof PgTable, string>>(`${withTables} select name, path,
+      concat(getdatabaseencoding(), array(select format_type(atttypid, atttypmod) from pg_attribute
+        where attrelid = t.oid and attnum > 0 and not attisdropped order by attname)) as types,
       to_json(array(select attname from pg_attribute
         where attrelid = t.oid and attnum > 0 and not attisdropped and attgenerated = '' order by attnum)) as columns,
       to_json(array(select attname from pg_constraint k join pg_attribute on attrelid = t.oid and attnum = any (k.conkey)

@@ -1,12 +1,18 @@
 import { createHash } from 'node:crypto';
-import { quoteName } from '../../replication/sql/statements.ts';
 import type { EngineContents, UnreadPart } from '../../cluster/servers/driver.ts';
 import { pickColumns } from '../../cluster/servers/drivers/page-packer.ts';
+import {
+  explainRefusal,
+  readTableRows,
+  type ReadTable,
+  type TableScan,
+} from '../../cluster/servers/drivers/table-scan.ts';
+import type { TableShape } from '../../replication/sql/tables.ts';
 import { listPgDefinitions, listPgObjects, listPgTables, pgKeyTableName } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgPointRow } from './wal-point.ts';
-import { beginPgWalk, walkPgTable } from './walk.ts';
+import { beginPgWalk, hashPgColumns, scanPgTable } from './walk.ts';
 
 const firstUserOid = 16_384;
 
@@ -25,18 +31,18 @@ export async function listOtherDatabases(connection: PgConnection): Promise<read
 }
 
 /** The other databases come first, so that the point is not older than any of the rows. */
-export async function readPgContents(connection: PgConnection, isAttached: boolean): Promise<EngineContents> {
+export async function readPgContents(
+  connection: PgConnection,
+  isAttached: boolean,
+  readTable: ReadTable = readTableRows,
+): Promise<EngineContents> {
   const databases = isAttached ? [] : await listOtherDatabases(connection);
   const others = new Map<string, PgData | Error>();
   for (const database of databases) {
-    const reading = connection.visit(database, (other) => inPgSnapshot(other, () => readDatabase(other)));
-    others.set(
-      database,
-      await reading.catch((error: unknown) => {
-        if (isRecoveryConflict(error)) throw error;
-        return error as Error;
-      }),
+    const reading = connection.visit(database, (other) =>
+      inPgSnapshot(other, () => readDatabase(other, database, readTable)),
     );
+    others.set(database, await reading.catch(keepUnlessConflict));
   }
   const facts = await readPgFacts(connection);
   return await inPgSnapshot(connection, async () => {
@@ -45,7 +51,7 @@ export async function readPgContents(connection: PgConnection, isAttached: boole
     const [point] = await connection.query<PgPointRow & Record<'database' | 'version', string>>(
       selectPgPoint(facts).replace('select', `select ${about},`),
     );
-    const { pairs, ...home } = splitOffKeys(await readDatabase(connection));
+    const { pairs, ...home } = splitOffKeys(await readDatabase(connection, null, readTable));
     const all = [home];
     for (const [database, data] of others) {
       // A schema may have the name of a database.
@@ -68,14 +74,52 @@ export async function readPgContents(connection: PgConnection, isAttached: boole
   });
 }
 
+/** Leaves out a database that it cannot read. `readPgContents` then says why. */
+export async function scanPgTables(
+  connection: PgConnection,
+  isAttached: boolean,
+  withinMs: number,
+  visit: (table: TableScan) => Promise<void>,
+): Promise<void> {
+  const scanDatabase = (open: PgConnection, database: string | null): Promise<void> =>
+    inPgSnapshot(open, async () => {
+      await open.query(`set local statement_timeout = ${withinMs}`);
+      for (const { scan } of await openTables(open, database)) await visit(scan);
+    });
+  for (const database of isAttached ? [] : await listOtherDatabases(connection))
+    await connection.visit(database, (other) => scanDatabase(other, database)).catch(keepUnlessConflict);
+  await scanDatabase(connection, null);
+}
+
+function keepUnlessConflict(error: unknown): Error {
+  if (isRecoveryConflict(error)) throw error;
+  return error as Error;
+}
+
+/** `database` is null for that of the driver, whose name may differ between attached servers. */
+async function openTables(
+  connection: PgConnection,
+  database: string | null,
+): Promise<readonly { readonly shape: TableShape; readonly scan: TableScan }[]> {
+  await connection.query(beginPgWalk);
+  return (await listPgTables(connection)).map(({ path, types, ...shape }) => {
+    const holdsKeys = database === null && shape.name === pgKeyTableName;
+    const table = { ...shape, types, holdsKeys, id: JSON.stringify([database, path]), from: `only ${path}` };
+    return { shape, scan: scanPgTable(connection, table, isRecoveryConflict) };
+  });
+}
+
 type PgData = Required<Pick<EngineContents, 'tables' | 'definitions' | 'objects' | 'unread'>>;
 
-async function readDatabase(connection: PgConnection): Promise<PgData> {
+async function readDatabase(
+  connection: PgConnection,
+  database: string | null,
+  readTable: ReadTable,
+): Promise<PgData> {
   const tables: PgData['tables'][number][] = [];
   const unread: UnreadPart[] = [];
-  await connection.query(beginPgWalk);
-  for (const { path, ...shape } of await listPgTables(connection)) {
-    const rows = await walkPgTable(connection, `only ${path}`, shape.columns, isRecoveryConflict);
+  for (const { shape, scan } of await openTables(connection, database)) {
+    const rows = await readTable(scan).catch(explainRefusal);
     tables.push({ ...shape, rows: typeof rows === 'string' ? [] : rows });
     if (typeof rows === 'string') unread.push({ name: shape.name, table: shape.name, reason: rows });
   }
@@ -148,10 +192,8 @@ function sumTables(connection: PgConnection): Promise<{ sums: string; keys: numb
     await connection.query("set local lock_timeout = '20ms'; set local max_parallel_workers_per_gather = 0");
     let [sums, keys] = ['', 0];
     for (const { name, path, columns, key } of await listPgTables(connection)) {
-      // Logical replication matches columns by name, so their order does not count.
-      const values = columns.toSorted().map(quoteName).join();
       const [row] = await connection.query(
-        `select count(*), sum(hashtextextended(row(${values})::text collate "C", 0)) from only ${path}`,
+        `select count(*), sum(${hashPgColumns(columns)}) from only ${path}`,
       );
       sums += JSON.stringify([name, key, row]);
       if (name === pgKeyTableName) keys = Number(row!['count']);

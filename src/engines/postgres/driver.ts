@@ -20,9 +20,10 @@ import type {
   LogRange,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
+import type { ReadTable, TableScan } from '../../cluster/servers/drivers/table-scan.ts';
 import { namePgRows, PgConnection, type PgAnswer, type PgResult } from './connection.ts';
 import { listPgObjects, listPgTables, pgKeyTableName } from './catalog.ts';
-import { isRecoveryConflict, readPgContents } from './contents.ts';
+import { isRecoveryConflict, readPgContents, scanPgTables } from './contents.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
 import { pgKeyTable } from './data-dir.ts';
 import { planPgKeys } from './keys.ts';
@@ -95,15 +96,27 @@ class PostgresDriver implements Driver {
     return { leads: row!.standby === 'f', point: toPgPoint(this.#facts, row!) };
   }
 
-  readStoredData(only?: DataChoice): Promise<StoredData> {
-    return readPgData(this.#connection, only);
+  readStoredData(only?: DataChoice, readTable?: ReadTable): Promise<StoredData> {
+    return readPgData(this.#connection, only, readTable);
+  }
+
+  readContents(isAttached = false, readTable?: ReadTable): Promise<EngineContents> {
+    return this.#repeatAfterConflict(() => readPgContents(this.#connection, isAttached, readTable));
+  }
+
+  scanTables(
+    isAttached: boolean,
+    withinMs: number,
+    visit: (table: TableScan) => Promise<void>,
+  ): Promise<void> {
+    return this.#repeatAfterConflict(() => scanPgTables(this.#connection, isAttached, withinMs, visit));
   }
 
   /** A conflict with recovery may end the connection too. */
-  async readContents(isAttached = false): Promise<EngineContents> {
+  async #repeatAfterConflict<T>(read: () => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await readPgContents(this.#connection, isAttached);
+        return await read();
       } catch (error) {
         if (!isRecoveryConflict(error) || attempt === maxReadAttempts) throw error;
       }

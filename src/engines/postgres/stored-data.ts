@@ -1,10 +1,11 @@
+import { explainRefusal, readTableRows, type ReadTable } from '../../cluster/servers/drivers/table-scan.ts';
 import type { DataChoice, DataTable, StoredData } from '../../model/dataset.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
 import { isOfUsers } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
 import { listOtherDatabases } from './contents.ts';
 import { inPgSnapshot } from './session-settings.ts';
-import { beginPgWalk, walkPgTable } from './walk.ts';
+import { beginPgWalk, scanPgTable } from './walk.ts';
 
 /**
  * Unlike `diff`, this includes unlogged tables, and reads partitions through their parent: the partition of a row may
@@ -13,12 +14,12 @@ import { beginPgWalk, walkPgTable } from './walk.ts';
  */
 const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, attname, attidentity <> '' or atthasdef and strpos(
     pg_get_expr((select adbin from pg_attrdef where adrelid = c.oid and adnum = attnum), 0), 'nextval('
-  ) > 0 as serial, atttypid in ('int4'::regtype, 'int8'::regtype) as whole
+  ) > 0 as serial, atttypid in ('int4'::regtype, 'int8'::regtype) as whole, concat(getdatabaseencoding(), ' ', atttypid) as type
   from pg_class c join pg_namespace n on n.oid = c.relnamespace join pg_attribute on attrelid = c.oid
   where ${isOfUsers} and c.relkind in ('r', 'p') and not c.relispartition
     and attnum > 0 and not attisdropped and attgenerated = '' order by n.nspname, c.relname, attnum`;
 type ColumnRow = Record<
-  'oid' | 'relkind' | 'nspname' | 'relname' | 'attnum' | 'attname' | 'serial' | 'whole',
+  'oid' | 'relkind' | 'nspname' | 'relname' | 'attnum' | 'attname' | 'serial' | 'whole' | 'type',
   string
 >;
 
@@ -36,21 +37,28 @@ const selectKeys = `select contype, conrelid, unnest(conkey) as own, confrelid, 
 type KeyRow = Record<'contype' | 'conrelid' | 'own' | 'confrelid' | 'target' | 'drawn', string>;
 
 /** The tables of all databases. Those outside the database of the connection have its name as a prefix. */
-export async function readPgData(connection: PgConnection, only?: DataChoice): Promise<StoredData> {
+export async function readPgData(
+  connection: PgConnection,
+  only?: DataChoice,
+  readTable: ReadTable = readTableRows,
+): Promise<StoredData> {
   const databases = await listOtherDatabases(connection);
   const readOthers = async (): Promise<readonly Omit<StoredData, 'keys'>[]> => {
     const others = [];
     for (const name of databases)
       others.push(
         await connection.visit(name, (other) =>
-          inPgSnapshot(other, () => readDatabase(other, `${name}.`, only)),
+          inPgSnapshot(other, () => readDatabase(other, `${name}.`, readTable, only)),
         ),
       );
     return others;
   };
   // Two connections at a time stay within a low `max_connections`.
   const all = (
-    await Promise.all([inPgSnapshot(connection, () => readDatabase(connection, '', only)), readOthers()])
+    await Promise.all([
+      inPgSnapshot(connection, () => readDatabase(connection, '', readTable, only)),
+      readOthers(),
+    ])
   ).flat();
   return {
     keys: [],
@@ -62,6 +70,7 @@ export async function readPgData(connection: PgConnection, only?: DataChoice): P
 async function readDatabase(
   connection: PgConnection,
   prefix: string,
+  readTable: ReadTable,
   only?: DataChoice,
 ): Promise<Omit<StoredData, 'keys'>> {
   const tables: DataTable[] = [];
@@ -80,18 +89,23 @@ async function readDatabase(
     if (only?.(name) === false) continue;
     const columns = all.map(({ attname }) => attname);
     const from = `${relkind === 'r' ? 'only' : ''} ${quoteName(nspname)}.${quoteName(relname)}`;
-    const rows = await walkPgTable(connection, from, columns);
+    const own = keys.filter(({ conrelid }) => conrelid === oid);
+    const primary = own.flatMap((key) =>
+      key.contype === 'p' ? (findColumn(oid, key.own)?.attname ?? []) : [],
+    );
+    const types = all.map(({ type }) => type).join();
+    const table = { id: prefix + from, holdsKeys: false, from, columns, key: primary, types };
+    const rows = await readTable(scanPgTable(connection, table)).catch(explainRefusal);
     if (typeof rows === 'string') {
       unread.push({ name, reason: rows });
       continue;
     }
-    const own = keys.filter(({ conrelid }) => conrelid === oid);
     const drawn = own.find((key) => key.drawn === 't')?.own;
     tables.push({
       name,
       columns,
       rows,
-      key: own.flatMap((key) => (key.contype === 'p' ? (findColumn(oid, key.own)?.attname ?? []) : [])),
+      key: primary,
       serial: all
         .filter(({ serial, whole, attnum }) => serial === 't' || (whole === 't' && attnum === drawn))
         .map(({ attname }) => attname),

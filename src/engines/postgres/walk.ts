@@ -1,6 +1,4 @@
-import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
-import type { Paged } from '../../lib/paged.ts';
-import type { ColumnValue } from '../../replication/log/entry.ts';
+import { ScanRefusal, type TableScan } from '../../cluster/servers/drivers/table-scan.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
 import type { PgConnection } from './connection.ts';
 import { readPgRow } from './values.ts';
@@ -8,23 +6,41 @@ import { readPgRow } from './values.ts';
 /** A table that the server refuses must not end the transaction for the others. So this comes before the first table. */
 export const beginPgWalk = 'savepoint reading';
 
+interface WalkedTable extends Pick<TableScan, 'id' | 'holdsKeys'> {
+  readonly from: string;
+  readonly columns: readonly string[];
+  readonly key: readonly string[];
+  /** The types of the columns, and the encoding of the database. */
+  readonly types: string;
+}
+
 /**
- * Reads the rows of a table into pages, for `diff` and `sweep`. If the server refuses, also after some rows, the result is
- * its message. An error that `endsWalk` accepts is thrown instead.
+ * The text of a row keeps the borders of its columns, and tells NULL from the empty text. It needs the settings of
+ * `inPgSnapshot`. Logical replication matches columns by name, so their order does not count.
  */
-export async function walkPgTable(
+export function hashPgColumns(columns: readonly string[]): string {
+  return `hashtextextended(row(${columns.toSorted().map(quoteName).join()})::text collate "C", 0)`;
+}
+
+/** Opens a table for `diff` and `sweep`. An error that `endsWalk` accepts is no refusal. */
+export function scanPgTable(
   connection: PgConnection,
-  from: string,
-  columns: readonly string[],
+  { id, holdsKeys, from, columns, key, types }: WalkedTable,
   endsWalk?: (error: Error) => boolean,
-): Promise<Paged<readonly ColumnValue[]> | string> {
-  const packer = new PagePacker<readonly ColumnValue[]>();
-  const { error } = await connection.stream(
-    `select ${columns.map(quoteName).join(', ')} from ${from}`,
-    (row, fields) => packer.add(readPgRow(row, fields)),
-  );
-  if (error === null) return packer.finish();
-  if (endsWalk?.(error) === true) throw error;
-  await connection.query('rollback to reading');
-  return error.message;
+): TableScan {
+  const rowHash = hashPgColumns(columns);
+  const keyHash = `(${key.length === 0 ? rowHash : hashPgColumns(key)} & 2147483647)::int`;
+  return {
+    id,
+    holdsKeys,
+    signature: JSON.stringify([rowHash, keyHash, types]),
+    sql: { from, values: columns.map(quoteName), rowHash, keyHash, bytes: 'bytea' },
+    async stream(query, take) {
+      const { error } = await connection.stream(query, (row, fields) => take(readPgRow(row, fields)));
+      if (error === null) return;
+      if (endsWalk?.(error) === true) throw error;
+      await connection.query('rollback to reading');
+      throw new ScanRefusal(error.message);
+    },
+  };
 }

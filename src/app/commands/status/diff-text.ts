@@ -72,7 +72,7 @@ export function diffJson({ reference, nodes }: ClusterDiff, limit: number) {
             differing: node.keys.length,
             differences: node.keys.slice(0, limit),
             ...(node.tables && {
-              tables: { differing: node.tables.length, differences: node.tables.slice(0, limit) },
+              tables: { differing: countInTables(node), differences: node.tables.slice(0, limit) },
             }),
             ...(node.errant !== undefined && { errant: node.errant }),
             ...(node.mayHaveDiverged && { mayHaveDiverged: true }),
@@ -137,9 +137,14 @@ export function describeReference({ keys, tables }: NonNullable<ClusterDiff['ref
 }
 
 /** `2 keys, 1 difference in tables`; empty if nothing differs. */
-export function countDifferences({ keys, tables = [] }: NodeDiff): string {
-  const inTables = tables.length === 0 ? [] : [`${count(tables.length, 'difference')} in tables`];
+export function countDifferences(node: NodeDiff): string {
+  const [{ keys }, total] = [node, countInTables(node)];
+  const inTables = total === 0 ? [] : [`${count(total, 'difference')} in tables`];
   return [...(keys.length === 0 ? [] : [count(keys.length, 'key')]), ...inTables].join(', ');
+}
+
+function countInTables({ tables = [], omitted = 0 }: NodeDiff): number {
+  return tables.length + omitted;
 }
 
 function differenceText(node: NodeDiff): string {
@@ -184,9 +189,10 @@ function tabulateTableDiffs(
   style: Style,
 ): readonly string[] {
   const rows = nodes.flatMap((result): TableCell[][] => {
-    const diffs = (result.state === 'unknown' ? null : result.tables) ?? [];
-    const first = diffs.slice(0, limit).flatMap(describeDiff);
-    const more = diffs.length > limit ? [[`and ${diffs.length - limit} more`]] : [];
+    if (result.state === 'unknown') return [];
+    const first = (result.tables ?? []).slice(0, limit).flatMap(describeDiff);
+    const rest = countInTables(result) - limit;
+    const more = rest > 0 ? [[`and ${rest} more`]] : [];
     return [...first, ...more].map((cells) => [{ text: result.node, paint: 'bold' }, ...cells]);
   });
   const head = ['NODE', 'TABLE', 'KEY', 'COLUMN', reference, 'NODE HAS'];

@@ -26,7 +26,7 @@ export const diffCommand = defineCommand({
     return withCluster(context, async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
       const patience = { withinMs: endMs - performance.now(), signal: context.signal };
-      const diffs = await diffShards(cluster, snapshot, patience);
+      const diffs = await diffShards(cluster, snapshot, patience, limit);
       const halts = snapshot.nodes.flatMap(
         ({ id }) => cluster.kind.access.adviseOnHalt?.(id, snapshot) ?? [],
       );

@@ -62,7 +62,7 @@ export class SweepJob {
     const clean = snapshots === 'after-trap' ? this.clean : undefined;
     const starts = snapshots && this.maySnapshot ? (judge.starts ?? []) : [];
     const plans = starts.map((start, at) => new SnapshotPlan(start, clean && pickTraces(clean, at)));
-    const run = await runTraced(clusters, swept, limitMs, plans);
+    const run = await runTraced(clusters, swept, limitMs, plans, judge.caches);
     noteRun(run);
     return run;
   }

@@ -1,6 +1,7 @@
 /** The two ways to judge the data that a run has left: a comparison with the clean runs, and `--verify`. */
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
+import { TableCache } from '../../../cluster/servers/drivers/table-cache.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import type { CommitList, TrapEffect } from '../../../model/commit.ts';
 import { joinDatasets, type Dataset } from '../../../model/dataset.ts';
@@ -20,8 +21,9 @@ import type { RunJudgement } from './result.ts';
 const readMs = 300_000;
 
 export interface Judge {
-  /** Only a comparer has these, and `comparison` only after the clean runs. `starts` has the data of each store before a run. */
+  /** Only a comparer has these, and `comparison` only after the clean runs. `starts` and `caches` have the data of each store before a run. */
   readonly starts?: readonly Dataset[];
+  readonly caches?: readonly TableCache[];
   readonly comparison?: CleanRuns | undefined;
   /** Call this after each clean run. */
   learn(list: CommitList): Promise<Pick<RunJudgement, 'verify'>>;
@@ -41,14 +43,20 @@ export async function createComparer(
   signal: AbortSignal,
   { ignore, cache }: Pick<SweepOptions, 'ignore' | 'cache'>,
 ): Promise<Judge> {
-  const read = (): Promise<readonly Dataset[]> =>
-    awaitAll(clusters.map((cluster) => readDataset(cluster, { withinMs: readMs, signal })));
-  const starts = await read();
+  const caches = clusters.map(() => new TableCache());
+  const read = (way: 'fill' | 'read' = 'read'): Promise<readonly Dataset[]> =>
+    awaitAll(
+      clusters.map((cluster, at) =>
+        readDataset(cluster, { withinMs: readMs, signal }, undefined, caches[at]![way]),
+      ),
+    );
+  const starts = await read('fill');
   const start = joinDatasets(starts);
   let first: { readonly end: Dataset; readonly list: CommitList } | undefined;
   let clean: CleanRuns | undefined;
   return {
     starts,
+    caches,
     get comparison() {
       return clean;
     },

@@ -1,5 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { readDataset } from '../../../cluster/client/read-dataset.ts';
+import type { TableCache } from '../../../cluster/servers/drivers/table-cache.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
 import type { CommitList } from '../../../model/commit.ts';
 import type { DataChoice, Dataset } from '../../../model/dataset.ts';
@@ -12,6 +13,8 @@ import type { CapturedRun } from '../captured-run.ts';
 import type { SweptProgram } from './swept-program.ts';
 
 const snapshotTimeoutMs = 10_000;
+
+type ReadSnapshot = (only: DataChoice | null) => Promise<Dataset | null>;
 
 /** Its own lists are those of all stores, one after the other. */
 export interface WatchedRun extends RunStatements, CommitList {
@@ -34,8 +37,10 @@ export async function runTraced(
   swept: SweptProgram,
   limitMs: number | null,
   plans: readonly SnapshotPlan[],
+  caches: readonly TableCache[] = [],
 ): Promise<WatchedRun> {
   const { setting } = swept;
+  const readers = clusters.map((cluster, at) => createSnapshotReader(cluster, setting.signal, caches[at]));
   const setTraces = (isOn: boolean, options = {}): Promise<unknown> =>
     awaitAll(clusters.map((cluster) => cluster.request('trace', { isOn }, options)));
   await setTraces(true);
@@ -45,7 +50,7 @@ export async function runTraced(
     for (const plan of plans) trapFired.signal.addEventListener('abort', () => plan.followAll());
   const lost = new AbortController();
   const following = Promise.all(
-    clusters.map((cluster, at) => followTrace(cluster, setting.signal, trapFired, plans[at])),
+    clusters.map((cluster, at) => followTrace(cluster, readers[at]!, trapFired, plans[at])),
   );
   // Without a reader of the trace, the program would wait for ever.
   following.catch((error: unknown) => lost.abort(error));
@@ -61,7 +66,7 @@ export async function runTraced(
       const otherAt = at === 0 ? 1 : 0;
       const plan = plans[otherAt];
       if (plan === undefined || trace.snapshots.length === 0) return trace;
-      const end = await readSnapshot(clusters[otherAt]!, setting.signal, plan.chooseWritten());
+      const end = await readers[otherAt]!(plan.chooseWritten());
       return addOtherIds(trace, plan.start, [...plan.snapshots.map(({ data }) => data), end ?? plan.start]);
     }),
   );
@@ -77,7 +82,7 @@ export async function runTraced(
 
 async function followTrace(
   cluster: ClusterConnection,
-  signal: AbortSignal,
+  readSnapshot: ReadSnapshot,
   trapFired: AbortController,
   plan: SnapshotPlan | undefined,
 ): Promise<TracedRun> {
@@ -96,18 +101,17 @@ async function followTrace(
         stepsBeforeTrap,
         ...end,
       };
-    const data = await readSnapshot(cluster, signal, only);
+    const data = await readSnapshot(only);
     if (data) plan!.add(data);
   }
 }
 
 /** Another worker may drop its database during the snapshot. The rules then treat the data as unseen. */
-async function readSnapshot(
+function createSnapshotReader(
   cluster: ClusterConnection,
   signal: AbortSignal,
-  only: DataChoice | null,
-): Promise<Dataset | null> {
-  return (
-    only && (await readDataset(cluster, { withinMs: snapshotTimeoutMs, signal }, only).catch(() => null))
-  );
+  cache?: TableCache,
+): ReadSnapshot {
+  const patience = { withinMs: snapshotTimeoutMs, signal };
+  return async (only) => only && (await readDataset(cluster, patience, only, cache?.read).catch(() => null));
 }

@@ -1,15 +1,16 @@
 import { dropCommon } from '../../../lib/paged.ts';
 import { compareText } from '../../../lib/text.ts';
 import type { Row } from '../../../replication/log/entry.ts';
-import { nameValues } from '../../../replication/sql/values.ts';
 import type { EngineContents, UnreadPart } from '../../servers/driver.ts';
-import { pickColumns } from '../../servers/drivers/page-packer.ts';
 import type { KeyDiff, TableDiff } from '../diff-cluster.ts';
 import { diffTables, type ComparedTables } from '../diff-tables.ts';
+import { listUnequalRows, type ServerTable } from './unequal-rows.ts';
 
 export interface ContentsDiff {
   readonly keys: readonly Pick<KeyDiff, 'key' | 'reference' | 'node'>[];
   readonly tables: readonly TableDiff[];
+  /** The number of differences in tables past the limit; absent if there are none. */
+  readonly omitted?: number;
   /** Names the parts that were not compared, and why; null if there are none. */
   readonly doubt: string | null;
 }
@@ -17,7 +18,11 @@ export interface ContentsDiff {
 const shownParts = 5;
 
 /** Compares the data of two servers. A part that either of them could not read is not a difference. */
-export function compareContents(reference: EngineContents, node: EngineContents): ContentsDiff {
+export function compareContents(
+  reference: EngineContents,
+  node: EngineContents,
+  limit = Infinity,
+): ContentsDiff {
   const unread = [...(reference.unread ?? []), ...(node.unread ?? []), ...doubtViews(reference, node)];
   const hidden = new Set(unread.map(({ keys }) => keys));
   const tests = [...hidden].filter((one) => typeof one === 'function');
@@ -29,8 +34,8 @@ export function compareContents(reference: EngineContents, node: EngineContents)
     )
     .toSorted(compareText)
     .map((key) => ({ key, reference: expected.get(key) ?? null, node: found.get(key) ?? null }));
-  const tables = reference === node ? [] : compareTables(reference, node, unread);
-  return { keys, tables, doubt: unread.length === 0 ? null : describeUnread(unread) };
+  const inTables = reference === node ? { tables: [] } : compareTables(reference, node, unread, limit);
+  return { keys, ...inTables, doubt: unread.length === 0 ? null : describeUnread(unread) };
 }
 
 /** The views that both servers have, and whose texts may differ only because the versions do. */
@@ -50,42 +55,28 @@ function compareTables(
   reference: EngineContents,
   node: EngineContents,
   unread: readonly UnreadPart[],
-): readonly TableDiff[] {
+  limit: number,
+): Pick<ContentsDiff, 'tables' | 'omitted'> {
   const isKnown = (name: string): boolean =>
     unread.every(({ prefix }) => prefix === undefined || !name.startsWith(prefix));
   const rows = new Map<ServerTable, readonly Row[]>();
+  let omitted = 0;
   for (const expected of reference.tables) {
     const found = node.tables.find(({ name }) => name === expected.name);
     if (found === undefined || !isKnown(found.name) || unread.some(({ table }) => table === found.name))
       continue;
-    const [here, there] = listUnequalRows(expected, found);
-    rows.set(expected, here!).set(found, there!);
+    const unequal = listUnequalRows(expected, found, limit);
+    rows.set(expected, unequal.expected).set(found, unequal.found);
+    omitted += unequal.omitted;
   }
   const narrow = ({ tables, objects = [], definitions = [] }: EngineContents): ComparedTables => ({
     objects: objects.filter(isKnown),
     definitions: definitions.filter(({ table }) => isKnown(table)),
     tables: tables.filter(({ name }) => isKnown(name)).map((one) => ({ ...one, rows: rows.get(one) ?? [] })),
   });
-  return diffTables(narrow(reference), narrow(node));
-}
-
-type ServerTable = EngineContents['tables'][number];
-
-/** Only the columns that both tables have count. All other rows stay in their pages. */
-function listUnequalRows(expected: ServerTable, found: ServerTable): readonly (readonly Row[])[] {
-  const shared = expected.columns.filter((column) => found.columns.includes(column));
-  const [here, there] = [expected, found].map(({ columns, rows }) =>
-    columns.every((column, at) => column === shared[at])
-      ? rows
-      : pickColumns(
-          rows,
-          shared.map((column) => columns.indexOf(column)),
-        ),
-  );
-  const areUnique = [expected, found].every(
-    ({ key }) => key.length > 0 && key.every((column) => shared.includes(column)),
-  );
-  return dropCommon(here!, there!, { areUnique }).map((rows) => rows.map((row) => nameValues(shared, row)));
+  const tables = diffTables(narrow(reference), narrow(node));
+  omitted += Math.max(0, tables.length - limit);
+  return { tables: tables.slice(0, limit), ...(omitted > 0 && { omitted }) };
 }
 
 function describeUnread(unread: readonly UnreadPart[]): string {

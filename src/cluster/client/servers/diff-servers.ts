@@ -1,8 +1,5 @@
-import { assert } from '../../../lib/assert.ts';
-import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
-import { ReplabError } from '../../control/errors/errors.ts';
-import type { Driver, EngineContents } from '../../servers/driver.ts';
 import {
   type ClusterDiff,
   type KeyDiff,
@@ -11,74 +8,58 @@ import {
   type DiffContext,
 } from '../diff-cluster.ts';
 import type { ClientRules } from '../client-rules.ts';
-import { explainUnread } from '../exchange-errors.ts';
 import { compareContents } from './compare-contents.ts';
-import { findPatience, askServer } from './drivers.ts';
+import { findPatience } from './drivers.ts';
 import { findHalt } from './halts.ts';
-import type { ClusterConnection } from '../cluster-connection.ts';
-import type { Patience } from '../engine-access.ts';
+import { ServerReader, type ServerRead } from './server-reader.ts';
 
 const maxTries = 5;
-/** A read may take this share of the time that is left, so that a slow server leaves some for the rest. */
-const readShare = 0.9;
-
-interface ServerRead extends EngineContents {
-  readonly view: NodeView;
-  readonly leads: boolean;
-  /** The log did not grow during the read, so the contents are exactly those at `point`. */
-  readonly isStill: boolean;
-}
-
-type ReadServer = (view: NodeView) => Promise<ServerRead | string>;
 
 /** Compares database servers by the contents that their drivers read. */
 export async function diffServers(
   snapshot: Snapshot,
-  { cluster, patience }: DiffContext,
+  { cluster, patience, limit }: DiffContext,
 ): Promise<ClusterDiff> {
-  const { withinMs, signal } = patience ?? findPatience(cluster);
-  const endMs = performance.now() + withinMs;
-  const left = (): number => endMs - performance.now();
-  const failed = new Map<NodeView, string>();
-  const read: ReadServer = async (view) => {
-    const result =
-      failed.get(view) ?? (await readServer(cluster, view, { withinMs: left() * readShare, signal }));
-    if (typeof result === 'string') failed.set(view, result);
-    return result;
-  };
+  const reader = new ServerReader(cluster, patience ?? findPatience(cluster));
+  await reader.skipEqualRows(snapshot.nodes, limit === undefined);
+  const diffNow = (): Promise<ClusterDiff> => diffOnce(cluster.kind.rules, snapshot, reader, limit);
   const hadAll = (id: string): boolean => snapshot.nodes.some((view) => view.id === id && view.behind === 0);
   for (let tries = 1; ; tries += 1) {
-    const leftBefore = left();
-    let diff = await diffOnce(cluster.kind.rules, snapshot, read);
+    const leftBefore = reader.leftMs;
+    let diff = await diffNow();
     // A write in progress can look like a divergence, so one must show twice.
-    if (diff.nodes.some(({ state }) => state === 'diverged'))
-      diff = await diffOnce(cluster.kind.rules, snapshot, read);
+    if (diff.nodes.some(({ state }) => state === 'diverged')) diff = await diffNow();
     // A log also grows without writes, as by the pings of Redis. A node that was read just before that looks behind.
     const isInDoubt = diff.nodes.some(({ node, state }) => state === 'behind' && hadAll(node));
-    const hasTime = left() > 2 * (leftBefore - left());
+    const hasTime = reader.leftMs > 2 * (leftBefore - reader.leftMs);
     if (!isInDoubt || !hasTime || tries === maxTries) return diff;
   }
 }
 
-function diffOnce(rules: ClientRules, snapshot: Snapshot, read: ReadServer): Promise<ClusterDiff> {
+function diffOnce(
+  rules: ClientRules,
+  snapshot: Snapshot,
+  reader: ServerReader,
+  limit?: number,
+): Promise<ClusterDiff> {
   return diffWithLeader(snapshot, {
     leader: rules.leader === null ? undefined : snapshot.health.shards[0]!.writers[0],
-    read,
+    read: (view) => reader.read(view),
     byNewest: (a, b) =>
       rules.hasCommonLog
         ? (b.point?.offset ?? 0) - (a.point?.offset ?? 0)
         : (a.view.behind ?? Infinity) - (b.view.behind ?? Infinity) || 0,
-    compare: (best, one) => compare(rules, snapshot, best, one),
+    compare: (best, one) => compare(rules, snapshot, best, one, limit),
     // A key that a server hides is not among the differences, and would pass for equal.
     listPairs: ({ pairs }, all) =>
       all.some(({ unread }) => unread?.some(({ keys }) => keys !== undefined)) ? [] : pairs,
-    describe({ view, point, pairs, tables, scope }, leads) {
-      const at = rules.points?.locate(snapshot, point) ?? null;
-      const rows = tables.reduce((sum, table) => sum + table.rows.length, 0);
+    describe({ view, comparedAt, pairs, tables, scope, skipped }, leads) {
+      const at = rules.points?.locate(snapshot, comparedAt) ?? null;
+      const rows = tables.reduce((sum, table) => sum + table.rows.length, skipped.rows);
       return {
         about: `${view.id}${leads ? ', the leader' : ''}${at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`}`,
         at,
-        keys: pairs.length,
+        keys: pairs.length + skipped.keys,
         ...(tables.length > 0 && { tables: { count: tables.length, rows, publish: null } }),
         ...(scope !== undefined && { scope }),
       };
@@ -86,32 +67,14 @@ function diffOnce(rules: ClientRules, snapshot: Snapshot, read: ReadServer): Pro
   });
 }
 
-async function readServer(
-  cluster: ClusterConnection,
-  view: NodeView,
-  patience: Patience,
-): Promise<ServerRead | string> {
-  const use = async (driver: Driver): Promise<ServerRead | string> => {
-    const { point: before, leads } = await driver.locate();
-    assert(driver.readContents !== undefined, 'a server without revisions shows its contents');
-    const contents = await driver.readContents(cluster.attached !== undefined);
-    if (contents.point === null && cluster.kind.rules.hasCommonLog) return 'it has no data yet';
-    return { ...contents, view, leads, isStill: before?.offset === contents.point?.offset };
-  };
-  try {
-    return await askServer(cluster, view, use, patience);
-  } catch (error) {
-    if (error instanceof ReplabError && !isInterruption(error)) return explainUnread(error);
-    throw error;
-  }
-}
-
-function isInterruption({ code }: ReplabError): boolean {
-  return code === 'interrupted' || code === 'terminated';
-}
-
 /** Without the old values of a log, a node that lacks entries may have diverged too. */
-function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeResult {
+function compare(
+  rules: ClientRules,
+  snapshot: Snapshot,
+  best: ServerRead,
+  one: ServerRead,
+  limit?: number,
+): NodeResult {
   const { points, hasCommonLog } = rules;
   const errant = one !== best && 'errant' in one.view ? String(one.view.errant) : null;
   const logs = errant === null ? points?.compare(snapshot, best.point, one.point) : 'forked';
@@ -121,9 +84,9 @@ function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: 
     ? logs === 'forked' || isSameLog || haveOtherChecksums(best, one)
     : snapshot.divergence.state === 'diverged' && best.view.behind === 0 && one.view.behind === 0;
   const state = hasDiverged ? 'diverged' : 'behind';
-  const { tables, doubt, ...found } = compareContents(best, one);
+  const { tables, omitted = 0, doubt, ...found } = compareContents(best, one, limit);
   const keys = found.keys.map(({ key, ...values }): KeyDiff => ({ key, state, ...values, changedAt: null }));
-  const isEqual = keys.length + tables.length === 0 && logs !== 'forked';
+  const isEqual = keys.length + tables.length + omitted === 0 && logs !== 'forked';
   const unknown = (reason: string): NodeResult => ({ node: one.view.id, state: 'unknown', reason });
   if (isEqual && doubt !== null) return unknown(doubt);
   if (isEqual && logs === 'unrelated' && one !== best && one.leads && best.leads)
@@ -140,13 +103,14 @@ function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: 
     return unknown('its checksum differs, in something that `diff` does not show');
   return {
     node: one.view.id,
-    at: points?.locate(snapshot, one.point) ?? null,
-    size: one.pairs.length,
+    at: points?.locate(snapshot, one.comparedAt) ?? null,
+    size: one.pairs.length + one.skipped.keys,
     state: isEqual ? 'equal' : state,
     forked: logs === 'forked',
     ...(errant !== null && { errant }),
     keys,
-    ...(best.tables.length + one.tables.length + tables.length > 0 && { tables }),
+    ...(best.tables.length + one.tables.length + tables.length + omitted > 0 && { tables }),
+    ...(omitted > 0 && { omitted }),
     ...(!isEqual && !hasDiverged && { mayHaveDiverged: true }),
     ...(findHalt(one.view) !== null && { hasHalted: true }),
   };

@@ -1,10 +1,11 @@
 import { requireWriter, type ReadStoredData } from '../read-dataset.ts';
 import { askServer } from './drivers.ts';
 
-export const readServerData: ReadStoredData = (snapshot, cluster, patience, only) =>
+export const readServerData: ReadStoredData = (snapshot, cluster, patience, only, readTable) =>
   askServer(
     cluster,
     requireWriter(snapshot),
-    async (driver) => (await driver.readStoredData?.(only)) ?? 'replab does not compare runs on this engine',
+    async (driver) =>
+      (await driver.readStoredData?.(only, readTable)) ?? 'replab does not compare runs on this engine',
     patience,
   );

@@ -17,6 +17,7 @@ const unusedPages = new FinalizationRegistry<string>((digest) => {
 export class PagePacker<T> {
   readonly #usualChars: number;
   readonly #pages: Page[] = [];
+  /** The number of values in `#text`. */
   #length = 0;
   #text = '';
 
@@ -36,7 +37,7 @@ export class PagePacker<T> {
   /** Call this only after the last value. A read that breaks off must give no list, which could pass for complete. */
   finish(): Paged<T> {
     if (this.#text !== '') this.#endPage();
-    return joinPages(this.#pages, this.#length);
+    return joinPages(this.#pages);
   }
 
   #endPage(): void {
@@ -44,12 +45,13 @@ export class PagePacker<T> {
     const digest = hash('sha256', bytes, 'base64');
     let page = pagesInUse.get(digest)?.deref();
     if (page === undefined) {
-      page = compressPage(bytes);
+      page = compressPage(bytes, this.#length);
       pagesInUse.set(digest, new WeakRef(page));
       unusedPages.register(page, digest);
     }
     this.#pages.push(page);
     this.#text = '';
+    this.#length = 0;
   }
 }
 
@@ -60,11 +62,11 @@ export function pickColumns<T>(rows: Paged<readonly T[]>, indexes: readonly numb
   return packer.finish();
 }
 
-function compressPage(plain: Buffer): Page {
+function compressPage(plain: Buffer, length: number): Page {
   // zlib returns a view of a larger buffer, so the page keeps a copy.
   const packed = new Uint8Array(deflateRawSync(plain, { level: 1 }));
   const chunkSize = plain.length + 64;
-  return { readLines: () => splitLines(inflateRawSync(packed, { chunkSize })) };
+  return { length, readLines: () => splitLines(inflateRawSync(packed, { chunkSize })) };
 }
 
 /** A line from `split` would keep the text of its whole page in memory. */

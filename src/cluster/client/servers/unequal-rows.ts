@@ -1,0 +1,65 @@
+import { hash48 } from '../../../lib/hash.ts';
+import { dropCommon, dropSharedPages, type Paged } from '../../../lib/paged.ts';
+import type { Row } from '../../../replication/log/entry.ts';
+import { nameValues } from '../../../replication/sql/values.ts';
+import type { EngineContents } from '../../servers/driver.ts';
+import { PagePacker, pickColumns } from '../../servers/drivers/page-packer.ts';
+import type { ScannedRow } from '../../servers/drivers/table-scan.ts';
+import { findCommonShape, matchRows } from '../diff-tables.ts';
+
+/** Rows take ten times more memory as objects, so a comparison opens only about this many pages of a table at a time. */
+const pagesPerBatch = 20;
+
+export type ServerTable = EngineContents['tables'][number];
+
+export interface UnequalRows {
+  readonly expected: readonly Row[];
+  readonly found: readonly Row[];
+  /** The number of differences whose rows are left out. */
+  readonly omitted: number;
+}
+
+/** The rows that `diffTables` needs for at least the first `limit` differences. Only the columns that both tables have count. */
+export function listUnequalRows(expected: ServerTable, found: ServerTable, limit: number): UnequalRows {
+  const shape = findCommonShape(expected, found);
+  const sides = dropSharedPages(keepColumns(expected, shape.columns), keepColumns(found, shape.columns));
+  const count = Math.ceil(Math.max(...sides.map(({ pages }) => pages!.length)) / pagesPerBatch);
+  const key = shape.key.map((column) => shape.columns.indexOf(column));
+  const [here, there] = sides.map((rows) => (count <= 1 ? [rows] : splitByKey(rows, key, count)));
+  const batches = here!.map((batch, at): UnequalRows => {
+    const [own, others] = dropCommon(batch, there![at]!).map((rows) =>
+      rows.map((row) => nameValues(shape.columns, row)),
+    );
+    const { pairs, missing, extra } = matchRows(own!, others!, shape);
+    return {
+      expected: [...pairs.slice(0, limit).map(([row]) => row), ...missing.slice(0, limit)],
+      found: [...pairs.slice(0, limit).map(([, row]) => row), ...extra.slice(0, limit)],
+      omitted: [pairs, missing, extra].reduce((sum, { length }) => sum + Math.max(0, length - limit), 0),
+    };
+  });
+  return {
+    expected: batches.flatMap((batch) => batch.expected),
+    found: batches.flatMap((batch) => batch.found),
+    omitted: batches.reduce((sum, { omitted }) => sum + omitted, 0),
+  };
+}
+
+function keepColumns({ columns, rows }: ServerTable, kept: readonly string[]): Paged<ScannedRow> {
+  if (columns.every((column, at) => column === kept[at])) return rows;
+  return pickColumns(
+    rows,
+    kept.map((column) => columns.indexOf(column)),
+  );
+}
+
+/** Rows with the same values at the indexes `key` get into the same batch. Without a key, equal rows do. */
+function splitByKey(
+  rows: Paged<ScannedRow>,
+  key: readonly number[],
+  count: number,
+): readonly Paged<ScannedRow>[] {
+  const packers = Array.from({ length: count }, () => new PagePacker<ScannedRow>());
+  for (const row of rows)
+    packers[hash48(JSON.stringify(key.length === 0 ? row : key.map((at) => row[at]))) % count]!.add(row);
+  return packers.map((packer) => packer.finish());
+}

@@ -1,0 +1,109 @@
+import { dropAt, joinPages, type Paged } from '../../../lib/paged.ts';
+import { PagePacker } from './page-packer.ts';
+import {
+  emptyBucket,
+  explainRefusal,
+  fewRows,
+  filterBuckets,
+  markUnequal,
+  readTableRows,
+  sumBuckets,
+  type BucketChecksum,
+  type ScannedRow,
+  type TableScan,
+} from './table-scan.ts';
+
+/** A run changes few rows, and the checksums of all buckets travel after each run. So the buckets are large. */
+const rowsPerBucket = 200;
+
+/** Rows, and the hashes of each under its index. */
+interface HashedRows {
+  readonly rows: Paged<ScannedRow>;
+  readonly rowHashes: BigInt64Array;
+  readonly keyHashes: Uint32Array;
+}
+
+interface CachedTable extends HashedRows {
+  readonly buckets: readonly BucketChecksum[];
+}
+
+/** Keeps the tables of a baseline, so that a later read fetches only the buckets whose checksums have changed. */
+export class TableCache {
+  readonly #tables = new Map<string, CachedTable>();
+
+  /** Reads all rows, and keeps them. */
+  readonly fill = (table: TableScan): Promise<Paged<ScannedRow>> =>
+    orPlainRead(table, async () => {
+      const all = await readHashed(table, '');
+      if (all.rows.length > 0) this.#tables.set(identify(table), { ...all, buckets: sumHashed(all) });
+      return all.rows;
+    });
+
+  /** Gives all present rows. In a large table, new and changed ones come last. */
+  readonly read = (table: TableScan): Promise<Paged<ScannedRow>> => {
+    const cached = this.#tables.get(identify(table));
+    return cached === undefined ? readTableRows(table) : orPlainRead(table, () => refresh(table, cached));
+  };
+}
+
+function identify({ id, signature, sql }: TableScan): string {
+  return JSON.stringify([id, signature, sql.values]);
+}
+
+/** A server may refuse to hash or to group rows that it can send, as for a lack of temporary space. */
+async function orPlainRead(
+  table: TableScan,
+  read: () => Promise<Paged<ScannedRow>>,
+): Promise<Paged<ScannedRow>> {
+  const rows = await read().catch(explainRefusal);
+  return typeof rows === 'string' ? await readTableRows(table) : rows;
+}
+
+async function readHashed(table: TableScan, where: string): Promise<HashedRows> {
+  const { values, rowHash, keyHash, from } = table.sql;
+  const packer = new PagePacker<ScannedRow>();
+  const rowHashes: bigint[] = [];
+  const keyHashes: number[] = [];
+  await table.stream(
+    `select ${[`concat(${rowHash})`, keyHash, ...values].join(', ')} from ${from} ${where}`,
+    (row) => {
+      rowHashes.push(BigInt(row[0] as string));
+      keyHashes.push(row[1] as number);
+      packer.add(row.slice(2));
+    },
+  );
+  return {
+    rows: packer.finish(),
+    rowHashes: new BigInt64Array(rowHashes),
+    keyHashes: new Uint32Array(keyHashes),
+  };
+}
+
+/** The same as `sumBuckets` would give for these rows. */
+function sumHashed({ rows, rowHashes, keyHashes }: HashedRows): readonly BucketChecksum[] {
+  const length = rows.length <= fewRows ? 1 : Math.ceil(rows.length / rowsPerBucket);
+  const buckets = Array.from({ length }, () => ({ ...emptyBucket }));
+  keyHashes.forEach((keyHash, at) => {
+    const bucket = buckets[keyHash % length]!;
+    bucket.rows += 1;
+    bucket.sum += rowHashes[at]!;
+  });
+  return buckets;
+}
+
+async function refresh(table: TableScan, cached: CachedTable): Promise<Paged<ScannedRow>> {
+  const marks = markUnequal([cached.buckets, await sumBuckets(table, cached.buckets.length)]);
+  if (!marks.includes(true)) return cached.rows;
+  if (marks.filter(Boolean).length > marks.length / 2) return await readTableRows(table);
+  const fetched = await readHashed(table, filterBuckets(table.sql, marks));
+  // Most rows of a changed bucket are as before. They stay in the pages of the cache, which a comparison need not open.
+  const unmatched = Map.groupBy(fetched.rowHashes.keys(), (at) => fetched.rowHashes[at]!);
+  const [gone, known] = [new Set<number>(), new Set<number>()];
+  cached.keyHashes.forEach((keyHash, at) => {
+    if (!marks[keyHash % marks.length]) return;
+    const twin = unmatched.get(cached.rowHashes[at]!)?.pop();
+    if (twin === undefined) gone.add(at);
+    else known.add(twin);
+  });
+  return joinPages([...dropAt(cached.rows, gone), ...dropAt(fetched.rows, known)]);
+}
