@@ -63,7 +63,7 @@ const mixedFiles: readonly string[] = [
   'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,labs,logins,mysql,versions}',
   'e2e/engines/mysql-clients/*',
   'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,later-losses,package,platforms,run,sweep*}',
-  'e2e/clients/resp-traps',
+  'e2e/{clients/resp-traps,diff-damage}',
   '**/{supervisor-env,sink/stores,releases/interface,releases/stored}',
 ];
 
