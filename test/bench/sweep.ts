@@ -21,7 +21,7 @@ interface SweepTimes {
 
 /** The time of a sweep for each run, without the program, and without the start and the end of the cluster. */
 export async function sweepCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
-  const figures: Figure[] = [];
+  const figures = new Map<string, Figure>();
   const file = join(bench.env['XDG_STATE_HOME']!, 'seed');
   for (const { name, title, database } of engines.filter(({ wire }) => wire !== undefined)) {
     if ((await database?.find(process.env)) === null) {
@@ -30,13 +30,17 @@ export async function sweepCost(bench: Bench, runs: number): Promise<readonly Fi
     }
     writeFileSync(file, name === 'redis' ? seedCommands : seedSql);
     const rounds = await repeat(runs, () => timeSweep(bench, ['--engine', name, '--init', file]));
-    figures.push({
+    const peer = name === 'mysql' ? figures.get('postgres') : undefined;
+    figures.set(name, {
       ...seriesOf(`\`sweep\` overhead per run, ${database?.title ?? 'built-in nodes'}`, rounds, 'added'),
       unit: 'ms',
-      beside: [seriesOf('the program itself', rounds, 'own')],
+      beside: [
+        seriesOf('the program itself', rounds, 'own'),
+        ...(peer === undefined ? [] : [{ name: 'the same on PostgreSQL', values: peer.values }]),
+      ],
     });
   }
-  return figures;
+  return [...figures.values()];
 }
 
 async function timeSweep(bench: Bench, flags: readonly string[]): Promise<Record<'added' | 'own', number>> {
