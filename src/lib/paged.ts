@@ -93,16 +93,30 @@ export function dropCommon<T>(
         findUnequal(own, (line) => hash48(line) % rounds === round, Infinity)!,
       ).flat(),
   );
-  if (unequal.size === 0) return [[], []];
+  return pickLines(areUnique ? own : all, unequal);
+}
+
+/** Like `dropCommon`, but null as soon as more than `maxOpen` values lack their twin. */
+export function tryDropCommon<T>(
+  left: Paged<T>,
+  right: Paged<T>,
+  maxOpen: number,
+): Sides<readonly T[]> | null {
+  const all = [listPages(left), listPages(right)] as const;
+  const unequal = findUnequal(all, () => true, maxOpen);
+  return unequal && pickLines(all, new Set(unequal));
+}
+
+function pickLines<T>(sides: Sides<readonly Page[]>, lines: ReadonlySet<string>): Sides<readonly T[]> {
+  if (lines.size === 0) return [[], []];
   const pick = (pages: readonly Page[]): readonly T[] =>
     pages.flatMap((page) =>
       page
         .readLines()
-        .filter((line) => unequal.has(line))
+        .filter((line) => lines.has(line))
         .map((line) => JSON.parse(line) as T),
     );
-  const searched = areUnique ? own : all;
-  return [pick(searched[0]), pick(searched[1])];
+  return [pick(sides[0]), pick(sides[1])];
 }
 
 /** A list may have the same page several times. */

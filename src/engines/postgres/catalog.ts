@@ -9,8 +9,10 @@ import type { PgConnection } from './connection.ts';
 export interface PgTable extends TableShape {
   /** The name for statements, with its schema and quotes. */
   readonly path: string;
-  /** The encoding of the database, and the types of the columns in the order of their names. */
-  readonly types: string;
+  /** One for each of `columns`. */
+  readonly types: readonly string[];
+  /** That of the database. */
+  readonly encoding: string;
 }
 
 export const pgKeyTableName = 'replab_kv';
@@ -34,8 +36,8 @@ const withTables = `with tables as (select c.oid, c.relkind, c.relpartbound, ${r
 /** The tables that hold rows, including replab's own. */
 export async function listPgTables(connection: PgConnection): Promise<readonly PgTable[]> {
   const rows = await connection.query<Record<keyof PgTable, string>>(`${withTables} select name, path,
-      concat(getdatabaseencoding(), array(select format_type(atttypid, atttypmod) from pg_attribute
-        where attrelid = t.oid and attnum > 0 and not attisdropped order by attname)) as types,
+      getdatabaseencoding() as encoding, to_json(array(select atttypid::regtype::text from pg_attribute
+        where attrelid = t.oid and attnum > 0 and not attisdropped and attgenerated = '' order by attnum)) as types,
       to_json(array(select attname from pg_attribute
         where attrelid = t.oid and attnum > 0 and not attisdropped and attgenerated = '' order by attnum)) as columns,
       to_json(array(select attname from pg_constraint k join pg_attribute on attrelid = t.oid and attnum = any (k.conkey)
@@ -43,7 +45,7 @@ export async function listPgTables(connection: PgConnection): Promise<readonly P
     from tables t where relkind = 'r'`);
   const parse = (text: string): readonly string[] => JSON.parse(text) as string[];
   return rows
-    .map((row) => ({ ...row, columns: parse(row.columns), key: parse(row.key) }))
+    .map((row) => ({ ...row, columns: parse(row.columns), types: parse(row.types), key: parse(row.key) }))
     .toSorted((a, b) => compareText(a.name, b.name));
 }
 

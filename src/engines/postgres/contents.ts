@@ -12,7 +12,7 @@ import { listPgDefinitions, listPgObjects, listPgTables, pgKeyTableName } from '
 import type { PgConnection } from './connection.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgPointRow } from './wal-point.ts';
-import { beginPgWalk, hashPgColumns, scanPgTable } from './walk.ts';
+import { beginPgWalk, hashPgRow, scanPgTable } from './walk.ts';
 
 const firstUserOid = 16_384;
 
@@ -102,9 +102,16 @@ async function openTables(
   database: string | null,
 ): Promise<readonly { readonly shape: TableShape; readonly scan: TableScan }[]> {
   await connection.query(beginPgWalk);
-  return (await listPgTables(connection)).map(({ path, types, ...shape }) => {
+  return (await listPgTables(connection)).map(({ path, types, encoding, ...shape }) => {
     const holdsKeys = database === null && shape.name === pgKeyTableName;
-    const table = { ...shape, types, holdsKeys, id: JSON.stringify([database, path]), from: `only ${path}` };
+    const table = {
+      ...shape,
+      types,
+      encoding,
+      holdsKeys,
+      id: JSON.stringify([database, path]),
+      from: `only ${path}`,
+    };
     return { shape, scan: scanPgTable(connection, table, isRecoveryConflict) };
   });
 }
@@ -189,11 +196,11 @@ export async function digestPgTables(
 function sumTables(connection: PgConnection): Promise<{ sums: string; keys: number }> {
   return inPgSnapshot(connection, async () => {
     // This must give way long before `deadlock_timeout`, or a migration that locks two tables can be the victim.
-    await connection.query("set local lock_timeout = '20ms'; set local max_parallel_workers_per_gather = 0");
+    await connection.query("set local lock_timeout = '20ms'");
     let [sums, keys] = ['', 0];
-    for (const { name, path, columns, key } of await listPgTables(connection)) {
+    for (const { name, path, columns, types, key } of await listPgTables(connection)) {
       const [row] = await connection.query(
-        `select count(*), sum(${hashPgColumns(columns)}) from only ${path}`,
+        `select count(*), sum(${hashPgRow({ columns, types })}) from only ${path}`,
       );
       sums += JSON.stringify([name, key, row]);
       if (name === pgKeyTableName) keys = Number(row!['count']);

@@ -28,6 +28,8 @@ const pinned = {
   jit: 'off',
   // A scan would join another one in the middle of a large table. Rows in different orders take longer to compare.
   synchronize_seqscans: 'off',
+  // Workers would mix the rows too, and take several cores of a server that has other work.
+  max_parallel_workers_per_gather: '0',
 };
 
 const beginSnapshot = [

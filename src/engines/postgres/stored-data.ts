@@ -14,12 +14,13 @@ import { beginPgWalk, scanPgTable } from './walk.ts';
  */
 const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, attname, attidentity <> '' or atthasdef and strpos(
     pg_get_expr((select adbin from pg_attrdef where adrelid = c.oid and adnum = attnum), 0), 'nextval('
-  ) > 0 as serial, atttypid in ('int4'::regtype, 'int8'::regtype) as whole, concat(getdatabaseencoding(), ' ', atttypid) as type
+  ) > 0 as serial, atttypid in ('int4'::regtype, 'int8'::regtype) as whole, atttypid::regtype as type,
+  getdatabaseencoding() as encoding
   from pg_class c join pg_namespace n on n.oid = c.relnamespace join pg_attribute on attrelid = c.oid
   where ${isOfUsers} and c.relkind in ('r', 'p') and not c.relispartition
     and attnum > 0 and not attisdropped and attgenerated = '' order by n.nspname, c.relname, attnum`;
 type ColumnRow = Record<
-  'oid' | 'relkind' | 'nspname' | 'relname' | 'attnum' | 'attname' | 'serial' | 'whole' | 'type',
+  'oid' | 'relkind' | 'nspname' | 'relname' | 'attnum' | 'attname' | 'serial' | 'whole' | 'type' | 'encoding',
   string
 >;
 
@@ -84,7 +85,7 @@ async function readDatabase(
   const findColumn = (oid: string, number: string): ColumnRow | undefined =>
     byTable.get(oid)?.find(({ attnum }) => attnum === number);
   for (const [oid, all] of byTable) {
-    const { relkind, nspname, relname } = all[0]!;
+    const { relkind, nspname, relname, encoding } = all[0]!;
     const name = nameTable(all[0]!);
     if (only?.(name) === false) continue;
     const columns = all.map(({ attname }) => attname);
@@ -93,8 +94,8 @@ async function readDatabase(
     const primary = own.flatMap((key) =>
       key.contype === 'p' ? (findColumn(oid, key.own)?.attname ?? []) : [],
     );
-    const types = all.map(({ type }) => type).join();
-    const table = { id: prefix + from, holdsKeys: false, from, columns, key: primary, types };
+    const types = all.map(({ type }) => type);
+    const table = { id: prefix + from, holdsKeys: false, from, columns, key: primary, types, encoding };
     const rows = await readTable(scanPgTable(connection, table)).catch(explainRefusal);
     if (typeof rows === 'string') {
       unread.push({ name, reason: rows });

@@ -1,5 +1,5 @@
 import { hash48 } from '../../../lib/hash.ts';
-import { dropCommon, dropSharedPages, type Paged } from '../../../lib/paged.ts';
+import { dropCommon, dropSharedPages, tryDropCommon, type Paged } from '../../../lib/paged.ts';
 import type { Row } from '../../../replication/log/entry.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
 import type { EngineContents } from '../../servers/driver.ts';
@@ -7,8 +7,8 @@ import { PagePacker, pickColumns } from '../../servers/drivers/page-packer.ts';
 import type { ScannedRow } from '../../servers/drivers/table-scan.ts';
 import { findCommonShape, matchRows } from '../diff-tables.ts';
 
-/** Rows take ten times more memory as objects, so a comparison opens only about this many pages of a table at a time. */
-const pagesPerBatch = 20;
+/** Rows take ten times more memory as objects than as text, so a comparison holds only about this many at a time. */
+const batchRows = 30_000;
 
 export type ServerTable = EngineContents['tables'][number];
 
@@ -23,13 +23,9 @@ export interface UnequalRows {
 export function listUnequalRows(expected: ServerTable, found: ServerTable, limit: number): UnequalRows {
   const shape = findCommonShape(expected, found);
   const sides = dropSharedPages(keepColumns(expected, shape.columns), keepColumns(found, shape.columns));
-  const count = Math.ceil(Math.max(...sides.map(({ pages }) => pages!.length)) / pagesPerBatch);
   const key = shape.key.map((column) => shape.columns.indexOf(column));
-  const [here, there] = sides.map((rows) => (count <= 1 ? [rows] : splitByKey(rows, key, count)));
-  const batches = here!.map((batch, at): UnequalRows => {
-    const [own, others] = dropCommon(batch, there![at]!).map((rows) =>
-      rows.map((row) => nameValues(shape.columns, row)),
-    );
+  const batches = Array.from(dropCommonInBatches(...sides, key), (batch): UnequalRows => {
+    const [own, others] = batch.map((rows) => rows.map((row) => nameValues(shape.columns, row)));
     const { pairs, missing, extra } = matchRows(own!, others!, shape);
     return {
       expected: [...pairs.slice(0, limit).map(([row]) => row), ...missing.slice(0, limit)],
@@ -50,6 +46,18 @@ function keepColumns({ columns, rows }: ServerTable, kept: readonly string[]): P
     rows,
     kept.map((column) => columns.indexOf(column)),
   );
+}
+
+function* dropCommonInBatches(
+  left: Paged<ScannedRow>,
+  right: Paged<ScannedRow>,
+  key: readonly number[],
+): Generator<readonly (readonly ScannedRow[])[]> {
+  const few = tryDropCommon(left, right, batchRows);
+  if (few !== null) return yield few;
+  const count = Math.ceil((left.length + right.length) / batchRows);
+  const others = splitByKey(right, key, count);
+  for (const [at, own] of splitByKey(left, key, count).entries()) yield dropCommon(own, others[at]!);
 }
 
 /** Rows with the same values at the indexes `key` get into the same batch. Without a key, equal rows do. */
