@@ -1,8 +1,14 @@
 /** Holds `diff` against a slow comparison of all rows. REPLAB_SEED chooses other rows, and other keys for the tables. */
+import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { expect, test } from 'vitest';
+import { readDataset } from '../../src/cluster/client/read-dataset.ts';
+import { ServerReader } from '../../src/cluster/client/servers/server-reader.ts';
+import { TableCache } from '../../src/cluster/servers/drivers/table-cache.ts';
+import type { ReadTable } from '../../src/cluster/servers/drivers/table-scan.ts';
 import { createRng } from '../../src/lib/rng.ts';
+import { openCluster } from '../../src/modes/open-cluster.ts';
 import { atEnd } from '../support/until.ts';
 import {
   createNumbers,
@@ -132,6 +138,38 @@ async function runDiff({ say }: Shell): Promise<Answer> {
   ) as Answer;
 }
 
+/** Call it before the damage, and its result afterwards. A refused checksum would only make the answers slow, so this counts rows. */
+async function watchFetches({ env }: Shell): Promise<() => Promise<void>> {
+  const open = await openCluster({ name: null, root: join(env['XDG_STATE_HOME']!, 'replab') });
+  atEnd(() => open.close());
+  const patience = { withinMs: 120_000 };
+  const read = async (readTable?: ReadTable) =>
+    (await readDataset(open, patience, undefined, readTable)).tables;
+  const cache = new TableCache();
+  const start = await read(cache.fill);
+  expect(
+    (await read(cache.read)).filter(({ rows }, at) => rows.length > 0 && rows !== start[at]!.rows),
+  ).toEqual([]);
+  return async () => {
+    const [cached, plain] = [await read(cache.read), await read()];
+    for (const [at, { name, rows }] of plain.entries()) {
+      expect(cached[at]!.rows.length, name).toBe(rows.length);
+      expect(listLines([...cached[at]!.rows]), name).toEqual(listLines([...rows]));
+    }
+    const { nodes } = await open.freshSnapshot();
+    const reader = new ServerReader(open, patience);
+    await reader.skipEqualRows(nodes, false);
+    const leader = await reader.read(nodes[0]!);
+    if (typeof leader === 'string') throw new Error(leader);
+    expect(leader.skipped.keys).toBe(3000);
+    expect(
+      leader.tables
+        .filter(({ name, rows }) => rows.length > 1000 && !/^(?:all|empty|filled)/.test(name))
+        .map(({ name }) => name),
+    ).toEqual([]);
+  };
+}
+
 for (const engine of ['postgres', 'mariadb', 'mysql'])
   test.skipIf(!(await isEngineInstalled(engine)))(
     `diff on ${engine} names exactly the damaged keys and rows, with the seed ${seed}`,
@@ -179,7 +217,9 @@ for (const engine of ['postgres', 'mariadb', 'mysql'])
       // If only one node rounded its floats, that alone would make the damaged rows differ.
       for (const sql of oddDefaults[dialect]) await n1.run(sql);
       await stopReplication();
+      const checkFetches = await watchFetches(shell);
       for (const { damage } of tables) await n1.run(damage);
+      await checkFetches();
       const answer = await runDiff(shell);
       expect(answer.state).toBe(state);
       expect(answer.nodes[1]!.differences).toEqual([]);

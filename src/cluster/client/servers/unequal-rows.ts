@@ -52,7 +52,7 @@ function* dropCommonInBatches(
   left: Paged<ScannedRow>,
   right: Paged<ScannedRow>,
   key: readonly number[],
-): Generator<readonly (readonly ScannedRow[])[]> {
+): Generator<readonly (readonly ScannedRow[])[], void, void> {
   const few = tryDropCommon(left, right, batchRows);
   if (few !== null) return yield few;
   const count = Math.ceil((left.length + right.length) / batchRows);

@@ -68,3 +68,26 @@ test('a comparison of pages finds the same as one of all rows', () => {
     { numRuns: 40 },
   );
 });
+
+test.each([[['id']], [[]]])(
+  'a limit keeps the first differences and their number, with the key %j',
+  (key) => {
+    // So many rows differ that the comparison takes several batches.
+    const tables = [7, 11].map((gap) => {
+      const ids = Array.from({ length: 24_000 }, (_, id) => id).filter((id) => id % gap !== 0);
+      return { name: 't', columns: ['id', 'v'], key, rows: ids.map((id) => [id, id % 10 === 0 ? 0 : gap]) };
+    });
+    const [reference, node] = tables.map((one) => ({
+      objects: [],
+      tables: [{ ...one, rows: one.rows.map((row) => nameValues(one.columns, row)) }],
+    }));
+    const all = diffTables(reference!, node!);
+    for (const limit of [0, 20])
+      expect(
+        compareContents({ ...empty, tables: [tables[0]!] }, { ...empty, tables: [tables[1]!] }, limit),
+      ).toMatchObject({
+        tables: all.slice(0, limit),
+        omitted: all.length - limit,
+      });
+  },
+);
