@@ -11,6 +11,22 @@ export interface BaselineControl {
    */
   exportTo?(dir: string): Promise<void>;
   readonly inPlace?: InPlaceReset | undefined;
+  readonly rows?: RowReset | undefined;
+}
+
+/**
+ * A return to the baseline in which each running server restores its own rows. Its log keeps the writes that this
+ * undoes, so a caller has to ask for this way. `keep` and `restore` throw if the result would not be exact.
+ */
+export interface RowReset {
+  /** The end of the log. It is the same text on all servers that have applied the same writes. */
+  readPosition(): Promise<string>;
+  /** Makes a copy of the data, which lasts as long as the server runs. */
+  keep(): Promise<void>;
+  /** Ends all sessions of clients, and lets no new one in. */
+  lockOutClients(): Promise<void>;
+  restore(): Promise<void>;
+  admitClients(): Promise<void>;
 }
 
 /** A return to the baseline through the log of the leader, while all servers keep running. */

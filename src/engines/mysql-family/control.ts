@@ -1,5 +1,6 @@
 /** The part of steering a leader and its followers that is the same on MariaDB and MySQL. */
 import { within } from '../../cluster/os/poll.ts';
+import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
 import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
 import type { ServerDigest, ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { describeFilter, readNodeConfig } from '../../cluster/servers/setting-table.ts';
@@ -15,6 +16,7 @@ import type { Channel, FamilyAdmin } from './admin.ts';
 import { readBinlogTables, type BinlogTables } from './binlog-rows.ts';
 import { binlogFilters } from './options.ts';
 import { MysqlReadRepeater } from './read-repeater.ts';
+import { MysqlRowReset } from './reset/row-reset.ts';
 import { pickSql } from './sql-text.ts';
 
 /** The fields of a status that follow from the GTIDs of a server. */
@@ -54,7 +56,6 @@ const neverMs = 2 ** 32 - 1;
 
 export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderControl, FailoverSteps {
   readonly steps = this;
-  readonly baseline = { prepareCopy: (): Promise<'freeze'> => this.admin.prepareCopy() };
   protected readonly node: ServerView;
   protected readonly admin: A;
   /** It stays true while writes are held. */
@@ -62,6 +63,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   protected last: ServerStatus | null = null;
   readonly #repeater = new MysqlReadRepeater();
   #started: ServerNode | null = null;
+  #rows: MysqlRowReset | undefined;
   /** The last offset as a leader. Only a reset of the binary log takes a leader below it. */
   #highest = 0;
   #hasResetLog = false;
@@ -89,6 +91,10 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   protected abstract formatSemiSync(followers: number, timeoutMs: number): string;
   protected abstract readTail(fork: BinlogFork): Promise<DroppedTail>;
 
+  get baseline(): BaselineControl {
+    return { prepareCopy: () => this.admin.prepareCopy(), rows: this.#rows };
+  }
+
   async status(): Promise<ServerStatus> {
     const probe = await this.probe();
     // Nobody has told an attached server its role. Many replicas run without `read_only`.
@@ -108,6 +114,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   async begin(node: ServerNode): Promise<void> {
     [this.#started, this.#highest, this.#hasResetLog] = [node, 0, false];
     this.leads = false;
+    this.#rows = new MysqlRowReset(node, this.admin);
     this.admin.keepFiltersIn(node.dir);
     await this.admin.pace.change(node);
     const [channel] = await this.admin.listChannels();
@@ -158,6 +165,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
 
   close(): void {
     this.admin.close();
+    this.#rows?.close();
   }
 
   async promote(taken: readonly string[]): Promise<void> {

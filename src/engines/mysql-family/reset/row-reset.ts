@@ -1,0 +1,147 @@
+import { isDeepStrictEqual } from 'node:util';
+import { pollUntil } from '../../../cluster/os/poll.ts';
+import type { RowReset } from '../../../cluster/servers/baseline-control.ts';
+import type { ServerNode } from '../../../cluster/servers/server.ts';
+import { notOfMysqlSystem } from '../../../lib/sql/mysql.ts';
+import { listOwnDatabases } from '../accounts.ts';
+import { keepAdminConnection, type FamilyAdmin, type KeptConnection } from '../admin.ts';
+import { mysqlAdmin, type MysqlConnection } from '../connection.ts';
+import { pickSql } from '../sql-text.ts';
+import { listWalkedTables, walkedKeyTable } from '../tables.ts';
+import { listSystemTables, readOuterState } from './outer-state.ts';
+import {
+  copyRows,
+  copySettings,
+  readTableState,
+  restoreRows,
+  type CopiedTable,
+  type TableState,
+} from './table-copy.ts';
+
+/** Each reset hashes all values. With more data, a restart can be faster, above all that of MariaDB. */
+const selectMaxValues = `SELECT ${pickSql('50000', '200000')}`;
+const maxBytes = 16 * 2 ** 20;
+
+/** These have a state beside their rows, or change without a client. */
+const selectObstacles = `
+  SELECT CONCAT('the table ', table_name) FROM information_schema.tables WHERE table_schema ${notOfMysqlSystem}
+    AND table_type <> 'VIEW' AND (table_type <> 'BASE TABLE' OR engine <> 'InnoDB');
+  SELECT CONCAT('the event ', event_name) FROM information_schema.events WHERE status = 'ENABLED'`;
+
+const selectClients = `SELECT id FROM information_schema.processlist
+  WHERE user NOT IN ('${mysqlAdmin}', 'system user', 'event_scheduler')`;
+
+interface Kept {
+  /** The copies end with this session, and no other one sees them. */
+  readonly connection: MysqlConnection;
+  readonly tables: ReadonlyMap<CopiedTable, TableState>;
+  readonly systemTables: readonly string[];
+  readonly outerState: ReadonlySet<string>;
+}
+
+export class MysqlRowReset implements RowReset {
+  readonly #node: ServerNode;
+  readonly #admin: FamilyAdmin;
+  readonly #session: KeptConnection;
+  #kept: Kept | null = null;
+
+  constructor(node: ServerNode, admin: FamilyAdmin) {
+    this.#node = node;
+    this.#admin = admin;
+    this.#session = keepAdminConnection(node);
+  }
+
+  async readPosition(): Promise<string> {
+    return String(
+      await this.#session().readRows(`SELECT ${pickSql('@@gtid_binlog_pos', '@@gtid_executed')}`),
+    );
+  }
+
+  async keep(): Promise<void> {
+    this.close();
+    const connection = this.#session();
+    await connection.ask(copySettings);
+    const [obstacle] = (await connection.ask(selectObstacles)).flatMap(({ rows }) => rows);
+    if (obstacle !== undefined) throw new Error(`the baseline has ${String(obstacle)}`);
+    const listed = await listTables(connection);
+    await requireSmall(connection, listed);
+    const tables = new Map<CopiedTable, TableState>();
+    for (const table of listed) {
+      await copyRows(connection, table);
+      tables.set(table, await readTableState(connection, table));
+    }
+    const systemTables = await listSystemTables(connection);
+    this.#kept = {
+      connection,
+      tables,
+      systemTables,
+      outerState: await readOuterState(connection, systemTables),
+    };
+  }
+
+  async lockOutClients(): Promise<void> {
+    await this.#node.admitClients(false);
+    // A killed session stays in the list until it has rolled back.
+    const areGone = async (): Promise<boolean> => {
+      await this.#admin.closeClients();
+      return (await this.#session().readRows(selectClients)).length === 0;
+    };
+    if (!(await pollUntil(areGone, { pauseMs: 2, withinMs: 1000 })))
+      throw new Error('a session does not end');
+  }
+
+  admitClients(): Promise<void> {
+    return this.#node.admitClients(true);
+  }
+
+  async restore(): Promise<void> {
+    const { connection, tables, systemTables, outerState } = this.#kept!;
+    for (const [table, saved] of tables) await restoreTable(connection, table, saved);
+    // This comes last, so that it also checks the triggers that were created again.
+    const changed = (await readOuterState(connection, systemTables)).symmetricDifference(outerState);
+    if (changed.size > 0)
+      throw new Error(`${this.#node.id} differs in ${[...changed].join().slice(0, 2000)}`);
+  }
+
+  close(): void {
+    this.#session.close();
+  }
+}
+
+async function listTables(connection: MysqlConnection): Promise<readonly CopiedTable[]> {
+  const tables = [{ ...walkedKeyTable, database: 'replab' }];
+  for (const database of await listOwnDatabases(connection))
+    for (const table of await listWalkedTables(connection, database)) tables.push({ ...table, database });
+  return tables.map((table, i) => ({ ...table, copy: `replab.replab_baseline_${i}` }));
+}
+
+/** It counts, because the server's statistics lag behind a load. */
+async function requireSmall(connection: MysqlConnection, tables: readonly CopiedTable[]): Promise<void> {
+  const maxValues = Number(await connection.readRows(selectMaxValues));
+  let [count, bytes] = [0, 0];
+  for (const { path, values } of tables) {
+    const length = values.map((value) => `IFNULL(LENGTH(${value}), 0)`).join(' + ');
+    const [size] = await connection.readRows(
+      `SELECT COUNT(*), SUM(bytes) FROM (SELECT ${length} AS bytes FROM ${path} LIMIT ${maxValues + 1}) sizes`,
+    );
+    count += Number(size![0]) * values.length;
+    bytes += Number(size![1]);
+    if (count > maxValues || bytes > maxBytes) throw new Error('the baseline is large');
+  }
+}
+
+async function restoreTable(
+  connection: MysqlConnection,
+  table: CopiedTable,
+  saved: TableState,
+): Promise<void> {
+  const found = await readTableState(connection, table);
+  if (isDeepStrictEqual(found, saved)) return;
+  // Deleted rows stay in such an index, and change the ranks of a search.
+  if (/^ *FULLTEXT /m.test(saved.definition)) throw new Error(`${table.path} has a full-text index`);
+  if (found.sum !== saved.sum) await restoreRows(connection, table);
+  if (found.counter !== saved.counter)
+    await connection.ask(`ALTER TABLE ${table.path} AUTO_INCREMENT = ${saved.counter}`);
+  if (!isDeepStrictEqual(await readTableState(connection, table), saved))
+    throw new Error(`${table.path} still differs`);
+}
