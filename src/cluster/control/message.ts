@@ -196,11 +196,16 @@ export interface Methods {
     };
     item: never;
   };
-  /** Saves the present data as the baseline. */
-  baseline: { params: Record<string, never>; result: Changed; item: { readonly progress: string } };
+  /** Saves the present data as the baseline. `keepsRows` prepares for resets with `usesRows`. */
+  baseline: {
+    params: { readonly keepsRows?: boolean };
+    result: Changed;
+    item: { readonly progress: string };
+  };
   /** Starts again from the baseline or empty, without faults, with the first node as the leader and the settings of `up`. */
   reset: {
-    params: { readonly empty?: boolean };
+    /** `usesRows` allows a `RowReset`. */
+    params: { readonly empty?: boolean; readonly usesRows?: boolean };
     result: Changed & {
       /** The nodes have the data of the baseline. The supervisors of earlier releases leave out this field and the next. */
       readonly baseline?: boolean;

@@ -52,8 +52,8 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
     node: v.string(),
     name: v.pipe(v.string(), v.regex(copyNamePattern)),
   },
-  baseline: {},
-  reset: { empty: optionalFlag },
+  baseline: { keepsRows: optionalFlag },
+  reset: { empty: optionalFlag, usesRows: optionalFlag },
   promote: {
     node: textOrNull,
     shard: v.optional(jsonCount),

@@ -25,6 +25,7 @@ import type { RecordFile } from './record-file.ts';
 import { ClusterRecorder } from './recording/recorder.ts';
 import { replacedDisks } from './nodes/replaced-disks.ts';
 import { listLinks, Roster } from './nodes/roster.ts';
+import { KeptRows } from './reset/kept-rows.ts';
 import { Sampler } from './status/sampler.ts';
 import type { Installation } from '../servers/kind.ts';
 import { describeFilter } from '../servers/setting-table.ts';
@@ -53,6 +54,7 @@ export interface RunningCluster {
   readonly operator: ClusterOperator;
   readonly addresses: ClusterAddresses;
   readonly loads: Loads;
+  readonly keptRows: KeptRows;
   readonly recorder: ClusterRecorder;
   /** Saves the observer's memory for the next supervisor. */
   saveObserved(): void;
@@ -124,6 +126,7 @@ export async function createCluster(
     operator,
     addresses: await new ClusterAddresses(proxy, parts).open(address),
     loads,
+    keptRows: new KeptRows(nodes),
     recorder,
     saveObserved,
     nowMs,

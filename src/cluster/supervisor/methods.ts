@@ -145,7 +145,8 @@ function createChangeHandlers(
       inTurn(() =>
         cluster.addresses.duringReset(() => resetCluster(cluster, params, (progress) => item({ progress }))),
       ),
-    baseline: (_params, { item }) => inTurn(() => saveBaseline(cluster, (progress) => item({ progress }))),
+    baseline: (params, { item }) =>
+      inTurn(() => saveBaseline(cluster, params, (progress) => item({ progress }))),
     'node-add': (params, call) => inTurn(() => addNode(cluster, params, call)),
     'node-keys': async ({ node }, call) => ({
       moved: (await operator.members.awaitKeys?.(node, changeCallOf(cluster, call))) ?? null,

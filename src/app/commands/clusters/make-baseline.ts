@@ -39,7 +39,7 @@ export interface BaselinePlan {
 /** Checks `--init` and `--setup` before the cluster starts. */
 export async function planBaseline(
   context: Context,
-  { init, setup, env, prepare, awaitSecond }: StartValues,
+  { init, setup, env, prepare, awaitSecond, isResetOften }: StartValues,
   kind: ClusterKind,
   kept: ClusterRecord | null,
   config: DumpSetting['config'],
@@ -84,7 +84,7 @@ export async function planBaseline(
       const second = await awaitSecond?.();
       if (setup !== null) await runSetupCommand(own, cluster, setup, env, second);
       if (prepare !== undefined) await awaitAllNodes(own, cluster).then(() => prepare(cluster));
-      await saveBaseline(own, cluster);
+      await saveBaseline(own, cluster, isResetOften);
       return await cluster.freshSnapshot();
     } finally {
       cluster.close();
@@ -93,10 +93,14 @@ export async function planBaseline(
   return { report: init.length === 0 ? null : { folders, messages }, make, close: () => spool.close() };
 }
 
-export async function saveBaseline(context: Context, cluster: ClusterConnection): Promise<void> {
+export async function saveBaseline(
+  context: Context,
+  cluster: ClusterConnection,
+  keepsRows = false,
+): Promise<void> {
   await awaitAllNodes(context, cluster);
   // This step also restores the table of replab, which a set-up may have dropped.
-  await cluster.request('baseline', {}, relayProgress(context));
+  await cluster.request('baseline', { keepsRows }, relayProgress(context));
 }
 
 async function awaitAllNodes(context: Context, cluster: ClusterConnection): Promise<void> {

@@ -44,7 +44,7 @@ export class SweptProgram {
   /** Prepares a run on the data of the baseline. */
   async reset(clusters: readonly ClusterConnection[], attempt = 1): Promise<void> {
     const resetAll = (): Promise<unknown> =>
-      awaitAll(clusters.map((cluster) => cluster.request('reset', {})));
+      awaitAll(clusters.map((cluster) => cluster.request('reset', { usesRows: true })));
     const takeSnapshots = (): Promise<readonly Snapshot[]> =>
       awaitAll(clusters.map((cluster) => cluster.recentSnapshot()));
     const kept = this.#keptServer;

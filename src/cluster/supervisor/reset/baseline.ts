@@ -22,6 +22,7 @@ export function findBaselineControl({ process }: ManagedNode): BaselineControl |
 /** Saves the data for `reset`. The caller has waited until all nodes have them. */
 export async function saveBaseline(
   cluster: RunningCluster,
+  { keepsRows = false }: Methods['baseline']['params'],
   progress: Progress,
 ): Promise<Methods['baseline']['result']> {
   const { nodes, record, dir, events } = cluster;
@@ -29,10 +30,12 @@ export async function saveBaseline(
   const control = findBaselineControl(first);
   progress('saving the baseline');
   removeTree(paths.baseline(dir));
+  await cluster.keptRows.begin(keepsRows);
   if (control?.exportTo === undefined) await copyDisks(cluster, progress);
   else await fillSaved(cluster, first.id, (to) => control.exportTo!(to));
   const saved = control?.exportTo === undefined ? nodes : [first];
   const fingerprints = await readFingerprints(cluster);
+  await cluster.keptRows.keep();
   markManualHistory(dir);
   record.change({
     baseline: {

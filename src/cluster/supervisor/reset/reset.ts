@@ -27,18 +27,21 @@ type Progress = (line: string) => void;
  */
 export async function resetCluster(
   cluster: RunningCluster,
-  { empty = false }: Methods['reset']['params'],
+  { empty = false, usesRows = false }: Methods['reset']['params'],
   progress: Progress,
 ): Promise<Methods['reset']['result']> {
-  const { nodes, faults, record, sampler } = cluster;
+  const { nodes, faults, record, sampler, keptRows } = cluster;
   const from = performance.now();
   const baseline = empty ? undefined : record.now.baseline;
   await faults.heal(null);
   const inPlace =
     baseline === undefined
       ? await emptyInPlace(cluster, progress)
-      : await sampler.withoutDigests(() => resetInPlace(cluster, baseline, progress));
-  const { event, led } = inPlace ?? (await replaceDisks(cluster, baseline, progress));
+      : await sampler.withoutDigests(() => resetInPlace(cluster, baseline, usesRows, progress));
+  const { event, led } =
+    inPlace ??
+    (await replaceDisks(cluster, baseline, progress).finally((): unknown => keptRows.admitClients()));
+  if (usesRows && baseline !== undefined && inPlace === null) await keptRows.keep();
   return {
     changed: true,
     event,
@@ -60,12 +63,18 @@ interface Renewed {
 async function resetInPlace(
   cluster: RunningCluster,
   baseline: BaselineRecord,
+  usesRows: boolean,
   progress: Progress,
 ): Promise<Renewed | null> {
   const { fingerprints } = baseline;
   const servers = cluster.nodes.flatMap((node) => findBaselineControl(node)?.inPlace ?? []);
-  if (fingerprints === null) return null;
   try {
+    if (usesRows && (await cluster.keptRows.restore())) {
+      const event = beginIncarnation(cluster, baseline, true);
+      await cluster.keptRows.admitClients();
+      return await resumeService(cluster, event, baseline, progress);
+    }
+    if (fingerprints === null) return null;
     if (!isDeepStrictEqual(await readFingerprints(cluster), fingerprints)) return null;
     const event = beginIncarnation(cluster, baseline, true);
     await Promise.all(servers.map((server) => server.closeClients()));
