@@ -26,7 +26,7 @@ export const areas: Readonly<Record<string, Area>> = {
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
       'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores}',
-      'e2e/engines/**/stale-reads',
+      'e2e/engines/{**/stale-reads,row-reset}',
       'releases/{accepted-results,interface}',
     ],
   },
@@ -60,7 +60,7 @@ export const areas: Readonly<Record<string, Area>> = {
 
 /** These test several engines. A test in them belongs to the first engine in its full name, if there is one. */
 const mixedFiles: readonly string[] = [
-  'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,labs,logins,mysql,versions}',
+  'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,labs,logins,mysql,row-reset,versions}',
   'e2e/engines/mysql-clients/*',
   'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,later-losses,package,platforms,run,sweep*}',
   'e2e/{clients/resp-traps,diff-damage}',
