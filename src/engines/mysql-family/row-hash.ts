@@ -26,7 +26,7 @@ export function selectExactly({ name, type }: MysqlColumn): string {
 }
 
 /** A signed 64-bit hash. */
-export function hashMysqlColumns(columns: readonly MysqlColumn[]): string {
+export function hashMysqlRow(columns: readonly MysqlColumn[]): string {
   return `CAST(CONV(${hashSql(joinMysqlColumns(columns), 16)}, 16, -10) AS SIGNED)`;
 }
 

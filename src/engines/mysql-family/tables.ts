@@ -11,7 +11,7 @@ import {
 } from '../../cluster/servers/drivers/table-scan.ts';
 import { MysqlError, type MysqlAnswer, type MysqlConnection } from './connection.ts';
 import { describeOwnAccounts, listOwnDatabases } from './accounts.ts';
-import { hashMysqlColumns, hashSql, joinMysqlColumns, selectExactly, type MysqlColumn } from './row-hash.ts';
+import { hashMysqlRow, hashSql, joinMysqlColumns, selectExactly, type MysqlColumn } from './row-hash.ts';
 import { pickSql, quoteMysqlName, quoteMysqlText, timeLimitVariable } from './sql-text.ts';
 
 /** An index of InnoDB holds 3072 bytes, and it counts four for each character. */
@@ -179,11 +179,6 @@ export interface WalkedTable extends TableShape {
   readonly types: readonly MysqlColumn[];
 }
 
-/** An expression for the hash of a row. */
-export function hashMysqlRow({ types }: WalkedTable): string {
-  return hashMysqlColumns(types);
-}
-
 /** `listWalkedTables` leaves this one out. */
 export const walkedKeyTable: WalkedTable = {
   name: 'replab_kv',
@@ -290,7 +285,7 @@ export function scanMysqlTable(connection: MysqlConnection, table: WalkedTable, 
     sql: {
       from: path,
       values: types.map(selectExactly),
-      rowHash: hashMysqlColumns(types),
+      rowHash: hashMysqlRow(types),
       keyHash: `CRC32(${joinMysqlColumns(keyTypes.length === 0 ? types : keyTypes)})`,
       bytes: '_binary',
     },
@@ -310,7 +305,7 @@ export function sumMysqlTables(
   return inMysqlSnapshot(connection, async () => {
     const schema = await readSchema(connection);
     const queries = [walkedKeyTable, ...schema.tables].map(
-      (table) => `SELECT COUNT(*), SUM(${hashMysqlRow(table)}) FROM ${table.path}`,
+      (table) => `SELECT COUNT(*), SUM(${hashMysqlRow(table.types)}) FROM ${table.path}`,
     );
     const sums = (await connection.ask(queries.join(';'))).map(({ rows }) => rows[0]!);
     return { text: JSON.stringify([schema, sums]), keys: Number(sums[0]![0]) };

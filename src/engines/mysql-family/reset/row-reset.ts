@@ -6,7 +6,7 @@ import { notOfMysqlSystem } from '../../../lib/sql/mysql.ts';
 import { listOwnDatabases } from '../accounts.ts';
 import { keepAdminConnection, type FamilyAdmin, type KeptConnection } from '../admin.ts';
 import { mysqlAdmin, type MysqlConnection } from '../connection.ts';
-import { pickSql } from '../sql-text.ts';
+import { pickSql, quoteMysqlName } from '../sql-text.ts';
 import { listWalkedTables, walkedKeyTable } from '../tables.ts';
 import { listSystemTables, readOuterState } from './outer-state.ts';
 import {
@@ -119,12 +119,12 @@ async function listTables(connection: MysqlConnection): Promise<readonly CopiedT
 async function requireSmall(connection: MysqlConnection, tables: readonly CopiedTable[]): Promise<void> {
   const maxValues = Number(await connection.readRows(selectMaxValues));
   let [count, bytes] = [0, 0];
-  for (const { path, values } of tables) {
-    const length = values.map((value) => `IFNULL(LENGTH(${value}), 0)`).join(' + ');
+  for (const { path, columns } of tables) {
+    const length = columns.map((column) => `IFNULL(LENGTH(${quoteMysqlName(column)}), 0)`).join(' + ');
     const [size] = await connection.readRows(
       `SELECT COUNT(*), SUM(bytes) FROM (SELECT ${length} AS bytes FROM ${path} LIMIT ${maxValues + 1}) sizes`,
     );
-    count += Number(size![0]) * values.length;
+    count += Number(size![0]) * columns.length;
     bytes += Number(size![1]);
     if (count > maxValues || bytes > maxBytes) throw new Error('the baseline is large');
   }

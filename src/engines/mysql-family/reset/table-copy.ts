@@ -1,6 +1,7 @@
 import { nameColumns, type MysqlConnection, type MysqlRecord } from '../connection.ts';
+import { hashMysqlRow } from '../row-hash.ts';
 import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';
-import { hashMysqlRow, pinMysqlSettings, type WalkedTable } from '../tables.ts';
+import { pinMysqlSettings, type WalkedTable } from '../tables.ts';
 
 /** With these, a row returns as it was: also with the id 0 or an invalid date, and without a cascade. */
 export const copySettings = `${pinMysqlSettings};
@@ -24,7 +25,7 @@ export interface TableState {
 const counterOption = /(?<=^\) ENGINE=\w+) AUTO_INCREMENT=(\d+)/m;
 
 export async function readTableState(connection: MysqlConnection, table: CopiedTable): Promise<TableState> {
-  const hash = hashMysqlRow(table);
+  const hash = hashMysqlRow(table.types);
   // Without a key, queries show the rows in the order of their insertion, so that order counts too.
   const total = table.key.length > 0 ? `SUM(${hash})` : `SHA2(GROUP_CONCAT(${hash}), 256)`;
   const [sum, created] = await connection.ask(`
@@ -38,9 +39,10 @@ export async function readTableState(connection: MysqlConnection, table: CopiedT
   };
 }
 
+/** IFNULL tells the server that no hash is NULL, which spares NOT IN a search for one. */
 export async function copyRows(connection: MysqlConnection, table: CopiedTable): Promise<void> {
   await connection.ask(`CREATE TEMPORARY TABLE ${table.copy} (replab_order INT AUTO_INCREMENT PRIMARY KEY)
-    SELECT ${table.columns.map(quoteMysqlName).join(', ')}, IFNULL(${hashMysqlRow(table)}, 0) AS replab_hash
+    SELECT ${table.columns.map(quoteMysqlName).join(', ')}, IFNULL(${hashMysqlRow(table.types)}, 0) AS replab_hash
     FROM ${table.path} USE INDEX ()`);
 }
 
@@ -48,7 +50,7 @@ export async function copyRows(connection: MysqlConnection, table: CopiedTable):
 export async function restoreRows(connection: MysqlConnection, table: CopiedTable): Promise<void> {
   const { path, copy, key } = table;
   const columns = table.columns.map(quoteMysqlName).join(', ');
-  const isNew = `IFNULL(${hashMysqlRow(table)}, 0) NOT IN (SELECT replab_hash FROM ${copy})`;
+  const isNew = `IFNULL(${hashMysqlRow(table.types)}, 0) NOT IN (SELECT replab_hash FROM ${copy})`;
   const sameKey = key.map(quoteMysqlName).map((name) => `present.${name} = saved.${name}`);
   const isMissing = `NOT EXISTS (SELECT 1 FROM ${path} present WHERE ${sameKey.join(' AND ')})`;
   const where = (condition: string): string => (key.length > 0 ? `WHERE ${condition}` : '');
