@@ -16,7 +16,7 @@ import {
 import { binlogFilters } from './options.ts';
 import { ChannelPace } from './pace.ts';
 import { ownSession } from './sql-text.ts';
-import { sumMysqlTables } from './tables.ts';
+import { sumMysqlTables } from './contents.ts';
 
 /** One connection of a server to a source. */
 export interface Channel {

@@ -19,10 +19,11 @@ import type {
 } from '../../cluster/servers/driver.ts';
 import type { ReadTable, TableScan } from '../../cluster/servers/drivers/table-scan.ts';
 import { MysqlError, type MysqlConnection } from './connection.ts';
+import { readMysqlData, scanMysqlTables } from './contents.ts';
 import { readMysqlKeys, writeMysqlKeys } from './keys.ts';
 import { runMysqlSql } from './run-sql.ts';
 import { readMysqlStoredData } from './stored-data.ts';
-import { createKeyTable, hasKeyTable, listMysqlTables, readMysqlData, scanMysqlTables } from './tables.ts';
+import { createKeyTable, hasKeyTable, listMysqlTables } from './tables.ts';
 import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
 
 type Effect = OrRefused<{ readonly result: Result }>;

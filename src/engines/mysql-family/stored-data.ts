@@ -2,13 +2,13 @@ import { explainRefusal, readTableRows, type ReadTable } from '../../cluster/ser
 import type { DataChoice, DataTable, StoredData } from '../../model/dataset.ts';
 import { listOwnDatabases } from './accounts.ts';
 import type { MysqlConnection } from './connection.ts';
+import { scanMysqlTable } from './contents.ts';
 import { quoteMysqlText } from './sql-text.ts';
 import {
   findHomeDatabase,
   inMysqlSnapshot,
   listWalkedTables,
   walkedKeyTable,
-  scanMysqlTable,
   toTableShape,
 } from './tables.ts';
 

@@ -1,0 +1,110 @@
+import type { EngineContents } from '../../cluster/servers/driver.ts';
+import {
+  readTableRows,
+  ScanRefusal,
+  type ReadTable,
+  type TableScan,
+} from '../../cluster/servers/drivers/table-scan.ts';
+import { listOwnDatabases } from './accounts.ts';
+import { MysqlError, type MysqlConnection } from './connection.ts';
+import { hashMysqlRow, joinMysqlColumns, selectExactly } from './row-hash.ts';
+import { pickSql, quoteMysqlName, timeLimitVariable } from './sql-text.ts';
+import {
+  convertMysqlRow,
+  findHomeDatabase,
+  hasKeyTable,
+  inMysqlSnapshot,
+  listWalkedTables,
+  readMysqlSchema,
+  toTableShape,
+  walkedKeyTable,
+  type WalkedTable,
+} from './tables.ts';
+
+/** The server hides all that a user has no right on, and attached servers may rightly differ in their accounts. */
+async function findAttachedScope(
+  connection: MysqlConnection,
+): Promise<{ readonly only: readonly string[]; readonly scope: string }> {
+  const [[named] = []] = await connection.readRows('SELECT DATABASE()');
+  if (typeof named === 'string')
+    return { only: [named], scope: `the part of the database ${named} that the user may read` };
+  const only = await listOwnDatabases(connection);
+  // Without this, a user without rights would find all servers equal.
+  if (only.length === 0) throw new Error('the user sees no database');
+  return { only, scope: 'the part that the user may read' };
+}
+
+export function readMysqlData(
+  connection: MysqlConnection,
+  isAttached: boolean,
+  readTable: ReadTable = readTableRows,
+): Promise<Omit<EngineContents, 'point'>> {
+  return inMysqlSnapshot(connection, async () => {
+    const { only, ...scope } = isAttached ? await findAttachedScope(connection) : { only: undefined };
+    const [schema, home] = [await readMysqlSchema(connection, only), await findHomeDatabase(connection)];
+    const tables = [];
+    for (const table of schema.tables)
+      tables.push({ ...toTableShape(table), rows: await readTable(scanMysqlTable(connection, table, home)) });
+    const hasKeys = !isAttached || (await hasKeyTable(connection));
+    const pairs = hasKeys ? await readTable(scanMysqlTable(connection, walkedKeyTable, home)) : [];
+    return { ...schema, ...scope, pairs: pairs as EngineContents['pairs'], tables };
+  });
+}
+
+export function scanMysqlTables(
+  connection: MysqlConnection,
+  isAttached: boolean,
+  withinMs: number,
+  visit: (table: TableScan) => Promise<void>,
+): Promise<void> {
+  return inMysqlSnapshot(connection, async () => {
+    await connection.ask(`SET ${timeLimitVariable} = ${pickSql(String(withinMs / 1000), String(withinMs))}`);
+    const home = await findHomeDatabase(connection);
+    const databases = isAttached
+      ? (await findAttachedScope(connection)).only
+      : await listOwnDatabases(connection);
+    for (const database of databases)
+      for (const table of await listWalkedTables(connection, database))
+        await visit(scanMysqlTable(connection, table, home));
+    await visit(scanMysqlTable(connection, walkedKeyTable, home));
+  });
+}
+
+/** The id leaves out the database `home`, whose name may differ between attached servers. */
+export function scanMysqlTable(connection: MysqlConnection, table: WalkedTable, home: string): TableScan {
+  const { path, types, key } = table;
+  const prefix = `${quoteMysqlName(home)}.`;
+  const keyTypes = types.filter(({ name }) => key.includes(name));
+  return {
+    id: path.startsWith(prefix) ? path.slice(prefix.length) : path,
+    signature: JSON.stringify([types, key]),
+    holdsKeys: table === walkedKeyTable,
+    sql: {
+      from: path,
+      values: types.map(selectExactly),
+      rowHash: hashMysqlRow(types),
+      keyHash: `CRC32(${joinMysqlColumns(keyTypes.length === 0 ? types : keyTypes)})`,
+      bytes: '_binary',
+    },
+    stream: (query, take) =>
+      connection
+        .stream(query, (row, fields) => take(convertMysqlRow(row, fields)))
+        .catch((error: unknown) => {
+          throw error instanceof MysqlError ? new ScanRefusal(error.message) : error;
+        }),
+  };
+}
+
+/** For each table: the number of rows, and the sum of their hashes. Unlike XOR, a sum also counts equal rows. */
+export function sumMysqlTables(
+  connection: MysqlConnection,
+): Promise<{ readonly text: string; readonly keys: number }> {
+  return inMysqlSnapshot(connection, async () => {
+    const schema = await readMysqlSchema(connection);
+    const queries = [walkedKeyTable, ...schema.tables].map(
+      (table) => `SELECT COUNT(*), SUM(${hashMysqlRow(table.types)}) FROM ${table.path}`,
+    );
+    const sums = (await connection.ask(queries.join(';'))).map(({ rows }) => rows[0]!);
+    return { text: JSON.stringify([schema, sums]), keys: Number(sums[0]![0]) };
+  });
+}
