@@ -28,7 +28,7 @@ const pinned = {
   jit: 'off',
   // A scan would join another one in the middle of a large table. Rows in different orders take longer to compare.
   synchronize_seqscans: 'off',
-  // Workers would mix the rows too, and take several cores of a server that has other work.
+  // Parallel workers would mix the rows too.
   max_parallel_workers_per_gather: '0',
 };
 

@@ -7,8 +7,8 @@ import { readPgRow } from './values.ts';
 /** A table that the server refuses must not end the transaction for the others. So this comes before the first table. */
 export const beginPgWalk = 'savepoint reading';
 
-/** The planner expects a bucket for each row, and would sort the whole table on disk. */
-const hashAggregation = "set local enable_sort = off; set local work_mem = '32MB'";
+/** The order of rows does not matter to a sum, so it may use the parallel workers that the server allows. */
+const beginSum = "set local work_mem = '32MB'; set local max_parallel_workers_per_gather to default";
 
 /** A cast of these types to text loses nothing, unlike one of `bpchar` or one that a user has defined. */
 const castTypes =
@@ -32,12 +32,17 @@ export function hashPgRow({ columns, types }: Pick<PgTable, 'columns' | 'types'>
     .toSorted()
     .slice(0, maxCastColumns);
   const rest = columns.filter((name) => !cast.includes(name)).toSorted();
-  return cast
-    .map(quoteName)
-    .reduce(
-      (seed, column) => hash(`coalesce(${column}::text, '')`, `${seed} # num_nulls(${column})`),
-      rest.length === 0 ? '0' : hash(`row(${rest.map(quoteName).join()})::text`, '0'),
-    );
+  let chain = rest.length === 0 ? '0' : hash(`row(${rest.map(quoteName).join()})::text`, '0');
+  for (const name of cast) {
+    const column = quoteName(name);
+    const seed = `${chain} # num_nulls(${column})`;
+    // The function for a bigint would not do, because it first folds the value to 32 bits.
+    const isInteger = types[columns.indexOf(name)] === 'integer';
+    chain = isInteger
+      ? `hashint4extended(coalesce(${column}, 0), ${seed})`
+      : hash(`coalesce(${column}::text, '')`, seed);
+  }
+  return chain;
 }
 
 /** Opens a table for `diff` and `sweep`. An error that `endsWalk` accepts is no refusal. */
@@ -49,20 +54,22 @@ export function scanPgTable(
   const rowHash = hashPgRow({ columns, types });
   const findType = (column: string): string => types[columns.indexOf(column)] ?? '';
   const keyHash = `(${key.length === 0 ? rowHash : hashPgRow({ columns: key, types: key.map(findType) })} & 2147483647)::int`;
+  const stream: TableScan['stream'] = async (query, take) => {
+    const { error } = await connection.stream(query, (row, fields) => take(readPgRow(row, fields)));
+    if (error === null) return;
+    if (endsWalk?.(error) === true) throw error;
+    await connection.query('rollback to reading');
+    throw new ScanRefusal(error.message);
+  };
+  // The union hides the statistics. With them, the planner expects a bucket for each row, and sorts the table on disk.
+  const summed = `(table ${from} union all select * from ${from} where false) summed`;
   return {
     id,
     holdsKeys,
     signature: JSON.stringify([rowHash, keyHash, encoding, columns.toSorted().map(findType)]),
     sql: { from, values: columns.map(quoteName), rowHash, keyHash, bytes: 'bytea' },
-    async stream(query, take) {
-      const { error } = await connection.stream(
-        `${hashAggregation}; ${query}; set local enable_sort = on`,
-        (row, fields) => take(readPgRow(row, fields)),
-      );
-      if (error === null) return;
-      if (endsWalk?.(error) === true) throw error;
-      await connection.query('rollback to reading');
-      throw new ScanRefusal(error.message);
-    },
+    stream,
+    aggregate: (select, take) =>
+      stream(`${beginSum}; ${select(summed)}; set local max_parallel_workers_per_gather = 0`, take),
   };
 }

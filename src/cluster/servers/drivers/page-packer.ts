@@ -4,7 +4,7 @@
  * process keeps each distinct page once: a second node or a second run costs only the pages in which it differs.
  */
 import { hash } from 'node:crypto';
-import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { hash48 } from '../../../lib/hash.ts';
 import { joinPages, type Page, type Paged } from '../../../lib/paged.ts';
 
@@ -64,9 +64,11 @@ export function pickColumns<T>(rows: Paged<readonly T[]>, indexes: readonly numb
 
 function compressPage(plain: Buffer, length: number): Page {
   // zlib returns a view of a larger buffer, so the page keeps a copy.
-  const packed = new Uint8Array(deflateRawSync(plain, { level: 1 }));
+  const packed = new Uint8Array(
+    zstdCompressSync(plain, { params: { [constants.ZSTD_c_compressionLevel]: 1 } }),
+  );
   const chunkSize = plain.length + 64;
-  return { length, readLines: () => splitLines(inflateRawSync(packed, { chunkSize })) };
+  return { length, readLines: () => splitLines(zstdDecompressSync(packed, { chunkSize })) };
 }
 
 /** A line from `split` would keep the text of its whole page in memory. */

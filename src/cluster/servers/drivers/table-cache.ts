@@ -14,7 +14,7 @@ import {
 } from './table-scan.ts';
 
 /** A run changes few rows, and the checksums of all buckets travel after each run. So the buckets are large. */
-const rowsPerBucket = 200;
+const rowsPerBucket = 500;
 
 /** Rows, and the hashes of each under its index. */
 interface HashedRows {

@@ -25,6 +25,8 @@ export interface TableScan {
   };
   /** Rejects with `ScanRefusal` if the server refuses the query and the snapshot stays usable. */
   stream(query: string, take: (row: ScannedRow) => void): Promise<void>;
+  /** Replaces `stream` for sums, if the server needs help to plan them. It gives `select` a FROM item. */
+  aggregate?(select: (from: string) => string, take: (row: ScannedRow) => void): Promise<void>;
 }
 
 /** Its message is that of the server. */
@@ -56,17 +58,18 @@ export const emptyBucket: BucketChecksum = { rows: 0, sum: 0n };
 export const fewRows = 1000;
 
 export async function sumBuckets(table: TableScan, count: number): Promise<readonly BucketChecksum[]> {
-  const { from, rowHash, keyHash } = table.sql;
+  const { rowHash, keyHash } = table.sql;
   // As a text, the sum keeps all its digits.
   const checksum = `count(*), concat(coalesce(sum(${rowHash}), 0))`;
   const buckets = Array.from({ length: count }, () => emptyBucket);
-  await table.stream(
+  const select = (from: string): string =>
     count === 1
       ? `select 0, ${checksum} from ${from}`
-      : `select ${keyHash} % ${count}, ${checksum} from ${from} group by 1`,
-    ([bucket, rows, sum]) =>
-      (buckets[bucket as number] = { rows: rows as number, sum: BigInt(sum as string) }),
-  );
+      : `select ${keyHash} % ${count}, ${checksum} from ${from} group by 1`;
+  const take = ([bucket, rows, sum]: ScannedRow): void => {
+    buckets[bucket as number] = { rows: rows as number, sum: BigInt(sum as string) };
+  };
+  await (table.aggregate?.(select, take) ?? table.stream(select(table.sql.from), take));
   return buckets;
 }
 
