@@ -161,7 +161,8 @@ async function measureDiffs(
   const where = ['-c', name, '--timeout', '5m'];
   const env = { ...bench.env };
   for (const node of nodes) env[node] = dumper.formatAddress(await findUrl(bench, name, node));
-  await bench.replab('wait', 'caught-up', ...where);
+  // This also waits for the supervisor's first digests, which would slow down whichever command came first.
+  await bench.replab('wait', 'converged', ...where);
   const figures: Figure[] = [];
   for (const { title, size, changed } of cases) {
     if (changed > 0) {

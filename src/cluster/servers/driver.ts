@@ -8,7 +8,7 @@ import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 import type { Endpoint } from '../state/attachment.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
-import type { ReadTable, TableScan } from './drivers/table-scan.ts';
+import type { ReadTable, ScanRequest } from './drivers/table-scan.ts';
 
 /** Connects and logs in. Rejects if that fails or `signal` aborts; no operation was sent then. It writes nothing. */
 export type OpenDriver = (endpoint: Endpoint, signal: AbortSignal) => Promise<Driver>;
@@ -32,15 +32,8 @@ export interface Driver {
    * gives the rows of each SQL table; the default reads all.
    */
   readContents?(isAttached?: boolean, readTable?: ReadTable): Promise<EngineContents>;
-  /**
-   * Visits the tables of `readContents`, for their checksums. It may leave out some, or visit them again. A server does not
-   * notice a closed connection while it sums, so it ends each query after `withinMs`.
-   */
-  scanTables?(
-    isAttached: boolean,
-    withinMs: number,
-    visit: (table: TableScan) => Promise<void>,
-  ): Promise<void>;
+  /** Visits the tables of `readContents` without reading their definitions. It may leave out some, or visit them again. */
+  scanTables?(request: ScanRequest): Promise<void>;
   /** A server that keeps revisions has this in place of `readContents`. */
   readonly ownCopy?: OwnCopyReader;
   /** The same walk, in the form in which `sweep` compares runs. Only an engine with traps needs it. */

@@ -3,6 +3,7 @@ import {
   readTableRows,
   ScanRefusal,
   type ReadTable,
+  type ScanRequest,
   type TableScan,
 } from '../../cluster/servers/drivers/table-scan.ts';
 import { listOwnDatabases } from './accounts.ts';
@@ -44,18 +45,19 @@ export function readMysqlData(
     const [schema, home] = [await readMysqlSchema(connection, only), await findHomeDatabase(connection)];
     const tables = [];
     for (const table of schema.tables)
-      tables.push({ ...toTableShape(table), rows: await readTable(scanMysqlTable(connection, table, home)) });
+      tables.push({
+        ...toTableShape(table),
+        rows: await readTable(createMysqlScan(connection, table, home)),
+      });
     const hasKeys = !isAttached || (await hasKeyTable(connection));
-    const pairs = hasKeys ? await readTable(scanMysqlTable(connection, walkedKeyTable, home)) : [];
+    const pairs = hasKeys ? await readTable(createMysqlScan(connection, walkedKeyTable, home)) : [];
     return { ...schema, ...scope, pairs: pairs as EngineContents['pairs'], tables };
   });
 }
 
 export function scanMysqlTables(
   connection: MysqlConnection,
-  isAttached: boolean,
-  withinMs: number,
-  visit: (table: TableScan) => Promise<void>,
+  { isAttached, withinMs, visit }: ScanRequest,
 ): Promise<void> {
   return inMysqlSnapshot(connection, async () => {
     await connection.ask(`SET ${timeLimitVariable} = ${pickSql(String(withinMs / 1000), String(withinMs))}`);
@@ -65,13 +67,13 @@ export function scanMysqlTables(
       : await listOwnDatabases(connection);
     for (const database of databases)
       for (const table of await listWalkedTables(connection, database))
-        await visit(scanMysqlTable(connection, table, home));
-    await visit(scanMysqlTable(connection, walkedKeyTable, home));
+        await visit(createMysqlScan(connection, table, home));
+    if (await hasKeyTable(connection)) await visit(createMysqlScan(connection, walkedKeyTable, home));
   });
 }
 
 /** The id leaves out the database `home`, whose name may differ between attached servers. */
-export function scanMysqlTable(connection: MysqlConnection, table: WalkedTable, home: string): TableScan {
+export function createMysqlScan(connection: MysqlConnection, table: WalkedTable, home: string): TableScan {
   const { path, types, key } = table;
   const prefix = `${quoteMysqlName(home)}.`;
   const keyTypes = types.filter(({ name }) => key.includes(name));

@@ -17,7 +17,7 @@ import type {
   EngineContents,
   LogRange,
 } from '../../cluster/servers/driver.ts';
-import type { ReadTable, TableScan } from '../../cluster/servers/drivers/table-scan.ts';
+import type { ReadTable, ScanRequest } from '../../cluster/servers/drivers/table-scan.ts';
 import { MysqlError, type MysqlConnection } from './connection.ts';
 import { readMysqlData, scanMysqlTables } from './contents.ts';
 import { readMysqlKeys, writeMysqlKeys } from './keys.ts';
@@ -84,12 +84,8 @@ export abstract class FamilyDriver implements Driver {
     return { point, ...(await readMysqlData(this.connection, isAttached, readTable)) };
   }
 
-  scanTables(
-    isAttached: boolean,
-    withinMs: number,
-    visit: (table: TableScan) => Promise<void>,
-  ): Promise<void> {
-    return scanMysqlTables(this.connection, isAttached, withinMs, visit);
+  scanTables(request: ScanRequest): Promise<void> {
+    return scanMysqlTables(this.connection, request);
   }
 
   async createKeyTable(): Promise<void> {

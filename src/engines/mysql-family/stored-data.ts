@@ -2,7 +2,7 @@ import { explainRefusal, readTableRows, type ReadTable } from '../../cluster/ser
 import type { DataChoice, DataTable, StoredData } from '../../model/dataset.ts';
 import { listOwnDatabases } from './accounts.ts';
 import type { MysqlConnection } from './connection.ts';
-import { scanMysqlTable } from './contents.ts';
+import { createMysqlScan } from './contents.ts';
 import { quoteMysqlText } from './sql-text.ts';
 import {
   findHomeDatabase,
@@ -47,7 +47,7 @@ export function readMysqlStoredData(
           tables.push({
             ...shape,
             name,
-            rows: await readTable(scanMysqlTable(connection, walked, home)),
+            rows: await readTable(createMysqlScan(connection, walked, home)),
             serial: serial!.rows.filter(isOwn).map(([, column]) => String(column)),
             references: references!.rows.filter(isOwn).map(([, column, other, table, target]) => ({
               column: String(column),

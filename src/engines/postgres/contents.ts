@@ -5,6 +5,7 @@ import {
   explainRefusal,
   readTableRows,
   type ReadTable,
+  type ScanRequest,
   type TableScan,
 } from '../../cluster/servers/drivers/table-scan.ts';
 import type { TableShape } from '../../replication/sql/tables.ts';
@@ -12,7 +13,7 @@ import { listPgDefinitions, listPgObjects, listPgTables, pgKeyTableName } from '
 import type { PgConnection } from './connection.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
 import { readPgFacts, selectPgPoint, toPgPoint, type PgPointRow } from './wal-point.ts';
-import { beginPgWalk, hashPgRow, scanPgTable } from './walk.ts';
+import { beginPgWalk, hashPgRow, createPgScan } from './walk.ts';
 
 const firstUserOid = 16_384;
 
@@ -77,9 +78,7 @@ export async function readPgContents(
 /** Leaves out a database that it cannot read. `readPgContents` then says why. */
 export async function scanPgTables(
   connection: PgConnection,
-  isAttached: boolean,
-  withinMs: number,
-  visit: (table: TableScan) => Promise<void>,
+  { isAttached, withinMs, visit }: ScanRequest,
 ): Promise<void> {
   const scanDatabase = (open: PgConnection, database: string | null): Promise<void> =>
     inPgSnapshot(open, async () => {
@@ -112,7 +111,7 @@ async function openTables(
       id: JSON.stringify([database, path]),
       from: `only ${path}`,
     };
-    return { shape, scan: scanPgTable(connection, table, isRecoveryConflict) };
+    return { shape, scan: createPgScan(connection, table, isRecoveryConflict) };
   });
 }
 

@@ -20,7 +20,7 @@ import type {
   LogRange,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
-import type { ReadTable, TableScan } from '../../cluster/servers/drivers/table-scan.ts';
+import type { ReadTable, ScanRequest } from '../../cluster/servers/drivers/table-scan.ts';
 import { namePgRows, PgConnection, type PgAnswer, type PgResult } from './connection.ts';
 import { listPgObjects, listPgTables, pgKeyTableName } from './catalog.ts';
 import { isRecoveryConflict, readPgContents, scanPgTables } from './contents.ts';
@@ -104,12 +104,8 @@ class PostgresDriver implements Driver {
     return this.#repeatAfterConflict(() => readPgContents(this.#connection, isAttached, readTable));
   }
 
-  scanTables(
-    isAttached: boolean,
-    withinMs: number,
-    visit: (table: TableScan) => Promise<void>,
-  ): Promise<void> {
-    return this.#repeatAfterConflict(() => scanPgTables(this.#connection, isAttached, withinMs, visit));
+  scanTables(request: ScanRequest): Promise<void> {
+    return this.#repeatAfterConflict(() => scanPgTables(this.#connection, request));
   }
 
   /** A conflict with recovery may end the connection too. */

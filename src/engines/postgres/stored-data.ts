@@ -5,7 +5,7 @@ import { isOfUsers } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
 import { listOtherDatabases } from './contents.ts';
 import { inPgSnapshot } from './session-settings.ts';
-import { beginPgWalk, scanPgTable } from './walk.ts';
+import { beginPgWalk, createPgScan } from './walk.ts';
 
 /**
  * Unlike `diff`, this includes unlogged tables, and reads partitions through their parent: the partition of a row may
@@ -96,7 +96,7 @@ async function readDatabase(
     );
     const types = all.map(({ type }) => type);
     const table = { id: prefix + from, holdsKeys: false, from, columns, key: primary, types, encoding };
-    const rows = await readTable(scanPgTable(connection, table)).catch(explainRefusal);
+    const rows = await readTable(createPgScan(connection, table)).catch(explainRefusal);
     if (typeof rows === 'string') {
       unread.push({ name, reason: rows });
       continue;

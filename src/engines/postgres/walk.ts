@@ -46,7 +46,7 @@ export function hashPgRow({ columns, types }: Pick<PgTable, 'columns' | 'types'>
 }
 
 /** Opens a table for `diff` and `sweep`. An error that `endsWalk` accepts is no refusal. */
-export function scanPgTable(
+export function createPgScan(
   connection: PgConnection,
   { id, holdsKeys, from, columns, key, types, encoding }: WalkedTable,
   endsWalk?: (error: Error) => boolean,

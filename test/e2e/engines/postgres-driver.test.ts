@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { openPostgresDriver } from '../../../src/engines/postgres/driver.ts';
-import { beginPgWalk, walkPgTable } from '../../../src/engines/postgres/walk.ts';
+import { explainRefusal, readTableRows } from '../../../src/cluster/servers/drivers/table-scan.ts';
+import { beginPgWalk, createPgScan } from '../../../src/engines/postgres/walk.ts';
 import type { Driver, DriverOutcome } from '../../../src/cluster/servers/driver.ts';
 import type { ColumnValue } from '../../../src/replication/log/entry.ts';
 import type { KeyWriteOp, Op } from '../../../src/replication/requests/request.ts';
@@ -157,12 +158,21 @@ describe.skipIf(!(await isEngineInstalled('postgres')))(
       await open('n1');
       const app = await connectAsApp(replab, 'n1');
       await app.query(`begin; ${beginPgWalk}`);
+      const table = {
+        id: 't',
+        holdsKeys: false,
+        columns: ['v'],
+        types: ['integer'],
+        key: [],
+        encoding: 'UTF8',
+      };
       const walk = (third: string) =>
-        walkPgTable(
-          app,
-          `(select case when n = 3 then ${third} else n end as v from generate_series(1, 4) n) t`,
-          ['v'],
-        );
+        readTableRows(
+          createPgScan(app, {
+            ...table,
+            from: `(select case when n = 3 then ${third} else n end as v from generate_series(1, 4) n) t`,
+          }),
+        ).catch(explainRefusal);
       expect(await walk('1 / (n - 3)')).toBe('division by zero');
       expect(Array.from<unknown>(await walk('0'))).toEqual([[1], [2], [0], [4]]);
       await expect(

@@ -53,8 +53,8 @@ function diffOnce(
     // A key that a server hides is not among the differences, and would pass for equal.
     listPairs: ({ pairs }, all) =>
       all.some(({ unread }) => unread?.some(({ keys }) => keys !== undefined)) ? [] : pairs,
-    describe({ view, comparedAt, pairs, tables, scope, skipped }, leads) {
-      const at = rules.points?.locate(snapshot, comparedAt) ?? null;
+    describe({ view, point, summedAt, pairs, tables, scope, skipped }, leads) {
+      const at = rules.points?.locate(snapshot, summedAt ?? point) ?? null;
       const rows = tables.reduce((sum, table) => sum + table.rows.length, skipped.rows);
       return {
         about: `${view.id}${leads ? ', the leader' : ''}${at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`}`,
@@ -101,9 +101,14 @@ function compare(
     digestOf(one).value !== digestOf(best).value
   )
     return unknown('its checksum differs, in something that `diff` does not show');
+  // Only the fetched rows show later writes, so the answer must not claim a later position.
+  const isPastSums =
+    best.summedAt !== null &&
+    (logs === 'same' || logs === 'other') &&
+    (one.point?.offset ?? 0) > best.summedAt.offset;
   return {
     node: one.view.id,
-    at: points?.locate(snapshot, one.comparedAt) ?? null,
+    at: points?.locate(snapshot, isPastSums ? best.summedAt : one.point) ?? null,
     size: one.pairs.length + one.skipped.keys,
     state: isEqual ? 'equal' : state,
     forked: logs === 'forked',

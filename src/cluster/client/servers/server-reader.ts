@@ -16,10 +16,10 @@ const readShare = 0.9;
 export interface ServerRead extends EngineContents, Pick<ReadPlan, 'skipped'> {
   readonly view: NodeView;
   readonly leads: boolean;
-  /** The log did not grow during the read, so the contents are exactly those at `point`. */
+  /** The log did not grow during the read, so the fetched contents are exactly those at `point`. */
   readonly isStill: boolean;
-  /** The comparison covers all writes up to here. It is before `point` if the log has grown since the checksums. */
-  readonly comparedAt: LogPoint | null;
+  /** The end of the log just before the checksums. Null if the read leaves out no row. */
+  readonly summedAt: LogPoint | null;
 }
 
 /** The reads of one `diff`. They share a deadline, and a server that has failed is not asked again. */
@@ -61,7 +61,7 @@ export class ServerReader {
         view,
         leads,
         isStill: before?.offset === contents.point?.offset,
-        comparedAt: (plan && this.#summedAt.get(view)) ?? contents.point,
+        summedAt: plan && (this.#summedAt.get(view) ?? null),
         skipped: plan?.skipped ?? { keys: 0, rows: 0 },
       };
     });
@@ -72,7 +72,7 @@ export class ServerReader {
       await this.#ask(view, async (driver) => {
         if (!this.#summedAt.has(view)) this.#summedAt.set(view, (await driver.locate()).point);
         const withinMs = Math.min(Math.max(1, Math.ceil(this.leftMs)), longestTimerMs);
-        await driver.scanTables?.(this.#cluster.attached !== undefined, withinMs, visit);
+        await driver.scanTables?.({ isAttached: this.#cluster.attached !== undefined, withinMs, visit });
       });
       return !this.#failures.has(view);
     };

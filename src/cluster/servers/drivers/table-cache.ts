@@ -7,6 +7,7 @@ import {
   filterBuckets,
   markUnequal,
   readTableRows,
+  ScanRefusal,
   sumBuckets,
   type BucketChecksum,
   type ScannedRow,
@@ -56,7 +57,10 @@ async function orPlainRead(
   read: () => Promise<Paged<ScannedRow>>,
 ): Promise<Paged<ScannedRow>> {
   const rows = await read().catch(explainRefusal);
-  return typeof rows === 'string' ? await readTableRows(table) : rows;
+  if (typeof rows !== 'string') return rows;
+  // A plain read would only wait for the same lock again.
+  if (/lock (?:wait )?timeout/i.test(rows)) throw new ScanRefusal(rows);
+  return await readTableRows(table);
 }
 
 async function readHashed(table: TableScan, where: string): Promise<HashedRows> {

@@ -5,7 +5,7 @@ import { PagePacker } from './page-packer.ts';
 
 export type ScannedRow = readonly ColumnValue[];
 
-/** A table in an open snapshot, with the SQL of its engine. */
+/** A table in an open snapshot, with the SQL of its engine. The queries also use `concat`, `substr`, `%` and `group by 1`. */
 export interface TableScan {
   /** Unique within a server, and the same on all servers. */
   readonly id: string;
@@ -27,6 +27,13 @@ export interface TableScan {
   stream(query: string, take: (row: ScannedRow) => void): Promise<void>;
   /** Replaces `stream` for sums, if the server needs help to plan them. It gives `select` a FROM item. */
   aggregate?(select: (from: string) => string, take: (row: ScannedRow) => void): Promise<void>;
+}
+
+export interface ScanRequest {
+  readonly isAttached: boolean;
+  /** The server's limit for each query, because it does not notice a closed connection while it sums. */
+  readonly withinMs: number;
+  readonly visit: (table: TableScan) => Promise<void>;
 }
 
 /** Its message is that of the server. */

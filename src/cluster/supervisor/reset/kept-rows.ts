@@ -28,7 +28,7 @@ export class KeptRows {
   /** Call it before the disks are saved. */
   async begin(isWanted: boolean): Promise<void> {
     const [first] = isWanted ? this.#listServers() : [];
-    this.#position = (await first?.readPosition()) ?? null;
+    this.#position = (await first?.readPosition().catch(() => null)) ?? null;
     [this.#servers, this.#misses] = [[], 0];
   }
 
