@@ -45,7 +45,7 @@ export const areas: Readonly<Record<string, Area>> = {
   },
   redis: {
     isEngine: true,
-    files: ['engines/redis/*', 'wire/resp/*', 'e2e/engines/{redis*,clients}', 'e2e/reading-servers'],
+    files: ['engines/redis/*', 'wire/resp/*', 'e2e/engines/{redis*,clients}'],
   },
   mariadb: {
     isEngine: true,
@@ -63,7 +63,7 @@ const mixedFiles: readonly string[] = [
   'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,labs,logins,mysql,row-reset,versions}',
   'e2e/engines/mysql-clients/*',
   'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,later-losses,package,platforms,run,sweep*}',
-  'e2e/{clients/resp-traps,diff-damage}',
+  'e2e/{clients/resp-traps,diff-damage,reading-servers}',
   '**/{supervisor-env,sink/stores,releases/interface,releases/stored}',
 ];
 

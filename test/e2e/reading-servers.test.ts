@@ -7,6 +7,7 @@ import type { NodeView } from '../../src/model/snapshot.ts';
 import { openCluster } from '../../src/modes/open-cluster.ts';
 import type { LogReplicaReport } from '../../src/replication/single-leader/observer/replica-view.ts';
 import { atEnd, until } from '../support/until.ts';
+import { connectAsApp } from './engines/postgres-access.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { cluster } from './replab.ts';
 
@@ -50,7 +51,7 @@ function disturbed(open: Open, disturb: (node: string, driver: Driver) => Promis
   return { ...open, kind: { ...open.kind, access: { ...access, askDriver } } };
 }
 
-describe.skipIf(!(await isEngineInstalled('redis')))('a read of a server', { timeout: 120_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('redis')))('a read of a redis server', { timeout: 120_000 }, () => {
   test('shows a divergence although a ping moves the log meanwhile', async () => {
     const { open, snapshot } = await openDiverged();
     const slow = disturbed(open, async (_, driver) => {
@@ -81,3 +82,30 @@ describe.skipIf(!(await isEngineInstalled('redis')))('a read of a server', { tim
     ]);
   });
 });
+
+test.skipIf(!(await isEngineInstalled('postgres')))(
+  'the sums of diff on postgres give way to a lock, and nodes that catch up meanwhile show one position',
+  { timeout: 120_000 },
+  async () => {
+    const replab = await cluster('--engine', 'postgres', '--nodes', '2');
+    const app = await connectAsApp(replab, 'n1');
+    await app.query('create table large as select generate_series(1, 5000) n; create table locked (n int)');
+    await replab.ok('wait', 'caught-up');
+    await replab.ok('partition', 'n2');
+    await app.query('insert into locked values (1)');
+    await app.query('begin; lock locked');
+    const open = await openCluster({ name: null, root: join(replab.env['XDG_STATE_HOME']!, 'replab') });
+    atEnd(() => open.close());
+    let logins = 0;
+    // The third login is the first one after the sums.
+    const healing = disturbed(open, async () => {
+      if ((logins += 1) !== 3) return;
+      await app.query('insert into locked values (2); commit');
+      await replab.ok('heal');
+      await replab.ok('wait', 'caught-up');
+    });
+    const { reference, nodes } = await diffShard(healing, await open.freshSnapshot(), 0, patience);
+    const equal = { state: 'equal', at: reference!.at };
+    expect(nodes).toMatchObject([equal, equal]);
+  },
+);

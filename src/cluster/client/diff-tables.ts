@@ -83,11 +83,15 @@ function diffNames(expected: readonly string[], found: readonly string[]) {
 
 type CommonShape = Pick<TableShape, 'columns' | 'key'> & { readonly hasSameKey: boolean };
 
-/** The columns that both tables have, and their key if it is the same. */
+/** The columns that both tables have, and their key if it is the same. A key with a generated column does not count, because rows lack it. */
 export function findCommonShape(expected: TableShape, found: TableShape): CommonShape {
   const columns = expected.columns.filter((column) => found.columns.includes(column));
   const hasSameKey = JSON.stringify(expected.key) === JSON.stringify(found.key);
-  return { columns, key: hasSameKey ? expected.key : [], hasSameKey };
+  return {
+    columns,
+    key: hasSameKey && expected.key.every((one) => columns.includes(one)) ? expected.key : [],
+    hasSameKey,
+  };
 }
 
 /** The rows that differ, sorted: `pairs` with the same key, and those that only one side has. */

@@ -60,7 +60,9 @@ export function scanMysqlTables(
   { isAttached, withinMs, visit }: ScanRequest,
 ): Promise<void> {
   return inMysqlSnapshot(connection, async () => {
-    await connection.ask(`SET ${timeLimitVariable} = ${pickSql(String(withinMs / 1000), String(withinMs))}`);
+    await connection.ask(
+      `SET lock_wait_timeout = 1, ${timeLimitVariable} = ${pickSql(String(withinMs / 1000), String(withinMs))}`,
+    );
     const home = await findHomeDatabase(connection);
     const databases = isAttached
       ? (await findAttachedScope(connection)).only

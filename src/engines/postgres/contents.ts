@@ -82,7 +82,7 @@ export async function scanPgTables(
 ): Promise<void> {
   const scanDatabase = (open: PgConnection, database: string | null): Promise<void> =>
     inPgSnapshot(open, async () => {
-      await open.query(`set local statement_timeout = ${withinMs}`);
+      await open.query(`set local statement_timeout = ${withinMs}; set local lock_timeout = '200ms'`);
       for (const { scan } of await openTables(open, database)) await visit(scan);
     });
   for (const database of isAttached ? [] : await listOtherDatabases(connection))

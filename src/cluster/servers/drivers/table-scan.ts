@@ -29,6 +29,7 @@ export interface TableScan {
   aggregate?(select: (from: string) => string, take: (row: ScannedRow) => void): Promise<void>;
 }
 
+/** All servers wait for the slowest, so a scan soon refuses a locked table. */
 export interface ScanRequest {
   readonly isAttached: boolean;
   /** The server's limit for each query, because it does not notice a closed connection while it sums. */

@@ -91,3 +91,14 @@ test.each([[['id']], [[]]])(
       });
   },
 );
+
+test('rows with a generated key compare like rows without a key', () => {
+  const holding = (...rows: number[][]) => ({
+    ...empty,
+    tables: [{ name: 't', columns: ['v'], key: ['g'], rows }],
+  });
+  expect(compareContents(holding([2], [1], [3]), holding([3])).tables).toMatchObject([
+    { kind: 'missing-row', key: null, reference: { v: 1 } },
+    { kind: 'missing-row', key: null, reference: { v: 2 } },
+  ]);
+});
