@@ -211,6 +211,8 @@ export interface Methods {
       readonly baseline?: boolean;
       /** The servers have kept their processes and disks. */
       readonly inPlace?: boolean;
+      /** With `usesRows`: the reason why the servers could not restore their rows. */
+      readonly obstacle?: string;
       /** The node that leads each shard; empty where no node leads. */
       readonly led: readonly { readonly shard: number; readonly node: NodeId; readonly epoch: string }[];
       /** The epoch of the first shard; null if no node leads it. */

@@ -18,6 +18,10 @@ const baseline = `SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';
   CREATE TABLE posts (id SERIAL PRIMARY KEY, author INT, score FLOAT, body JSON, bits BIT(9), place POINT, raw BLOB,
     kind ENUM('a', 'b'), FOREIGN KEY (author) REFERENCES users (id) ON DELETE CASCADE);
   CREATE TABLE audit (line TEXT);
+  CREATE TABLE days (n INT, at TIMESTAMP NULL, day DATE AS (DATE(at)) STORED);
+  SET time_zone = '+09:00'; INSERT INTO days (at) VALUES ('2024-01-02 01:00');
+  CREATE TABLE stale (id INT PRIMARY KEY, n INT) STATS_AUTO_RECALC = 0;
+  INSERT INTO stale (id) VALUES ${Array.from({ length: 6000 }, (_, id) => `(${id})`).join()};
   CREATE TABLE unused (id SERIAL);
   CREATE DATABASE \`o'd d\`;
   CREATE TABLE \`o'd d\`.\`q\`\`ü?\` (n INT, KEY (n));
@@ -35,6 +39,7 @@ const baseline = `SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';
 const writes = `CREATE TABLE IF NOT EXISTS audit (line TEXT);
   DELETE FROM users WHERE id = 0; UPDATE users SET name = 'ANN'; INSERT INTO users (name) VALUES (UUID());
   DELETE FROM \`o'd d\`.\`q\`\`ü?\` WHERE n = 3; INSERT INTO \`o'd d\`.\`q\`\`ü?\` VALUES (3);
+  UPDATE stale SET n = 1 WHERE id = 1;
   BEGIN; INSERT INTO unused VALUES (); UPDATE posts SET score = 2`;
 
 async function readUrl({ ok }: Shell, ...words: readonly string[]): Promise<URL> {
@@ -93,6 +98,7 @@ describeEngines('the reset of a sweep on', { timeout: 120_000 }, (engine) => {
     const reset = await keepRows(replab);
     for (const sql of [
       'CREATE PROCEDURE p() DO 1',
+      'UPDATE days SET n = 1',
       'CREATE TABLE more (n INT)',
       'SET GLOBAL max_connections = 500',
       "INSERT INTO mysql.time_zone_name VALUES ('Here', 1)",
@@ -118,3 +124,10 @@ test.skipIf(!hasMaria)(
     expect(new Set(resets!.map((fields) => fields.includes('inPlace')))).toEqual(new Set([true]));
   },
 );
+
+test.skipIf(!hasMaria)('a sweep on mariadb says once why it restarts', { timeout: 120_000 }, async () => {
+  const setup = "replab sql 'CREATE TABLE old (n INT) ENGINE = MyISAM'";
+  const flags = ['--engine', 'mariadb', '--nodes', '1', '--only', '1:lose-reply', '--setup', setup];
+  const { stderr } = await shell().run(['sweep', ...flags, '--', 'replab', 'put', 'n', '1', '--as-app']);
+  expect(stderr.match(/Restarting the database .*: the baseline has old, /g)).toHaveLength(1);
+});

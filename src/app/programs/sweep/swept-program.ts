@@ -1,6 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { describeEnd, runCaptured, type CapturedRun, type ProgramSetting } from '../captured-run.ts';
 import type { ProgramHost } from '../host.ts';
@@ -25,6 +26,7 @@ export class SweptProgram {
   readonly #options: SweepOptions;
   readonly #server: UserServer | null;
   readonly #keptServer: UserServer | null;
+  #hasNamedObstacle = false;
 
   constructor(host: ProgramHost, options: SweepOptions, setting: ProgramSetting) {
     this.#host = host;
@@ -43,8 +45,7 @@ export class SweptProgram {
 
   /** Prepares a run on the data of the baseline. */
   async reset(clusters: readonly ClusterConnection[], attempt = 1): Promise<void> {
-    const resetAll = (): Promise<unknown> =>
-      awaitAll(clusters.map((cluster) => cluster.request('reset', { usesRows: true })));
+    const resetAll = (): Promise<unknown> => awaitAll(clusters.map((cluster) => this.#resetCluster(cluster)));
     const takeSnapshots = (): Promise<readonly Snapshot[]> =>
       awaitAll(clusters.map((cluster) => cluster.recentSnapshot()));
     const kept = this.#keptServer;
@@ -101,6 +102,15 @@ export class SweptProgram {
 
   async close(): Promise<void> {
     await this.#server?.close();
+  }
+
+  async #resetCluster(cluster: ClusterConnection): Promise<void> {
+    const { obstacle } = await cluster.request('reset', { usesRows: true });
+    if (obstacle === undefined || this.#hasNamedObstacle) return;
+    this.#hasNamedObstacle = true;
+    this.#host.announce(
+      `Restarting the database between runs, which is slower: ${escapeControls(obstacle)}.`,
+    );
   }
 }
 

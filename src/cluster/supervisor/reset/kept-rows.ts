@@ -14,6 +14,8 @@ const hangMs = 30_000;
  * position. A failure is no error, because the disks can replace whatever it has left.
  */
 export class KeptRows {
+  /** The reason why the last copy or restore has failed. */
+  obstacle: string | null = null;
   readonly #nodes: readonly ManagedNode[];
   /** The end of the log on the saved disks. Null: the cluster keeps no rows. */
   #position: string | null = null;
@@ -36,7 +38,7 @@ export class KeptRows {
   async keep(): Promise<void> {
     if (this.#position === null || this.#misses >= maxMisses) return;
     const servers = this.#listServers();
-    const isKept = await attempt(async () => {
+    const isKept = await this.#attempt(async () => {
       await awaitAll(servers.map((server) => server.keep()));
       await requirePosition(servers, this.#position);
     });
@@ -50,13 +52,21 @@ export class KeptRows {
       servers.length > 0 &&
       servers.length === present.length &&
       servers.every((one) => present.includes(one));
-    const isRestored = haveCopies && (await attempt(() => restoreAll(servers)));
+    const isRestored = haveCopies && (await this.#attempt(() => restoreAll(servers)));
     this.#misses = isRestored ? 0 : this.#misses + 1;
     return isRestored;
   }
 
   async admitClients(): Promise<void> {
     await Promise.all(this.#servers.map((server) => server.admitClients()));
+  }
+
+  async #attempt(work: () => Promise<void>): Promise<boolean> {
+    this.obstacle = await within(work(), hangMs).then(
+      (done) => (done === null ? 'a server does not answer' : null),
+      (error: unknown) => (error as Error).message,
+    );
+    return this.obstacle === null;
   }
 
   /** Empty unless all nodes can take part. */
@@ -71,7 +81,7 @@ export class KeptRows {
 async function restoreAll(servers: readonly RowReset[]): Promise<void> {
   await awaitAll(servers.map((server) => server.lockOutClients()));
   const position = await pollUntil(() => readCommonPosition(servers), { pauseMs: 5, withinMs: catchUpMs });
-  if (position === null) throw new Error('the logs of the nodes differ');
+  if (position === null) throw new Error('a follower has not caught up');
   await awaitAll(servers.map((server) => server.restore()));
   await requirePosition(servers, position);
 }
@@ -83,14 +93,4 @@ async function readCommonPosition(servers: readonly RowReset[]): Promise<string 
 
 async function requirePosition(servers: readonly RowReset[], position: string | null): Promise<void> {
   if ((await readCommonPosition(servers)) !== position) throw new Error('a client has written meanwhile');
-}
-
-async function attempt(work: () => Promise<void>): Promise<boolean> {
-  try {
-    if ((await within(work(), hangMs)) === null) throw new Error('a server does not answer');
-    return true;
-  } catch (error) {
-    console.error(`The reset needs the disks. ${String(error)}`);
-    return false;
-  }
 }

@@ -41,6 +41,7 @@ export async function resetCluster(
   const { event, led } =
     inPlace ??
     (await replaceDisks(cluster, baseline, progress).finally((): unknown => keptRows.admitClients()));
+  const { obstacle } = keptRows;
   if (usesRows && baseline !== undefined && inPlace === null) await keptRows.keep();
   return {
     changed: true,
@@ -51,6 +52,7 @@ export async function resetCluster(
     disks: nodes.map(({ disk }) => diskName(disk)),
     baseline: baseline !== undefined,
     inPlace: inPlace !== null,
+    ...(usesRows && obstacle !== null && { obstacle }),
   };
 }
 

@@ -29,7 +29,7 @@ export async function listSystemTables(connection: MysqlConnection): Promise<rea
     .map((name) => `mysql.${quoteMysqlName(name)}`);
 }
 
-/** One line for each fact. The statements of `connection` itself do not count. */
+/** A JSON array for each fact, with its name first. The statements of `connection` itself do not count. */
 export async function readOuterState(
   connection: MysqlConnection,
   systemTables: readonly string[],

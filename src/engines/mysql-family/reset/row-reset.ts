@@ -19,12 +19,12 @@ import {
 } from './table-copy.ts';
 
 /** Each reset hashes all values. With more data, a restart can be faster, above all that of MariaDB. */
-const selectMaxValues = `SELECT ${pickSql('50000', '200000')}`;
+const selectMaxValues = `SELECT ${pickSql('100000', '400000')}`;
 const maxBytes = 16 * 2 ** 20;
 
 /** These have a state beside their rows, or change without a client. */
 const selectObstacles = `
-  SELECT CONCAT('the table ', table_name) FROM information_schema.tables WHERE table_schema ${notOfMysqlSystem}
+  SELECT CONCAT(table_name, ', which is not a plain InnoDB table') FROM information_schema.tables WHERE table_schema ${notOfMysqlSystem}
     AND table_type <> 'VIEW' AND (table_type <> 'BASE TABLE' OR engine <> 'InnoDB');
   SELECT CONCAT('the event ', event_name) FROM information_schema.events WHERE status = 'ENABLED'`;
 
@@ -99,8 +99,9 @@ export class MysqlRowReset implements RowReset {
     for (const [table, saved] of tables) await restoreTable(connection, table, saved);
     // This comes last, so that it also checks the triggers that were created again.
     const changed = (await readOuterState(connection, systemTables)).symmetricDifference(outerState);
-    if (changed.size > 0)
-      throw new Error(`${this.#node.id} differs in ${[...changed].join().slice(0, 2000)}`);
+    const names = new Set(Array.from(changed, (fact) => (JSON.parse(fact) as string[])[0]));
+    if (names.size > 0)
+      throw new Error(`a run has changed more than rows (${[...names].slice(0, 3).join(', ')})`);
   }
 
   close(): void {
@@ -112,7 +113,15 @@ async function listTables(connection: MysqlConnection): Promise<readonly CopiedT
   const tables = [{ ...walkedKeyTable, database: 'replab' }];
   for (const database of await listOwnDatabases(connection))
     for (const table of await listWalkedTables(connection, database)) tables.push({ ...table, database });
-  return tables.map((table, i) => ({ ...table, copy: `replab.replab_baseline_${i}` }));
+  const generated = await connection.readRows(`SELECT table_schema, table_name, column_name, data_type
+    FROM information_schema.columns WHERE table_schema ${notOfMysqlSystem} AND extra LIKE '%STORED GENERATED%'`);
+  return tables.map((table, i) => ({
+    ...table,
+    copy: `replab.replab_baseline_${i}`,
+    generated: generated
+      .filter(([database, name]) => database === table.database && name === table.name)
+      .map(([, , name, type]) => ({ name: String(name), type: String(type), charset: null })),
+  }));
 }
 
 /** It counts, because the server's statistics lag behind a load. */
@@ -126,7 +135,8 @@ async function requireSmall(connection: MysqlConnection, tables: readonly Copied
     );
     count += Number(size![0]) * columns.length;
     bytes += Number(size![1]);
-    if (count > maxValues || bytes > maxBytes) throw new Error('the baseline is large');
+    if (count > maxValues || bytes > maxBytes)
+      throw new Error(`the baseline has more than ${count > maxValues ? `${maxValues} values` : '16 MiB'}`);
   }
 }
 
@@ -137,11 +147,12 @@ async function restoreTable(
 ): Promise<void> {
   const found = await readTableState(connection, table);
   if (isDeepStrictEqual(found, saved)) return;
+  if (found.definition !== saved.definition) throw new Error(`a run has altered ${table.path}`);
   // Deleted rows stay in such an index, and change the ranks of a search.
   if (/^ *FULLTEXT /m.test(saved.definition)) throw new Error(`${table.path} has a full-text index`);
   if (found.sum !== saved.sum) await restoreRows(connection, table);
   if (found.counter !== saved.counter)
     await connection.ask(`ALTER TABLE ${table.path} AUTO_INCREMENT = ${saved.counter}`);
   if (!isDeepStrictEqual(await readTableState(connection, table), saved))
-    throw new Error(`${table.path} still differs`);
+    throw new Error(`${table.path} differs from the baseline after a restore`);
 }

@@ -1,5 +1,5 @@
 import { nameColumns, type MysqlConnection, type MysqlRecord } from '../connection.ts';
-import { hashMysqlRow } from '../row-hash.ts';
+import { hashMysqlRow, type MysqlColumn } from '../row-hash.ts';
 import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';
 import { pinMysqlSettings, type WalkedTable } from '../tables.ts';
 
@@ -13,6 +13,8 @@ export interface CopiedTable extends WalkedTable {
   readonly database: string;
   /** The path of a temporary table. */
   readonly copy: string;
+  /** Stored generated columns. A restore computes them again, and may get other values, as in another time zone. */
+  readonly generated: readonly MysqlColumn[];
 }
 
 export interface TableState {
@@ -25,7 +27,7 @@ export interface TableState {
 const counterOption = /(?<=^\) ENGINE=\w+) AUTO_INCREMENT=(\d+)/m;
 
 export async function readTableState(connection: MysqlConnection, table: CopiedTable): Promise<TableState> {
-  const hash = hashMysqlRow(table.types);
+  const hash = hashMysqlRow([...table.types, ...table.generated]);
   // Without a key, queries show the rows in the order of their insertion, so that order counts too.
   const total = table.key.length > 0 ? `SUM(${hash})` : `SHA2(GROUP_CONCAT(${hash}), 256)`;
   const [sum, created] = await connection.ask(`
@@ -39,9 +41,9 @@ export async function readTableState(connection: MysqlConnection, table: CopiedT
   };
 }
 
-/** IFNULL tells the server that no hash is NULL, which spares NOT IN a search for one. */
+/** With stale statistics, MySQL searches the copy for each row. So the hashes have an index, and IFNULL makes them NOT NULL. */
 export async function copyRows(connection: MysqlConnection, table: CopiedTable): Promise<void> {
-  await connection.ask(`CREATE TEMPORARY TABLE ${table.copy} (replab_order INT AUTO_INCREMENT PRIMARY KEY)
+  await connection.ask(`CREATE TEMPORARY TABLE ${table.copy} (replab_order INT AUTO_INCREMENT PRIMARY KEY, KEY (replab_hash))
     SELECT ${table.columns.map(quoteMysqlName).join(', ')}, IFNULL(${hashMysqlRow(table.types)}, 0) AS replab_hash
     FROM ${table.path} USE INDEX ()`);
 }
