@@ -7,8 +7,9 @@ import { PagePacker, pickColumns } from '../../servers/drivers/page-packer.ts';
 import type { ScannedRow } from '../../servers/drivers/table-scan.ts';
 import { findCommonShape, matchRows } from '../diff-tables.ts';
 
-/** Rows take ten times more memory as objects than as text, so a comparison holds only about this many at a time. */
-const batchRows = 30_000;
+/** Rows take ten times more memory as objects than as text, so a comparison of more unequal rows takes batches. */
+const maxUnequalRows = 30_000;
+const batchRows = 10_000;
 
 export type ServerTable = EngineContents['tables'][number];
 
@@ -53,7 +54,7 @@ function* dropCommonInBatches(
   right: Paged<ScannedRow>,
   key: readonly number[],
 ): Generator<readonly (readonly ScannedRow[])[], void, void> {
-  const few = tryDropCommon(left, right, batchRows);
+  const few = tryDropCommon(left, right, maxUnequalRows);
   if (few !== null) return yield few;
   const count = Math.ceil((left.length + right.length) / batchRows);
   const others = splitByKey(right, key, count);
