@@ -20,6 +20,7 @@ const baseline = `SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';
   CREATE TABLE audit (line TEXT);
   CREATE TABLE days (n INT, at TIMESTAMP NULL, day DATE AS (DATE(at)) STORED);
   SET time_zone = '+09:00'; INSERT INTO days (at) VALUES ('2024-01-02 01:00');
+  CREATE TABLE indexed (at TIMESTAMP NULL, day DATE AS (DATE(at)) VIRTUAL, KEY (day));
   CREATE TABLE stale (id INT PRIMARY KEY, n INT) STATS_AUTO_RECALC = 0;
   INSERT INTO stale (id) VALUES ${Array.from({ length: 6000 }, (_, id) => `(${id})`).join()};
   CREATE TABLE unused (id SERIAL);
@@ -99,6 +100,7 @@ describeEngines('the reset of a sweep on', { timeout: 120_000 }, (engine) => {
     for (const sql of [
       'CREATE PROCEDURE p() DO 1',
       'UPDATE days SET n = 1',
+      'INSERT INTO indexed (at) VALUES (NOW())',
       'CREATE TABLE more (n INT)',
       'SET GLOBAL max_connections = 500',
       "INSERT INTO mysql.time_zone_name VALUES ('Here', 1)",

@@ -28,6 +28,16 @@ const selectObstacles = `
     AND table_type <> 'VIEW' AND (table_type <> 'BASE TABLE' OR engine <> 'InnoDB');
   SELECT CONCAT('the event ', event_name) FROM information_schema.events WHERE status = 'ENABLED'`;
 
+/**
+ * Patterns for SHOW CREATE TABLE. Deleted rows stay in a full-text index, and change the ranks of a search. In the
+ * others, a DELETE misses its entry if the expression depends on the session, as on its time zone.
+ */
+const inexactIndexes: Readonly<Record<string, RegExp>> = {
+  'a full-text index': /^ *FULLTEXT /m,
+  'an index on a virtual column': /^ *(`.+?`) .* VIRTUAL\b[^]*^[ A-Z]*KEY .*[(,]\1/m,
+  'an index on an expression': /^[ A-Z]*KEY .*[(,]\(/m,
+};
+
 const selectClients = `SELECT id FROM information_schema.processlist
   WHERE user NOT IN ('${mysqlAdmin}', 'system user', 'event_scheduler')`;
 
@@ -100,6 +110,8 @@ export class MysqlRowReset implements RowReset {
     // This comes last, so that it also checks the triggers that were created again.
     const changed = (await readOuterState(connection, systemTables)).symmetricDifference(outerState);
     const names = new Set(Array.from(changed, (fact) => (JSON.parse(fact) as string[])[0]));
+    if (names.has('Com_stop_slave') || names.has('Com_replica_stop'))
+      throw new Error('replication was stopped or changed, as by --lag');
     if (names.size > 0)
       throw new Error(`a run has changed more than rows (${[...names].slice(0, 3).join(', ')})`);
   }
@@ -148,8 +160,10 @@ async function restoreTable(
   const found = await readTableState(connection, table);
   if (isDeepStrictEqual(found, saved)) return;
   if (found.definition !== saved.definition) throw new Error(`a run has altered ${table.path}`);
-  // Deleted rows stay in such an index, and change the ranks of a search.
-  if (/^ *FULLTEXT /m.test(saved.definition)) throw new Error(`${table.path} has a full-text index`);
+  for (const [name, pattern] of Object.entries(inexactIndexes))
+    if (pattern.test(saved.definition)) throw new Error(`${table.path} has ${name}`);
+  if (table.key.some((column) => !table.columns.includes(column)))
+    throw new Error(`${table.path} has a generated primary key`);
   if (found.sum !== saved.sum) await restoreRows(connection, table);
   if (found.counter !== saved.counter)
     await connection.ask(`ALTER TABLE ${table.path} AUTO_INCREMENT = ${saved.counter}`);
