@@ -107,5 +107,18 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     const { reference, nodes } = await diffShard(healing, await open.freshSnapshot(), 0, patience);
     const equal = { state: 'equal', at: reference!.at };
     expect(nodes).toMatchObject([equal, equal]);
+
+    // n2 catches up after the sums, but the leader writes again after the read of n2.
+    await replab.ok('partition', 'n2');
+    await app.query('insert into locked values (3)');
+    logins = 0;
+    const writing = disturbed(open, async () => {
+      if ((logins += 1) === 3) await replab.ok('heal').then(() => replab.ok('wait', 'caught-up'));
+      if (logins === 4)
+        await replab.ok('partition', 'n2').then(() => app.query('insert into locked values (4)'));
+    });
+    const later = await diffShard(writing, await open.freshSnapshot(), 0, patience);
+    expect(later.nodes[1]).toMatchObject({ state: 'behind' });
+    expect(later.nodes[1]).not.toMatchObject({ at: later.reference!.at });
   },
 );

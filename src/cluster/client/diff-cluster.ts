@@ -188,7 +188,11 @@ interface DiffSteps<Read> {
   byNewest(a: Read, b: Read): number;
   compare(reference: Read, node: Read): NodeResult | Promise<NodeResult>;
   listPairs(reference: Read, all: readonly Read[]): Iterable<KeyWithValues>;
-  describe(reference: Read, leads: boolean): Omit<Reference, 'name' | 'node' | 'leads'>;
+  describe(
+    reference: Read,
+    leads: boolean,
+    nodes: readonly NodeResult[],
+  ): Omit<Reference, 'name' | 'node' | 'leads'>;
 }
 
 /** Compares each node with the leader, or with the newest node if no leader can be read. */
@@ -214,7 +218,7 @@ export async function diffWithLeader<Read extends { readonly view: NodeView }>(
   );
   if (best === undefined) return { reference: null, nodes };
   const { id } = best.view;
-  const { about, ...contents } = describe(best, id === leader);
+  const { about, ...contents } = describe(best, id === leader, nodes);
   return {
     reference: { name: id, about, node: id, ...contents, leads: id === leader },
     nodes,

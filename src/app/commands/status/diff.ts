@@ -11,7 +11,7 @@ export const diffCommand = defineCommand({
   name: 'diff',
   summary: 'compare keys and tables across nodes to find divergence',
   notes: [
-    'replab compares each node with the leader, up to the log position that it prints. If there is no leader, it compares with the node that has the newest log. Faults do not affect this. SQL servers compute checksums, and send only the parts that differ. The exit code is 0 for equal, 1 for diverged, and 2 for behind or unknown.',
+    'replab compares each node with the leader, including all writes from before the command. If there is no leader, it compares with the node that has the newest log. Faults do not affect this. SQL servers compute checksums, and send only the parts that differ. The exit code is 0 for equal, 1 for diverged, and 2 for behind or unknown.',
     '`behind`: the node has exactly the data that the leader had at this position, and gets the rest when it catches up. `diverged`: the node has data that the log of the leader does not explain.',
     "Tables are compared row by row, and value types matter: 1, 1.0 and '1' differ. Schemas are compared too: types, defaults, constraints and indexes. Under `--publish`, only the published part is compared. If a node lacks entries that change tables, or entries of a log without old values, it is `behind` although it may have diverged too (`mayHaveDiverged` in `--json`).",
     'On a real engine, `diverged` needs a forked log, or the same position with different data. Any other node that differs is `behind`, with `mayHaveDiverged`. If replab cannot read all data, or exceeds `--timeout`, the result is `unknown` and says why. An attached PostgreSQL is compared only in the database of its URL. `replab help databases` says what is compared on each engine.',

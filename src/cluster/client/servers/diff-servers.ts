@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { formatPosition } from '../../../replication/log/position.ts';
+import { comparePositions, formatPosition } from '../../../replication/log/position.ts';
 import {
   type ClusterDiff,
   type KeyDiff,
@@ -36,13 +36,13 @@ export async function diffServers(
   }
 }
 
-function diffOnce(
+async function diffOnce(
   rules: ClientRules,
   snapshot: Snapshot,
   reader: ServerReader,
   limit?: number,
 ): Promise<ClusterDiff> {
-  return diffWithLeader(snapshot, {
+  const diff = await diffWithLeader(snapshot, {
     leader: rules.leader === null ? undefined : snapshot.health.shards[0]!.writers[0],
     read: (view) => reader.read(view),
     byNewest: (a, b) =>
@@ -53,8 +53,9 @@ function diffOnce(
     // A key that a server hides is not among the differences, and would pass for equal.
     listPairs: ({ pairs }, all) =>
       all.some(({ unread }) => unread?.some(({ keys }) => keys !== undefined)) ? [] : pairs,
-    describe({ view, point, summedAt, pairs, tables, scope, skipped }, leads) {
-      const at = rules.points?.locate(snapshot, summedAt ?? point) ?? null;
+    describe({ view, point, summedAt, pairs, tables, scope, skipped }, leads, nodes) {
+      // The skipped rows are known to be equal only up to the checksums, but a difference belongs to the later read.
+      const at = rules.points?.locate(snapshot, (areEqual(nodes) ? summedAt : null) ?? point) ?? null;
       const rows = tables.reduce((sum, table) => sum + table.rows.length, skipped.rows);
       return {
         about: `${view.id}${leads ? ', the leader' : ''}${at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`}`,
@@ -65,6 +66,17 @@ function diffOnce(
       };
     },
   });
+  const end = diff.reference?.at;
+  if (end == null || !reader.skipsRows || !areEqual(diff.nodes)) return diff;
+  const limitPosition = (node: NodeResult): NodeResult =>
+    node.state === 'equal' && node.at !== null && comparePositions(node.at, end) > 0
+      ? { ...node, at: end }
+      : node;
+  return { ...diff, nodes: diff.nodes.map(limitPosition) };
+}
+
+function areEqual(nodes: readonly NodeResult[]): boolean {
+  return nodes.every(({ state }) => state === 'equal');
 }
 
 /** Without the old values of a log, a node that lacks entries may have diverged too. */
@@ -101,14 +113,9 @@ function compare(
     digestOf(one).value !== digestOf(best).value
   )
     return unknown('its checksum differs, in something that `diff` does not show');
-  // Only the fetched rows show later writes, so the answer must not claim a later position.
-  const isPastSums =
-    best.summedAt !== null &&
-    (logs === 'same' || logs === 'other') &&
-    (one.point?.offset ?? 0) > best.summedAt.offset;
   return {
     node: one.view.id,
-    at: points?.locate(snapshot, isPastSums ? best.summedAt : one.point) ?? null,
+    at: points?.locate(snapshot, one.point) ?? null,
     size: one.pairs.length + one.skipped.keys,
     state: isEqual ? 'equal' : state,
     forked: logs === 'forked',

@@ -41,6 +41,10 @@ export class ServerReader {
     return this.#endMs - performance.now();
   }
 
+  get skipsRows(): boolean {
+    return this.#plan !== null;
+  }
+
   /** On SQL servers, later reads leave out the rows whose checksums are now equal on all running nodes. */
   async skipEqualRows(views: readonly NodeView[], needsKeys: boolean): Promise<void> {
     if (!this.#cluster.kind.descriptor.accepted.operations.includes('sql')) return;
