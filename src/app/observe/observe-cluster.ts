@@ -9,6 +9,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { readRecordedEvents } from '../../cluster/recording/read-events.ts';
 import { cutEventKey, listEventVersions } from '../../replication/events/conflict-event.ts';
 import { isNamed } from '../../replication/events/event.ts';
+import { isNewer } from './motion/cluster-timeline.ts';
 import type { TrafficReader } from './motion/seen-traffic.ts';
 import { findSeenPosition, listKeysOf, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { listDivergedRows } from './diverged-rows.ts';
@@ -57,6 +58,7 @@ export class ClusterObserver {
     null;
   /** Nodes send whole values, so the search for further keys ends once it has met a large one. */
   #searches = true;
+  #snapshot: Snapshot | null = null;
 
   constructor(cluster: ClusterConnection, options: ObserveOptions) {
     this.#cluster = cluster;
@@ -75,7 +77,9 @@ export class ClusterObserver {
     const operations = [...single, ...readLoadOperations(cluster.dir, incarnation)].toSorted(
       (a, b) => a.startMs - b.startMs,
     );
-    let snapshot = recent !== undefined && single === known ? recent : await cluster.freshSnapshot();
+    // The caller's snapshot can be older than the fresh one of the last poll.
+    const newest = recent && this.#snapshot && isNewer(this.#snapshot, recent) ? this.#snapshot : recent;
+    let snapshot = newest !== undefined && single === known ? newest : await cluster.freshSnapshot();
     const addsKeys = chosen.length === 0;
     const diff = addsKeys ? await this.#compare(snapshot) : null;
     const wanted = addsKeys
@@ -94,7 +98,8 @@ export class ClusterObserver {
         [snapshot, values] = [later, await readNodeValues(cluster, later, wanted, search)];
     }
     // The messages come directly after the values, so that both show the same moment.
-    const traffic = this.#options.traffic?.read();
+    const traffic = this.#options.traffic?.read(snapshot);
+    this.#snapshot = snapshot;
     this.#searches &&= !values.some(isLargeFind);
     const keys = [...(diff === null ? [] : listDivergedRows(diff, maxSeenKeys)), ...values];
     const conflicts = await this.#readConflicts(

@@ -1,14 +1,16 @@
 import { isFollowed } from '../../cluster/recording/traffic.ts';
 import { Film } from '../observe/motion/film.ts';
 import { listTravellers } from '../observe/motion/under-way.ts';
-import type { Observation } from '../observe/observation.ts';
-import { isSamePhase } from '../observe/motion/phases.ts';
+import type { Observation, SeenOperation } from '../observe/observation.ts';
+import { ClusterTimeline, isUnchanged, justBeforeMs } from '../observe/motion/cluster-timeline.ts';
+import { joinPolls } from '../observe/motion/seen-traffic.ts';
+import { isAcknowledgedWrite } from '../observe/anomalies.ts';
 import { rateLastsMs } from './picture/travel.ts';
 import type { SeenCluster } from './scene.ts';
-import { maxHappenings, SlowMotion } from './slow-motion.ts';
+import { maxHappenings, motionSpeed, SlowMotion } from './slow-motion.ts';
 
-/** A live screen has to return to the present soon, so it plays faster than a lab. */
-const speed = 1.4;
+/** A film reaches back at most so many polls. */
+const maxPolls = 16;
 /** A message that takes longer moves too slowly to need quick frames. */
 const longestMoveMs = 15_000;
 /** More messages than these come from a load, and links only count them. */
@@ -17,35 +19,90 @@ const maxMoving = 8;
 /**
  * The motion of `watch`. Writes move along slow links in real time. A single command, or a fault that ends, is over too
  * soon for that, so it plays in slow motion. The local time is always an argument.
+ *
+ * A poll can fall into the middle of a command or an election. So a film begins at the last poll before its cause, and
+ * grows with each poll that comes while it plays.
  */
 export class LiveMotion {
   readonly #isOn: boolean;
   #lookedMs: number | null = null;
-  #playing: { readonly motion: SlowMotion; readonly beganMs: number } | null = null;
+  #polls: readonly Observation[] = [];
+  #playing: { motion: SlowMotion; readonly start: Observation; elapsedMs: number; shownMs: number } | null =
+    null;
+  #omission: string | undefined;
 
   constructor(isOn: boolean) {
     this.#isOn = isOn;
   }
 
-  observed(before: Observation | undefined, now: Observation, nowMs: number): void {
+  observed(now: Observation, nowMs: number): void {
     this.#lookedMs = nowMs;
-    if (!this.#isOn || before === undefined || !hasNews(before, now)) return;
-    const film = Film.between(before, now);
-    const commands = film?.happenings.filter(({ kind }) => kind === 'answer').length ?? 0;
-    const isShort = film !== null && commands <= 1 && film.happenings.length <= maxHappenings;
-    this.#playing = isShort ? { motion: new SlowMotion(film), beganMs: nowMs } : null;
+    if (!this.#isOn || now.traffic === undefined) return;
+    const before = this.#polls.at(-1);
+    this.#polls = [...this.#polls, now].slice(-maxPolls);
+    if (before === undefined) return;
+    this.#advance(nowMs);
+    const commands = listAnswered(before, now);
+    if (this.#playing !== null && commands.length === 0) {
+      const longer = this.#filmFrom(this.#playing.start);
+      if (longer !== null && longer.happenings.length <= maxHappenings)
+        this.#playing.motion = new SlowMotion(longer);
+      return;
+    }
+    const causeMs = commands[0]?.startMs ?? this.#findChangeMs(before);
+    if (causeMs === undefined) return;
+    const start = this.#polls.findLast(({ traffic }) => traffic!.atMs < causeMs);
+    const film = start === undefined ? null : this.#filmFrom(start);
+    this.#omission = explainOmission(film, commands, now);
+    this.#playing =
+      film === null || this.#omission !== undefined
+        ? null
+        : { motion: new SlowMotion(film), start: start!, elapsedMs: 0, shownMs: nowMs };
+  }
+
+  #filmFrom(start: Observation): Film | null {
+    const at = this.#polls.indexOf(start);
+    return at < 0 ? null : Film.between(start, joinPolls(this.#polls.slice(at)));
+  }
+
+  /** When the change that the newest poll shows has begun. A new leader begins with the first pre-vote of its election. */
+  #findChangeMs(before: Observation): number | undefined {
+    const polls = this.#polls;
+    if (isUnchanged(before.snapshot, polls.at(-1)!.snapshot)) return undefined;
+    const timeline = new ClusterTimeline(polls[0]!, joinPolls(polls));
+    const lastIndex = timeline.indexBefore(Infinity);
+    const changes = timeline.changes.filter(({ index }) => index === lastIndex);
+    if (changes.every(({ to }) => to !== 'leader')) return changes[0]?.atMs;
+    const calm = polls.findLast(
+      ({ traffic }) =>
+        traffic!.atMs < changes[0]!.atMs && traffic!.messages.every((one) => one.class !== 'poll'),
+    );
+    return (calm ?? polls[0]!).traffic!.atMs + justBeforeMs;
   }
 
   skip(): void {
     this.#playing = null;
+    this.#omission = undefined;
   }
 
-  stateAt(nowMs: number): Pick<SeenCluster, 'pollAgeMs' | 'moment'> {
+  #advance(nowMs: number): void {
+    const playing = this.#playing;
+    if (playing === null) return;
+    playing.elapsedMs += (nowMs - playing.shownMs) * motionSpeed.factor;
+    playing.shownMs = nowMs;
+    if (playing.elapsedMs >= playing.motion.durationMs) this.#playing = null;
+  }
+
+  stateAt(nowMs: number): Pick<SeenCluster, 'pollAgeMs' | 'moment' | 'omission'> {
     const ageMs = Math.max(0, nowMs - (this.#lookedMs ?? nowMs));
-    const moment = this.#playing?.motion.momentAt((nowMs - this.#playing.beganMs) * speed) ?? undefined;
-    if (moment === undefined) this.#playing = null;
+    this.#advance(nowMs);
+    const moment = this.#playing?.motion.momentAt(this.#playing.elapsedMs) ?? undefined;
     // Without motion the age only ends a rate.
-    return { pollAgeMs: this.#isOn ? ageMs : ageMs < rateLastsMs ? 0 : rateLastsMs, moment };
+    return {
+      pollAgeMs: this.#isOn ? ageMs : ageMs < rateLastsMs ? 0 : rateLastsMs,
+      moment,
+      omission: this.#omission,
+    };
   }
 
   isMoving({ observed, whole, wires, pollAgeMs = 0, moment }: SeenCluster): boolean {
@@ -65,9 +122,29 @@ export class LiveMotion {
   }
 }
 
-/** True if a command was answered, or a fault or a node has changed. */
-function hasNews(before: Observation, now: Observation): boolean {
-  const findLastMs = ({ operations }: Observation): number =>
-    operations.findLast(({ load, answer }) => load === null && answer !== null)?.startMs ?? 0;
-  return findLastMs(before) !== findLastMs(now) || !isSamePhase(before.snapshot, now.snapshot);
+/** The single commands whose answers are new. */
+function listAnswered(before: Observation, now: Observation): readonly SeenOperation[] {
+  const known = new Set(before.operations.flatMap(({ startMs, answer }) => (answer === null ? [] : startMs)));
+  return now.operations.filter(
+    ({ load, startMs, answer }) => load === null && answer !== null && !known.has(startMs),
+  );
+}
+
+/** Why something that would play does not. Undefined if it plays, or if there is nothing to play. */
+function explainOmission(
+  film: Film | null,
+  commands: readonly SeenOperation[],
+  now: Observation,
+): string | undefined {
+  const { kind, traffic, operations } = now;
+  if (film !== null && commands.length > 1) return 'several commands came at once';
+  if (film !== null)
+    return film.happenings.length > maxHappenings ? 'there were too many messages' : undefined;
+  // A user's program can answer a write without any message.
+  const write = kind.access.readKnown === undefined ? commands.find(isAcknowledgedWrite) : undefined;
+  if (write === undefined || traffic!.messages.length === 0) return undefined;
+  const isLoaded = operations.some(
+    ({ load, startMs }) => load !== null && startMs > write.startMs - rateLastsMs,
+  );
+  return isLoaded ? 'a load is running' : 'the machine was too busy to follow the write';
 }

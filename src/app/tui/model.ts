@@ -17,6 +17,7 @@ import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
 import { initialState, type KeyEffect, type Said, type ViewState } from './view-state.ts';
 import type { ClientKind } from '../../cluster/client/client-rules.ts';
 import { LiveMotion } from './live-motion.ts';
+import { motionSpeed, speedKeys } from './slow-motion.ts';
 
 export interface ModelOptions {
   readonly kind: ClientKind;
@@ -121,7 +122,7 @@ export class ScreenModel {
   /** `nowMs` is the local time. */
   observed(now: Observation, nowMs = 0): void {
     const old = this.#seen.observed;
-    this.#motion.observed(old?.now, now, nowMs);
+    this.#motion.observed(now, nowMs);
     this.#seen = { ...this.#seen, ...this.#motion.stateAt(nowMs) };
     const isSame = old !== undefined && isSameEpisode(old.now, now);
     this.#seen = { ...this.#seen, observed: { now, before: isSame ? old?.before : old?.now } };
@@ -161,8 +162,12 @@ export class ScreenModel {
 
   /** Handles a key. Returns the action that the caller has to carry out, or null. */
   press(name: string): KeyEffect | null {
+    if (this.#seen.moment !== undefined && this.#state.input.kind === 'keys' && speedKeys.includes(name)) {
+      motionSpeed.press(name);
+      return null;
+    }
     this.#motion.skip();
-    this.#seen = { ...this.#seen, moment: undefined };
+    this.#seen = { ...this.#seen, moment: undefined, omission: undefined };
     const { state, effect } = press(this.scene(), name);
     if (state.paused !== this.#state.paused) this.#held = state.paused ? this.#seen : null;
     this.#state = state;

@@ -1,6 +1,6 @@
 import { Film } from '../observe/motion/film.ts';
 import type { Observation } from '../observe/observation.ts';
-import { motionFrameMs, SlowMotion, type PictureMoment } from './slow-motion.ts';
+import { motionFrameMs, motionSpeed, SlowMotion, type PictureMoment } from './slow-motion.ts';
 
 /** The state of slow motion on a screen: at the end, playing, or paused at one happening. */
 export class MotionControl {
@@ -52,7 +52,7 @@ export class MotionControl {
 
   advance(ms: number): void {
     if (this.#elapsedMs === null) return;
-    this.#elapsedMs += ms;
+    this.#elapsedMs += ms * motionSpeed.factor;
     if (this.#motion!.momentAt(this.#elapsedMs) === null) this.skip();
   }
 
@@ -75,7 +75,10 @@ export class MotionControl {
   }
 }
 
-/** Draws a screen again and again while its slow motion plays. A late timer makes the play longer, and skips no frame. */
+/** A frame that comes later than this makes the play longer, so that a stall skips no sentence. */
+const maxFrameMs = 250;
+
+/** Draws a screen again and again while its slow motion plays. */
 export class MotionTimer {
   readonly #motion: MotionControl;
   #timer: NodeJS.Timeout | undefined;
@@ -86,11 +89,12 @@ export class MotionTimer {
   }
 
   draw(drawScreen: () => void): void {
+    const drawnMs = performance.now();
     drawScreen();
     if (this.#isStopped || !this.#motion.isPlaying) return;
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
-      this.#motion.advance(motionFrameMs);
+      this.#motion.advance(Math.min(maxFrameMs, performance.now() - drawnMs));
       this.draw(drawScreen);
     }, motionFrameMs);
   }

@@ -42,6 +42,8 @@ export interface SeenCluster {
   readonly pollAgeMs?: number;
   /** A frame of the slow motion that leads to the last poll. */
   readonly moment?: PictureMoment | undefined;
+  /** Why the last command or change does not play in slow motion. */
+  readonly omission?: string | undefined;
   /** The time since `up` in this frame. It is later than that of the snapshot if no newer one has arrived. */
   readonly nowMs: number;
   /** For how long the supervisor has not answered; null while it does. */

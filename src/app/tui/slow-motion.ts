@@ -16,10 +16,9 @@ export interface PictureMoment extends Pick<FilmState, 'seen' | 'logShifts'> {
 
 /** The time between two frames while something moves. */
 export const motionFrameMs = 60;
-/** A whole film takes at most `filmMs`, and a beat at most `beatMs`. A message gets twice the time of other happenings. */
-const filmMs = 2400;
-const beatMs = 400;
-/** More happenings than these would pass too fast to be seen. */
+/** A beat has one sentence, which takes this long to read. */
+const beatMs = 1500;
+/** More happenings than these would keep a reader waiting for too long. */
 export const maxHappenings = 24;
 
 /** `REPLAB_MOTION=off` lets nothing move by itself. */
@@ -27,11 +26,28 @@ export function wantsMotion(env: NodeJS.ProcessEnv): boolean {
   return !/^(?:off|0|no|false)$/i.test(env['REPLAB_MOTION'] ?? '');
 }
 
+const speeds = [0.5, 1, 2, 4] as const;
+
+/** The keys that change the speed. `=` shares its key with `+`. */
+export const speedKeys: readonly string[] = ['-', '+', '='];
+
+/** The speed that the reader has chosen. It holds for all screens of the process, such as the labs of the tour. */
+export const motionSpeed = {
+  factor: 1,
+  press(key: string): void {
+    const next =
+      key === '-' ? speeds.findLast((one) => one < this.factor) : speeds.find((one) => one > this.factor);
+    this.factor = next ?? this.factor;
+  },
+  get label(): string {
+    return `speed ${this.factor}x`;
+  },
+};
+
 /** The happenings from `from` up to `to`, which share the screen. */
 interface Beat {
   readonly from: number;
   readonly to: number;
-  readonly weight: number;
 }
 
 /** Turns a film into frames. The elapsed time is always an argument. */
@@ -39,14 +55,12 @@ export class SlowMotion {
   readonly durationMs: number;
   readonly #film: Film;
   readonly #beats: readonly Beat[];
-  readonly #weight: number;
   readonly #states = new Map<number, FilmState>();
 
   constructor(film: Film) {
     this.#film = film;
     this.#beats = listBeats(film.happenings);
-    this.#weight = this.#beats.reduce((sum, { weight }) => sum + weight, 0);
-    this.durationMs = Math.min(filmMs, this.#weight * beatMs);
+    this.durationMs = this.#beats.length * beatMs;
   }
 
   get total(): number {
@@ -55,12 +69,9 @@ export class SlowMotion {
 
   /** Null after the end. */
   momentAt(elapsedMs: number): PictureMoment | null {
-    let left = (Math.max(0, elapsedMs) / this.durationMs) * this.#weight;
-    for (const { from, to, weight } of this.#beats) {
-      if (left < weight) return this.#show(from, to, left / weight);
-      left -= weight;
-    }
-    return null;
+    const beats = Math.max(0, elapsedMs) / beatMs;
+    const beat = this.#beats[Math.floor(beats)];
+    return beat === undefined ? null : this.#show(beat.from, beat.to, beats % 1);
   }
 
   /** One happening alone, by its number from 1. Its message stands on its link. */
@@ -122,16 +133,28 @@ function sharesWrite(
   return a.from === b.from && a.to === b.to && a.writes.some((one) => ids.has(identifyWrite(one, a.shard)));
 }
 
+/** A write or a timeout of the step before can come just before the fault or the kill with which this step begins. */
+function findOpening(happenings: readonly Happening[]): number {
+  const index = happenings.findIndex(
+    (one) => one.kind !== 'timeout' && !(one.kind === 'arrive' && one.isLate),
+  );
+  const first = happenings[index];
+  return first?.kind === 'change' && first.changes.some(({ to }) => to === 'on' || to === 'off') ? index : 0;
+}
+
 /** A long film plays its last commands. One command with very many messages plays its first ones. */
 function listBeats(happenings: readonly Happening[]): readonly Beat[] {
-  const starts = happenings.flatMap(({ kind }, i) => (i === 0 || kind === 'request' ? [i] : []));
+  const opening = findOpening(happenings);
+  const starts = happenings.flatMap(({ kind }, i) =>
+    i === opening || (i > opening && kind === 'request') ? [i] : [],
+  );
   const first = starts.find((i) => happenings.length - i <= maxHappenings) ?? starts.at(-1)!;
   const beats: Beat[] = [];
   for (let i = first; i < Math.min(happenings.length, first + maxHappenings); i += 1) {
     const [one, open] = [happenings[i]!, beats.at(-1)];
     if (open !== undefined && travelsWith(one, happenings.slice(open.from, i)))
       beats[beats.length - 1] = { ...open, to: i + 1 };
-    else beats.push({ from: i, to: i + 1, weight: 'message' in one ? 2 : 1 });
+    else beats.push({ from: i, to: i + 1 });
   }
   return beats;
 }

@@ -95,10 +95,12 @@ export function openMessages(
   };
 }
 
-/** The times at which the proxy has changed the faults on its links. */
-export function readFaultTimes(journals: ReadonlyMap<string, readonly JournalFile[]>): readonly number[] {
+/** The faults on the links of the proxy, from each change on. */
+export function readProxyFaults(
+  journals: ReadonlyMap<string, readonly JournalFile[]>,
+): readonly FaultsRecord[] {
   const { batches } = readBatches<FaultsRecord>(journals.get(proxyJournals.faults) ?? []);
-  return batches.flatMap((batch) => batch.read()).map(([atUs]) => atUs / 1000);
+  return batches.flatMap((batch) => batch.read());
 }
 
 function explainMessages(

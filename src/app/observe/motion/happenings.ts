@@ -11,16 +11,16 @@ import {
   type PassingMessage,
 } from '../../../cluster/recording/traffic.ts';
 import { shardCount } from '../../../model/shard-view.ts';
-import type { Snapshot } from '../../../model/snapshot.ts';
+import { messageClasses } from '../../../replication/messages/message-class.ts';
 import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
 import { parsePosition } from '../../../replication/log/position.ts';
 import { shardOf } from '../../../replication/shard.ts';
 import { findSeenPosition, findWritten, isAcknowledgedWrite, listKeysOf } from '../anomalies.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
-import { listChangedNodes, type ClusterPhase } from './phases.ts';
+import { justBeforeMs, type ClusterChange, type ClusterTimeline } from './cluster-timeline.ts';
 import { chooseTelling } from './telling-messages.ts';
-import { identifyWrite, isWriteOf, completeWrites, countDistinctWrites } from './under-way.ts';
+import { identifyWrite, isUp, isWriteOf, completeWrites, countDistinctWrites } from './under-way.ts';
 
 export type Happening = { readonly atMs: number } & (
   | { readonly kind: 'request'; readonly command: SeenOperation }
@@ -34,18 +34,19 @@ export type Happening = { readonly atMs: number } & (
       readonly message: PassingMessage;
       readonly isLate?: boolean;
     }
-  | { readonly kind: 'change'; readonly before: Snapshot; readonly after: Snapshot }
+  | { readonly kind: 'change'; readonly changes: readonly ClusterChange[] }
+  /** The election timeout of a follower has expired, and it is a candidate until `untilMs`. */
+  | { readonly kind: 'timeout'; readonly node: NodeId; readonly untilMs: number }
 );
 
-/** A cause stands this far before its first recorded effect. The records have whole microseconds. */
-const justBeforeMs = 0.0005;
-
-/** What has happened after `fromMs` up to an observation, the first first. */
+/** What has happened between two observations, the first first. */
 export function listHappenings(
+  before: Observation,
   now: Observation,
-  phases: readonly ClusterPhase[],
-  { fromMs, isLoaded }: { readonly fromMs: number; readonly isLoaded: boolean },
+  timeline: ClusterTimeline,
+  isLoaded: boolean,
 ): readonly Happening[] {
+  const fromMs = before.traffic!.atMs;
   const { messages: all, answers, atMs: toMs } = now.traffic!;
   const commands = now.operations.filter(
     ({ load, answer }) => !isLoaded && load === null && (answer?.endMs ?? 0) > fromMs,
@@ -54,17 +55,31 @@ export function listHappenings(
     .filter((one) => one.sentMs <= toMs && findEndMs(one) > fromMs)
     .map((one) => (isLoaded ? one : completeWrites(one, now.operations)));
   const ofCommands = commands.flatMap((command) => listOfCommand(command, now, messages, answers));
-  const changes = phases.slice(1).map((phase, i) => timeChange(phases[i]!, phase, messages));
+  const changes = [...Map.groupBy(timeline.changes, ({ atMs }) => atMs)].map(
+    ([atMs, together]): Happening => ({ kind: 'change', atMs, changes: together }),
+  );
   const breaks = [...ofCommands.filter(({ kind }) => kind === 'request'), ...changes].map(({ atMs }) => atMs);
   const waits = ofCommands.flatMap((one) =>
     one.kind === 'answer' ? [{ fromMs: one.command.startMs, toMs: one.atMs }] : [],
   );
-  const told = chooseTelling(messages, { fromMs, waits, phases, isLoaded, kind: now.kind });
-  const sorted = [...ofCommands, ...changes, ...listOfMessages(told, breaks, fromMs, toMs)]
-    .filter(({ atMs }) => atMs > fromMs)
+  const told = chooseTelling(messages, {
+    fromMs,
+    waits,
+    start: before.snapshot,
+    end: now.snapshot,
+    isLoaded,
+    kind: now.kind,
+  });
+  const sorted = [
+    ...ofCommands,
+    ...changes,
+    ...listTimeouts(all),
+    ...listOfMessages(told, breaks, timeline, { fromMs, toMs }),
+  ]
+    .filter(({ atMs }) => atMs > fromMs && atMs <= toMs)
     .toSorted((a, b) => a.atMs - b.atMs);
   // A request that is answered at once, with nothing in between, is one happening.
-  return joinBacklogs(sorted).filter((one, i, joined) => {
+  return joinBacklogs(dropRetries(sorted, before)).filter((one, i, joined) => {
     const next = joined[i + 1];
     return (
       one.kind !== 'request' ||
@@ -72,6 +87,36 @@ export function listHappenings(
       next.command !== one.command
     );
   });
+}
+
+/** A follower sends its first pre-vote when its timeout expires, and repeats it until it hears a leader or is one. */
+function listTimeouts(messages: readonly PassingMessage[]): readonly Happening[] {
+  const own = messages.filter(({ shard }) => shard === 0);
+  const heartbeats = own.filter((one) => one.class === 'heartbeat');
+  const candidateUntilMs = new Map<NodeId, number>();
+  return own.flatMap(({ from: node, sentMs, class: name }): readonly Happening[] => {
+    if (name !== 'poll' || sentMs < (candidateUntilMs.get(node) ?? 0)) return [];
+    const untilMs = heartbeats
+      .map((one) => (one.from === node ? one.sentMs : one.to === node ? (one.arrivedMs ?? 0) : 0))
+      .reduce((minMs, ms) => (ms > sentMs ? Math.min(minMs, ms) : minMs), Infinity);
+    candidateUntilMs.set(node, untilMs);
+    return [{ kind: 'timeout', atMs: sentMs - justBeforeMs, node, untilMs }];
+  });
+}
+
+/** Until the first command takes effect, the nodes retry what has failed in earlier steps. That is left out. */
+function dropRetries(all: readonly Happening[], before: Observation): readonly Happening[] {
+  const isRetry = (one: Happening): boolean => {
+    if (!('message' in one)) return false;
+    const { writes, shard, count, class: name } = one.message;
+    if (count === 0)
+      return !messageClasses[name].payload && !['poll', 'polled', 'ask-vote', 'vote'].includes(name);
+    return (
+      one.kind !== 'arrive' && before.operations.some((command) => isWriteOf(command, writes.at(-1)!, shard))
+    );
+  };
+  const first = all.findIndex((one) => !isRetry(one));
+  return all.slice(Math.max(0, first));
 }
 
 /** More messages than these that have waited on one link arrive as one, and so do repeated ones. */
@@ -163,27 +208,11 @@ function listOfCommand(
   return [...own, store];
 }
 
-/** The supervisor hears of a new leader only after that node has sent its first messages. */
-function timeChange(
-  before: ClusterPhase,
-  { fromMs, first, last }: ClusterPhase,
-  messages: readonly PassingMessage[],
-): Happening {
-  const [old, now] = [before.last, last].map(({ health }) => health.shards[0]!.writers);
-  const risen = listChangedNodes(before.last, first).filter((id) => now!.includes(id) && !old!.includes(id));
-  const firstAct = messages.find(
-    ({ from, sentMs, count, shard, class: name }) =>
-      (count > 0 || name === 'heartbeat') && shard === 0 && sentMs > before.fromMs && risen.includes(from),
-  );
-  const atMs = Math.min(fromMs, firstAct?.sentMs ?? Infinity) - justBeforeMs;
-  return { kind: 'change', atMs, before: before.last, after: first };
-}
-
 function listOfMessages(
   messages: readonly PassingMessage[],
   breaks: readonly number[],
-  fromMs: number,
-  toMs: number,
+  timeline: ClusterTimeline,
+  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
 ): readonly Happening[] {
   const departed = new Set<string>();
   return messages.flatMap((message): readonly Happening[] => {
@@ -197,6 +226,8 @@ function listOfMessages(
     const contents = `${from} ${to} ${writes.length === 0 ? text : identifyWrite(writes.at(-1)!, shard)}`;
     const isRepeated = departed.has(contents) || sentMs <= fromMs;
     departed.add(contents);
-    return isRepeated ? arrival : [{ kind: isDropped ? 'lose' : 'leave', atMs: sentMs, message }, ...arrival];
+    if (isRepeated) return arrival;
+    const isLost = isDropped || (arrivedMs === null && !isUp(timeline.compose(sentMs), to));
+    return [{ kind: isLost ? 'lose' : 'leave', atMs: sentMs, message }, ...arrival];
   });
 }

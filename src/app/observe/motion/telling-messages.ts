@@ -3,14 +3,13 @@ import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { messageClasses, type MessageClass } from '../../../replication/messages/message-class.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { ClusterPhase } from './phases.ts';
 
 /**
  * When a message without writes is worth showing.
  * - `always`: it serves a command.
  * - `awaited`: it confirms a write, and a client waits meanwhile.
  * - `once`: nodes repeat it until it has an effect, so only the first one on each link counts.
- * - `before-vote`: the last one on each link before an election.
+ * - `before-vote`: the last answer on each link before an election, and its question.
  * - `after-request`: its job is not known, so it counts from a command on, unless it repeats one on its link.
  * - `news`: it is the first word of a new leader to a node.
  */
@@ -55,7 +54,8 @@ interface TellingTime {
   readonly isLoaded: boolean;
   /** The times in which a command waited for its answer. */
   readonly waits: readonly { readonly fromMs: number; readonly toMs: number }[];
-  readonly phases: readonly ClusterPhase[];
+  readonly start: Snapshot;
+  readonly end: Snapshot;
 }
 
 /** The messages that explain what has happened: all with writes, and those others that the table names. */
@@ -74,8 +74,6 @@ export function chooseTelling(
     (one) => nameLink(one) + (messageClasses[one.class].payload ? '' : one.text),
   );
   const repeated = [...firsts.values()].map(([first]) => first!);
-  const electionMs = repeated.findLast((one) => one.class === 'ask-vote')?.sentMs ?? 0;
-  const polls = having('before-vote').filter(({ sentMs }) => sentMs < electionMs);
   const asked = others.filter(
     (one) => showing[one.class] === 'after-request' && time.waits.some(({ fromMs }) => fromMs < one.sentMs),
   );
@@ -85,11 +83,34 @@ export function chooseTelling(
       .map(([first]) => first!),
     ...others.filter((one) => !time.isLoaded && showing[one.class] === 'always'),
     ...repeated,
-    ...new Map(polls.map((one) => [nameLink(one), one])).values(),
+    ...listPreVotes(
+      having('before-vote'),
+      repeated.filter((one) => one.class === 'ask-vote'),
+    ),
     ...listAwaited(having('awaited'), messages, time),
     ...listNews(having('news'), time),
   ]);
   return messages.filter((one) => (one.count > 0 && !time.isLoaded) || chosen.has(one));
+}
+
+/** A candidate repeats its pre-vote. Only an answer that had arrived can have led to the request for votes. */
+function listPreVotes(
+  preVotes: readonly PassingMessage[],
+  voteRequests: readonly PassingMessage[],
+): readonly PassingMessage[] {
+  return voteRequests.flatMap(({ sentMs, shard }) => {
+    const own = preVotes.filter((one) => one.shard === shard && one.arrivedMs! <= sentMs);
+    const answers = new Map(
+      own.filter((one) => one.class === 'polled').map((one) => [`${one.from} ${one.to}`, one]),
+    );
+    return [...answers.values()].flatMap((answer) => {
+      const question = own.findLast(
+        ({ from, to, arrivedMs, class: name }) =>
+          name === 'poll' && from === answer.to && to === answer.from && arrivedMs! <= answer.sentMs,
+      );
+      return question === undefined ? [answer] : [question, answer];
+    });
+  });
 }
 
 /** A follower also acknowledges heartbeats, so only the first acknowledgement that covers a write counts. */
@@ -118,7 +139,7 @@ function listAwaited(
 
 function listNews(
   heartbeats: readonly PassingMessage[],
-  { kind, phases }: TellingTime,
+  { kind, start, end }: TellingTime,
 ): readonly PassingMessage[] {
   const findLeader = ({ nodes, options }: Snapshot, id: NodeId): NodeId | null => {
     const view = nodes.find((one) => one.id === id);
@@ -126,7 +147,6 @@ function listNews(
       ? null
       : (kind.descriptor.fields.picture.sketch({ ...view }, options).follows ?? null);
   };
-  const [start, end] = [phases[0]!.first, phases.at(-1)!.last];
   return end.nodes.flatMap(({ id }) => {
     const leader = findLeader(end, id);
     if (leader === null || leader === (findLeader(start, id) ?? start.health.shards[0]!.writers[0]))

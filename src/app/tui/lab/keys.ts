@@ -1,3 +1,4 @@
+import { motionSpeed, speedKeys } from '../slow-motion.ts';
 import type { LabKeyEffect, LabModel } from './model.ts';
 
 /** A key, or several keys with the same effect. The footer and the handling of keys use these rows. */
@@ -55,11 +56,19 @@ const always = (): boolean => true;
 export const labKeys: readonly LabKey[] = [
   {
     keys: ['enter', 'right', 'space', 'esc'],
-    footer: 'skip to the end',
+    footer: 'skip',
     label: () => 'Enter',
     applies: ({ motion }) => motion.moment !== undefined,
     press: moved((motion) => motion.skip()),
   },
+  ...speedKeys.map((key, i): LabKey => ({
+    keys: [key],
+    footer: i === 0 ? () => motionSpeed.label : '',
+    label: () => '- +',
+    steersMotion: true,
+    applies: ({ motion }) => motion.isPlaying,
+    press: moved(() => motionSpeed.press(key)),
+  })),
   {
     keys: ['left', 'b', 'backspace'],
     footer: 'message before',

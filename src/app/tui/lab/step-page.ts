@@ -3,7 +3,13 @@ import type { Line } from '../line.ts';
 import { commandLines, ranLines } from './command-lines.ts';
 import { prose, spaced, title } from './layout.ts';
 import type { LabModel } from './model.ts';
-import { listShownCommands, readAnswerOfItem, layOutStepText, type Brevity } from './step-text.ts';
+import {
+  listShownCommands,
+  readAnswerOfItem,
+  layOutCommands,
+  layOutStepText,
+  type Brevity,
+} from './step-text.ts';
 
 /** The rows of a picture, with the empty line above it. */
 const pictureRows = { bare: 8, min: 10, good: 13, best: 16 } as const;
@@ -15,13 +21,16 @@ export function stepPage(model: LabModel, screen: StepScreen, room: number): rea
   if (model.view === 'details' && commandsOfScreen(screen).length > 0) return detailLines(model, screen);
   if (model.view === 'picture')
     return pictureLines(model, screen, room) ?? prose(model, 'There is no picture of this step.');
-  const text = fitText(model, screen, room);
+  const brevity = chooseBrevity(model, screen, room);
+  const text = layOutStepText(model, screen, brevity);
   if (screen.isTextOnly) return text;
   const rows = Math.max(text.length, Math.min(steadyRows, room - pictureRows.best));
   const picture =
     room - rows < countMinRows(model, screen) ? null : pictureLines(model, screen, room - rows - 1);
   if (picture === null) return text;
-  return [...Array.from({ length: rows + 1 }, (_, i) => text[i] ?? []), ...picture];
+  // The conclusion waits for the end of the slow motion, and its rows stay free.
+  const shown = model.motion.moment === undefined ? text : layOutCommands(model, screen, brevity);
+  return [...Array.from({ length: rows + 1 }, (_, i) => shown[i] ?? []), ...picture];
 }
 
 /** Rows of tables and stores outside the cluster need neither clients nor links, and are what their step is about. */
@@ -34,13 +43,12 @@ function showsTables(model: LabModel, screen: StepScreen): boolean {
   return seen?.keys.some(({ isRow }) => isRow) === true || (seen?.stores?.length ?? 0) > 0;
 }
 
-function fitText(model: LabModel, screen: StepScreen, room: number): readonly Line[] {
-  let text: readonly Line[] = [];
-  for (const [brevity, maxRows] of listLayouts(model, screen, room)) {
-    text = layOutStepText(model, screen, brevity);
-    if (text.length <= maxRows) break;
-  }
-  return text;
+function chooseBrevity(model: LabModel, screen: StepScreen, room: number): Brevity {
+  const layouts = [...listLayouts(model, screen, room)];
+  const fitting = layouts.find(
+    ([brevity, maxRows]) => layOutStepText(model, screen, brevity).length <= maxRows,
+  );
+  return (fitting ?? layouts.at(-1)!)[0];
 }
 
 /**

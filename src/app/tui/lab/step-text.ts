@@ -30,11 +30,25 @@ export function listShownCommands({ items }: StepScreen): readonly CommandItem[]
 
 /** The sentences of a step, its commands with their answers, and its point. */
 export function layOutStepText(model: LabModel, screen: StepScreen, brevity: Brevity): readonly Line[] {
+  const lines = layOutCommands(model, screen, brevity);
+  const point = pointLines(model, screen);
+  const closing = screen.items
+    .slice(findClosing(screen))
+    .map((item) => itemLines(model, item, 'bold', brevity));
+  return spaced(brevity.hasNotes ? spaced(lines, point) : [...lines, ...point], ...closing);
+}
+
+/** The index of the prose that closes a step. */
+function findClosing({ items }: StepScreen): number {
+  return items.findLastIndex(({ kind }) => kind !== 'text') + 1;
+}
+
+/** The text of a step without its conclusion: the point, the verdict on the answer, and the closing prose. */
+export function layOutCommands(model: LabModel, screen: StepScreen, brevity: Brevity): readonly Line[] {
   const hidden: readonly StepScreenItem[] = listShownCommands(screen).slice(0, brevity.hidden);
   const lines: Line[] = [];
-  const end = screen.items.findLastIndex(({ kind }) => kind !== 'text') + 1;
   let isAfterProse = false;
-  for (const item of screen.items.slice(0, end)) {
+  for (const item of screen.items.slice(0, findClosing(screen))) {
     if (hidden.includes(item) && item !== hidden.at(-1)) continue;
     const own = hidden.includes(item)
       ? [describeLeftOut(model, count(hidden.length, 'earlier command'))]
@@ -44,9 +58,7 @@ export function layOutStepText(model: LabModel, screen: StepScreen, brevity: Bre
     isAfterProse = item.kind === 'text';
     lines.push(...own);
   }
-  const point = pointLines(model, screen);
-  const closing = screen.items.slice(end).map((item) => itemLines(model, item, 'bold', brevity));
-  return spaced(brevity.hasNotes ? spaced(lines, point) : [...lines, ...point], ...closing);
+  return lines;
 }
 
 function itemLines(model: LabModel, item: StepScreenItem, paint: Paint, brevity: Brevity): readonly Line[] {

@@ -1,12 +1,12 @@
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import { beginSentence, count, joinWithAnd } from '../../../lib/text.ts';
-import type { Snapshot } from '../../../model/snapshot.ts';
 import type { MessageClass } from '../../../replication/messages/message-class.ts';
 import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { findWritten, listTexts } from '../../observe/anomalies.ts';
 import type { Happening } from '../../observe/motion/happenings.ts';
-import { listChangedNodes } from '../../observe/motion/phases.ts';
+import type { ClusterChange } from '../../observe/motion/cluster-timeline.ts';
+import { isUp } from '../../observe/motion/under-way.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import type { PictureMoment } from '../slow-motion.ts';
 import { describeFault } from '../../../faults/fault-words.ts';
@@ -42,12 +42,19 @@ const jobs: Readonly<Record<MessageClass, readonly [word: string, deed: string] 
   reject: ['no', 'refuses a message of $'],
   forward: ['request', 'passes the request on to $'],
   forwarded: ['answer', 'answers the request that $ has passed on'],
-  poll: ['poll', 'asks $ whether an election could succeed'],
+  poll: ['pre-vote', 'asks $ in a pre-vote whether it could win'],
   'ask-vote': ['vote?', 'asks $ for a vote'],
   vote: ['vote', 'votes for $'],
   snapshot: ['all data', 'sends $ a copy of all data'],
   state: ['all data', 'sends $ a copy of all data'],
   prepare: ['conflict?', 'asks $ whether the write would conflict'],
+};
+
+/** What the sender of a `reject` does, by its reason. */
+const rejections: Readonly<Record<string, string>> = {
+  'stale-epoch': 'tells $ that a newer epoch has begun',
+  fork: 'tells $ where their logs have forked',
+  'needs-snapshot': 'tells $ to copy a snapshot first',
 };
 
 /** Forms of the words for a message on its link, the longest first. */
@@ -114,7 +121,9 @@ export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story:
     case 'answer':
       return describeReply(one.command, isOnlyCopy, story);
     case 'change':
-      return describeChange(one.before, one.after, story);
+      return describeChanges(one.changes, story);
+    case 'timeout':
+      return describeTimeout(one.node, story);
     default:
       return describeMessages(
         happenings.filter((other) => 'message' in other),
@@ -170,27 +179,32 @@ function describeReply(command: SeenOperation, isOnlyCopy: boolean, story: Pictu
   return `${node} answers ${quoteSeen([result ?? 'ok'], story)} to ${who}.${isOnlyCopy && findOtherValues(node, { key: command.key ?? undefined, value: findWritten(command) }, story) === null ? ` Only ${node} has the write.` : ''}`;
 }
 
-function describeChange(before: Snapshot, after: Snapshot, story: PictureStory): string {
-  const ids = after.nodes.map(({ id }) => id);
-  const regions = after.nodes.flatMap(({ region }) => region ?? []);
-  const listOnly = (a: Snapshot, b: Snapshot): readonly string[] =>
-    a.faults
-      .filter(({ id }) => !b.faults.some((one) => one.id === id))
-      .map(({ text }) => showText(text, 80, story));
-  const [begun, ended] = [listOnly(after, before), listOnly(before, after)];
-  const nodes = listChangedNodes(before, after).map((id) => {
-    const { state, role } = after.nodes.find((one) => one.id === id)!;
-    return state === 'running' && role !== null ? `${id} is now a ${role}.` : `${id} is ${state}.`;
-  });
+function describeTimeout(node: NodeId, { snapshot }: PictureStory): string {
+  const setting = snapshot.options['election-timeout'];
+  return `${node} hears no leader, and its election timeout${setting == null ? '' : ` (${setting})`} expires.`;
+}
+
+function describeChanges(changes: readonly ClusterChange[], story: PictureStory): string {
+  const ids = story.snapshot.nodes.map(({ id }) => id);
+  const regions = story.snapshot.nodes.flatMap(({ region }) => region ?? []);
+  const describeFaults = (wanted: ClusterChange['to']): readonly string[] =>
+    changes.flatMap(({ fault, to }) =>
+      fault !== undefined && to === wanted
+        ? describeFault(showText(fault.text, 80, story), ids, regions)
+        : [],
+    );
+  const [begun, ended] = [describeFaults('on'), describeFaults('off').map((text) => `"${text}"`)];
+  const nodes = changes
+    .filter(({ fault }) => fault === undefined)
+    .map(
+      ({ subject, to, status }) =>
+        `${subject} is ${to === 'off' ? '' : to === 'on' ? 'running, as a ' : 'now a '}${status}.`,
+    );
   return [
-    ...(begun.length === 0
-      ? []
-      : [`A fault begins: ${joinWithAnd(begun.map((text) => describeFault(text, ids, regions)))}.`]),
+    ...(begun.length === 0 ? [] : [`A fault begins: ${joinWithAnd(begun)}.`]),
     ...(ended.length === 0
       ? []
-      : [
-          `A fault ends: ${joinWithAnd(ended.map((text) => `"${describeFault(text, ids, regions)}"`))} no longer ${ended.length === 1 ? 'holds' : 'hold'}.`,
-        ]),
+      : [`A fault ends: ${joinWithAnd(ended)} no longer ${ended.length === 1 ? 'holds' : 'hold'}.`]),
     ...nodes,
   ].join(' ');
 }
@@ -214,9 +228,13 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
   });
   const [noun, is, does] = all.length === 1 ? ['The message', 'is', 'does'] : ['The messages', 'are', 'do'];
   const isCut = all.every((one) => story.wires.cutBy(one.message.from, one.message.to).length > 0);
+  const down = all.map(({ message }) => message.to).filter((id) => !isUp(story.snapshot, id));
   const outcome = {
     arrive: '',
-    lose: ` ${noun} ${is} lost.`,
+    lose:
+      down.length === all.length
+        ? ` ${nameNodes([...new Set(down)])} ${new Set(down).size === 1 ? 'is' : 'are'} down, so ${noun.toLowerCase()} ${is} lost.`
+        : ` ${noun} ${is} lost.`,
     leave: isCut ? ` ${noun} cannot pass the cut.` : ` ${noun} ${does} not arrive yet.`,
   }[kind];
   return `${beginSentence(clauses.join('; '))}.${outcome}`;
@@ -228,6 +246,8 @@ function describeDeed(message: PassingMessage, to: string, story: PictureStory):
     return `tells ${to} that it has ${gist.isDeleted ? 'a tombstone' : quoteSeen(gist.values, story)}`;
   if (serves !== undefined && name === 'fetch')
     return `asks ${to} for the stored version of ${showText(serves.key, 24, story)}${isWriting(story) ? ', before it writes' : ''}`;
+  if (name === 'reject' && text in rejections) return rejections[text]!.replace('$', to);
+  if (name === 'polled') return `answers that it ${text} for ${to}`;
   if (message.count === 0)
     return jobs[name]?.[1].replace('$', to) ?? `tells ${to}: ${showText(text || name, 40, story)}`;
   const sent = `sends ${nameCarried(writes, message.count, story)} to ${to}`;

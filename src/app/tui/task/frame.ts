@@ -13,6 +13,7 @@ import {
   type Painter,
   type Span,
 } from '../line.ts';
+import { motionSpeed } from '../slow-motion.ts';
 import { drawPicture } from '../picture/picture.ts';
 import type { PromptEntry, PromptModel } from './prompt-model.ts';
 
@@ -161,7 +162,7 @@ function drawFooter(model: PromptModel): Line {
       ? [['Ctrl-C', 'stop']]
       : [
           ...(enter === undefined ? [] : [['Enter', enter] as const]),
-          ['Tab', 'complete'],
+          motion.isPlaying ? ['- +', motionSpeed.label] : ['Tab', 'complete'],
           ...(motion.hasFilm ? [['Ctrl-R', 'replay'] as const] : []),
           ...model.listKeys(),
         ];

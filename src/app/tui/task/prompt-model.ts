@@ -13,7 +13,9 @@ import type { Sandbox } from '../../lab/run/sandbox.ts';
 import type { Observation } from '../../observe/observation.ts';
 import { unicodeGlyphs, type Glyphs } from '../glyphs.ts';
 import type { Line, Paint } from '../line.ts';
+import { joinPolls } from '../../observe/motion/seen-traffic.ts';
 import { MotionControl } from '../motion-control.ts';
+import { motionSpeed, speedKeys } from '../slow-motion.ts';
 import type { Size } from '../scene.ts';
 import { LineEditor } from './line-editor.ts';
 
@@ -74,6 +76,8 @@ export abstract class PromptModel {
   candidates: readonly string[] = [];
   /** The first line of the entries that is shown in place of the picture; null while the picture is shown. */
   scroll: number | null = null;
+  /** The polls since the last command began. Each has a part of the messages of its film. */
+  #commandPolls: Observation[] = [];
   /** The frame sets these: the first line of the last entry, the rows for reading, and the last value of `scroll`. */
   reading = { lastAt: 0, rows: 1, scrollMax: 0, isLastCut: false };
   /** The next frame gives the last entry the room of the picture, if it needs that. */
@@ -159,6 +163,7 @@ export abstract class PromptModel {
     const { editor } = this;
     this.candidates = [];
     const wasPlaying = this.motion.isPlaying;
+    if (wasPlaying && editor.text === '' && speedKeys.includes(name)) return motionSpeed.press(name);
     this.motion.skip();
     // These keys would otherwise leave the screen.
     if (wasPlaying && editor.text === '' && (name === 'enter' || name === 'esc')) return;
@@ -274,10 +279,11 @@ export abstract class PromptModel {
     const { command, kind } = read;
     this.setDoing('running');
     const { interruption } = this.#sandbox;
-    // A poll during a short command would take its messages from the film.
+    // The film begins at a poll that has ended before the command.
     await this.#polls.run(() => Promise.resolve(this.#pollLater()));
     if (interruption.aborted) return await this.#takeBack(command, false);
     if (kind === 'acts') this.before = command.words[0] === 'reset' ? undefined : (this.now ?? undefined);
+    this.#commandPolls = [];
     const step = await this.#sandbox.run(command);
     if (step.verdict === 'interrupted') return await this.#takeBack(command, kind === 'acts');
     // The learner sees the failure and can repeat the command. A script cannot, so a task in lines keeps it.
@@ -331,16 +337,17 @@ export abstract class PromptModel {
     this.starting = null;
   }
 
-  /** `own` and `film`: the work of the queue asks. With `film`, the messages since the last poll play in slow motion. */
+  /** `own` and `film`: the work of the queue asks. With `film`, the messages of the command play in slow motion. */
   #poll(reason: 'timer' | 'own' | 'film'): Promise<void> {
     return this.#polls.run(async () => {
       if (this.#isClosed || (reason === 'timer' && this.starting !== null)) return;
-      const earlier = this.now;
       this.now = await this.#sandbox.observe();
       // A lab can have several clusters.
       if (this.before?.snapshot.cluster !== this.now?.snapshot.cluster) this.before = undefined;
-      const before = this.before && (earlier ?? undefined);
-      if (reason === 'film') this.filmed = this.now && before ? { now: this.now, before } : null;
+      const { now, before } = this;
+      if (now !== null && this.doing !== null) this.#commandPolls.push(now);
+      if (reason === 'film')
+        this.filmed = now && before ? { now: joinPolls(this.#commandPolls), before } : null;
       this.motion.choose(this.filmed);
       this.host.onChange();
       if (!this.#isClosed && (reason !== 'timer' || this.doing === null))

@@ -3,6 +3,7 @@ import type { Line } from '../line.ts';
 import { drawPicture } from '../picture/picture.ts';
 import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';
+import { motionSpeed } from '../slow-motion.ts';
 import { body, type View } from '../view.ts';
 import { eventLines } from './events.ts';
 import { faultLines } from './faults.ts';
@@ -14,7 +15,10 @@ const minEventRows = 4;
 export const mapView: View = (scene, { columns, rows }) => {
   const { ascii, wires, state, observed, replay } = scene;
   const seen = joinObserved(scene);
-  const legend = explainBoxes(seen, replay !== undefined).map((text): Line => [['dim', ` ${text}`]]);
+  const omission = scene.omission === undefined ? [] : [`No slow motion: ${scene.omission}.`];
+  const legend = [...explainBoxes(seen, replay !== undefined), ...omission].map((text): Line => [
+    ['dim', ` ${text}`],
+  ]);
   const picture = drawPicture(seen, {
     size: { columns, rows: rows - legend.length },
     ascii,
@@ -35,7 +39,7 @@ export const mapView: View = (scene, { columns, rows }) => {
       : [...top, [], ...eventLines(scene, { columns, rows: left }, 0).lines],
     // The lines above the picture already show the present.
     scene.moment !== undefined
-      ? 'the picture is in slow motion'
+      ? `slow motion: - + ${motionSpeed.label}`
       : replay === undefined
         ? 'arrows select a node'
         : '',

@@ -1,0 +1,77 @@
+import type { Film } from '../../../src/app/observe/motion/film.ts';
+import type { Happening } from '../../../src/app/observe/motion/happenings.ts';
+import type { Observation } from '../../../src/app/observe/observation.ts';
+import { tellStory } from '../../../src/app/tui/picture/story.ts';
+
+const questions: Record<string, string> = { polled: 'poll', vote: 'ask-vote', fetched: 'fetch' };
+
+/** What must hold for the film of any run. Returns a line for each violation. */
+export function listFilmViolations(film: Film, now: Observation) {
+  const { happenings } = film;
+  return happenings.flatMap((one, i) =>
+    [
+      ...checkOrder(one, happenings.slice(0, i), happenings.slice(i + 1)),
+      ...checkNodes(one, film.stateAfter(i).seen),
+      ...checkBoxes(film, i + 1),
+      ...(i === happenings.length - 1 ? checkEnd(film.stateAfter(i + 1).seen, now) : []),
+    ].map((text) => `${i + 1}/${happenings.length}: ${text}`),
+  );
+}
+
+/** A cause can belong to an earlier step, but it must not come only after its effect. */
+function* checkOrder(one: Happening, past: Happening[], future: Happening[]) {
+  const isLate = (isCause: (other: Happening) => boolean) => !past.some(isCause) && future.some(isCause);
+  const reaches = (name: string, to: string, from?: string) => (other: Happening) =>
+    other.kind === 'arrive' &&
+    other.message.class === name &&
+    other.message.to === to &&
+    other.message.from === (from ?? other.message.from);
+  if (one.kind === 'change')
+    for (const { subject, to } of one.changes)
+      if (to === 'leader' && isLate(reaches('vote', subject))) yield `${subject} leads before its votes`;
+  if (one.kind !== 'arrive') return;
+  const { from, to, class: name, writes } = one.message;
+  if (name in questions && isLate(reaches(questions[name]!, from, to))) yield `${name} precedes its question`;
+  if (name === 'ask-vote' && isLate(reaches('polled', from))) yield 'a vote is requested before the pre-vote';
+  if (name === 'poll' && isLate((other) => other.kind === 'timeout' && other.node === from))
+    yield 'a pre-vote precedes its timeout';
+  for (const { at, key } of writes)
+    if (isLate((other) => other.kind === 'store' && other.write.at === at && other.write.key === key))
+      yield `${at} arrives before it is stored`;
+}
+
+function* checkNodes(one: Happening, { snapshot }: Observation) {
+  if (!('message' in one)) return;
+  const { state } = snapshot.nodes.find(({ id }) => id === one.message.to) ?? {};
+  if (one.kind === 'arrive' && state !== 'running') yield `a message reaches a node that is ${state}`;
+  if (one.kind === 'leave' && state === 'killed' && one.message.arrivedMs === null)
+    yield 'a message waits for a dead node';
+}
+
+function* checkBoxes(film: Film, done: number) {
+  const { seen, logShifts } = film.stateAfter(done);
+  if (!seen.kind.rules.hasCommonLog) return;
+  const { nodes } = tellStory(seen, { ascii: false });
+  const logs = nodes.flatMap(({ id, view, sketch: { log } }) =>
+    log?.isForked === false
+      ? { id, length: log.length + (logShifts.get(id) ?? 0), behind: view.behind ?? 0 }
+      : [],
+  );
+  for (const { id, length, behind } of logs)
+    if (!logs.some((other) => other.length === length + behind)) yield `${id} is ${behind} behind no log`;
+  for (const { id, state } of nodes)
+    if (state.text === 'leader' && state.sign !== 'leader')
+      yield `${id} is a leader with the sign of a follower`;
+}
+
+function* checkEnd({ snapshot }: Observation, now: Observation) {
+  const listIds = ({ faults }: typeof snapshot) =>
+    faults
+      .map(({ id }) => id)
+      .toSorted()
+      .join();
+  if (listIds(snapshot) !== listIds(now.snapshot)) yield 'the film ends with other faults';
+  for (const { id, role } of now.snapshot.nodes)
+    if (role !== null && snapshot.nodes.find((one) => one.id === id)?.role !== role)
+      yield `${id} ends in another role`;
+}
