@@ -5,9 +5,11 @@ import { TrafficReader } from '../../src/app/observe/motion/seen-traffic.ts';
 import type { Observation } from '../../src/app/observe/observation.ts';
 import { ClusterObserver, observeCluster } from '../../src/app/observe/observe-cluster.ts';
 import { lineText } from '../../src/app/tui/line.ts';
+import { LiveMotion } from '../../src/app/tui/live-motion.ts';
 import { drawPicture } from '../../src/app/tui/picture/picture.ts';
-import { SlowMotion, type PictureMoment } from '../../src/app/tui/slow-motion.ts';
+import { motionSpeed, SlowMotion, type PictureMoment } from '../../src/app/tui/slow-motion.ts';
 import { ReplabError } from '../../src/cluster/control/errors/errors.ts';
+import { listFilmViolations } from '../app/observe/film-properties.ts';
 import { cluster } from './replab.ts';
 
 async function start(options: string, keys?: readonly string[]) {
@@ -28,11 +30,13 @@ async function start(options: string, keys?: readonly string[]) {
     const film = Film.between(before, seen);
     const frames = film?.happenings.map((_, i) => draw(new SlowMotion(film).momentOf(i + 1))) ?? [];
     const end = draw();
+    // A busy supervisor records fewer snapshots, and in the worst case none between two observations.
+    const starved = Film.between(before, { ...seen, traffic: { ...seen.traffic!, snapshots: [] } });
+    for (const one of [film, starved]) expect(one ? listFilmViolations(one, seen) : []).toEqual([]);
     before = seen;
-    return { frames, end, told: frames.map((frame) => frame.replace(/.*► \d+\/\d+ /, '')).join('\n') };
+    return { seen, frames, end, told: frames.map((frame) => frame.replace(/.*► \d+\/\d+ /, '')).join('\n') };
   };
-  await step();
-  return { own, step };
+  return { own, step, first: (await step()).seen };
 }
 
 const valuesIn = (frame: string | undefined) =>
@@ -53,16 +57,16 @@ test('a write is confirmed, travels, waits at a cut, and arrives at heal, also i
   expect(cut.told).toMatch(
     /n2 confirms the write to n1.\nn1 answers "ok"[^]*sends a change of n to n1[^]*n1 answers "1"/,
   );
-  expect(cut.end).toMatch(/╌ x=blue, n=1 wait ► ✕ cut/);
-  expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(/x=blue, n=1 wait ► ✕ cut/);
+  expect(cut.end).toMatch(/╌ x=blue, n=1 held ► ✕ cut/);
+  expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(/x=blue, n=1 held ► ✕ cut/);
   const healed = await step('heal', 'wait caught-up');
   expect(healed.told).toMatch(
     /^A fault ends: "n3 is cut off from the other nodes" no longer holds.\n[^]*"blue" for x.* n3 only now/,
   );
-  expect(healed.end).not.toContain('wait');
+  expect(healed.end).not.toContain('held');
 });
 
-test('an election plays its votes before the new leader, also under load', async () => {
+test('an election plays the kill, the timeout and the votes before the new leader, also under load', async () => {
   const { step } = await start('--failover quorum --election-timeout 1500ms');
   const { told, frames } = await step(
     'load register --background --rate 50/s --for 1m',
@@ -70,11 +74,32 @@ test('an election plays its votes before the new leader, also under load', async
     'wait leader',
   );
   expect(told).toMatch(
-    /n1 is killed[^]*(n[23]) asks n[23] for a vote[^]*n[23] votes for \1[^]*\1 is now a leader/,
+    /^n1 is killed[^]*(n[23]) hears no leader, and its election timeout \(1500ms\) expires[^]*would vote for \1[^]*\1 asks n[23] for a vote[^]*n[23] votes for \1[^]*\1 is now a leader/,
   );
   expect(frames.find((frame) => frame.includes('votes for'))).not.toMatch(/n[23] ★/);
+  expect(frames.filter((frame) => !frame.includes('n1 ✕ killed'))).toEqual([]);
   expect(told).toMatch(/is now a leader[^]*in a heartbeat that it leads/);
   expect(told).not.toContain(' sends ');
+});
+
+test('watch plays a write that a poll has interrupted, at the chosen speed, or says why not', async () => {
+  const { step, first } = await start('--election-timeout 1h');
+  const { seen: during } = await step('put x a', 'wait caught-up');
+  const { seen: after } = await step();
+  // This poll has read the history before the write, and the messages after it.
+  const torn = { ...during, operations: [] };
+  const watch = (...polls: Observation[]) => {
+    const motion = new LiveMotion(true);
+    for (const poll of polls) motion.observed(poll, 0);
+    return motion;
+  };
+  const motion = watch(first, torn, after);
+  const kindAt = (ms: number) => motion.stateAt(ms).moment?.happenings[0]!.kind;
+  expect([0, 1400, 1500].map(kindAt)).toEqual(['request', 'request', 'store']);
+  motionSpeed.press('+');
+  onTestFinished(() => motionSpeed.press('-'));
+  expect([2200, 2300].map(kindAt)).toEqual(['store', 'answer']);
+  expect(watch(torn, after).stateAt(0).omission).toBe('the machine was too busy to follow the write');
 });
 
 test('a second leader does not store the write that reaches it', async () => {
@@ -101,14 +126,13 @@ test('a write stays lost while the search for losses fails, as during a rewind',
 
 test('a write that has died with its node does not travel after the restart', async () => {
   const { step } = await start('--election-timeout 1h');
-  expect((await step('isolate n1', 'put x blue --at n1')).end).toContain('blue waits');
+  expect((await step('isolate n1', 'put x blue --at n1')).end).toContain('"blue" is held');
   await step('kill n1', 'promote n2', 'put x red');
   const { frames } = await step('heal', 'start n1', 'wait caught-up');
-  // The first snapshot after the start has a role only if n1 has already answered a probe.
-  const restart = frames.findIndex((frame) => /n1 is (now a|running)/.test(frame));
+  const restart = frames.findIndex((frame) => frame.includes('n1 is running, as a'));
   expect(frames[restart - 1]).toContain('n1 ✕ killed');
   expect(frames[restart]).not.toContain('n1 ✕ killed');
-  expect(frames.join()).not.toMatch(/blue(►| waits)/);
+  expect(frames.join()).not.toMatch(/blue(►|" is held)/);
 });
 
 test('a read repair arrives after the answer, and a lost copy ends on its link', async () => {
@@ -121,6 +145,8 @@ test('a read repair arrives after the answer, and a lost copy ends on its link',
   );
   expect(read.frames.at(-1)).toMatch(/─repair: cat►─/);
   expect(boxesOf(read.frames.at(-1))).toEqual(['cat', 'cat', 'nothing']);
+  const { told } = await step('kill n3', 'put x dog --at n1');
+  expect(told).toMatch(/^n3 is killed[^]* to n3. n3 is down, so the message is lost/);
 });
 
 test('a write shows the versions that its client had seen', async () => {

@@ -25,7 +25,7 @@ async function start(options: string) {
 
 test('leaderless: a look repairs nothing, and the repair by a read is an arrow', async () => {
   const { step } = await start('--mode leaderless');
-  const missing = /\(on n1 n2\).* x a \| b .* x a \| b .* x nothing ≠ .*n1→n3 loses 100%/;
+  const missing = /\(on n1 n2\).* x a \| b .* x a \| b .* x nothing ≠ .*n1→n3 copies are lost/;
   expect(
     await step('link n1:n3 --loss 100% --class store', 'put x a --at n1 --as al', 'put x b --at n1 --as bo'),
   ).toMatch(missing);

@@ -54,8 +54,8 @@ describe('watch, in a terminal', () => {
     terminal.type('i');
     await terminal.shows('✕ cut');
     terminal.type('w\r');
-    await terminal.shows('red waits ► ✕ cut');
-    await terminal.shows('The nodes differ in color');
+    await terminal.shows('"Oslo" is held ► ✕ cut');
+    await terminal.shows('The nodes differ in city');
     terminal.type('h');
     await terminal.shows('All nodes have the same data.');
     expect(terminal.written()).toMatch(/► \d\/\d/);
@@ -72,21 +72,21 @@ describe('watch, in a terminal', () => {
       await terminal.shows(shown);
     };
     await terminal.shows('n1 leads epoch');
-    await press('w\r', 'put color red --at n1 --as alice  ok');
+    await press('w\r', 'put city Oslo --at n1 --as alice  ok');
     await own.ok('wait', 'caught-up');
     await press('i', 'cut into');
-    await press('w\r', 'put color blue --at n1 --as alice  ok');
-    await press('jv', 'get color --at n2 --as bob  red');
-    await terminal.shows('bob: get color → red  ! STALE');
+    await press('w\r', 'put city Lima --at n1 --as alice  ok');
+    await press('jv', 'get city --at n2 --as bob  Oslo');
+    await terminal.shows('bob: get city → Oslo  ! STALE');
     await press('m', 'y / n');
     await press('y', '2 leaders');
-    await press('w\r', 'put color green --at n2 --as bob  ok');
-    await terminal.shows('alice: put color blue → ok  ✕ LOST');
+    await press('w\r', 'put city Rome --at n2 --as bob  ok');
+    await terminal.shows('alice: put city Lima → ok  ✕ LOST');
     expect((await own.run(['watch', '--once'])).stdout).toMatch(
-      /alice: put color blue → ok[^]*bob: put color green → ok[^]*color +blue ≠.*(?: color +green +│.*){2}/,
+      /alice: put city Lima → ok[^]*bob: put city Rome → ok[^]*city +Lima ≠.*(?: city +Rome +│.*){2}/,
     );
-    await press('kv', 'get color --at n1 --as alice  blue');
-    await press('h5', 'n1 discarded an acknowledged write of color');
+    await press('kv', 'get city --at n1 --as alice  Lima');
+    await press('h5', 'n1 discarded an acknowledged write of city');
     await terminal.shows(/^ . 1 acknowledged write is lost/);
     terminal.type('q');
     await expectEnd(watching, 0, /The cluster c1 goes on/);

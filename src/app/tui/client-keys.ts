@@ -4,9 +4,9 @@ import type { Scene } from './scene.ts';
 import type { Pressed, ViewState } from './view-state.ts';
 
 const clients = ['alice', 'bob', 'carol', 'dave', 'erin', 'frank', 'grace', 'heidi', 'ivan', 'judy'];
-const values = ['red', 'blue', 'green', 'yellow', 'white', 'black', 'orange', 'pink', 'brown', 'violet'];
+const values = ['Oslo', 'Lima', 'Rome', 'Cairo', 'Delhi', 'Quito', 'Tokyo', 'Accra', 'Paris', 'Perth'];
 
-/** The word at `index`. After the last word, the list begins again with a number: `red2`. */
+/** The word at `index`. After the last word, the list begins again with a number: `Oslo2`. */
 function pickWord(words: readonly string[], index: number): string {
   const round = Math.floor(index / words.length);
   return `${words[index % words.length]}${round === 0 ? '' : round + 1}`;
@@ -32,7 +32,7 @@ function listKeyWords({ state, observed }: Scene): readonly string[] {
     state.used.key ??
     (observed && findLastCommand(observed.now)?.key) ??
     observed?.now.keys[0]?.key ??
-    'color';
+    'city';
   return key.startsWith('-') ? ['--', key] : [key];
 }
 

@@ -10,6 +10,7 @@ import {
   clipLine,
   clipStart,
   justify,
+  lineText,
   safe,
   widthOf,
   widthOfLine,
@@ -179,14 +180,27 @@ function saidLines(scene: Scene, columns: number): readonly Line[] {
   // Advice would be about a cluster of the past.
   if (scene.replay !== undefined) return [state.said === null ? describeSkip(scene.replay) : said];
   const advice = adviceOf(scene);
+  const { text = '', level = 'dim' } = state.said ?? {};
+  const further = text
+    .split('\n')
+    .slice(1)
+    .map((line): Line => ['  ', [level, safe(line, scene.ascii)]]);
   const whole: Line = [...said, ...advice];
-  if (widthOfLine(whole) <= columns) return [whole];
-  return [...wrapLine(said, columns, maxSaidLines, glyphs.more), ...(advice.length === 0 ? [] : [advice])];
+  if (further.length === 0 && widthOfLine(whole) <= columns) return [whole];
+  const lines = [said, ...further]
+    .flatMap((line) => wrapLine(line, columns, maxSaidLines, glyphs.more))
+    .filter((line) => lineText(line).trim() !== '');
+  const cut: Line = [['dim', `  ${glyphs.more} ${count(lines.length - maxSaidLines + 1, 'more line')}`]];
+  return [
+    ...(lines.length > maxSaidLines ? [...lines.slice(0, maxSaidLines - 1), cut] : lines),
+    ...(advice.length === 0 ? [] : [advice]),
+  ];
 }
 
+/** The command, and the first line of its answer. */
 function saidSpans({ command, level, text }: Said, ascii: boolean): Line {
   const typed: Line = command === null ? [' '] : [['bold', ` $ ${safe(command, ascii)}`], '  '];
-  return [...typed, [level, safe(text, ascii)], '  '];
+  return [...typed, [level, safe(text.split('\n')[0]!, ascii)], '  '];
 }
 
 /** The suggested command for the first finding that is bad. */

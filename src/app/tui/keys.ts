@@ -57,7 +57,7 @@ const prompt = (state: ViewState, text: string): Pressed => ({
 });
 
 const show = (state: ViewState, view: ViewName): Pressed => ({
-  state: { ...state, view, zoomed: false, scroll: 0 },
+  state: { ...state, view, zoomed: false, scroll: 0, said: null },
 });
 
 const turn = ({ state }: Scene, by: number): Pressed => {

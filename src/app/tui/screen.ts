@@ -156,7 +156,7 @@ class Screen {
 /** The time limit of commands that keys run, because a command must not run unnoticed behind the screen. */
 const longest = '30s';
 
-/** Runs a command line for the cluster on the screen, unless it names another one. Joins its output into one line. */
+/** Runs a command line for the cluster on the screen, unless it names another one. */
 async function invoked(
   { cluster, invoke }: Pick<ScreenResult, 'cluster' | 'invoke'>,
   words: readonly string[],
@@ -193,7 +193,7 @@ async function invoked(
   // The screen shows no numbers of events.
   const hidden = event === undefined ? null : formatEventNumber(event, plain);
   const lines = linesOf(exit === exitCodes.ok ? out : out + err).filter((line) => line !== hidden);
-  return { ok: true, exit, text: lines.join(' | ') || nothingSaid(found) };
+  return { ok: true, exit, text: lines.join('\n') || nothingSaid(found) };
 }
 
 function linesOf(text: string): readonly string[] {

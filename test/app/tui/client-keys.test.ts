@@ -11,13 +11,13 @@ function runKeys(...keys: readonly (string | readonly string[])[]): string {
 const enter = ['enter'];
 
 test.for([
-  ['put color red --at n1 --as alice', ['w', enter]],
-  ['put color blue --at n2 --as bob', ['w', enter, ['right'], 'w', enter]],
-  ['get color --at n11 --as alice2', [['end', 'left'], 'v']],
+  ['put city Oslo --at n1 --as alice', ['w', enter]],
+  ['put city Lima --at n2 --as bob', ['w', enter, ['right'], 'w', enter]],
+  ['get city --at n11 --as alice2', [['end', 'left'], 'v']],
   ['get seat --at n1 --as alice', ['w', ['ctrl-w', 'ctrl-w'], 'seat 1', enter, 'v']],
-  ["put it's mine blue --at n1 --as alice", [`:put "it's mine" red`, enter, 'w', enter]],
+  ["put it's mine Lima --at n1 --as alice", [`:put "it's mine" Oslo`, enter, 'w', enter]],
   ['get --at n1 --as alice -- -x', [':put -- -x 1', enter, 'v']],
-  ['get color --as eve --r 1 --at n1', ['V --as eve --r 1', enter]],
+  ['get city --as eve --r 1 --at n1', ['V --as eve --r 1', enter]],
   ['status', ['w', ['ctrl-u'], 'status', enter]],
   ['put x 1', [':put x 1', enter]],
 ] as const)('keys run `%s`', ([line, keys]) => {

@@ -3,6 +3,7 @@ import type { Observation } from '../../../src/app/observe/observation.ts';
 import type { PassingMessage } from '../../../src/cluster/recording/traffic.ts';
 import { lineText } from '../../../src/app/tui/line.ts';
 import { LiveMotion } from '../../../src/app/tui/live-motion.ts';
+import { layLinks } from '../../../src/app/tui/picture/lanes.ts';
 import { drawPicture } from '../../../src/app/tui/picture/picture.ts';
 import { connectivityOf } from '../../../src/faults/connectivity.ts';
 import { observationOf } from '../observe/seen.ts';
@@ -52,7 +53,7 @@ test('a write moves along a slow link as its delay passes, and then needs no mor
 
 test.for([
   ['lag n3 2s', /─red►─/],
-  ['lag n3 --pause', / red waits ► ‖ /],
+  ['lag n3 --pause', / "red" is held ► ‖ /],
 ] as const)('a write stands on a link that `%s` holds back', ([text, shown]) => {
   const seen = seeTraffic(text, [{}]);
   const faults = [{ ...seen.snapshot.faults[0]!, lag: { by: 'link', nodes: ['n3'] } } as const];
@@ -76,9 +77,9 @@ test('in a log of bytes, the offset of a write says nothing once a new epoch has
 test('writes behind a cut count once, and many are only counted', () => {
   const repeated = { writes: [{ at: '1@n1/3', key: 'x', value: '\u001B[2J' }] };
   expect(draw(seeTraffic('isolate n3', [repeated, repeated])).join('')).toContain(
-    String.raw` \u{1b}[2J waits ► ✕ cut`,
+    String.raw` \u{1b}[2J held ► ✕ cut`,
   );
-  expect(draw(seeTraffic('isolate n3', [{}, {}, {}, {}, {}])).join('')).toContain(' 5 writes wait ► ✕ cut');
+  expect(draw(seeTraffic('isolate n3', [{}, {}, {}, {}, {}])).join('')).toContain(' 5 writes held ► ✕ cut');
 });
 
 test('the count behind a cut is a lower bound if the look lacks messages from after the cut', () => {
@@ -89,8 +90,8 @@ test('the count behind a cut is a lower bound if the look lacks messages from af
       snapshot: { ...seen.snapshot, tMs: 5000, faults: [{ ...seen.snapshot.faults[0]!, sinceMs }] },
       traffic: { ...seen.traffic!, wholeFromMs: 3000 },
     }).join('');
-  expect(drawCutSince(2000)).toContain(' 5+ writes wait ► ✕ cut');
-  expect(drawCutSince(4000)).toContain(' 5 writes wait ► ✕ cut');
+  expect(drawCutSince(2000)).toContain(' 5+ writes held ► ✕ cut');
+  expect(drawCutSince(4000)).toContain(' 5 writes held ► ✕ cut');
 });
 
 test('a full link has lower bounds, while its writes wait and when they have passed', () => {
@@ -99,7 +100,7 @@ test('a full link has lower bounds, while its writes wait and when they have pas
     traffic: { ...seen.traffic!, fullLinks: new Set(['n1 n3']) },
   });
   const many = Array.from({ length: 9 }, () => ({ sentMs: 1000 }));
-  expect(draw(onFullLink(seeTraffic('isolate n3', many))).join('')).toContain(' 9+ writes wait ');
+  expect(draw(onFullLink(seeTraffic('isolate n3', many))).join('')).toContain(' 9+ writes held ');
   expect(draw(onFullLink(seeTraffic('link n1:n3 --delay 8s', many))).join('')).toContain('9+ writes►');
   const healed = onFullLink(
     seeTraffic(
@@ -109,7 +110,7 @@ test('a full link has lower bounds, while its writes wait and when they have pas
   );
   const before = { ...healed, traffic: { ...healed.traffic, atMs: 3000 } };
   const lines = drawPicture(healed, { size: { columns: 80, rows: 19 }, ascii: false, before });
-  expect(lines.map(lineText).join('')).toContain('─ 9+ writes ─');
+  expect(lines.map(lineText).join('')).toContain('─ 9+ entries arrived ─');
 });
 
 test('under load a link has a rate, which ends soon after the last look', () => {
@@ -144,4 +145,20 @@ test('the count on a link has both directions', () => {
     ...(i < 5 && { from: 'n3', to: 'n1' }),
   }));
   expect(draw(seeTraffic(null, passed)).join('')).toContain('─ 20 writes/s ─');
+});
+
+test('a link that loses all writes says so without the name of a message class', () => {
+  expect(draw(seeTraffic('link n1:n3 --loss 100% --class append', [])).join('')).toContain(
+    ' copies are lost ',
+  );
+});
+
+test('of two links that would cross, only the more important one is drawn', () => {
+  const links = [
+    [0, 2],
+    [1, 3],
+    [0, 3],
+    [2, 3],
+  ].map(([left, right], rank) => ({ left, right, rank }));
+  expect(layLinks(links as never, 9).map(({ rank }) => rank)).toEqual([3, 0, 2]);
 });

@@ -125,7 +125,7 @@ function fitOperation(operation: SeenOperation, story: PictureStory, room: numbe
   let line: Line = [];
   for (const [width, hasDetail] of [
     [40, true],
-    [20, true],
+    [40, false],
     [20, false],
     [12, false],
     [7, false],

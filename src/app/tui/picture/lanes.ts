@@ -9,6 +9,16 @@ export interface LaidLink extends PictureLink {
   readonly lane: number;
 }
 
+/** The eye cannot follow lines that cross, so a link gives way to a more important one, unless a message moves on it. */
+function dropCrossing(links: readonly PictureLink[]): readonly PictureLink[] {
+  const crosses = (a: PictureLink, b: PictureLink): boolean =>
+    a.left < b.left && b.left < a.right && a.right < b.right;
+  const kept: PictureLink[] = [];
+  for (const link of links)
+    if (link.rank < 0 || !kept.some((one) => crosses(one, link) || crosses(link, one))) kept.push(link);
+  return kept;
+}
+
 /** Gives each link the highest free lane. Short links come first, so that they run inside of long ones. */
 function assignLanes(links: readonly PictureLink[]): readonly LaidLink[] {
   const laid: LaidLink[] = [];
@@ -27,8 +37,9 @@ export function countLanes(links: readonly PictureLink[]): number {
   return Math.max(0, ...assignLanes(links).map(({ lane }) => lane + 1));
 }
 
-/** Takes the links in their order, and leaves out those that need more than `lanes`. */
-export function layLinks(links: readonly PictureLink[], lanes: number): readonly LaidLink[] {
+/** Takes the links in their order, and leaves out those that cross or need more than `lanes`. */
+export function layLinks(all: readonly PictureLink[], lanes: number): readonly LaidLink[] {
+  const links = dropCrossing(all);
   if (countLanes(links) <= lanes) return assignLanes(links);
   const kept: PictureLink[] = [];
   for (const link of links) if (countLanes([...kept, link]) <= lanes) kept.push(link);

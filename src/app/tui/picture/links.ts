@@ -1,6 +1,7 @@
 import type { ShapePart } from '../../../faults/shape.ts';
 import { shortDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
+import { copyClasses } from '../../../replication/messages/message-class.ts';
 import type { Paint } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
 import { eachShard } from '../../../model/shard-view.ts';
@@ -129,14 +130,16 @@ function describeOpenLink(ends: LinkEnds, story: PictureStory): LinkStyle {
   const { a, b, flow, waiting, loads } = ends;
   const { wires, glyphs, snapshot } = story;
   const slow = labelDirections(ends, story, (from, to) =>
-    wires.shapeOf(from, to).map(describeShape).join(', '),
+    wires
+      .shapeOf(from, to)
+      .map((part) => describeShape(part))
+      .join(', '),
   );
   if (slow.length > 0) {
     const brief = labelDirections(
       ends,
       story,
-      (from, to) =>
-        wires.shapeOf(from, to).map((part) => listEffects(part)[0] + describeClasses(part))[0] ?? '',
+      (from, to) => wires.shapeOf(from, to).map((part) => describeShape(part, 1))[0] ?? '',
     );
     const parts = [...wires.shapeOf(a.id, b.id), ...wires.shapeOf(b.id, a.id)];
     const word = parts.some(({ loss }) => loss > 0) ? 'lossy' : 'slow';
@@ -220,18 +223,19 @@ function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory, lo
       (view && story.kind.descriptor.fields.picture.sketch({ ...view }, options)) ?? {};
     const { writers, lastWriter } = health.shards[0]!;
     if ((lagMs ?? 0) < minLagMs || (follows ?? writers[0] ?? lastWriter) !== from.id) return [];
-    return `lag ${shortDuration(lagMs!)}${shards.length > 1 ? ` in shard ${shard}` : ''}`;
+    return `behind for ${shortDuration(lagMs!)}${shards.length > 1 ? ` in shard ${shard}` : ''}`;
   });
   return lags.join(', ');
 }
 
-function describeShape(shape: ShapePart): string {
-  return listEffects(shape).join(', ') + describeClasses(shape);
-}
-
-/** Without this, a label would say that heartbeats are lost or late too. */
-function describeClasses({ only }: ShapePart): string {
-  return only === null ? '' : only.length > 2 ? ' (some messages)' : ` (only ${only.join(', ')})`;
+/** It names the classes of a fault, because a label without them would say that heartbeats are lost or late too. */
+function describeShape(shape: ShapePart, maxEffects = Infinity): string {
+  const { only, loss } = shape;
+  const effects = listEffects(shape).slice(0, maxEffects).join(', ');
+  if (only === null) return effects;
+  if (only.every((name) => copyClasses.includes(name)))
+    return loss === 1 ? 'copies are lost' : `${effects} (only copies)`;
+  return `${effects} (${only.length > 2 ? 'some messages' : `only ${only.join(', ')}`})`;
 }
 
 function listEffects({ delayMs, loss, bytesPerSecond, duplicate, reorder }: ShapePart): readonly string[] {

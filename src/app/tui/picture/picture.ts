@@ -110,7 +110,7 @@ function planRows(story: PictureStory, subjects: PictureSubjects, options: Pictu
       ),
     notes: countNoteRows(narrowest, story),
     regions: Number(isFramed),
-    lanes: countLanes(links),
+    lanes: countLanes(layLinks(links, Infinity)),
     crowd: describeCrowd(story, crowd, Infinity).length,
     stores: countStoreRows(story),
     rest: 0,

@@ -100,18 +100,17 @@ export class LinkLoads {
     const known = countDistinctWrites(own.map(({ message }) => message));
     const backlog = this.#measureBacklog(from, to);
     if (backlog !== null && backlog.unit !== 'byte' && backlog.amount > known)
-      return [
-        `${count(backlog.amount, 'entry')} ${backlog.amount === 1 ? 'waits' : 'wait'}`,
-        `${backlog.amount} wait`,
-        String(backlog.amount),
-      ];
+      return [`${count(backlog.amount, 'entry')} held`, `${backlog.amount} held`, String(backlog.amount)];
     const bytes = backlog?.unit === 'byte' ? shortBytes(backlog.amount) : null;
     if (known === 0)
-      return bytes === null || this.listTokens(from.id, to.id).length > 0 ? [] : [`${bytes} wait`, bytes];
-    const [forms, verb] = [this.#labelAll(own, backlog !== null), known === 1 ? 'waits' : 'wait'];
+      return bytes === null || this.listTokens(from.id, to.id).length > 0 ? [] : [`${bytes} held`, bytes];
+    const forms = this.#labelAll(own, backlog !== null);
+    // Without quotes, a value such as Alice would read as the client who waits.
+    const value = known === 1 ? own[0]!.message.writes[0]?.value : undefined;
+    const hold = (form: string): string => (form === value ? `"${form}" is held` : `${form} held`);
     return [
-      ...(bytes === null ? [] : [`${forms[0]} ${verb} (${bytes})`]),
-      ...forms.slice(0, -1).map((form) => `${form} ${verb}`),
+      ...(bytes === null ? [] : [`${hold(forms[0]!)} (${bytes})`]),
+      ...forms.slice(0, -1).map(hold),
       ...forms,
     ];
   }
@@ -127,8 +126,13 @@ export class LinkLoads {
     const isWhole = this.#isCountWhole && !directions.some((link) => this.#fullLinks?.has(link.join(' ')));
     const number = this.#spanMs === null ? writes : Number(((writes * 1000) / this.#spanMs).toPrecision(2));
     const amount = `${number}${isWhole ? '' : '+'}`;
-    const unit = this.#spanMs === null ? '' : '/s';
-    return [`${amount} writes${unit}`, `${amount}${unit}`];
+    if (this.#spanMs !== null) return [`${amount} writes/s`, `${amount}/s`];
+    // Writes that a cut holds are counted as entries of the log, so those that have passed get the same unit.
+    return [
+      `${amount} ${this.#story.kind.rules.hasCommonLog ? 'entries' : 'writes'} arrived`,
+      `${amount} arrived`,
+      amount,
+    ];
   }
 
   /** The types of the user's messages that a fault has just dropped on a link. */

@@ -1,7 +1,7 @@
 import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
 import { outlineFault } from '../../../faults/faults.ts';
-import { eventRows, rowText } from '../event-rows.ts';
-import type { Line, Span } from '../line.ts';
+import { eventRows, rowText, type EventRow } from '../event-rows.ts';
+import { widthOfLine, wrapLine, type Line, type Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { Scene, Size } from '../scene.ts';
 import { body, type ViewBody, type View } from '../view.ts';
@@ -15,10 +15,11 @@ import { isOneOf } from '../../../replication/events/event.ts';
 export const eventsView: View = (scene, size) => eventLines(scene, size, scene.state.scroll);
 
 const maxLanes = 16;
+const maxEventRows = 3;
 
-/** The newest events that fit, or older ones if the user has scrolled by `scroll` lines. */
+/** The newest events that fit, or older ones if the user has scrolled by `scroll` events. */
 export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number): ViewBody {
-  const { glyphs, state, snapshot } = scene;
+  const { state, snapshot } = scene;
   const ids = snapshot.nodes.map(({ id }) => id);
   const lanes = ids.length <= maxLanes && columns >= 56 + ids.length * 3;
   const filter = state.view === 'events' ? state.filter : '';
@@ -27,35 +28,56 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
   if (found.length === 0)
     return body([[['dim', scene.events.length === 0 ? 'no events yet' : 'no event contains this text']]]);
   const listed = lanes ? rows - 1 : rows;
-  const scrollMax = Math.max(0, found.length - listed);
-  const skipped = Math.min(scroll, scrollMax);
-  const end = found.length - skipped;
-  const from = Math.max(0, end - listed);
+  /** Draws these events until one does not fit. */
+  const fill = (wanted: typeof found): readonly (readonly Line[])[] => {
+    let left = listed;
+    return wanted
+      .slice(0, listed)
+      .map((row) =>
+        drawEvent(row, lanes ? ids : null, { columns, rows: Math.min(maxEventRows, listed) }, scene),
+      )
+      .filter(({ length }) => (left -= length) >= 0);
+  };
+  const scrollMax = found.length - fill(found).length;
+  const end = found.length - Math.min(scroll, scrollMax);
+  const shown = fill(found.slice(0, end).toReversed()).toReversed();
   const head: Line = [
     ['dim', ' '.repeat(11)],
     ...ids.map((id): Span => [id === state.selected ? 'bold' : 'dim', id.padEnd(3)]),
   ];
   const note =
-    scrollMax === 0 ? '' : `${from + 1} to ${end} of ${found.length}${skipped === 0 ? ', newest' : ''}`;
-  const lines = found.slice(from, end).map((row): Line => {
-    const [event] = row.events;
-    const [paint, sign] = signOf(event, scene);
-    const mine = ids.map((id): Span => {
-      if (event.node === id || touches(event, id)) return [paint, `${sign}  `];
-      const node = row.before.get(id);
-      if (node === undefined) return '   ';
-      if (node.process !== 'running') return ['dim', `${glyphs.laneDown}  `];
-      const leads = [...node.roles.values()].some((role) => role.leads);
-      return leads ? ['good', `${glyphs.laneWrites}  `] : ['dim', `${glyphs.lane}  `];
-    });
-    const text = rowText(row, scene.ascii, scene.events);
-    return [
-      ['dim', `${sinceUp(event.tMs).padStart(9)}  `],
-      ...(lanes ? mine : [[paint, `${sign} `] as const]),
-      paint === 'bold' ? text : [paint, text],
-    ];
+    scrollMax === 0
+      ? ''
+      : `${end - shown.length + 1} to ${end} of ${found.length}${end === found.length ? ', newest' : ''}`;
+  return body([...(lanes ? [head] : []), ...shown.flat()], note, scrollMax);
+}
+
+/** The time, a column for each of `ids`, and the sentence, which can take several rows. */
+function drawEvent(
+  row: EventRow,
+  ids: readonly string[] | null,
+  { columns, rows }: Size,
+  scene: Scene,
+): readonly Line[] {
+  const { glyphs } = scene;
+  const [event] = row.events;
+  const [paint, sign] = signOf(event, scene);
+  const lanes = ids?.map((id): Span => {
+    if (event.node === id || touches(event, id)) return [paint, `${sign}  `];
+    const node = row.before.get(id);
+    if (node === undefined) return '   ';
+    if (node.process !== 'running') return ['dim', `${glyphs.laneDown}  `];
+    const leads = [...node.roles.values()].some((role) => role.leads);
+    return leads ? ['good', `${glyphs.laneWrites}  `] : ['dim', `${glyphs.lane}  `];
   });
-  return body([...(lanes ? [head] : []), ...lines], note, scrollMax);
+  const head: Line = [
+    ['dim', `${sinceUp(event.tMs).padStart(9)}  `],
+    ...(lanes ?? [[paint, `${sign} `] as const]),
+  ];
+  const [text, indent] = [rowText(row, scene.ascii, scene.events), widthOfLine(head)];
+  return wrapLine([paint === 'bold' ? text : [paint, text]], columns - indent, rows, glyphs.more).map(
+    (line, i) => [...(i === 0 ? head : [' '.repeat(indent)]), ...line],
+  );
 }
 
 /**

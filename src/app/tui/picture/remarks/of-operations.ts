@@ -293,9 +293,10 @@ export function tellOverwrite(story: PictureStory): Remark | null {
   const writes = own.filter(isAcknowledgedWrite);
   const gone = writes.slice(writes.findLastIndex((one) => !isUnread(one)) + 1).slice(-2);
   if (last.client === null || values.length === 0 || gone.length === 0) return null;
-  const names = gone.map((one) => nameSeenWrite(one, story)).join(' and ');
+  // The earlier of two writes had been replaced before the last one came.
+  const [replaced, earlier] = gone.toReversed().map((one) => nameSeenWrite(one, story));
   return tell(
-    `Overwritten: ${nameSeenWrite(last, story)} replaced ${names}, which ${nameWho(last, story)} had never read.`,
+    `Overwritten: ${nameSeenWrite(last, story)} replaced ${replaced}, which ${nameWho(last, story)} had never read${earlier === undefined ? '' : `; ${earlier} is gone too`}.`,
     gone,
   );
 }
