@@ -22,7 +22,7 @@ export function findWritten({ f, input, answer }: SeenOperation): string | null 
   return f === 'write' || f === 'delete' ? (listTexts(input)[0] ?? null) : undefined;
 }
 
-function mayLeave(write: SeenOperation, value: string | null): boolean {
+export function mayLeave(write: SeenOperation, value: string | null): boolean {
   return [value, undefined].includes(findWritten(write));
 }
 
@@ -41,7 +41,10 @@ export function markAnomalies(seen: Observation, isLost: (write: SeenOperation) 
   for (const stale of listStaleReads(withLosses, seen).toSorted((a, b) => a.read.startMs - b.read.startMs)) {
     // The picture finds operations by identity, and the earlier read can be marked too.
     const before = stale.before && marked.get(stale.before);
-    marked.set(stale.read, { ...stale.read, stale: { ...stale, ...(before && { before }) } });
+    const mark = stale.missed.isLost
+      ? { missesLostWrite: true }
+      : { stale: { ...stale, ...(before && { before }) } };
+    marked.set(stale.read, { ...stale.read, ...mark });
   }
   return { ...seen, operations: withLosses.map((one) => marked.get(one) ?? one) };
 }
@@ -66,7 +69,7 @@ function listStaleReads(
       missed: judged[missed.id]!,
       ...(before && { before: judged[before.id]! }),
     }))
-    .filter((one) => one.read.f === 'read' && !mayBeGone(one, judged, seen));
+    .filter((one) => one.read.f === 'read' && (one.missed.isLost || !mayBeGone(one, judged, seen)));
 }
 
 /** Times stand for the order of lines. A command without a name is a session of its own, as in a history. */
@@ -107,7 +110,7 @@ function mayBeGone(
   const wasReplaced = seen.kind.rules.hasCommonLog
     ? hasReached(read, missed)
     : isReadAtHolders(read, newest ?? missed, seen);
-  return missed.isLost === true || wasReplaced || hasVanished(newest ?? missed, seen);
+  return wasReplaced || hasVanished(newest ?? missed, seen);
 }
 
 /** True if all nodes that answered a read had confirmed the write themselves. Only a restart can have taken it from them. */
@@ -199,7 +202,7 @@ export function listPossibleWrites(
 }
 
 /** A write with an unknown outcome can take effect at any later time. */
-function isBefore({ answer }: SeenOperation, { startMs }: SeenOperation): boolean {
+export function isBefore({ answer }: SeenOperation, { startMs }: SeenOperation): boolean {
   return answer?.outcome === 'ok' && answer.endMs < startMs;
 }
 

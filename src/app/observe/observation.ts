@@ -5,6 +5,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 import type { Value } from '../../verify/history/value.ts';
 import type { Dot } from '../../replication/causality/version-vector.ts';
+import type { LoadReads } from './load-reads.ts';
 import type { SeenTraffic } from './motion/seen-traffic.ts';
 
 /** Everything that was seen of a cluster at one time. The picture draws nothing else. */
@@ -13,6 +14,8 @@ export interface Observation {
   readonly snapshot: Snapshot;
   /** The last operations since `up` or `reset`, the oldest first. */
   readonly operations: readonly SeenOperation[];
+  /** Absent unless some of the newest reads of the last load are stale. */
+  readonly loadReads?: LoadReads | undefined;
   /** The most important first. */
   readonly keys: readonly SeenKey[];
   /** The conflicts of the first of these keys. For each key, the newest comes first. */
@@ -44,6 +47,8 @@ export interface SeenOperation {
   readonly timestamp?: number;
   /** The judge has called this read stale. */
   readonly stale?: StaleRead<SeenOperation>;
+  /** The read would be stale, but the write that it has missed is lost. */
+  readonly missesLostWrite?: boolean;
 }
 
 export interface SeenAnswer {

@@ -21,7 +21,8 @@ import {
   type SeenKey,
   type SeenOperation,
 } from './observation.ts';
-import { readLoadOperations, readSingleOperations } from './operations.ts';
+import { countLoadReads, markLoadReads } from './load-reads.ts';
+import { keptOperations, readLoadOperations, readSingleOperations } from './operations.ts';
 import { readOutsideStores } from './outside-stores.ts';
 
 export interface ObserveOptions {
@@ -74,7 +75,10 @@ export class ClusterObserver {
     if (this.#single?.stamp.startsWith(`${incarnation} `) === false) this.#losses = null;
     // The operations come first, so that the snapshot and the values are at least as new.
     const single = this.#readSingle(incarnation);
-    const operations = [...single, ...readLoadOperations(cluster.dir, incarnation)].toSorted(
+    const loaded = markLoadReads(readLoadOperations(cluster.dir, incarnation), single).filter(
+      ({ answer }) => answer !== null,
+    );
+    const operations = [...single, ...loaded.slice(-keptOperations.load)].toSorted(
       (a, b) => a.startMs - b.startMs,
     );
     // The caller's snapshot can be older than the fresh one of the last poll.
@@ -111,6 +115,7 @@ export class ClusterObserver {
       kind: cluster.kind,
       snapshot,
       operations: stampLosers(operations, keys, cluster.dir),
+      loadReads: countLoadReads(loaded),
       keys,
       conflicts,
       ...(traffic && { traffic }),

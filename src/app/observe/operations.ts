@@ -14,7 +14,7 @@ type Fields = Readonly<Record<string, Value>>;
 /** How many of the last single commands, and of the last operations of loads, an observation has. */
 export const keptOperations = { single: 200, load: 4 } as const;
 /** A history can have gigabytes, so only its end is read. A single value can have a megabyte. */
-const tailBytes = { single: 4 << 20, load: 16 << 10 } as const;
+const tailBytes = { single: 4 << 20, load: 64 << 10 } as const;
 const headerBytes = 16 << 10;
 
 /** The last single commands of the cluster in `dir`. Empty if their history cannot be read. */
@@ -23,13 +23,11 @@ export function readSingleOperations(dir: string, incarnation: string): readonly
   return parseOperations(manualHistory, lines, incarnation);
 }
 
-/** The last answered operations of the newest load. */
+/** The last few hundred operations of the newest load. */
 export function readLoadOperations(dir: string, incarnation: string): readonly SeenOperation[] {
   const name = tryOr(() => historiesOf(dir), []).findLast((one) => one !== manualHistory);
   if (name === undefined) return [];
-  return parseOperations(name, readEnds(paths.history(dir, name), tailBytes.load, 200), incarnation)
-    .filter(({ answer }) => answer !== null)
-    .slice(-keptOperations.load);
+  return parseOperations(name, readEnds(paths.history(dir, name), tailBytes.load, 400), incarnation);
 }
 
 /** The first line of a file, and at most `max` of the whole lines in its last `bytes`. */

@@ -79,7 +79,7 @@ test('writes behind a cut count once, and many are only counted', () => {
   expect(draw(seeTraffic('isolate n3', [repeated, repeated])).join('')).toContain(
     String.raw` \u{1b}[2J held ► ✕ cut`,
   );
-  expect(draw(seeTraffic('isolate n3', [{}, {}, {}, {}, {}])).join('')).toContain(' 5 writes held ► ✕ cut');
+  expect(draw(seeTraffic('isolate n3', [{}, {}, {}, {}, {}])).join('')).toContain(' 5 entries held ► ✕ cut');
 });
 
 test('the count behind a cut is a lower bound if the look lacks messages from after the cut', () => {
@@ -90,8 +90,8 @@ test('the count behind a cut is a lower bound if the look lacks messages from af
       snapshot: { ...seen.snapshot, tMs: 5000, faults: [{ ...seen.snapshot.faults[0]!, sinceMs }] },
       traffic: { ...seen.traffic!, wholeFromMs: 3000 },
     }).join('');
-  expect(drawCutSince(2000)).toContain(' 5+ writes held ► ✕ cut');
-  expect(drawCutSince(4000)).toContain(' 5 writes held ► ✕ cut');
+  expect(drawCutSince(2000)).toContain(' 5+ entries held ► ✕ cut');
+  expect(drawCutSince(4000)).toContain(' 5 entries held ► ✕ cut');
 });
 
 test('a full link has lower bounds, while its writes wait and when they have passed', () => {
@@ -100,8 +100,8 @@ test('a full link has lower bounds, while its writes wait and when they have pas
     traffic: { ...seen.traffic!, fullLinks: new Set(['n1 n3']) },
   });
   const many = Array.from({ length: 9 }, () => ({ sentMs: 1000 }));
-  expect(draw(onFullLink(seeTraffic('isolate n3', many))).join('')).toContain(' 9+ writes held ');
-  expect(draw(onFullLink(seeTraffic('link n1:n3 --delay 8s', many))).join('')).toContain('9+ writes►');
+  expect(draw(onFullLink(seeTraffic('isolate n3', many))).join('')).toContain(' 9+ entries held ');
+  expect(draw(onFullLink(seeTraffic('link n1:n3 --delay 8s', many))).join('')).toContain('9+ entries►');
   const healed = onFullLink(
     seeTraffic(
       null,

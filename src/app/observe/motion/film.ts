@@ -130,7 +130,7 @@ export class Film {
     const { before, now } = this.#evidence;
     const wasLost = new Set(before.operations.flatMap(({ isLost, startMs }) => (isLost ? [startMs] : [])));
     return now.operations.flatMap((command): readonly SeenOperation[] => {
-      const { isLost: _isLost, stale: _stale, ...plain } = command;
+      const { isLost: _isLost, stale: _stale, missesLostWrite: _misses, ...plain } = command;
       if ((command.answer?.endMs ?? 0) <= this.#fromMs)
         return [wasLost.has(command.startMs) || !command.isLost ? command : plain];
       const last = past.findLast((one) => 'command' in one && one.command === command);

@@ -45,7 +45,7 @@ export function rankOperations(
 
 /** A client that was turned away has asked another node. Its history has only the last answer, but the picture has each try. */
 function listRefusedTries(command: SeenOperation, answers: readonly NodeAnswer[]): readonly SeenOperation[] {
-  const { stale: _stale, isLost: _isLost, ...plain } = command;
+  const { stale: _stale, missesLostWrite: _misses, isLost: _isLost, ...plain } = command;
   return listTries(command, answers).map(({ node, atMs, refusal }) => ({
     ...plain,
     answer: { outcome: 'fail', value: null, endMs: atMs, node, at: null, replicas: [], error: refusal },
@@ -179,7 +179,7 @@ function describeOperation(
       ['dim', hasDetail && isOnForkedLog(operation, story) ? ' only a forked log has it' : ''],
     ];
   if (stale !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
-  return told;
+  return operation.missesLostWrite ? [...told, ['caution', '  ! missed a lost write']] : told;
 }
 
 function describeAnswer(operation: SeenOperation, width: number, story: PictureStory): Span {

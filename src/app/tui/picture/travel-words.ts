@@ -83,7 +83,7 @@ export function labelWrites(
   story: PictureStory,
 ): readonly string[] {
   const isKeyed = writes.every(({ key }) => key !== undefined);
-  const number = countWrites(writes, total, story);
+  const number = countWrites(total, story);
   if (!isKeyed || total > Math.min(3, writes.length)) return [number, String(total)];
   const show = ({ key, value }: CarriedWrite, width: number): string =>
     value === undefined
@@ -100,12 +100,10 @@ export function labelWrites(
   ];
 }
 
-/** An entry of a log without a key can be SQL, or no write at all. */
-function countWrites(writes: readonly CarriedWrite[], total: number, { kind }: PictureStory): string {
-  return count(
-    total,
-    kind.rules.hasCommonLog && writes.some(({ key }) => key === undefined) ? 'entry' : 'write',
-  );
+/** With a common log, every count on a link is one of entries, because an entry can be SQL, or no write at all. */
+export function countWrites(total: number, { kind }: PictureStory, isWhole = true): string {
+  const text = count(total, kind.rules.hasCommonLog ? 'entry' : 'write');
+  return isWhole ? text : text.replace(' ', '+ ');
 }
 
 /** The sentence below a frame of slow motion. */
@@ -256,7 +254,7 @@ function describeDeed(message: PassingMessage, to: string, story: PictureStory):
 }
 
 function nameCarried(writes: readonly CarriedWrite[], total: number, story: PictureStory): string {
-  if (total > 2 || writes.some(({ key }) => key === undefined)) return countWrites(writes, total, story);
+  if (total > 2 || writes.some(({ key }) => key === undefined)) return countWrites(total, story);
   const name = ({ key, value }: CarriedWrite): string =>
     value == null
       ? `a ${value === null ? 'deletion' : 'change'} of ${showText(key!, 24, story)}`

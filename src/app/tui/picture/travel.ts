@@ -14,7 +14,7 @@ import type { Observation } from '../../observe/observation.ts';
 import { shortBytes } from '../node-words.ts';
 import type { PictureMoment } from '../slow-motion.ts';
 import type { PictureStory, StoryNode } from './story.ts';
-import { labelMessage, labelWrites, nameType } from './travel-words.ts';
+import { countWrites, labelMessage, labelWrites, nameType } from './travel-words.ts';
 
 /** A message, or a number of them, at its position on a link. `forms` has its words, the longest first. */
 export interface LinkToken {
@@ -127,12 +127,7 @@ export class LinkLoads {
     const number = this.#spanMs === null ? writes : Number(((writes * 1000) / this.#spanMs).toPrecision(2));
     const amount = `${number}${isWhole ? '' : '+'}`;
     if (this.#spanMs !== null) return [`${amount} writes/s`, `${amount}/s`];
-    // Writes that a cut holds are counted as entries of the log, so those that have passed get the same unit.
-    return [
-      `${amount} ${this.#story.kind.rules.hasCommonLog ? 'entries' : 'writes'} arrived`,
-      `${amount} arrived`,
-      amount,
-    ];
+    return [`${countWrites(number, this.#story, isWhole)} arrived`, `${amount} arrived`, amount];
   }
 
   /** The types of the user's messages that a fault has just dropped on a link. */
@@ -189,7 +184,7 @@ export class LinkLoads {
     if (messages[0]!.class === 'custom') return this.#labelTypes(messages);
     const [total, { from, to }] = [countDistinctWrites(messages), messages[0]!];
     if (total > maxTokens && !isWhole && !this.#knowsAllWaiting(from, to))
-      return [`${total}+ writes`, `${total}+`];
+      return [countWrites(total, this.#story, false), `${total}+`];
     return labelWrites(
       messages.flatMap(({ writes }) => writes),
       total,

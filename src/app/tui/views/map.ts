@@ -1,3 +1,4 @@
+import { count } from '../../../lib/text.ts';
 import type { Observation } from '../../observe/observation.ts';
 import type { Line } from '../line.ts';
 import { drawPicture } from '../picture/picture.ts';
@@ -16,9 +17,8 @@ export const mapView: View = (scene, { columns, rows }) => {
   const { ascii, wires, state, observed, replay } = scene;
   const seen = joinObserved(scene);
   const omission = scene.omission === undefined ? [] : [`No slow motion: ${scene.omission}.`];
-  const legend = [...explainBoxes(seen, replay !== undefined), ...omission].map((text): Line => [
-    ['dim', ` ${text}`],
-  ]);
+  const notes = [...explainBoxes(seen, replay !== undefined), ...omission];
+  const legend = [...describeLoadReads(observed?.now), ...notes.map((text): Line => [['dim', ` ${text}`]])];
   const picture = drawPicture(seen, {
     size: { columns, rows: rows - legend.length },
     ascii,
@@ -45,6 +45,15 @@ export const mapView: View = (scene, { columns, rows }) => {
         : '',
   );
 };
+
+/** Empty once a single command has followed the load. */
+function describeLoadReads(seen: Observation | undefined): readonly Line[] {
+  if (seen?.loadReads === undefined || seen.operations.at(-1)?.load === null) return [];
+  const { load, stale, total } = seen.loadReads;
+  return [
+    [['bad', ` ! Stale reads: at least ${stale} of the last ${count(total, 'read')} of load ${load}.`]],
+  ];
+}
 
 /** Empty if the boxes show what the nodes store. */
 function explainBoxes({ keys }: Observation, isReplay: boolean): readonly string[] {

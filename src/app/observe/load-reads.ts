@@ -1,0 +1,50 @@
+/**
+ * Finds stale reads at the end of a load's history. The checker needs the write of each value, which can lie long before
+ * that end. But a load writes each value only once, and each client runs one operation at a time. So a value without a
+ * write in this part was written before its client's first operation there.
+ */
+import { isBefore, listPossibleWrites, listTexts, mayLeave } from './anomalies.ts';
+import type { SeenOperation } from './observation.ts';
+
+/** The newest reads of a load. */
+export interface LoadReads {
+  readonly load: string;
+  readonly total: number;
+  readonly stale: number;
+}
+
+/** `single`: the single commands, which can write the keys of a load too. */
+export function markLoadReads(
+  operations: readonly SeenOperation[],
+  single: readonly SeenOperation[],
+): readonly SeenOperation[] {
+  const firsts = [...Map.groupBy(operations, ({ client }) => client).values()].map(
+    ([first]) => first!.startMs,
+  );
+  // While outcomes are unknown, an earlier write can still take effect.
+  const wholeFromMs = operations.some(({ answer }) => answer?.outcome === 'info')
+    ? Infinity
+    : Math.max(...firsts);
+  const byKey = Map.groupBy([...single, ...operations], ({ key }) => key);
+  return operations.map((read) => {
+    if (read.f !== 'read' || read.answer?.outcome !== 'ok') return read;
+    const writes = listPossibleWrites(read.key, byKey.get(read.key)!);
+    const missed = writes.findLast((one) => one.f === 'write' && one.load !== null && isBefore(one, read));
+    if (missed === undefined) return read;
+    const values = listTexts(read.answer.value);
+    const isStale = (values.length === 0 ? [null] : values).every((value) => {
+      const sources = writes.filter((one) => mayLeave(one, value));
+      return sources.length > 0
+        ? sources.every((one) => isBefore(one, missed))
+        : missed.startMs >= wholeFromMs;
+    });
+    return isStale ? { ...read, stale: { kind: 'plain', read, missed } } : read;
+  });
+}
+
+/** Undefined if no read is marked as stale. */
+export function countLoadReads(marked: readonly SeenOperation[]): LoadReads | undefined {
+  const reads = marked.filter(({ f, answer }) => f === 'read' && answer?.outcome === 'ok');
+  const stale = reads.filter((one) => one.stale !== undefined).length;
+  return stale === 0 ? undefined : { load: reads[0]!.load!, total: reads.length, stale };
+}
