@@ -1,10 +1,11 @@
 import { tag, type Markup } from '../markup.ts';
-import type { TimeRange, Timeline } from '../page-data.ts';
+import type { Timeline } from '../page-data.ts';
 import { fitLabel, measureLabel } from './flags.ts';
 import { Pen } from './pen.ts';
 import { clampToViewport, printSubject, type Viewport, type PageSubject } from './view.ts';
 
 export const bandHeight = 17;
+const underlineHeight = 2;
 const rowsMax = 8;
 const bandsMax = 400;
 
@@ -17,13 +18,13 @@ interface Band {
 
 /** Returns the spans in view. Among very many, the widest stay. */
 function findBands(timeline: Timeline, list: 'faults' | 'alarms' | 'states', viewport: Viewport): Band[] {
-  const spans: readonly (TimeRange & { readonly text: string })[] = timeline[list];
+  const spans: Timeline['faults'] = timeline[list];
   return spans
-    .flatMap(({ fromMs, toMs, text }, index) => {
+    .flatMap(({ fromMs, toMs, text, words = text }, index) => {
       if (fromMs >= viewport.toMs || toMs <= viewport.fromMs) return [];
       const left = clampToViewport(viewport, viewport.toX(fromMs));
       const width = Math.max(2, clampToViewport(viewport, viewport.toX(toMs)) - left);
-      return [{ left, width, text, subject: { list, index } }];
+      return [{ left, width, text: words, subject: { list, index } }];
     })
     .toSorted((a, b) => b.width - a.width)
     .slice(0, bandsMax)
@@ -41,7 +42,7 @@ export function tintTroubles(timeline: Timeline, viewport: Viewport, top: number
   return pen.finish();
 }
 
-/** Draws faults and alarms as named bars. A name that is longer than its bar continues beside it. */
+/** Draws faults and alarms as named bars. A bar that is too short to hold its name is a line under the name. */
 export function drawTroubles(timeline: Timeline, viewport: Viewport): { bars: Markup[]; rows: number } {
   const rows: (readonly [number, number])[][] = [];
   const bands = [...findBands(timeline, 'faults', viewport), ...findBands(timeline, 'alarms', viewport)];
@@ -59,7 +60,10 @@ export function drawTroubles(timeline: Timeline, viewport: Viewport): { bars: Ma
     if (row === rowsMax) return null;
     (rows[row] ??= []).push([textLeft, end]);
     const y = 2 + row * (bandHeight + 2);
-    return drawBand(band, band.subject.list, y, tag('text', { x: textLeft + 4, y: y + 12.5 }, text));
+    const words = tag('text', { x: textLeft + 4, y: y + 12.5 }, text);
+    return textWidth <= band.width
+      ? drawBand(band, band.subject.list, y, words)
+      : drawBand(band, `${band.subject.list} short`, y + bandHeight - 1, words, underlineHeight);
   });
   return { bars: bars.filter((bar) => bar !== null), rows: rows.length };
 }
@@ -85,11 +89,11 @@ export function drawStates(
   });
 }
 
-function drawBand(band: Band, style: string, y: number, words: Markup | null): Markup {
+function drawBand(band: Band, style: string, y: number, words: Markup | null, height = bandHeight): Markup {
   return tag(
     'g',
     { class: `band ${style}`, 'data-subject': printSubject(band.subject) },
-    tag('rect', { x: band.left, y, width: band.width, height: bandHeight, rx: 2 }),
+    tag('rect', { x: band.left, y, width: band.width, height, rx: 2 }),
     words,
   );
 }

@@ -19,7 +19,6 @@ export function simplifyScene(timeline: Timeline, range: TimeRange): Timeline {
     events: timeline.events.filter(({ kind }) => kind === 'crash' || kind === 'loss'),
     // Their numbers refer to a list of the page.
     contradictions: [],
-    faults: timeline.faults.map((one) => ({ ...one, text: one.words ?? one.text })),
     states: timeline.states.map((one) => ({ ...one, text: one.short ?? one.text })),
   };
   return foldNodes(simple, range);
