@@ -54,11 +54,20 @@ export interface PageOverview {
 export type PaintedLine = readonly (string | readonly [style: string, text: string])[];
 
 /** A question, a step or an explanation. */
-export interface LessonScreen {
+export interface LessonScreen extends StepDrawing {
   /** For example `Question 1 of 2, step 3 of 5`. */
   readonly place: string;
   readonly heading: string;
   readonly story: readonly StoryPart[];
+  /** The index of the question to which the screen belongs. */
+  readonly question?: number;
+  /** The answer, if this step decides the question. It appears when the motion has ended. */
+  readonly verdict?: readonly StoryPart[];
+  /** The same step for a phone. */
+  readonly narrow?: StepDrawing;
+}
+
+export interface StepDrawing {
   readonly text: readonly PaintedLine[];
   /** The cluster after the step. */
   readonly picture: readonly PaintedLine[];
@@ -157,7 +166,7 @@ export interface Timeline extends TimeRange {
   /** Parts that a reader may want to see one at a time, such as the times between two resets. May be empty. */
   readonly scenes: readonly PageScene[];
   readonly states: readonly LaneSpan[];
-  /** `text` is the command, and `words` says on a slide what it does. */
+  /** `text` is the command, and `words` says in the diagram what it does. */
   readonly faults: readonly (TimeRange & { readonly text: string; readonly words?: string })[];
   /** Times in which the whole cluster is in trouble, such as `2 nodes lead: n1, n2`. */
   readonly alarms: readonly (TimeRange & { readonly text: string })[];

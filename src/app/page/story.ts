@@ -71,12 +71,12 @@ function convertMarkdown(text: string): Markup {
 }
 
 function writeQuestion(question: Extract<StoryPart, { kind: 'question' }>): Markup {
-  const answers = question.answers.map(({ markdown: text, isRight, isPredicted }) =>
+  const answers = question.answers.map(({ markdown: text, isRight, isPredicted }, i) =>
     tag(
       'li',
-      { class: isRight ? 'right' : null },
+      { class: isRight ? 'right' : null, value: i + 1 },
       convertMarkdown(text),
-      isPredicted && tag('span', { class: `badge ${isRight ? 'good' : 'warn'}` }, 'your prediction'),
+      isPredicted && tag('span', { class: `badge yours ${isRight ? 'good' : 'warn'}` }, 'your prediction'),
       isRight && tag('span', { class: 'badge good' }, '✓ this happened'),
     ),
   );

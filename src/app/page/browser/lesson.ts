@@ -1,6 +1,11 @@
 import type { PackedMotions } from '../lesson.ts';
+import type { LessonMotion } from '../page-data.ts';
+import { connectPredictions } from './predictions.ts';
 
-const fontPixels = { min: 11, max: 36 };
+/** A screen that is too tall at `readable` scrolls. Only one that is too wide gets a smaller font. */
+const fontPixels = { min: 8, readable: 13, max: 36 };
+/** Prose keeps lines of several words in a narrow window. */
+const minLineEms = 20;
 
 /** Shows the screens of a lesson one at a time, each as large as the window allows. */
 export class Lesson {
@@ -8,7 +13,7 @@ export class Lesson {
   readonly #screens: readonly HTMLElement[];
   readonly #motions: PackedMotions;
   /** The markup of each picture after its motion. */
-  readonly #ends: readonly string[];
+  readonly #ends: ReadonlyMap<Element, string>;
   readonly #bar = Object.assign(document.createElement('nav'), { className: 'steer' });
   readonly #count = document.createElement('span');
   readonly #buttons: Readonly<Record<'back' | 'next' | 'replay' | 'message', HTMLButtonElement>>;
@@ -21,14 +26,15 @@ export class Lesson {
     this.#root = root;
     this.#motions = motions;
     this.#screens = [...root.querySelectorAll<HTMLElement>('.screen')];
-    this.#ends = this.#screens.map((one) => one.querySelector('.picture')?.innerHTML ?? '');
+    this.#ends = new Map([...root.querySelectorAll('.picture')].map((one) => [one, one.innerHTML]));
+    connectPredictions(root, () => this.#go(1));
     this.#buttons = {
       back: this.#addButton('← Back', 'ArrowLeft'),
       next: this.#addButton('Next →', 'ArrowRight'),
-      replay: this.#addButton('Replay (m)', 'm'),
-      message: this.#addButton('Next message (n)', 'n'),
+      replay: this.#addButton('Replay', 'm'),
+      message: this.#addButton('Next message', 'n'),
     };
-    if (document.fullscreenEnabled) this.#addButton('Full screen (f)', 'f');
+    if (document.fullscreenEnabled) this.#addButton('Full screen', 'f');
     this.#bar.append(this.#count);
     root.append(this.#bar);
     root.classList.add('stepping');
@@ -47,7 +53,9 @@ export class Lesson {
   press(key: string): boolean {
     if (['ArrowRight', ' ', 'PageDown'].includes(key)) return this.#go(1);
     if (['ArrowLeft', 'PageUp'].includes(key)) return this.#go(-1);
-    if (key === 'm') this.#play(0);
+    const option = [...this.#screen.querySelectorAll('button')].find(({ value }) => value === key);
+    if (option !== undefined) option.click();
+    else if (key === 'm') this.#play(0);
     else if (key === 'n') this.#showNextStop();
     else if (key === 'f')
       void (document.fullscreenElement ? document.exitFullscreen() : this.#root.requestFullscreen());
@@ -55,8 +63,19 @@ export class Lesson {
     return true;
   }
 
+  get #screen(): HTMLElement {
+    return this.#screens[this.#at]!;
+  }
+
+  /** The style chooses one of the screen's drawings by the width of the window. */
+  get #motion(): LessonMotion<string> | null {
+    const drawings = [...this.#screen.querySelectorAll('.drawing')];
+    return this.#motions[this.#at]?.find((_, i) => drawings[i]!.getClientRects().length > 0) ?? null;
+  }
+
   #addButton(textContent: string, key: string): HTMLButtonElement {
     const button = Object.assign(document.createElement('button'), { textContent });
+    if (key.length === 1) button.ariaKeyShortcuts = key;
     button.addEventListener('click', ({ detail }) => {
       this.press(key);
       // After a click with the pointer, the space bar has to go on, and must not press this button again.
@@ -66,6 +85,11 @@ export class Lesson {
   }
 
   #go(by: 1 | -1): boolean {
+    // A reader who skips the motion must still see the verdict.
+    if (by > 0 && this.#screen.matches('.playing:has(.verdict)')) {
+      this.#drawFrame(undefined);
+      return true;
+    }
     if (this.#screens[this.#at + by] === undefined) return false;
     this.#show(this.#at + by);
     if (by > 0 && !matchMedia('(prefers-reduced-motion: reduce)').matches) this.#play(0);
@@ -79,33 +103,35 @@ export class Lesson {
     const { back, next, replay, message } = this.#buttons;
     back.disabled = at === 0;
     next.disabled = at === this.#screens.length - 1;
-    replay.disabled = !this.#motions[at];
-    message.disabled = !this.#motions[at]?.stops.length;
+    replay.disabled = !this.#motion;
+    message.disabled = !this.#motion?.stops.length;
     this.#count.textContent = `${at + 1} / ${this.#screens.length}`;
     this.#fit();
   }
 
   #fit(): void {
-    const screen = this.#screens[this.#at]!;
-    const { frames = [], stops = [] } = this.#motions[this.#at] ?? {};
+    const screen = this.#screen;
+    const { frames = [], stops = [] } = this.#motion ?? {};
     // The tallest frame needs room too.
     const rows = Math.max(0, ...[...frames, ...stops].map(({ length }) => length));
     screen.style.setProperty('--rows', String(rows));
-    for (let pixels = fontPixels.max; pixels >= fontPixels.min; pixels -= 1) {
+    const max = Math.min(fontPixels.max, Math.floor(screen.clientWidth / minLineEms));
+    for (let pixels = max; pixels >= fontPixels.min; pixels -= 0.5) {
       screen.style.fontSize = `${pixels}px`;
-      if (screen.scrollHeight <= screen.clientHeight && screen.scrollWidth <= screen.clientWidth) return;
+      const fitsHeight = pixels <= fontPixels.readable || screen.scrollHeight <= screen.clientHeight;
+      if (fitsHeight && screen.scrollWidth <= screen.clientWidth) return;
     }
   }
 
   #play(from: number): void {
-    const motion = this.#motions[this.#at];
+    const motion = this.#motion;
     this.#drawFrame(motion?.frames[from]);
     if (motion?.frames[from]) this.#timer = setTimeout(() => this.#play(from + 1), motion.frameMs);
   }
 
   #showNextStop(): void {
     const stop = this.#stop + 1;
-    const frame = this.#motions[this.#at]?.stops[stop];
+    const frame = this.#motion?.stops[stop];
     this.#drawFrame(frame);
     if (frame !== undefined) this.#stop = stop;
   }
@@ -114,11 +140,12 @@ export class Lesson {
   #drawFrame(frame: readonly number[] | undefined): void {
     clearTimeout(this.#timer);
     this.#stop = -1;
-    const motion = this.#motions[this.#at];
-    if (!motion) return;
-    const picture = this.#screens[this.#at]!.querySelector('.picture')!;
-    picture.innerHTML = frame?.map((i) => motion.lines[i]).join('') ?? this.#ends[this.#at]!;
-    picture.ariaHidden = frame === undefined ? null : 'true';
+    const lines = this.#motion?.lines ?? [];
+    this.#screen.classList.toggle('playing', frame !== undefined);
+    for (const picture of this.#screen.querySelectorAll('.picture')) {
+      picture.innerHTML = frame?.map((i) => lines[i]).join('') ?? this.#ends.get(picture)!;
+      picture.ariaHidden = frame === undefined ? null : 'true';
+    }
   }
 }
 

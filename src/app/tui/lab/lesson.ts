@@ -2,22 +2,29 @@
  * The screens of a lab for its page. A `LabModel` gets the results of a finished run instead of playing the lab, so that
  * steps, pictures and motion are those of the terminal.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { PlayedLab } from '../../lab/player/lesson.ts';
 import { chaptersOf } from '../../lab/lab.ts';
 import { noProgress } from '../../lab/course/progress.ts';
 import { listObservedLines, type ProseItem, type StepScreen } from '../../lab/player/step-screen.ts';
 import { Film } from '../../observe/motion/film.ts';
-import type { LessonMotion, LessonScreen, StoryPart } from '../../page/page-data.ts';
-import { lineText, type Line } from '../line.ts';
+import type { LessonMotion, LessonScreen, StepDrawing, StoryPart } from '../../page/page-data.ts';
+import { lineText, widthOfLine, type Line } from '../line.ts';
+import type { Size } from '../scene.ts';
 import { motionFrameMs, SlowMotion, type PictureMoment } from '../slow-motion.ts';
 import { textOfItem } from './layout.ts';
 import { LabModel } from './model.ts';
 import { layOutStepText } from './step-text.ts';
 
 /** With a few lines of text above it, a picture of this size fills a screen of 16:9. */
-const size = { columns: 84, rows: 17 };
+const wideSize: Size = { columns: 84, rows: 17 };
+const narrowSize: Size = { columns: 52, rows: 19 };
+/** A page keeps one in so many frames of the terminal, because all of them are drawn in advance. */
+const frameStride = 2;
 /** Each message takes a frame of its own, and a step can have thousands. */
 const maxStops = 60;
+
+type DrawnStep = Omit<StepDrawing, 'text'> & { readonly text: readonly Line[] };
 
 export function drawLesson(played: PlayedLab): readonly LessonScreen[] {
   const { lab, steps, observations, results, predictions } = played;
@@ -32,7 +39,7 @@ export function drawLesson(played: PlayedLab): readonly LessonScreen[] {
     progress: noProgress,
     ascii: false,
     called: '',
-    size,
+    size: wideSize,
   });
   const lesson: LessonScreen[] = [];
   for (const [at, seen] of results.entries()) {
@@ -44,7 +51,7 @@ export function drawLesson(played: PlayedLab): readonly LessonScreen[] {
       choice: predictions[at] ?? null,
       observations: new Map(lines.map((line) => [line, observations.get(line) ?? null])),
     });
-    lesson.push(...drawChapter(model));
+    lesson.push(...drawChapter(model).map((screen) => ({ ...screen, question: at })));
     if (seen === null) break;
   }
   return lesson;
@@ -54,17 +61,18 @@ export function drawLesson(played: PlayedLab): readonly LessonScreen[] {
 function* drawChapter(model: LabModel): Generator<LessonScreen> {
   const { plan, chapter, state, screens } = model;
   const { question } = chapter;
+  const { right = null, after = [] } = state.seen ?? {};
   const position = question === null ? '' : `Question ${model.at + 1} of ${model.player.chapters.length}`;
   const tell = (heading: string, story: readonly StoryPart[]): readonly LessonScreen[] =>
     story.length === 0 ? [] : [{ place: position, heading, story, text: [], picture: [], motion: null }];
   const listTexts = (items: readonly ProseItem[]): readonly StoryPart[] =>
     items.map((item) => ({ kind: 'text', markdown: textOfItem(model, item) }));
-  const ask = (right: number | null): readonly StoryPart[] => {
+  const ask = (shown: number | null): readonly StoryPart[] => {
     if (question === null) return [];
     const answers = question.answers.map(({ text }, i) => ({
       markdown: text,
-      isRight: i === right,
-      isPredicted: right !== null && i === state.choice,
+      isRight: i === shown,
+      isPredicted: shown !== null && i === state.choice,
     }));
     return [{ kind: 'question', markdown: question.text, answers }];
   };
@@ -75,18 +83,34 @@ function* drawChapter(model: LabModel): Generator<LessonScreen> {
     else if (!model.isReady(page)) return;
     else {
       const step = `step ${screens.indexOf(page) + 1} of ${screens.length}`;
-      yield { place: position === '' ? step : `${position}, ${step}`, ...drawStep(model, page) };
+      const hasVerdict = page.isAnswer && right !== null;
+      const wide = drawStep(model, page, wideSize, hasVerdict);
+      yield {
+        place: position === '' ? step : `${position}, ${step}`,
+        heading: page.heading ?? '',
+        story: [],
+        verdict: hasVerdict ? ask(right) : [],
+        ...wide,
+        narrow: drawStep(model, page, chooseNarrowSize(wide), hasVerdict),
+      };
     }
   }
-  const { right = null, after = [] } = state.seen ?? {};
   if (right !== null) yield* tell('Answer', ask(right));
   for (const { heading, text } of after)
     if (text !== '') yield* tell(heading, [{ kind: 'text', markdown: text }]);
 }
 
-function drawStep(model: LabModel, screen: StepScreen): Omit<LessonScreen, 'place'> {
-  const text = layOutStepText(model, screen, { hasNotes: true, maxOutput: Infinity, hidden: 0 });
-  const step = { heading: screen.heading ?? '', story: [], text, picture: [], motion: null };
+/** A folded table is harder to read than a small font. A line with three wide gaps counts as a row of one. */
+function chooseNarrowSize({ text }: DrawnStep): Size {
+  const rows = text.filter((line) => lineText(line).trim().split(/ {2,}/).length > 3);
+  return { ...narrowSize, columns: Math.max(narrowSize.columns, ...rows.map(widthOfLine)) };
+}
+
+function drawStep(model: LabModel, screen: StepScreen, size: Size, hasVerdict: boolean): DrawnStep {
+  model.resize(size);
+  const told = hasVerdict ? { ...screen, isAnswer: false } : screen;
+  const text = layOutStepText(model, told, { hasNotes: true, maxOutput: Infinity, hidden: 0 });
+  const step = { text, picture: [], motion: null };
   const pictured = screen.isTextOnly ? null : model.findPictured(screen);
   if (pictured === null) return step;
   const { now, before } = pictured;
@@ -109,5 +133,9 @@ function recordMotion(motion: SlowMotion, draw: (moment: PictureMoment) => reado
     });
   const length = motion.total > maxStops ? 0 : motion.total;
   const stops = Array.from({ length }, (_, i) => record(motion.momentOf(i + 1)));
-  return { frames: motion.listMoments().map(record), frameMs: motionFrameMs, stops, lines };
+  const moments = motion.listMoments().filter((_, i) => i % frameStride === 0);
+  const frames: (readonly number[])[] = [];
+  for (const [i, moment] of moments.entries())
+    frames.push(isDeepStrictEqual(moment, moments[i - 1]) ? frames.at(-1)! : record(moment));
+  return { frames, frameMs: motionFrameMs * frameStride, stops, lines };
 }
