@@ -16,7 +16,7 @@ export const areas: Readonly<Record<string, Area>> = {
       'app/tui/{lab,task}',
       'e2e/own-labs/*',
       'e2e/engines/labs',
-      'e2e/{lab*,course,exercises,task-screen}',
+      'e2e/{lab*,course,exercises,site,task-screen}',
       'releases/interface',
     ],
   },

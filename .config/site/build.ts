@@ -1,0 +1,23 @@
+/** `npm run site [-- --out DIR] [LAB...]`. README.md in this folder describes the site. */
+import { rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { tourLabs } from '../../src/app/lab/course/syllabus.ts';
+import { writeManual } from './manual.ts';
+import { writeSearch } from './search-index.ts';
+import { readTourLab, writeTour } from './tour.ts';
+
+try {
+  const { values, positionals } = parseArgs({ options: { out: { type: 'string' } }, allowPositionals: true });
+  const out = resolve(values.out ?? join(import.meta.dirname, 'dist'));
+  const labs = (positionals.length > 0 ? positionals : tourLabs).map(readTourLab);
+  // A folder that the user names may hold other files.
+  if (values.out === undefined) rmSync(out, { recursive: true, force: true });
+  await writeTour(labs, out);
+  await writeSearch(await writeManual(labs, out), out);
+  console.log(`Open ${join(out, 'index.html')}`);
+} catch (error) {
+  const { message, originalError } = error as Error & { originalError?: Error };
+  console.error(`The site was not built: ${originalError?.message ?? message}`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,122 @@
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { hasBrowser, launchBrowser } from '../support/browser.ts';
+import { installed } from '../support/installed.ts';
+import { root } from '../support/root.ts';
+import { tempDir } from '../support/until.ts';
+
+const hasGenerator = installed(
+  [join(root, '.config/site/node_modules/.bin/eleventy')],
+  'sh .config/site/setup.sh',
+);
+
+function buildSite(dir: string, lab: string) {
+  const options = { cwd: root, env: { XDG_STATE_HOME: dir }, reject: false };
+  return execa(process.execPath, ['.config/site/build.ts', '--out', join(dir, 'a site'), lab], options);
+}
+
+test('a task whose solution misses the goal fails the build of the site', async () => {
+  const dir = tempDir();
+  const task = readFileSync(join(root, 'labs/try-single-leader.md'), 'utf8');
+  writeFileSync(join(dir, 'broken.md'), task.replace(/^failover\n/m, ''));
+  const { exitCode, stderr } = await buildSite(dir, join(dir, 'broken.md'));
+  expect(stderr).toMatch(/^The site was not built: the lab broken did not pass[^]*ok .*put order[^]*expect/);
+  expect(exitCode).toBe(1);
+});
+
+describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
+  const dir = tempDir();
+  const base = pathToFileURL(join(dir, 'a site/')).href;
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await launchBrowser();
+    const { failed, stderr } = await buildSite(dir, 'failover-lost-writes');
+    if (failed) throw new Error(stderr);
+  });
+  afterAll(() => browser.close());
+
+  /** The test fails if the page logs an error, or requests anything outside the site. */
+  async function openSite(width: number): Promise<Page> {
+    const page = await browser.newPage({ viewport: { width, height: 720 }, offline: true });
+    const problems: string[] = [];
+    page.on('console', (message) => problems.push(message.text()));
+    page.on('pageerror', ({ message }) => problems.push(message));
+    page.on('request', (request) => request.url().startsWith(base) || problems.push(request.url()));
+    onTestFinished(async () => {
+      await page.close();
+      expect(problems).toEqual([]);
+    });
+    await page.goto(`${base}index.html`);
+    return page;
+  }
+
+  test('has a file and an anchor for each link, inside its own folder', () => {
+    const links = globSync('**/*.html', { cwd: join(dir, 'a site') }).flatMap((path) => {
+      const html = readFileSync(new URL(path, base), 'utf8').replaceAll(/<script type[^]*?<\/script>/g, '');
+      const found = html.matchAll(/ (?:href="(?!https:|data:)|src="|action=")(.*?)"/g);
+      return [...found].map(([, target]) => new URL(target!, base + path));
+    });
+    const works = (url: URL): boolean =>
+      url.href.startsWith(base) &&
+      existsSync(url) &&
+      (url.hash === '' || readFileSync(url, 'utf8').includes(` id="${url.hash.slice(1)}"`));
+    expect(links.map(String)).toContain(`${base}docs/lost-writes.html#in-a-report`);
+    expect(links.filter((url) => !works(url)).map(String)).toEqual([]);
+  });
+
+  test('finds a section of the manual', async () => {
+    const page = await openSite(1280);
+    await page.getByRole('searchbox').fill('exporting slides');
+    await page.keyboard.press('Enter');
+    await page.locator('.results a').first().click();
+    expect(await page.locator(':target').textContent()).toBe('Export a slide');
+  });
+
+  test.for([
+    [1280, 'On no node', /^On no node.*this happened\s*your prediction$/s],
+    [390, 'On n1 only', /^On n1 only\.\s*your prediction\s*On no node.*this happened$/s],
+  ] as const)('at %i px, takes an answer, and judges it after the play', async ([width, option, verdict]) => {
+    const page = await openSite(width);
+    await page.clock.install({ time: 0 });
+    await page.clock.pauseAt(3_600_000);
+    await page.getByRole('link', { name: 'Start the tour' }).click();
+    const next = page.getByRole('button', { name: 'Next →' });
+    const goTo = async (selector: string): Promise<void> => {
+      await next.waitFor();
+      while ((await page.locator(`.shown ${selector}`).count()) === 0)
+        await page.keyboard.press('ArrowRight');
+    };
+    await goTo('button');
+    await page.getByRole('button', { name: option }).click();
+    await goTo('.verdict');
+    const pictures = new Set<string>();
+    while (await page.locator('.playing').isVisible()) {
+      expect(await page.locator('.shown').innerText()).not.toMatch(/this happened|answer is|loses confirmed/);
+      pictures.add(await page.locator('.picture:visible').innerText());
+      await page.clock.runFor(1000);
+    }
+    expect(pictures.size).toBeGreaterThan(1);
+    expect((await page.locator('.verdict:visible').innerText()).trim()).toMatch(verdict);
+    const overflows = `[...document.querySelectorAll('html, .shown')].map((one) => one.scrollWidth - one.clientWidth)`;
+    expect(await page.evaluate(overflows)).toEqual([0, 0]);
+    await goTo('[rel=next]');
+    expect(await page.locator('.shown code').innerText()).toBe('replab lab run failover-lost-writes');
+  });
+
+  test('names faults in words, and draws no edge of a bar through its name', async () => {
+    const page = await openSite(1280);
+    await page.getByRole('link', { name: 'Start the tour' }).click();
+    expect(await page.locator('.surface .band.faults').first().textContent()).toMatch(
+      /^copies from n1 .* lost/,
+    );
+    const crossed = await page.evaluate(`[...document.querySelectorAll('.band:has(text)')].filter((band) => {
+      const [bar, name] = [...band.children].map((one) => one.getBBox());
+      return bar.width < name.width && bar.y < name.y + name.height / 2;
+    }).map((band) => band.textContent)`);
+    expect(crossed).toEqual([]);
+  });
+});
