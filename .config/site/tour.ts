@@ -7,6 +7,8 @@ import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
 import { readLab } from '../../src/app/lab/parse/read-lab.ts';
 import { escapeMarkup } from '../../src/app/page/markup.ts';
 
+const bin = join(import.meta.dirname, '../../bin');
+
 export function readTourLab(nameOrFile: string): Lab {
   const file = nameOrFile.endsWith('.md') ? nameOrFile : `labs/${nameOrFile}.md`;
   return readLab(basename(file, '.md'), file, readFileSync(file, 'utf8'));
@@ -34,11 +36,15 @@ async function recordLab(lab: Lab, scratch: string): Promise<string> {
   if (isTask) writeFileSync(solved, formatSolutionLab(lab));
   const target = isTask ? solved : lab.file.replace(/^labs\/([\w-]+)\.md$/, '$1');
   // With its folder on the PATH, replab calls itself `replab` on the page.
-  const { failed, all } = await execa('bin/replab', ['lab', 'run', target, '--ci', '--report', report], {
-    env: { PATH: `${join(process.cwd(), 'bin')}:${process.env['PATH']}` },
-    all: true,
-    reject: false,
-  });
+  const { failed, all } = await execa(
+    join(bin, 'replab'),
+    ['lab', 'run', target, '--ci', '--report', report],
+    {
+      env: { PATH: `${bin}:${process.env['PATH']}` },
+      all: true,
+      reject: false,
+    },
+  );
   if (failed) throw new Error(`the lab ${lab.name} did not pass.\n\n${all}`);
   const html = readFileSync(report, 'utf8');
   // The rest of that report is about a file that the reader does not have.
