@@ -51,6 +51,7 @@ export async function driveWorkload(
   opening: Snapshot,
   plan: LoadPlan,
   id: string,
+  given?: Generator,
 ): Promise<DrivenWorkload> {
   const workload = findMessageWorkload(plan.workload);
   if (workload === null) return driveKeys(cluster, plan, id);
@@ -58,12 +59,8 @@ export async function driveWorkload(
   // The first load has the keys from 0 on, unless the user has written keys by hand.
   const turn = Number(id.slice(1)) - (existsSync(paths.history(cluster.dir, manualHistory)) ? 0 : 1);
   const nodes = cluster.spec.nodes.length;
-  const generator = workload.create({
-    ...plan,
-    nodes,
-    firstKey: turn * keysPerLoad,
-    rng: createRng(plan.seed),
-  });
+  const generator =
+    given ?? workload.create({ ...plan, nodes, firstKey: turn * keysPerLoad, rng: createRng(plan.seed) });
   const reader = new FinalAsker({ cluster, workload, generator, plan });
   return {
     model: workload.model,

@@ -26,19 +26,19 @@ export interface MessageActorOptions {
 export function createMessageActor(
   cluster: ClusterConnection,
   snapshot: Snapshot,
-  { as, client, plan: { region, withinMs } }: MessageActorOptions,
+  { as, client, plan }: MessageActorOptions,
 ): Actor {
   const { name, spec, kind } = cluster;
   const messengers = new Map<NodeId, Messenger>();
   const send = async (
     node: NodeId,
-    { body, take, expected, mayMissKey }: MessageCall,
+    { body, take, expected, mayMissKey, withinMs = plan.withinMs }: MessageCall,
   ): Promise<CallResult> => {
     const empty = { node, answer: null, at: null };
     if (!messengers.has(node))
       messengers.set(
         node,
-        kind.access.openMessenger!(targetIn(snapshot, node, endpointIn(cluster, region))!),
+        kind.access.openMessenger!(targetIn(snapshot, node, endpointIn(cluster, plan.region))!),
       );
     const exchange = await messengers.get(node)!.send(body, as, withinMs);
     if (exchange.type !== 'reply') {

@@ -6,6 +6,7 @@ import { type ReplabError, toReplabError } from '../control/errors/errors.ts';
 import { loadLimits, type LoadPlan } from '../control/load-plan.ts';
 import { paths } from '../state/state-dir.ts';
 import type { Header, History, Operation } from '../../verify/history/operation.ts';
+import type { Generator, Planned } from '../../verify/workloads/workload.ts';
 import type { Actor } from './actor.ts';
 import { findAnomalies } from './anomalies.ts';
 import { driveWorkload, type DrivenWorkload } from './driven.ts';
@@ -33,6 +34,8 @@ export interface LoadRunOptions {
   readonly signal: AbortSignal;
   /** Also shortens the wait before the final reads. */
   readonly interrupted: AbortSignal;
+  /** Replaces the generator of a workload of messages. */
+  readonly generator?: Generator | undefined;
   /** Called with every operation that is over. */
   onDone(recorded: Recorded, atMs: number): void;
   /** Called just before the first operation. */
@@ -48,7 +51,7 @@ export interface RunningLoad {
   /** The clock of the history. */
   nowMs(this: void): number;
   /** After the time limit, lets a client make one more operation. The history has it, and the report does not. */
-  runOnce(this: void, client: number): Promise<Recorded>;
+  runOnce(this: void, client: number, planned?: Planned): Promise<Recorded>;
   /** Waits as the final reads do. After a `false`, these follow without a second wait. */
   awaitAgreement(this: void): Promise<boolean>;
 }
@@ -62,7 +65,7 @@ export async function runLoad(
   const { id, startTMs, interrupted } = options;
   const loadRules = await cluster.kind.rules.importLoadRules?.();
   const opening = await cluster.freshSnapshot();
-  const workload = await driveWorkload(cluster, opening, plan, id);
+  const workload = await driveWorkload(cluster, opening, plan, id, options.generator);
   const header = createHeader(cluster, opening, plan, workload);
   const axisMs = openAxisClock(cluster.dir);
   const beganMs = axisMs();
@@ -206,8 +209,8 @@ async function runClients(
     return { slot, client, session: `${asPrefix}${client + 1}`, actor: actors[client]!, process: slot };
   });
   const later: Recorded[] = [];
-  const runOnce = async (client: number): Promise<Recorded> => {
-    const recorded = await runOperation(dependencies, slots[client]!, nowMs());
+  const runOnce = async (client: number, planned?: Planned): Promise<Recorded> => {
+    const recorded = await runOperation(dependencies, slots[client]!, nowMs(), planned);
     later.push(recorded);
     return recorded;
   };
@@ -259,9 +262,9 @@ async function runOperation(
   { plan, history, workload, live, nowMs }: LoadDependencies,
   slot: Slot,
   dueMs: number,
+  { f, key, value, call }: Planned = workload.generator.next(slot.client),
 ): Promise<Recorded> {
-  const { client, session, actor, process } = slot;
-  const { f, key, value, call } = workload.generator.next(client);
+  const { session, actor, process } = slot;
   const isRead = f === 'read';
   const begun = history.begin({ process, session, f, key, value });
   const over = (operation: Operation, code: string | null, role: Recorded['role']): Recorded => {

@@ -20,6 +20,8 @@ export interface MessageCall {
   readonly body: { readonly type: string; readonly [field: string]: unknown };
   /** The index of the node that gets it; absent: the client's own. */
   readonly node?: number | undefined;
+  /** Replaces the load's time limit for each operation. */
+  readonly withinMs?: number;
   /** Converts a reply into the value for the history. Undefined: the reply is malformed. */
   take(this: void, reply: Readonly<Record<string, unknown>>): Value | undefined;
   /** The rule that a malformed reply breaks, as a clause. */

@@ -15,7 +15,7 @@ import {
 } from './message-workload.ts';
 
 /** The error 20 counts as a read of nil. As a failure, it would hide a node that has lost all its data. */
-function planRead(key: string, node?: number): PlannedMessage {
+export function planRead(key: string, node?: number): PlannedMessage {
   const call = {
     kind: 'message',
     body: { type: 'read', key: numberKey(key) },
@@ -28,7 +28,15 @@ function planRead(key: string, node?: number): PlannedMessage {
   return { f: 'read', key, value: null, call };
 }
 
-function planWrite(key: string, value: number, node?: number): PlannedMessage {
+/** Longer than the usual timeout, so that a late answer does not count as a missing one. */
+export const patientMs = 3000;
+
+export function planPatientRead(key: string, node?: number): PlannedMessage {
+  const read = planRead(key, node);
+  return { ...read, call: { ...read.call, withinMs: patientMs } };
+}
+
+export function planWrite(key: string, value: number, node?: number): PlannedMessage {
   return {
     f: 'write',
     key,
@@ -47,8 +55,8 @@ export const linKv: MessageWorkload = {
   claims: ['linearizable'],
   reads: 0.5,
   converges: false,
-  create({ firstKey, keys, clients, reads, rng }) {
-    const number = createNumbers(clients, firstValue);
+  create({ firstKey, keys, clients, reads, rng, nextValue }) {
+    const number = nextValue ?? createNumbers(clients, firstValue);
     const own = forkClients(rng, clients);
     const rotation = createRotation((i) => nameKey(firstKey + i), keys, writesPerKey);
     const latest = new Map<string, number>();
@@ -75,11 +83,11 @@ export const linKv: MessageWorkload = {
 
 /** `writeAt` gives the index of the node that gets a write; undefined: that of the client. After `maxWrites`, a new key replaces a key. */
 function createReadsAndWrites(
-  { firstKey, keys, clients, reads, rng }: MessageSetup,
+  { firstKey, keys, clients, reads, rng, nextValue }: MessageSetup,
   writeAt?: (clientRng: Rng) => number | undefined,
   maxWrites = Infinity,
 ): Generator {
-  const number = createNumbers(clients, firstValue);
+  const number = nextValue ?? createNumbers(clients, firstValue);
   const own = forkClients(rng, clients);
   const rotation = createRotation((i) => nameKey(firstKey + i), keys, maxWrites);
   return {
@@ -110,6 +118,8 @@ export const leaderKv: MessageWorkload = {
   summary: 'clients write a few keys at the first node, and read them at every node',
   claims: ['consistent-prefix', 'lost-writes', 'convergence'],
   create: (setup) => createReadsAndWrites(setup, () => 0),
+  // A scenario adds many keys, and one late final read would fail the node.
+  planFinalRead: planPatientRead,
 };
 
 /**
@@ -131,8 +141,8 @@ export const sessionKv: MessageWorkload = {
   name: 'session-kv',
   summary: 'clients write their own keys at the first node and read them anywhere; each third one only reads',
   claims: ['read-your-writes', 'monotonic-reads', 'lost-writes', 'convergence'],
-  create({ firstKey, clients, nodes, reads, rng }) {
-    const number = createNumbers(clients, firstValue);
+  create({ firstKey, clients, nodes, reads, rng, nextValue }) {
+    const number = nextValue ?? createNumbers(clients, firstValue);
     const own = forkClients(rng, clients);
     const isReader = (client: number): boolean => client % 3 === 2;
     const names = own.map((_, client) => nameKey(firstKey + client - Number(isReader(client))));

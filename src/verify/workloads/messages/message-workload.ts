@@ -12,6 +12,8 @@ export interface MessageSetup extends Omit<WorkloadSetup, 'prefix'> {
   /** Keys are numbers from this one on. No other load uses them. */
   readonly firstKey: number;
   readonly nodes: number;
+  /** Gives the values for `write` and `cas`. Without it, each client has its own sequence. */
+  readonly nextValue?: () => number;
 }
 
 export interface PlannedMessage extends Planned {
