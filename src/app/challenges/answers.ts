@@ -6,6 +6,14 @@ export function wasAnswered(recorded: Recorded): boolean {
   return wasServed(recorded) || recorded.code === 'program-refused';
 }
 
+export function hasErrorReply({ code }: Recorded): boolean {
+  return code === 'program-refused' || code === 'program-unsure';
+}
+
+export function hasTimedOut({ code }: Recorded): boolean {
+  return code === 'no-answer';
+}
+
 /** The error of an operation, as a clause. */
 export function describeFailure({ error, code, operation }: Recorded): string {
   if (code === casMismatch) return `${operation.node} answered that the key did not have the old value`;

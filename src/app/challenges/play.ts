@@ -17,6 +17,7 @@ import type { History } from '../../verify/history/operation.ts';
 import { quietMs } from '../../verify/workloads/messages/message-workload.ts';
 import { wasAnswered } from './answers.ts';
 import type { ChallengeHost } from './host.ts';
+import { ScenarioRunner } from './scenario-runner.ts';
 
 /** A crash, or a breach of the protocol. The clause begins with `it`. */
 export interface Mistake {
@@ -31,6 +32,11 @@ export interface Played {
   readonly timed: readonly Recorded[];
   readonly afterHeal: readonly Recorded[];
   readonly faults: readonly FaultTime[];
+  /** The scenarios that have begun, their operations and faults, and the reason why one could not go on. */
+  readonly scenarios: readonly string[];
+  readonly scripted: readonly Recorded[];
+  readonly scriptedFaults: readonly FaultTime[];
+  readonly scenarioDoubt: string | null;
   /** The first mistake of the program. It ends the run. */
   readonly mistake: Mistake | null;
   /** The first command of a fault that failed, with its error. */
@@ -64,6 +70,8 @@ export class Play {
   readonly #timed: Recorded[] = [];
   readonly #afterHeal: Recorded[] = [];
   readonly #faults: FaultTime[] = [];
+  readonly #scripted: Recorded[] = [];
+  readonly #scriptedFaults: FaultTime[] = [];
   #mistake: Mistake | null = null;
   #faultError: string | null = null;
 
@@ -73,13 +81,16 @@ export class Play {
   }
 
   async run(planned: readonly PlannedFault[]): Promise<Played> {
-    const { network, forMs } = this.#challenge;
+    const { network, forMs, scenarios } = this.#challenge;
     const { nodes } = this.#cluster.spec;
     this.#followEvents();
+    const runner = scenarios.length === 0 ? null : new ScenarioRunner(this.#challenge, this.#host.seed);
+    let scenarioDoubt: string | null = null;
     let history: History | undefined;
     let faulting: Promise<unknown> = Promise.resolve();
     const hooks: Omit<LoadRunOptions, 'id' | 'startTMs' | 'interrupted'> = {
       signal: this.#signal,
+      generator: runner?.generator,
       beforeClients: (load) => void (faulting = this.#runFaults(planned, load)),
       onDone: (recorded, atMs) => {
         this.#note(this.#timed, recorded);
@@ -89,7 +100,9 @@ export class Play {
         await faulting;
         this.#host.progress('waiting until the nodes serve and agree');
         // A further write could show a node what it has missed, and so hide that it never asks.
-        if (await load.awaitAgreement()) await this.#testRecovery(load);
+        if (!(await load.awaitAgreement())) return;
+        if (runner !== null) scenarioDoubt = await this.#runScenarios(runner, load);
+        await this.#testRecovery(load);
       },
       onHistory: (whole) => (history = whole),
     };
@@ -107,6 +120,10 @@ export class Play {
         timed,
         afterHeal,
         faults,
+        scenarios: runner?.begun ?? [],
+        scripted: this.#scripted,
+        scriptedFaults: this.#scriptedFaults,
+        scenarioDoubt,
         messages,
         serviceRequests: views.reduce((sum, { sentToServices }) => sum + (sentToServices ?? 0), 0),
         mistake: this.#mistake,
@@ -183,8 +200,34 @@ export class Play {
     if (!(await waitUntil(fromMs + forMs))) return;
     this.#faults.push({ line: begin, fromMs, toMs: nowMs() });
     // The fault ends by a command and not by `--for`, because the demands count on it until its recorded end.
+    await this.#undo(begin, document.id);
+  }
+
+  async #undo(begin: string, id: string | undefined): Promise<void> {
     const undo = undoCommands[begin.split(' ')[0]!];
-    await this.#invoke(undo === undefined ? `heal ${document.id}` : `${undo} ${listHitNodes(begin).join()}`);
+    await this.#invoke(undo === undefined ? `heal ${id}` : `${undo} ${listHitNodes(begin).join()}`);
+  }
+
+  #runScenarios(runner: ScenarioRunner, { runOnce, nowMs }: RunningLoad): Promise<string | null> {
+    this.#host.progress(`seed ${this.#host.seed}: running the scenarios`);
+    return runner.run({
+      signal: this.#signal,
+      runOnce: async (client, planned) => {
+        const recorded = await runOnce(client, planned);
+        this.#note(this.#scripted, recorded);
+        return recorded;
+      },
+      withFault: async (line, during) => {
+        const document = await this.#invoke(line);
+        const fromMs = nowMs();
+        try {
+          return await during();
+        } finally {
+          this.#scriptedFaults.push({ line, fromMs, toMs: nowMs() });
+          if (document !== null && !this.#signal.aborted) await this.#undo(line, document.id);
+        }
+      },
+    });
   }
 
   /** Null if the command has failed. A fault of the network has an `id`. */

@@ -5,7 +5,7 @@ import type { ChallengeRun } from '../../verify/challenges/demand.ts';
 import { judgeDemands, type JudgedDemand } from '../../verify/challenges/verdict.ts';
 import { subjectOf, type SubjectKind } from '../../verify/checkers/subject.ts';
 import type { Operation } from '../../verify/history/operation.ts';
-import { describeFailure, wasAnswered } from './answers.ts';
+import { describeFailure, hasErrorReply, hasTimedOut, wasAnswered } from './answers.ts';
 import type { Mistake, Played } from './play.ts';
 
 export interface ChallengeFigures {
@@ -32,6 +32,8 @@ export interface ChallengeResult {
   readonly demands: readonly JudgedDemand[];
   /** The commands of the faults that were in force during the operations of `decisive`, or between them. */
   readonly meanwhile: readonly string[];
+  /** The summaries of the scenarios that have begun. */
+  readonly scenarios: readonly string[];
   /** The node that has crashed or broken the protocol. */
   readonly culprit: string | null;
   /** Null if the load did not start. */
@@ -46,19 +48,28 @@ export function failForMistake(
 ): ChallengeResult {
   const sentence = `The program of ${node} does not work: ${clause}.`;
   const decisive = { name: protocol, verdict: 'violated', sentence, operations: [] } as const;
-  return { verdict: 'failed', decisive, demands: [decisive], meanwhile: [], culprit: node, figures };
+  return {
+    verdict: 'failed',
+    decisive,
+    demands: [decisive],
+    meanwhile: [],
+    scenarios: [],
+    culprit: node,
+    figures,
+  };
 }
 
 export function judgePlayed(challenge: Challenge, played: Played): ChallengeResult {
   const figures = measure(challenge, played);
-  if (played.mistake !== null) return failForMistake(played.mistake, figures);
+  const { scenarios } = played;
+  if (played.mistake !== null) return { ...failForMistake(played.mistake, figures), scenarios };
   const doubt =
     played.faultError ?? (played.load.limit && 'the history reached its largest size before the time limit.');
   // After a fault that has not ended as planned, a right program may break any promise.
   const judged =
     doubt === null
       ? [
-          ...listDoubt(played.load.doubt),
+          ...listDoubt(played.load.doubt ?? played.scenarioDoubt),
           ...judgeDemands(challenge.demands, describeRun(played), readProcessorMs),
         ]
       : listDoubt(doubt);
@@ -69,10 +80,19 @@ export function judgePlayed(challenge: Challenge, played: Played): ChallengeResu
   // An element that never spreads has no such time.
   const visibleMs = verdict === 'passed' ? figures.visibleMs : null;
   const moments = (decisive?.operations ?? []).flatMap(({ startMs, endMs }) => [startMs!, endMs ?? startMs!]);
-  const meanwhile = played.faults
+  const lines = [...played.faults, ...played.scriptedFaults]
     .filter(({ fromMs, toMs }) => moments.some((ms) => ms > fromMs) && moments.some((ms) => ms < toMs))
     .map(({ line }) => line);
-  return { verdict, decisive, demands, meanwhile, culprit: null, figures: { ...figures, visibleMs } };
+  const meanwhile = [...new Set(lines)];
+  return {
+    verdict,
+    decisive,
+    demands,
+    meanwhile,
+    scenarios,
+    culprit: null,
+    figures: { ...figures, visibleMs },
+  };
 }
 
 function listDoubt(doubt: string | null): readonly JudgedDemand[] {
@@ -87,24 +107,29 @@ function readProcessorMs(): number {
   return (user + system) / 1000;
 }
 
-function describeRun({ history, timed, afterHeal, faults, messages, serviceRequests }: Played): ChallengeRun {
+function describeRun(played: Played): ChallengeRun {
+  const { history, timed, scripted, afterHeal, faults, scriptedFaults, messages, serviceRequests } = played;
   // The verdict draws the operations, so its sentence names no lines of a file.
   const operations = history.operations.map((one): Operation => ({ ...one, isDrawn: true }));
   const byLine = new Map(operations.map((one) => [one.line, one]));
-  const records = new Map([...timed, ...afterHeal].map((one) => [one.operation.line, one]));
+  const records = new Map([...timed, ...scripted, ...afterHeal].map((one) => [one.operation.line, one]));
   const { model, nodes = [] } = history.header;
   return {
     nodes,
     operations,
     timed: timed.map(({ operation }) => byLine.get(operation.line)!),
+    scripted: scripted.map(({ operation }) => byLine.get(operation.line)!),
     afterHeal: afterHeal.map(({ operation }) => byLine.get(operation.line)!),
     subject:
       model === undefined ? null : subjectOf({ ...history, operations }, { kind: model as SubjectKind }),
     faults,
+    scriptedFaults,
     messages,
     serviceRequests,
     wasAnswered: ({ line }) => wasAnswered(records.get(line)!),
     wasServed: ({ line }) => wasServed(records.get(line)!),
+    hasErrorReply: ({ line }) => hasErrorReply(records.get(line)!),
+    hasTimedOut: ({ line }) => hasTimedOut(records.get(line)!),
     describeError: ({ line }) => describeFailure(records.get(line)!),
   };
 }

@@ -66,6 +66,7 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
         i === 0 ? 'faults' : '',
         `at ${formatDuration(atMs)}: ${begin}, for ${formatDuration(forMs)}`,
       ]),
+    ...finished.scenarios.map((summary, i) => [i === 0 ? 'then' : '', summary]),
     ...(page === null ? [] : [['page', page]]),
     ...(dir === null ? [] : [['logs', dir]]),
     ...(decisive === null ? [] : [['again', again]]),

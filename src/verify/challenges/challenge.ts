@@ -5,6 +5,7 @@ import type { Demand } from './demand.ts';
 import type { FaultSetting, PlannedFault } from './nemesis.ts';
 import { demandAvailability, demandRecovery, serves } from './progress.ts';
 import { exchangesMessages, remembers, replicates } from './replication.ts';
+import type { Scenario } from './scenario.ts';
 import { trueMismatches } from './single-values.ts';
 
 /** All that a run of a program needs besides the seed. */
@@ -22,6 +23,8 @@ export interface Challenge {
   /** The options of a `link` between all nodes, which lasts for the whole run, such as `--delay 100ms`. */
   readonly network: string | null;
   planFaults(setting: FaultSetting): readonly PlannedFault[];
+  /** They follow the load, once the nodes agree. With scenarios, written values rise over all clients. */
+  readonly scenarios: readonly Scenario[];
   /** The weakest first. */
   readonly demands: readonly Demand[];
 }

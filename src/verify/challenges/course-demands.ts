@@ -87,7 +87,7 @@ function requireSuccess(
   // A single miss may come from a busy machine.
   return missed.length < 2
     ? unknown(`${why}, but the clients had too few tries`)
-    : blame(run, why, missed.slice(0, 2));
+    : blame(run, why, [...missed.filter((request) => run.hasErrorReply(request)), missed[1]!]);
 }
 
 /**

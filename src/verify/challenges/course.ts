@@ -11,10 +11,12 @@ import {
   overwrites,
   servesDuringFaults,
 } from './course-demands.ts';
-import { shuffleNodes, type PlannedFault } from './nemesis.ts';
+import { holdBack, shuffleNodes, type PlannedFault } from './nemesis.ts';
 import { demandRecovery, serves } from './progress.ts';
 import { replicates } from './replication.ts';
+import { lowerValue, restartedCluster, restartedFollower, shuffledWrites } from './scenarios.ts';
 import { trueMismatches } from './single-values.ts';
+import { answersReads, waitingReads } from './waiting-reads.ts';
 
 export interface CourseChallenge extends Challenge {
   readonly summary: string;
@@ -33,11 +35,6 @@ function takeTurns(rng: Rng, turns: readonly Turn[]): readonly PlannedFault[] {
     endMs = atMs + forMs;
     return { atMs, forMs, begin };
   });
-}
-
-/** The messages arrive when the fault ends, so none is lost. */
-function holdBack(follower: string): string {
-  return `link n0:${follower} --both --delay 5s --add`;
 }
 
 const usual = { nodes: 3, clients: 9, ratePerS: 60, keys: 5, withinMs: 1000 } as const;
@@ -59,6 +56,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     forMs: 3000,
     network: null,
     planFaults: ({ rng }) => takeTurns(rng, [[1500, 'kill n0', 300]]),
+    scenarios: [restartedCluster],
     demands: [noServices, serves, demandRecovery(true), demandClaim('linearizable'), trueMismatches],
   },
   {
@@ -72,6 +70,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     forMs: 4500,
     network: reordering,
     planFaults: ({ nodes, rng }) => takeTurns(rng, [[2300, holdBack(rng.pick(nodes.slice(1))), 1800]]),
+    scenarios: [shuffledWrites],
     demands: [...basics, servesDuringFaults, demandEachNode('read'), ...ofLog],
   },
   {
@@ -93,6 +92,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [300, `cut n0:${cutOff}`, 1800],
       ]);
     },
+    scenarios: [shuffledWrites, restartedFollower],
     demands: [
       ...basics,
       limitToFaults(/^isolate|^kill n[12]/, servesDuringFaults),
@@ -113,6 +113,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [1000, holdBack(rng.pick(nodes.slice(1))), 1500],
         [1000, 'kill n0 --process', 1800],
       ]),
+    scenarios: [waitingReads],
     demands: [
       ...basics,
       limitToFaults(/^link/, servesDuringFaults),
@@ -121,6 +122,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
       demandClaim('monotonic-reads'),
       leaderKeepsWrites,
       demandClaim('convergence'),
+      answersReads,
     ],
   },
   {
@@ -142,6 +144,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [-300, `kill ${rest.join()}`, 400],
       ]);
     },
+    scenarios: [restartedCluster],
     demands: [
       noServices,
       serves,
@@ -162,6 +165,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     network: reordering,
     // The fault outlasts the clients, so that no later write can hide a difference.
     planFaults: ({ nodes, rng }) => takeTurns(rng, [[1600, `isolate ${rng.pick(nodes)}`, 2200]]),
+    scenarios: [lowerValue],
     demands: [...basics, demandEachNode('write'), writtenValues, overwrites, demandClaim('convergence')],
   },
   {
@@ -191,6 +195,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [200, `kill ${nodes.join()}`, 200],
       ]);
     },
+    scenarios: [lowerValue, restartedCluster],
     demands: [
       ...basics,
       limitToFaults(/^partition|^kill n0$/, servesDuringFaults),

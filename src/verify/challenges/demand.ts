@@ -17,11 +17,15 @@ export interface ChallengeRun {
   readonly operations: readonly Operation[];
   /** Those of the clients within the time limit. */
   readonly timed: readonly Operation[];
+  /** Those of the scenarios. */
+  readonly scripted: readonly Operation[];
   /** Those that tested the nodes after the end of all faults, without the final reads. */
   readonly afterHeal: readonly Operation[];
   /** Null if the requests store nothing. */
   readonly subject: Subject | null;
   readonly faults: readonly FaultTime[];
+  /** The faults of the scenarios, during which no progress is demanded. */
+  readonly scriptedFaults: readonly FaultTime[];
   /** The messages that nodes sent to nodes and services; null: not known. */
   readonly messages: number | null;
   /** The number of messages that nodes sent to services, such as lin-kv. */
@@ -30,6 +34,9 @@ export interface ChallengeRun {
   wasAnswered(operation: Operation): boolean;
   /** The operation has succeeded, or it is a `cas` that found another value. */
   wasServed(operation: Operation): boolean;
+  /** The program has replied with an error, definite or not. */
+  hasErrorReply(operation: Operation): boolean;
+  hasTimedOut(operation: Operation): boolean;
   /** Why an operation was not served in time, as a clause: `n1 did not answer within 1s`. */
   describeError(operation: Operation): string;
 }

@@ -34,6 +34,11 @@ export function listHitNodes(command: string): readonly string[] {
   return target.includes(':') ? [] : target.split(',');
 }
 
+/** The messages arrive when the fault ends, so none is lost. */
+export function holdBack(follower: string): string {
+  return `link n0:${follower} --both --delay 5s --add`;
+}
+
 export function shuffleNodes(nodes: readonly string[], rng: Rng): readonly string[] {
   const ranked = nodes.map((node) => ({ node, rank: rng.next() }));
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ node }) => node);

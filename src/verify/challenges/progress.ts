@@ -19,10 +19,10 @@ export function isChange({ f, input }: Operation): boolean {
 
 /**
  * Reports a violation, with one of the `failed` operations as its example. It prefers the last one that the program
- * answered, because the other errors may come from a planned fault, such as a node that is still restarting.
+ * answered with an error, because the others may come from a planned fault, such as a node that is still restarting.
  */
 export function blame(run: ChallengeRun, why: string, failed: readonly Operation[]): Finding {
-  const example = failed.findLast((operation) => run.wasAnswered(operation)) ?? failed.at(-1)!;
+  const example = failed.findLast((operation) => run.hasErrorReply(operation)) ?? failed.at(-1)!;
   return violated(null, [`${why}; in one such case, ${run.describeError(example)}`], [example]);
 }
 
@@ -88,8 +88,15 @@ export function demandRecovery(readsEverywhere: boolean): Demand {
     judge(run) {
       const { afterHeal, operations, nodes } = run;
       const unread = operations.find((one) => readsEverywhere && one.final && !isOk(one));
-      if (unread !== undefined)
-        return violated(null, [`${unread.node} did not serve a final read`], [unread]);
+      if (unread !== undefined) {
+        // A final read keeps no error, so the node's last reply to a read stands in.
+        const last = run.timed.findLast(
+          (read) => read.f === 'read' && read.node === unread.node && (isOk(read) || run.hasErrorReply(read)),
+        );
+        const earlier =
+          last === undefined || isOk(last) ? [] : [`at an earlier read, ${run.describeError(last)}`];
+        return violated(null, [`${unread.node} did not serve a final read`, ...earlier], [unread]);
+      }
       const changes = afterHeal.filter(isChange);
       if (changes.length === 0) return unknown('no client tried a write after the faults');
       if (!changes.some(isOk))

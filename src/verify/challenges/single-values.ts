@@ -6,7 +6,7 @@ import { isList, type Value } from '../history/value.ts';
 import type { Demand } from './demand.ts';
 
 /** The value of its key after the operation, if that has succeeded. */
-function findValueAfter({ f, input, output }: Operation): Value | undefined {
+export function findValueAfter({ f, input, output }: Operation): Value | undefined {
   return f === 'read' ? output : isList(input) ? input[1] : input;
 }
 

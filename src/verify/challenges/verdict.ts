@@ -1,5 +1,6 @@
 import { deadline, timeIsUp, type Finding } from '../checkers/checker.ts';
 import type { Operation } from '../history/operation.ts';
+import { explainByCrash } from './crash-loss.ts';
 import type { ChallengeRun, Demand } from './demand.ts';
 
 export interface JudgedDemand {
@@ -47,5 +48,6 @@ function judgeDemand(demand: Demand, run: ChallengeRun, outOfTime: () => boolean
     return { name, verdict, sentence: `The promise ${name} is not decided: ${reason}.`, operations: [] };
   }
   const { why, operations } = finding.witness;
-  return { name, verdict, sentence: `${broken}: ${why.join('; ')}.`, operations };
+  const loss = operations.map((operation) => explainByCrash(run, operation)).find(Boolean);
+  return { name, verdict, ...(loss ?? { sentence: `${broken}: ${why.join('; ')}.`, operations }) };
 }

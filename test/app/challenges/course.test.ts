@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readPasses, savePass } from '../../../src/app/challenges/passes.ts';
+import { ScenarioRunner } from '../../../src/app/challenges/scenario-runner.ts';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { createRng } from '../../../src/lib/rng.ts';
 import { nodesUpTo } from '../../../src/model/regions.ts';
@@ -24,6 +25,15 @@ test.for(courseChallenges)('$name has a page, a lab, and faults that end in time
     if (name === 'catch-up' || name === 'many-leaders') expect(ends.pop()).toBeGreaterThanOrEqual(forMs);
     expect(Math.max(...ends)).toBeLessThanOrEqual(forMs);
   }
+});
+
+test.for(courseChallenges)('the values of $name rise, also if one client is faster', (challenge) => {
+  const { generator } = new ScenarioRunner(challenge, 1);
+  const values = Array.from({ length: 100 }, (_, i) => generator.next(i % 5 === 0 ? 1 : 0))
+    .filter(({ f }) => f === 'write')
+    .map(({ value }) => value as number);
+  expect(values.length).toBeGreaterThan(10);
+  expect(values).toEqual([...new Set(values)].toSorted((a, b) => a - b));
 });
 
 test.for([

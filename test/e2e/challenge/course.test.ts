@@ -45,6 +45,15 @@ const cheats = [
   { name: 'one-node', file: 'store', mistake: 'uses-service', breaks: ['no-services'] },
 ] as const;
 
+/** A scenario exposes each of these, so `--force` does nothing for them. */
+const scripted = [
+  { name: 'catch-up', file: 'log', mistake: 'saves-while-loading', breaks: ['convergence'] },
+  { name: 'read-your-writes', file: 'log', mistake: 'drops-waiting-read', breaks: ['answers-reads'] },
+  { name: 'followers', file: 'log', mistake: 'order-per-key', breaks: ['consistent-prefix'] },
+  { name: 'many-leaders', file: 'gossip', mistake: 'highest-value-wins', breaks: ['overwrites'] },
+  { name: 'one-node', file: 'store', mistake: 'truncates-at-start', breaks: linearizable },
+] as const;
+
 interface Verdict {
   readonly promise: string | null;
   readonly sentence: string | null;
@@ -87,7 +96,7 @@ test('each challenge has a solution', () => {
 });
 
 describe.for(seeds)('seed %i', { timeout: 120_000 }, (seed) => {
-  test.concurrent.for([...solutions, ...cheats])(
+  test.concurrent.for([...solutions, ...scripted, ...cheats])(
     '$name fails with $mistake',
     async ({ name, file, mistake, breaks }) => {
       const result = await attempt(name, file, mistake, seed);
@@ -98,12 +107,19 @@ describe.for(seeds)('seed %i', { timeout: 120_000 }, (seed) => {
         promise: expect.toBeOneOf([...breaks]),
       });
       if (mistake === 'only-in-memory') expect(result.meanwhile.join()).toContain('kill n0');
+      if (mistake === 'truncates-at-start')
+        expect(result.sentence).toMatch(/n0 had `k\d+` = \d+ before its crash, and lost it/);
     },
   );
 
   test.concurrent.for(solutions)('$name passes, but one run earns no pass', async ({ name, file }) => {
     const result = await attempt(name, file, 'none', seed);
     expect(result).toMatchObject({ sentence: null, exit: 0, passed: [] });
+  });
+
+  test.concurrent('read-your-writes passes if a follower refuses a read that would wait', async () => {
+    const result = await attempt('read-your-writes', 'log', 'refuses-early-read', seed);
+    expect(result).toMatchObject({ sentence: null, exit: 0 });
   });
 });
 

@@ -11,6 +11,7 @@ import { demandAvailability, demandRecovery, serves } from '../../../src/verify/
 import { exchangesMessages, remembers, replicates } from '../../../src/verify/challenges/replication.ts';
 import { noReturn, trueMismatches } from '../../../src/verify/challenges/single-values.ts';
 import { judgeDemands } from '../../../src/verify/challenges/verdict.ts';
+import { answersReads } from '../../../src/verify/challenges/waiting-reads.ts';
 import { timeIsUp, unknown } from '../../../src/verify/checkers/checker.ts';
 import { subjectOf, type SubjectKind } from '../../../src/verify/checkers/subject.ts';
 import { findMessageWorkload } from '../../../src/verify/workloads/messages/message-workloads.ts';
@@ -36,6 +37,10 @@ function runOf(
     afterHeal: timed,
     subject: kind && subjectOf(history, { kind }),
     faults: [],
+    scripted: [],
+    scriptedFaults: [],
+    hasErrorReply: ({ outcome }) => outcome === 'fail',
+    hasTimedOut: ({ outcome }) => outcome === 'info',
     messages: 100,
     serviceRequests: 0,
     wasAnswered: ({ outcome }) => outcome !== 'info',
@@ -188,6 +193,31 @@ describe('progress', () => {
     });
   });
 
+  test("the program's own error also explains a fault without progress, and a missing final read", () => {
+    const faults = [{ line: 'kill n1', fromMs: 0, toMs: 20 }];
+    const run = runOf(null, [`${write} ?`, `${write} ?`, `${write} x`, `${write} ?`], { faults });
+    expect(judge(servesDuringFaults, run).operations).toEqual([run.operations[2]]);
+    expect(judge(demandRecovery(true), runOf(null, [`${read} x`, `${read} final x`])).sentence).toContain(
+      'n1 did not serve a final read; at an earlier read, n1 said no',
+    );
+  });
+
+  test.for([
+    ['served', ['', '', ''], 0, 'valid'],
+    ['refused', [' x', ' x', ' x'], 0, 'valid'],
+    ['unanswered', [' ?', ' ?', ' ?'], 0, 'violated'],
+    ['unanswered twice', [' ?', ' ?', '', '', ''], 0, 'valid'],
+    ['unanswered, but whose writes came late', [' ?', ' ?', ' ?'], 1000, 'unknown'],
+  ] as const)('waiting reads that are %s', ([, endings, lagMs, verdict]) => {
+    const run = runOf(
+      null,
+      endings.flatMap((ending, i) => [`write k=${i} @n0`, `read k → ${i} @n1${ending}`, `read k → ${i} @n1`]),
+    );
+    for (const [i, operation] of run.operations.entries())
+      Object.assign(operation, i % 3 === 2 ? { endMs: operation.endMs! + lagMs } : { session: 'writer' });
+    expect(judge(answersReads, { ...run, scripted: run.operations }).verdict).toBe(verdict);
+  });
+
   test('requests that got no answer long before a fault are no misses in it', () => {
     const faults = [{ line: 'kill n1', fromMs: 20, toMs: 30 }];
     expect(judge(servesDuringFaults, runOf(null, times(3, `${write} ?`), { faults })).verdict).toBe(
@@ -267,6 +297,21 @@ describe('the verdict', () => {
       'recovers valid',
       'staleness violated',
     ]);
+  });
+
+  test.for([
+    ['kill n1', [read], true],
+    ['kill n1', ['read k → nil @n1'], true],
+    ['kill n1', ['read k → 2 @n1', read], false],
+    ['kill n0', [read], false],
+    ['isolate n1', [read], false],
+  ] as const)('after `%s` and %j, blames a crash: %s', ([line, after, isLoss]) => {
+    const run = runOf('register', [write, 'write k=2 @n0', 'read k → 2 @n1', ...after], {
+      faults: [{ line, fromMs: 5.2, toMs: 5.8 }],
+    });
+    expect(judge(demandClaim('consistent-prefix'), run).sentence).toContain(
+      isLoss ? 'n1 had `k` = 2 before its crash, and lost it' : 'out of their order',
+    );
   });
 
   test('fails a set whose nodes each keep their own elements, although none is lost', () => {

@@ -198,6 +198,7 @@ function toDocument(finished: FinishedChallenge): DocumentResult {
     page,
     seed,
     faults,
+    scenarios: finished.scenarios,
     again,
     tookMs,
   };

@@ -156,6 +156,7 @@ export function buildChallenge(workload: MessageWorkload, options: MaelstromValu
     ...(options.topology !== null && { topology: options.topology }),
     network: latencyMs > 0 && nodes > 1 ? `--delay ${latencyMs}ms` : null,
     planFaults: (setting) => planNemeses(nemeses, intervalMs, setting),
+    scenarios: [],
     demands: demands.filter(({ name }) => nodes > 1 || (name !== 'convergence' && name !== 'replicates')),
   };
 }
