@@ -12,7 +12,7 @@ import { describeGrades, type GradedAnswer, type GradedFile } from './grade-tabl
 import { isDigestOf } from './handout.ts';
 import { judgeTask } from './judge-task.ts';
 import { findRightAnswers, judgePrediction, listQuestions } from './questions.ts';
-import type { JudgedAnswer, LabTask } from './task.ts';
+import { listGradedTasks, type JudgedAnswer, type LabTask } from './task.ts';
 
 interface GradingOptions {
   /** The teacher's labs. They come before those of replab with the same name. */
@@ -79,7 +79,7 @@ class Grader {
     try {
       const lab = await this.#open(given.lab);
       const answers = await this.#gradeQuestions(lab, given);
-      for (const [i, task] of lab.tasks.entries()) {
+      for (const [i, task] of listGradedTasks(lab).entries()) {
         const { verdict, why } = await this.#gradeTask(lab, task, given.tasks[i], given.seed);
         const claimed = given.tasks[i]?.verdict ?? 'missing';
         answers.push({ kind: 'task', number: i + 1, claimed, verdict, why: why && makePrintable(why) });
@@ -147,7 +147,8 @@ class Grader {
 
 function noteDifferences(lab: Lab, given: AnswerFile): readonly string[] {
   const { digest, version, questions, tasks } = given;
-  const extra = questions.slice(listQuestions(lab).length).length + tasks.slice(lab.tasks.length).length;
+  const extra =
+    questions.slice(listQuestions(lab).length).length + tasks.slice(listGradedTasks(lab).length).length;
   return [
     ...(extra === 0 ? [] : [`It has ${count(extra, 'answer')} more than the lab asks for.`]),
     ...(isDigestOf(lab, digest) ? [] : [`It answers another text of the lab than ${lab.file}.`]),

@@ -30,7 +30,8 @@ export function readTasks(
     const hints = hintsOf({ sections: all.slice(i + 1, i + 2) });
     const task = { ...readTask(lab.file, lab.engine, section, onFlaw), hints };
     tasks.push(task);
-    const markdown = `${task.text}\n\nTo answer, run \`replab lab solve ${lab.name}\`.`;
+    const action = task.isGraded ? 'solve' : 'run';
+    const markdown = `${task.text}\n\nTo answer, run \`replab lab ${action} ${lab.name}\`.`;
     return [{ ...section, parts: [{ kind: 'text', line: section.line, markdown }] }];
   });
   return { sections, tasks };
@@ -75,7 +76,8 @@ function readTask(
   checkGoal(file, labelled('replab goal')[0]?.line ?? line, goal);
   const [given, second] = labelled('yaml limits');
   if (second !== undefined) throw mistake(file, second.line, 'A task has one block of limits.');
-  const limits = given === undefined ? defaultTaskLimits : readLimits(file, given);
+  const { isGraded, ...limits } =
+    given === undefined ? { ...defaultTaskLimits, isGraded: true } : readLimits(file, given);
   const examples = (['solution', 'wrong'] as const).flatMap((mark) =>
     labelled(`replab ${mark}`).map((one) => ({
       mark,
@@ -86,7 +88,8 @@ function readTask(
   );
   const text = [...texts, describeTaskLimits(limits)].join('\n\n');
   const brief = (leads.length > 0 ? leads : texts).join('\n\n');
-  return { title: heading!.replace(taskHeading, ''), line, text, brief, setUp, goal, limits, examples };
+  const title = heading!.replace(taskHeading, '');
+  return { title, line, text, brief, setUp, goal, limits, isGraded, examples };
 }
 
 /** Null: the part is text for the student. */
@@ -117,17 +120,18 @@ function checkGoal(file: string, line: number, goal: readonly CommandLine[]): vo
     throw mistake(file, first!.line, 'A goal cannot begin with `last`: the student chooses that command.');
 }
 
-function readLimits(file: string, { line, text }: Fence): TaskLimits {
+function readLimits(file: string, { line, text }: Fence): TaskLimits & Pick<LabTask, 'isGraded'> {
   const wrong = (field: string, expected: string): Error =>
     mistake(
       file,
       line + 1 + text.split('\n').findIndex((one) => one.split(':')[0]!.trim() === field),
       expected,
     );
-  const { allow, forbid, commands, seconds, ...others } = parseLimits(file, line + 1, text);
+  const { allow, forbid, commands, seconds, graded = true, ...others } = parseLimits(file, line + 1, text);
   const [other] = Object.keys(others);
   if (other !== undefined)
-    throw wrong(other, `There is no limit ${other}; expected allow, forbid, commands, seconds.`);
+    throw wrong(other, `There is no limit ${other}; expected allow, forbid, commands, seconds, graded.`);
+  if (typeof graded !== 'boolean') throw wrong('graded', '`graded` is true or false.');
   const names = (field: string, value: unknown): readonly string[] | null => {
     if (value === undefined) return null;
     const known = [...limitableCommands, ...(field === 'forbid' ? limitableOptions : [])];
@@ -151,6 +155,7 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
     forbid: names('forbid', forbid) ?? [],
     commands: number('commands', commands, answerBounds.lines) ?? defaultTaskLimits.commands,
     ms: (number('seconds', seconds, maxSeconds) ?? defaultTaskLimits.ms / 1000) * 1000,
+    isGraded: graded,
   };
 }
 
@@ -172,7 +177,7 @@ function parseLimits(file: string, line: number, text: string): Readonly<Record<
   const toScalar = (node: unknown): unknown => (isScalar(node) ? node.value : null);
   const toValue = (node: unknown): unknown =>
     isSeq(node) ? node.items.map(follow).map(toScalar) : toScalar(node);
-  // There are four limits, so the first five fields show a wrong one.
-  const fields = document.contents.items.slice(0, 5);
+  // There are five valid fields, so the first six show a wrong one.
+  const fields = document.contents.items.slice(0, 6);
   return Object.fromEntries(fields.map(({ key, value }) => [nameYamlKey(key), toValue(follow(value))]));
 }

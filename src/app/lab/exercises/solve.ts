@@ -26,7 +26,7 @@ import {
 import { digestLab, isDigestOf } from './handout.ts';
 import { askQuestions, listQuestions } from './questions.ts';
 import { answerPaints, Talk, type Talking } from './talk.ts';
-import { answerWords } from './task.ts';
+import { answerWords, listGradedTasks } from './task.ts';
 import { TaskSession } from './task-session.ts';
 import { TaskWork, type TaskWorkOptions } from './task-work.ts';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -39,8 +39,9 @@ export async function solveLab(
   aid: LabAid,
   settingsOf: LabSettingsOf,
 ): Promise<CommandResult> {
-  if (listQuestions(lab).length + lab.tasks.length === 0)
-    throw usageError('lab', `${lab.name} has no questions and no tasks.`);
+  const graded = { ...lab, tasks: listGradedTasks(lab) };
+  if (listQuestions(lab).length + graded.tasks.length === 0)
+    throw usageError('lab', `${lab.name} has no questions and no tasks to grade.`);
   const student = checkStudentName(asked.student ?? (await askStudentName(lab, asked, aid, context.signal)));
   const empty = makeEmptyAnswers(lab, student, context.rng.seed);
   const path = asked.out ?? nameAnswerFile(lab, student);
@@ -66,10 +67,10 @@ export async function solveLab(
     yield* askQuestions(lab, answers.questions, talk, seeded, (i, answer) =>
       keep({ questions: answers.questions.with(i, answer) }),
     );
-    const open = lab.tasks.flatMap((task, i): OpenTask[] => {
+    const open = graded.tasks.flatMap((task, i): OpenTask[] => {
       const { commands, verdict } = answers.tasks[i]!;
       const keepTask: OpenTask['keep'] = (answer) => keep({ tasks: answers.tasks.with(i, answer) });
-      return verdict === 'right' ? [] : [{ lab, task, settings: seeded(), keep: keepTask, commands }];
+      return verdict === 'right' ? [] : [{ lab: graded, task, settings: seeded(), keep: keepTask, commands }];
     });
     return yield* askTasks(open, talk, typed, aid);
   }
@@ -83,7 +84,7 @@ export async function solveLab(
         yield { json: null, text: () => `\nYour answers so far are in ${path}` };
     }
     if (ending === 'interrupt') return;
-    yield sumUpAnswers(lab, answers, answers === empty ? null : path);
+    yield sumUpAnswers(graded, answers, answers === empty ? null : path);
     if (ending === 'go-on' || findAnswersExit(answers) === exitCodes.ok) {
       markLabDone(context.root, lab);
       yield tellLabFinished(context.root, lab, aid);
@@ -163,7 +164,7 @@ function makeEmptyAnswers(lab: Lab, student: string, seed: number): AnswerFile {
     version: packageJson.version,
     seed,
     questions: listQuestions(lab).map(() => ({ answer: null, verdict: 'missing' })),
-    tasks: lab.tasks.map(() => ({ commands: [], verdict: 'missing' })),
+    tasks: listGradedTasks(lab).map(() => ({ commands: [], verdict: 'missing' })),
   };
 }
 

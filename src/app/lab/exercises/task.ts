@@ -1,5 +1,5 @@
 import { count } from '../../../lib/text.ts';
-import type { CommandLine } from '../lab.ts';
+import type { CommandLine, Lab } from '../lab.ts';
 
 /** A goal that a student reaches with their own commands. Each attempt gets a new cluster. */
 export interface LabTask {
@@ -14,6 +14,8 @@ export interface LabTask {
   /** These commands run after those of the student. The goal is reached if all of them pass. */
   readonly goal: readonly CommandLine[];
   readonly limits: TaskLimits;
+  /** False: the task is only for practice, and has no place in an answer file. */
+  readonly isGraded: boolean;
   readonly hints: readonly string[];
   /** Empty in a handout. */
   readonly examples: readonly TaskExample[];
@@ -37,6 +39,11 @@ export interface TaskExample {
   readonly line: number;
   readonly lastLine: number;
   readonly commands: readonly CommandLine[];
+}
+
+/** The tasks of `lab solve` and `lab grade`. A lab can gain other tasks without changing the grade of an answer file. */
+export function listGradedTasks({ tasks }: Pick<Lab, 'tasks'>): readonly LabTask[] {
+  return tasks.filter(({ isGraded }) => isGraded);
 }
 
 export const defaultTaskLimits: TaskLimits = { allow: null, forbid: [], commands: 50, ms: 60_000 };

@@ -5,6 +5,7 @@ import { shellLines } from '../../../lib/shell-lines.ts';
 import type { LabAid } from '../aid.ts';
 import { wordFor } from '../catalogue.ts';
 import { listHandoutSections, removeSolutions, writeHandout } from '../exercises/handout.ts';
+import { listGradedTasks } from '../exercises/task.ts';
 import { introduceBlock, type Block, type Lab, type LabPart, type Section } from '../lab.ts';
 import { blankOut } from '../parse/placeholders.ts';
 import { advise } from '../../../lib/advice.ts';
@@ -23,7 +24,7 @@ export function describeLab(
       readonly schema: string;
     },
     text: () => withTightHeap(source.length, () => readable(pageOf({ ...lab, sections }, width))),
-    next: [advise('lab', null, [lab.tasks.length === 0 ? 'run' : 'solve', wordFor(lab)])],
+    next: [advise('lab', null, [listGradedTasks(lab).length === 0 ? 'run' : 'solve', wordFor(lab)])],
   };
 }
 
