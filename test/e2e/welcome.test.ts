@@ -39,8 +39,8 @@ describe('replab without arguments', () => {
 
 test('`replab`, `lab`, `lab list` and `lab next` name the same lab, and without a terminal none runs it', async () => {
   const own = shell();
-  expect(await own.ok()).toMatch(/lab next\s.*lab 1 of \d+, leader-follower/s);
-  expect(await own.ok('lab')).toMatch(/Lab 1 of \d+ is next: leader-follower/);
+  expect(await own.ok()).toMatch(/lab next --tour\s.*stop 1 of \d+, leader-follower/s);
+  expect(await own.ok('lab')).toMatch(/Stop 1 of \d+ is next: leader-follower/);
   expect(await own.ok('lab', 'list')).toMatch(/^> +1 +leader-follower/m);
   expect(await own.json('lab', 'next')).toMatchObject({
     done: 0,

@@ -2,10 +2,11 @@ import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { CommandResult, LabAsked, LabRequest } from '../commands/command.ts';
 import type { TaskScreen } from '../lab/aid.ts';
 import { openLab } from '../lab/catalogue.ts';
+import { requireLabOn } from '../lab/choose-engines.ts';
 import { listQuestions } from '../lab/exercises/questions.ts';
 import { blocksOf } from '../lab/lab.ts';
 import { openLabTasks, runLabAction } from '../lab/labs.ts';
-import { findCoursePosition, findStanding } from '../lab/course/standing.ts';
+import { findCoursePosition, findDoneLabs, findStanding } from '../lab/course/standing.ts';
 import { areOnlyTasksLeft, saveTourChoice } from '../lab/course/progress.ts';
 import type { Host } from './host.ts';
 import { labAid } from './lab-aid.ts';
@@ -33,6 +34,10 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
   const printLines = async (one: LabAsked): Promise<number> =>
     await outlets.print(await runLabAction(one, context, aid));
   if (output.json || showLab === undefined || !aid.isInteractive) return await printLines(asked);
+  if (asked.engines.length > 1)
+    return await outlets.print(
+      await runLabAction(asked, context, { ...aid, asksQuestions: isForReader(asked) }),
+    );
 
   if (asked.action === 'next') saveTourChoice(root, asked.tour);
   // An engine and a report belong to the lab that the user has named.
@@ -53,12 +58,15 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
     if (!opensTasks) {
       const request = { kind: 'lab', context, asked: current } as const;
       const shown = await showLab(request, output, signal, () => (wishes.afterScreen = true));
-      // Without a screen, as under a screen reader, the course goes on in lines.
-      if (shown === null) return await printLines(current === asked ? asked : { ...current, action: 'step' });
-      exit ||= shown;
+      if (shown === null && current === asked) return await printLines(asked);
+      // Without a screen, as under a screen reader, the course goes on in lines, up to the end of this lab's tasks.
+      const ended = shown ?? (await printLines({ ...current, action: 'step' }));
+      if (shown === null)
+        wishes.afterScreen = findDoneLabs(root).has(name) && openLab(null, name).tasks.length > 0;
+      exit ||= ended;
       if (!wishes.afterScreen) break;
     }
-    const lab = openLab(current.dir, name);
+    const lab = requireLabOn(openLab(current.dir, name), current.engines[0]);
     if (lab.tasks.length > 0) {
       const onGoOn = (): void => void (wishes.afterTasks = true);
       const ended = await outlets.print(

@@ -127,7 +127,7 @@ function markModes(word: string): string {
 export const overview: Readonly<Record<string, readonly Row[]>> = {
   'Learn replication': [
     ['lab next --tour', 'take a guided tour of about an hour'],
-    ['lab list', 'list all labs of the course'],
+    ['lab list', 'list all labs, to look up a topic'],
     ['challenge', 'write your own node, and test it under faults'],
   ],
   'Break a cluster': [

@@ -106,7 +106,7 @@ function describeLeaving(
   const right = asked.filter((one) => one).length;
   const score = asked.length === 0 ? '' : ` Right predictions: ${right} of ${asked.length}.`;
   if (chapter >= chapters.length && lab.tasks.length > 0)
-    return [`You finished the questions of ${lab.name}.${score} Its tasks come next.`];
+    return [`You finished the questions of ${lab.name}.${score}`, 'Its tasks come next.'];
   if (chapter >= chapters.length)
     return [`You finished the lab ${lab.name}.${score}`, ...describeCoursePosition(position, called)];
   return [

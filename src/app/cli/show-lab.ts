@@ -3,7 +3,7 @@ import type { TaskScreen } from '../lab/aid.ts';
 import { canShow, type ShowOptions } from './show.ts';
 
 /**
- * Shows one lab on a screen. Null if it has to be printed as lines: without a terminal, for several labs or engines, or with
+ * Shows one lab on a screen. Null if it has to be printed as lines: without a terminal, for several labs, or with
  * `--ci`.
  */
 export async function showLab(request: LabRequest, options: ShowOptions): Promise<number | null> {
@@ -14,19 +14,9 @@ export async function showLab(request: LabRequest, options: ShowOptions): Promis
 }
 
 /** The command line asks for one lab, and for nothing that only a run without a reader gives. */
-export function isForReader({
-  action,
-  names,
-  all,
-  ci,
-  tap,
-  junit,
-  repeat,
-  withoutFix,
-  engines,
-}: LabAsked): boolean {
+export function isForReader({ action, names, all, ci, tap, junit, repeat, withoutFix }: LabAsked): boolean {
   const isThrough = all || names.length !== 1 || ci || tap || junit !== null || repeat > 1 || withoutFix;
-  return action === 'run' && !isThrough && engines.length <= 1;
+  return action === 'run' && !isThrough;
 }
 
 /** Null if tasks have to be asked in lines. */

@@ -112,12 +112,12 @@ function suggestions(
 }
 
 function courseSuggestion(standing: CourseStanding | null): readonly [string, string] {
-  if (standing === null) return ['replab lab next', 'start the course'];
+  if (standing === null) return ['replab lab next --tour', 'start the tour'];
   const { track, done, total, next } = standing;
   if (next === null) return ['replab lab list', `you have done all ${total} labs of the course`];
   const position = `${numberInTrack(track, next.number)} of ${total}, ${next.name}`;
-  if (track === 'tour') return ['replab lab next --tour', `go on with ${position}`];
-  return ['replab lab next', done === 0 ? `start the course: ${position}` : `go on with ${position}`];
+  const line = track === 'tour' ? 'replab lab next --tour' : 'replab lab next';
+  return [line, done === 0 ? `start the ${track}: ${position}` : `go on with ${position}`];
 }
 
 function clusterSuggestion([first]: readonly ClusterSummary[]): readonly [string, string] {

@@ -45,6 +45,8 @@ export interface LabAid {
   readonly rows: number | null;
   /** A person reads the output and types the input. */
   readonly isInteractive: boolean;
+  /** A comparison of engines asks the lab's questions, and prints no line for each command. */
+  readonly asksQuestions?: boolean;
   /** Text for people is folded to this width. */
   readonly width: number;
   /** Formats Markdown as plain text, folded to `width`. Lines of code are not folded. */

@@ -6,6 +6,7 @@ import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/error
 import { beginJunitFile, writeUserFile } from '../../cluster/user-files/replace.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { exactDuration } from '../../lib/duration.ts';
+import type { Style } from '../../lib/style.ts';
 import { listLabDirs, removeLabDir } from '../../cluster/state/lab-dirs.ts';
 import type { LabAid } from './aid.ts';
 import { findLabOn, type Opened, openAll, openEach, openLab, wordFor } from './catalogue.ts';
@@ -27,8 +28,8 @@ import { describeHandout, describeLab } from './output/show.ts';
 import { newLab } from './skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles } from './output/skipped.ts';
 import { markLabDone } from './course/progress.ts';
-import { isOnTour } from './course/standing.ts';
 import { reportStanding, tellLabFinished, tellLabLeft } from './course/standing-text.ts';
+import { askAndCompare } from './player/ask-and-compare.ts';
 import { stepLab } from './player/step-lab.ts';
 import { saidWithBusy } from './run/step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './output/tap.ts';
@@ -59,11 +60,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
   switch (action) {
     case 'status':
     case 'next':
-      return reportStanding(
-        context.root,
-        asked.tour || (asked.action === 'status' && isOnTour(context.root)),
-        aid,
-      );
+      return reportStanding(context.root, asked, aid);
     case 'list':
       return asked.coverage
         ? listCoverage(dir ?? ownLabs(), aid.columns)
@@ -216,10 +213,7 @@ function runResult(
   aid: LabAid,
 ): CommandResult {
   let exit: ExitCode = exitCodes.ok;
-  const items = pushed<StreamItem>(async (push) => {
-    // An interrupted command ends with the document of that error, which has to be its only one.
-    const print: Push = (item) => push(context.signal.aborted ? { ...item, json: null } : item);
-    const printer = asked.tap ? tapPrinter(print) : textPrinter(print, asked.engines, aid.width);
+  const run = async (push: Push, printer: Printer): Promise<readonly LabResult[]> => {
     const wrong = faulty.map((one) => faultyResult(one, context.rng.seed, againOf(one, asked, context, aid)));
     for (const result of wrong) {
       for (const step of result.steps) printer.news({ type: 'step', lab: result.lab, step });
@@ -244,7 +238,16 @@ function runResult(
     const written = (await report?.write()) ?? null;
     if (written !== null && !asked.tap) push({ json: null, text: () => written });
     printer.end(results);
-  });
+    return results;
+  };
+  const items =
+    aid.asksQuestions === true && faulty.length === 0
+      ? askAndCompare(labs, (push) => run(push, readerPrinter(push)), aid, context.signal)
+      : pushed<StreamItem>((push) => {
+          // An interrupted command ends with the document of that error, which has to be its only one.
+          const print: Push = (item) => push(context.signal.aborted ? { ...item, json: null } : item);
+          return run(push, asked.tap ? tapPrinter(print) : textPrinter(print, asked.engines, aid.width));
+        });
   return { kind: 'stream', items, exit: () => exit };
 }
 
@@ -279,6 +282,17 @@ function textPrinter(push: Push, engines: readonly string[], width: number): Pri
         },
       }),
   };
+}
+
+/** Says only what runs and what went wrong, because a step that has passed would give an answer away. */
+function readerPrinter(push: Push): Printer {
+  const describe = (news: News, style: Style): string | null => {
+    if (news.type === 'begin') return style.dim(`running ${labelOfLab(news.lab)} …`);
+    if (news.type === 'step')
+      return news.step.verdict === 'passed' ? null : stepText(news.lab, news.step, style);
+    return news.result.verdict === 'passed' && news.result.dir === null ? null : endText(news.result, style);
+  };
+  return { news: (news) => push({ json: null, text: (style) => describe(news, style) }), end() {} };
 }
 
 function tapPrinter(push: Push): Printer {

@@ -19,7 +19,7 @@ describe('replab without arguments', () => {
     const text = welcomeText([], page);
     expect(text).toMatch(/^replab is a replication lab[^]*^No cluster is running\.$[^]*`replab help` lists/m);
     expect(text.match(/(?<=^ {2})replab.*?(?= {2})/gm)).toEqual([
-      'replab lab next',
+      'replab lab next --tour',
       'replab up',
       'replab init',
     ]);

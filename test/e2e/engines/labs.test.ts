@@ -6,6 +6,7 @@ import { tempDir } from '../../support/until.ts';
 import { bitten, folderOf, labOf, runJson } from '../labs.ts';
 import { expectFailureWithoutFix, findIdleOutputMarks } from '../own-labs/controls.ts';
 import { shell } from '../replab.ts';
+import { expectEnd, inTerminal } from '../watching.ts';
 import { isEngineInstalled } from './installed.ts';
 
 /** The measures that every run must have, by lab. Each lab checks the rest itself. */
@@ -143,6 +144,30 @@ describe('lab run --engine', () => {
         '\nmine    redis   replab\nran on  redis   replab\nresult  passed  passed\n\nredis\n  Only redis.\n\n2 runs',
       );
     },
+  );
+
+  test.skipIf(!hasRedis)(
+    'in a terminal, asks first, and judges the answer for redis and replab apart',
+    async () => {
+      const differing = mine
+        .replace('Yes. <!-- w.exit = 0', 'Yes. <!-- engine = "redis"')
+        .replace('No. <!-- w.exit = 8', 'No. <!-- engine = "replab"');
+      const line = `lab run mine --dir ${folderOf({ mine: differing })} --engine redis,replab`;
+      const watching = inTerminal(shell(), line, { env: { CI: '' }, rows: 60 });
+      const { terminal } = watching;
+      await terminal.shows('Your first answer counts');
+      expect(terminal.written()).not.toContain('running');
+      terminal.type('a\r');
+      await expect.poll(() => terminal.written(), { timeout: 60_000 }).toContain('Press Enter');
+      terminal.type('\r');
+      await expectEnd(
+        watching,
+        0,
+        /redis: you were right: a\) Yes\.\nreplab: not a\), but b\) No\.[^]*ran on +redis +replab/,
+      );
+      expect(terminal.written()).not.toContain('isolate n2');
+    },
+    90_000,
   );
 
   test('a missing engine: 7 with the install command, before anything runs', async () => {

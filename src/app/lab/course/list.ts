@@ -18,7 +18,7 @@ import { coverageOf, readNotes } from './coverage.ts';
 import { labelOfLab } from '../lab.ts';
 import type { LabAid } from '../aid.ts';
 import { drawLabList, type ListedLab } from './list-table.ts';
-import { findDoneLabs } from './standing.ts';
+import { findDoneLabs, isOnTour } from './standing.ts';
 import { isLabDone, readProgress } from './progress.ts';
 import { findCoursePart, tourLabs } from './syllabus.ts';
 import { escapeControls } from '../../../lib/controls.ts';
@@ -53,7 +53,7 @@ export function listLabs(
   const next = listed.find(({ done }) => !done);
   const adviseOn = ({ lab, number }: ListedLab): Advice =>
     isCourse && number !== null
-      ? advise('lab', null, ['next'], tour ? { tour } : {})
+      ? advise('lab', null, ['next'], tour || isOnTour(root) ? { tour: true } : {})
       : advise('lab', null, ['run', wordFor(lab)]);
   return {
     kind: 'document',

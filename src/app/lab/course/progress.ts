@@ -100,19 +100,22 @@ export function saveProgress(
   }
 }
 
-/** This empty file exists while the last `lab next` was one with `--tour`. */
-const tourMark = '.lab-tour';
+/** An empty file says whether the last `lab next` had `--tour`. Older releases write only the one of the tour. */
+function choicePath(root: string, isTour: boolean): string {
+  return join(root, isTour ? '.lab-tour' : '.lab-course');
+}
 
-export function hasChosenTour(root: string): boolean {
-  return existsSync(join(root, tourMark));
+/** Null if no choice is stored. */
+export function readTourChoice(root: string): boolean | null {
+  return [true, false].find((isTour) => existsSync(choicePath(root, isTour))) ?? null;
 }
 
 /** Ignores write errors, as `saveProgress` does. */
 export function saveTourChoice(root: string, isTour: boolean): void {
   tryOr(() => {
-    if (!isTour) return rmSync(join(root, tourMark), { force: true });
+    rmSync(choicePath(root, !isTour), { force: true });
     makePrivateDir(root);
-    writeFileSync(join(root, tourMark), '', { mode: 0o600 });
+    writeFileSync(choicePath(root, isTour), '', { mode: 0o600 });
   }, undefined);
 }
 

@@ -1,15 +1,17 @@
 import { advise } from '../../../lib/advice.ts';
 import { fold } from '../../../lib/fold.ts';
 import { capitalize, count } from '../../../lib/text.ts';
-import type { DocumentResult, StreamItem } from '../../commands/command.ts';
+import type { DocumentResult, LabAsked, StreamItem } from '../../commands/command.ts';
 import type { Style } from '../../../lib/style.ts';
 import type { LabAid } from '../aid.ts';
 import { openLab } from '../catalogue.ts';
 import type { Lab } from '../lab.ts';
+import { readTourChoice } from './progress.ts';
 import {
   describeCoursePosition,
   findCoursePosition,
   findStanding,
+  isOnTour,
   labelCoursePosition,
   numberInTrack,
   type CourseStanding,
@@ -21,13 +23,21 @@ const barCells = 30;
 /** The answer of `replab lab`, and of `lab next` where it opens nothing: how far the reader is, and which lab comes next. */
 export function reportStanding(
   root: string,
-  isTour: boolean,
+  asked: Pick<LabAsked, 'action' | 'tour'>,
   { width }: Pick<LabAid, 'width'>,
 ): DocumentResult {
+  const isTour = asked.tour || (asked.action === 'status' && isOnTour(root));
   const standing = findStanding(root, isTour);
   const next = standing.next === null ? null : describeNextLab(standing.next);
   const other = findStanding(root, !isTour);
   const [course, tour] = isTour ? [other, standing] : [standing, other];
+  // A script gets the tour only if the reader has asked for it.
+  const reported = asked.tour || readTourChoice(root) ? standing : course;
+  const json = {
+    schema: 'replab.lab-next/1',
+    ...reported,
+    next: reported.next && describeNextLab(reported.next),
+  };
   const sentences = [
     next === null
       ? `You have done every lab of the ${standing.track}.`
@@ -35,20 +45,23 @@ export function reportStanding(
     ...(next === null ? [] : [next.title]),
     ...(tour.next === null
       ? []
-      : ['', `The tour shows the main ideas in ${tourLabs.length} labs, in about an hour.`]),
+      : [
+          '',
+          `The tour shows the main ideas in ${tourLabs.length} labs, in about an hour. The other labs are its reference.`,
+        ]),
   ];
   return {
     kind: 'document',
-    json: { schema: 'replab.lab-next/1', ...standing, next } as { readonly schema: string },
+    json,
     text: (style) =>
       [
-        drawStanding(course, style),
         drawStanding(tour, style),
+        drawStanding(course, style),
         '',
         ...sentences.map((one) => fold(one, width).join('\n')),
       ].join('\n'),
     next: [
-      ...[standing, other]
+      ...(isTour && next !== null ? [standing] : [standing, other])
         .filter((one) => one.next !== null)
         .map(({ track }) => advise('lab', null, ['next'], track === 'tour' ? { tour: true } : {})),
       advise('lab', null, ['list']),
@@ -84,5 +97,5 @@ function drawStanding({ track, done, total }: CourseStanding, style: Style): str
   // The first lab fills a cell, and only the last lab fills the bar.
   const full = done === 0 ? 0 : Math.max(1, Math.floor((done / total) * barCells));
   const bar = `${style.good('#'.repeat(full))}${style.dim('-'.repeat(barCells - full))}`;
-  return `${style.bold(track.padEnd(6))}  [${bar}]  ${done} of ${total} labs done`;
+  return `${style.bold(track === 'tour' ? 'tour' : 'all ')}  [${bar}]  ${done} of ${total} labs done`;
 }

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { findLabFile, isOwnLab, ownLabs } from '../../commands/shared/lab-names.ts';
 import type { Lab } from '../lab.ts';
-import { hasChosenTour, readProgress } from './progress.ts';
-import { courseLabs, findCoursePart, tourLabs } from './syllabus.ts';
+import { readProgress, readTourChoice } from './progress.ts';
+import { courseLabs, courseParts, findCoursePart, tourLabs } from './syllabus.ts';
 
 /** How far a reader is in the course, or in the tour. Numbers count from 1, within that track. */
 export interface CourseStanding {
@@ -32,9 +32,13 @@ export function findStanding(root: string, isTour: boolean, after: string | null
   };
 }
 
-/** The reader has chosen the tour, and has not finished it. */
+/** A reader who has finished more labs outside the tour is taking them all. */
+const maxLookedUp = 2;
+
+/** The tour is offered until the reader finishes it, or turns to the whole list of labs. */
 export function isOnTour(root: string): boolean {
-  return hasChosenTour(root) && findStanding(root, true).next !== null;
+  const others = [...findDoneLabs(root)].filter((name) => !tourLabs.includes(name));
+  return (readTourChoice(root) ?? others.length <= maxLookedUp) && findStanding(root, true).next !== null;
 }
 
 /** Such as "lab 14" and "stop 3". A lab has only its number in the course, which `lab run` takes, so the tour counts stops. */
@@ -64,17 +68,26 @@ export function describeCoursePosition(position: CoursePosition | null, called: 
   if (position === null) return [];
   const { track, number, total, done, next } = position;
   const here = `This was ${numberInTrack(track, number)} of ${total} in the ${track}. You have done ${done === total ? 'them all' : done}.`;
-  if (next !== null)
-    return [here, `Next: ${called} lab ${track === 'tour' ? 'next --tour' : `run ${next.name}`}`];
-  return track === 'tour' ? [here, ...describeAfterTour(called)] : [here];
+  const lines = [here, ...describeFurtherWork(position, called)];
+  if (next === null) return lines;
+  return [...lines, `Next: ${called} lab ${track === 'tour' ? 'next --tour' : `run ${next.name}`}`];
 }
 
-/** What a reader can do after the last stop of the tour. */
-export function describeAfterTour(called: string): readonly string[] {
+/** What a reader can do at the end of a part, or of the tour. Empty elsewhere. */
+export function describeFurtherWork(
+  { track, number, next }: CoursePosition,
+  called: string,
+): readonly string[] {
+  if (track === 'course') {
+    const challenge = courseParts.find(({ labs }) => labs.at(-1) === courseLabs[number - 1])?.challenge;
+    return challenge === undefined ? [] : [`Build this part yourself: ${called} challenge ${challenge}`];
+  }
+  if (next !== null) return [];
   return [
+    `Write your own node: ${called} challenge`,
     `Break a cluster yourself: ${called} up && ${called} watch`,
     `Solve an exercise: ${called} lab run exercise-single-leader`,
-    `Take the whole course: ${called} lab next`,
+    `Look up a topic in the other labs: ${called} lab list`,
   ];
 }
 

@@ -142,7 +142,8 @@ function* showText(chapter: Chapter, talk: Talk): Generator<ReturnType<Talk['tex
   }
 }
 
-async function* askLetter(
+/** Null: the student has skipped the question, or has left. */
+export async function* askLetter(
   { answers }: Question,
   hints: readonly string[],
   talk: Talk,

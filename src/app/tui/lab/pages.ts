@@ -1,7 +1,7 @@
 import { foldLine } from '../../../lib/fold.ts';
 import { blocksOf } from '../../lab/lab.ts';
 import type { LabStep } from '../../lab/run/lab-run.ts';
-import { describeAfterTour, numberInTrack, type CoursePosition } from '../../lab/course/standing.ts';
+import { describeFurtherWork, numberInTrack, type CoursePosition } from '../../lab/course/standing.ts';
 import { plainCommandText } from '../../lab/player/plain-command.ts';
 import { commandsOfScreen, type ProseItem } from '../../lab/player/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';
@@ -122,11 +122,11 @@ export function endPage(model: LabModel): readonly Line[] {
     points.flatMap((point) => sentenceLines(model, point, ['point', glyphs.point])),
     position === null ? [] : positionLines(model, position),
     prose(model, describeFollowing(model)),
-    position?.track === 'tour' && position.next === null
-      ? describeAfterTour(model.called)
+    position === null
+      ? []
+      : describeFurtherWork(position, model.called)
           .flatMap((line) => foldLine(line, widthOfPage(model)))
-          .map((line) => indented([safe(line, model.ascii)]))
-      : [],
+          .map((line) => indented([safe(line, model.ascii)])),
   );
 }
 
@@ -143,8 +143,8 @@ function positionLines(
   ];
 }
 
-function describeFollowing({ following, position }: LabModel): string {
-  if (following === 'the tasks') return 'Enter goes on to the tasks of this lab.';
+function describeFollowing({ following, position, player }: LabModel): string {
+  if (following === 'the tasks') return `Enter goes on to your task: **${player.lab.tasks[0]!.title}**.`;
   return position?.next
     ? `Enter goes on to ${numberInTrack(position.track, position.next.number)}, **${position.next.name}**.`
     : '';
