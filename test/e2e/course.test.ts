@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { markLabDone, saveProgress } from '../../src/app/lab/course/progress.ts';
 import { openLab } from '../../src/app/lab/catalogue.ts';
-import { courseLabs, tourLabs } from '../../src/app/lab/course/syllabus.ts';
+import { courseLabs, courseParts, tourLabs } from '../../src/app/lab/course/syllabus.ts';
 import { missingLines, readmeTranscript } from '../house/transcripts.ts';
+import { tempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
 import { expectEnd, inTerminal } from './watching.ts';
 
@@ -62,3 +63,22 @@ test('the tour shows the picture of the README', { timeout: 120_000 }, async () 
   terminal.type('q');
   await expectEnd(watching, 0, 'lab next --tour');
 });
+
+test('each challenge that a part names exists', async () => {
+  const listed = await shell().ok('challenge');
+  for (const name of courseParts.flatMap(({ challenge }) => challenge ?? []))
+    expect(listed).toMatch(new RegExp(`^\\d+ +${name} `, 'm'));
+});
+
+test('a practice task is no part of an answer file, or of its grade', async () => {
+  const own = shell();
+  const file = join(tempDir(), 'ada.json');
+  const solved = await own.run(
+    ['lab', 'solve', 'lost-request', '--student', 'Ada', '--out', file, '--json'],
+    { input: 'b\n' },
+  );
+  expect(JSON.parse(solved.stdout)).toMatchObject({ exit: 0, questions: [{ verdict: 'right' }], tasks: [] });
+  const graded = await own.ok('lab', 'grade', file);
+  expect(graded).toContain('all right');
+  expect(graded).not.toContain('another text');
+}, 60_000);

@@ -14,7 +14,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   ],
   'failover-timeout': [
     'They elect a new leader.',
-    'The stall causes no failover, but the dead leader is replaced later too.',
+    'The stall causes no failover, and replacing the dead leader takes more than two seconds.',
   ],
   'conflict-avoidance': ['Yes.'],
   'hinted-handoff': ['`apples`.'],

@@ -6,6 +6,7 @@ import { labNames, ownLabs } from '../../../../src/app/commands/shared/lab-names
 import { plain } from '../../../../src/lib/style.ts';
 import { openAll, openLab } from '../../../../src/app/lab/catalogue.ts';
 import { chaptersOf, engineOfLab } from '../../../../src/app/lab/lab.ts';
+import { reportStanding } from '../../../../src/app/lab/course/standing-text.ts';
 import { drawLabList } from '../../../../src/app/lab/course/list-table.ts';
 import {
   describeCoursePosition,
@@ -48,9 +49,16 @@ test('the marks of all labs work, and no text cites the number of an event, whic
 /** The labs whose ideas or scenes a lab takes for granted. */
 const needs: Readonly<Record<string, readonly string[]>> = {
   'exercise-why-replicate': ['why-availability', 'failover', 'failover-lost-writes'],
-  'exercise-single-leader': ['sync-async', 'failover-lost-writes', 'eventual-consistency'],
+  'exercise-single-leader': ['sync-async', 'failover-lost-writes', 'eventual-consistency', 'monotonic-reads'],
   'exercise-multi-leader': ['conflict-detection', 'convergence-priority'],
   'exercise-leaderless': ['read-repair', 'quorums', 'quorum-limits'],
+  'follower-catch-up': ['leader-follower'],
+  'log-trigger': ['new-follower', 'log-statement'],
+  'conflict-avoidance': ['conflict-detection'],
+  'custom-on-read': ['convergence-record'],
+  'topology-all-to-all': ['topology-circular', 'topology-star'],
+  'leaderless-multi-dc': ['quorums'],
+  tombstones: ['anti-entropy'],
   'semi-sync-handover': ['sync-async'],
   'failover-outside-world': ['failover-lost-writes'],
   'failover-timeout': ['failover'],
@@ -86,13 +94,43 @@ test('the tour has a short task in each mode, and takes about an hour', () => {
   expect(tour.reduce((sum, { front }) => sum + front.minutes, 0)).toBeLessThanOrEqual(65);
 });
 
-test('the end of the tour names `watch`, an exercise and the course', () => {
+test('the end of the tour names the challenges, `watch`, an exercise and the other labs', () => {
   const root = tempDir();
   for (const name of tourLabs) markLabDone(root, openLab(null, name));
   const place = findCoursePosition(root, openLab(null, tourLabs.at(-1)!), true);
   const text = describeCoursePosition(place, 'replab').join('\n');
-  expect(text).toMatch(/replab watch\n.*replab lab run .*\n.*replab lab next$/);
+  expect(text).toMatch(/replab challenge\n.*replab watch\n.*replab lab run .*\n.*replab lab list$/);
   expect(openLab(null, /lab run (\S+)/.exec(text)![1]!).tasks).not.toEqual([]);
+});
+
+test.for(courseParts.slice(0, -1))(
+  '$title ends with a practice task, and only there names its challenge',
+  (part) => {
+    const last = openLab(null, part.labs.at(-1)!);
+    expect(last.tasks.at(-1)).toMatchObject({
+      isGraded: false,
+      examples: [{ mark: 'solution' }, { mark: 'wrong' }],
+    });
+    const root = tempDir();
+    const named = part.labs.map((name) => {
+      const lines = describeCoursePosition(findCoursePosition(root, openLab(null, name)), 'replab');
+      return /replab challenge (\S+)/.exec(lines.join('\n'))?.[1];
+    });
+    expect(named).toEqual([...part.labs.slice(1).map(() => undefined), part.challenge]);
+  },
+);
+
+test('a reader who has chosen nothing gets the tour, until three other labs are done; JSON keeps the whole course', () => {
+  const root = tempDir();
+  const offered = labs.slice(0, 4).map((lab) => {
+    markLabDone(root, lab);
+    const { json } = reportStanding(root, { action: 'status', tour: false }, { width: 80 });
+    expect(json).toMatchObject({ track: 'course', total: labs.length });
+    return /go on with (\w+ \d+)/.exec(
+      readWelcome(() => root, { style: plain, width: 80, called: 'replab' }),
+    )![1];
+  });
+  expect(offered).toEqual(['stop 2', 'stop 2', 'stop 2', 'lab 5']);
 });
 
 test('a number names a lab', () => {
