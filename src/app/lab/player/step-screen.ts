@@ -54,14 +54,20 @@ function isNewStart(command: CommandLine): boolean {
   return ['up', 'reset'].includes(nameOfCommand(command));
 }
 
-/** For a step that starts anew: the last line before the first command that the reader sees on the new cluster. */
+/**
+ * For a step that starts anew or has a set-up: the last line before the first command that the reader sees after that. The
+ * slow motion begins there.
+ */
 export function findStartLine({ items, pictureLine }: StepScreen): number | null {
   const own = items.flatMap((item) =>
     item.kind === 'command' && item.command.line <= (pictureLine ?? 0) ? item : [],
   );
   const start = own.findLastIndex(({ command }) => isNewStart(command));
   const shown = own.findIndex(({ isFolded }, i) => i > start && !isFolded);
-  return start < 0 || shown < 0 ? null : own[shown - 1]!.command.line;
+  const hasSetUp = own
+    .slice(0, shown)
+    .some(({ command }) => !['wait', 'expect', 'status', 'down'].includes(nameOfCommand(command)));
+  return shown > 0 && hasSetUp ? own[shown - 1]!.command.line : null;
 }
 
 /** The lines of the commands after which a run observes the cluster for these steps. */
