@@ -152,7 +152,7 @@ test('a read repair arrives after the answer, and a lost copy ends on its link',
 test('a write shows the versions that its client had seen', async () => {
   const { step } = await start('--mode leaderless', ['x']);
   const { end } = await step('put x a --as al --at n1', 'put x b --as bo --at n1', 'put x c --as al --at n1');
-  expect(end).toMatch(/bo: put x b → ok \(had seen nothing\).*al: put x c → ok \(had seen up to v1\)/);
+  expect(end).toMatch(/bo: put x b → ok \(had seen nothing\).*al: put x c → ok \(had seen \{n1:1\}\)/);
 });
 
 test('a read at the leader that made a write is stale only if this node may have lost it', async () => {

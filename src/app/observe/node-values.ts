@@ -160,7 +160,9 @@ async function readDetails(
     );
     return [id, own === undefined ? copy : { ...copy, timestamp: own.timestamp }] as const;
   });
-  return [{ ...seen, copies: Object.fromEntries(stamped) }];
+  const rule = snapshot.options['versions'];
+  const details = rule == null ? {} : { versioning: { rule, nodes: snapshot.nodes.length } };
+  return [{ ...seen, ...details, copies: Object.fromEntries(stamped) }];
 }
 
 /** Reads the own state of one node. Its methods give null if the node does not show it. */

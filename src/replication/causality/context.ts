@@ -1,7 +1,7 @@
 import { hash48 } from '../../lib/hash.ts';
-import { formatActor, parseActor } from './actor.ts';
+import { parseActor } from './actor.ts';
 import { parseRevisionContext, shortenRevision } from './revisions.ts';
-import { includesClock, joinClocks, type VersionVector } from './version-vector.ts';
+import { formatCounters, includesClock, joinClocks, type VersionVector } from './version-vector.ts';
 
 /** The knowledge of a client about one key. */
 export interface KeyContext {
@@ -37,9 +37,7 @@ export function parseContext(key: string, text: string): KeyContext | null {
 }
 
 function formatClock(clock: VersionVector): string {
-  return clock.length === 0
-    ? '-'
-    : clock.map(([actor, counter]) => `${formatActor(actor)}:${counter}`).join(',');
+  return formatCounters(clock) || '-';
 }
 
 /** Null if `text` is no vector such as `n1:5,n2:7`, or `-`. */

@@ -1,4 +1,4 @@
-import { actorOf, diskOfActor, termOfActor, type ActorId } from './actor.ts';
+import { actorOf, diskOfActor, formatActor, termOfActor, type ActorId } from './actor.ts';
 import { formatPosition, type Position } from '../log/position.ts';
 
 /** Identifies a write by its actor and by a number that this actor counts up. It is never used again. */
@@ -63,6 +63,16 @@ export function countLacking(clock: VersionVector, other: VersionVector): number
 
 export function sameDot(a: Dot, b: Dot): boolean {
   return a.actor === b.actor && a.counter === b.counter;
+}
+
+/** `n2:7`: a version as screens show it. A context spells its counters in the same way. */
+export function labelDot({ actor, counter }: Dot): string {
+  return `${formatActor(actor)}:${counter}`;
+}
+
+/** `n1:5,n2:7`. */
+export function formatCounters(clock: VersionVector): string {
+  return clock.map(([actor, counter]) => labelDot({ actor, counter })).join(',');
 }
 
 /** `1@n2/7`. */

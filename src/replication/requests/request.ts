@@ -1,7 +1,8 @@
 import type { ValueEdit } from './edit.ts';
 import type { NodeId } from '../node-id.ts';
-import { formatPosition, zeroPosition, type Epoch, type Position } from '../log/position.ts';
+import { zeroPosition, type Epoch, type Position } from '../log/position.ts';
 import { shortenRevision, type Revision } from '../causality/revisions.ts';
+import { dotOfPosition, labelDot } from '../causality/version-vector.ts';
 import type { SqlReadOp, SqlResult, SqlWriteOp, TablesResult } from '../sql/tables.ts';
 
 /** Chosen by the host, and unique within a boot. */
@@ -99,7 +100,7 @@ export function toVersion({ value, ...revision }: Revision): Version {
 }
 
 export function nameVersion({ at, revision }: Version): string {
-  return revision === undefined ? formatPosition(at) : shortenRevision(revision.id);
+  return revision === undefined ? labelDot(dotOfPosition(at)) : shortenRevision(revision.id);
 }
 
 /** Writes of one key that a node keeps for a replica that has missed them. */

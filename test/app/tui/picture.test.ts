@@ -110,10 +110,11 @@ test('long siblings stand whole, each with its version', () => {
   const keys = [
     { key: 'cart', shard: 0, reason: 'chosen', copies: { n1: copy, n2: copy, n3: copy } },
   ] as const;
-  expect(readFirstBox(draw({ ...observationOf(healthy(3, 9, 0), []), keys })).slice(0, 3)).toEqual([
-    'eggs, milk, ham  v4',
+  expect(readFirstBox(draw({ ...observationOf(healthy(3, 9, 0), []), keys })).slice(0, 4)).toEqual([
+    'eggs, milk, ham',
+    '  n1:4',
     'milk, flour, eggs,',
-    '  bacon  v5',
+    '  bacon  n1:5',
   ]);
 });
 
@@ -122,7 +123,7 @@ test('versions from two disks of one node name their disk', () => {
   const copies = { n1: { state: 'stored', values: ['a', 'b', 'c'], versions } } as const;
   const keys = [{ key: 'x', shard: 0, reason: 'chosen', copies }] as const;
   expect(asText(draw({ ...observationOf(healthy(3, 9, 0), []), keys }))).toMatch(
-    /a n1\/2 .* b n1\.2\/2 .* c n2\/1 /,
+    /a n1:2 .* b n1\.2:2 .* c n2:1 /,
   );
 });
 

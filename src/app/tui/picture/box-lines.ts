@@ -49,7 +49,9 @@ export function describeCopy(
   const tail: Line = label !== '' && widthOf(`${text}  ${label}`) <= width ? [['dim', `  ${label}`]] : [];
   const nameAuthor = (values: readonly string[]): string => {
     const client = findAuthor(story, key.key, values)?.client;
-    return client == null ? '' : ` by ${showText(client, 14, story)}`;
+    // A value such as "Bob" names its author already.
+    if (client == null || client.toLowerCase() === values[0]!.toLowerCase()) return '';
+    return ` by ${showText(client, 14, story)}`;
   };
   // An author in only some of the boxes would look like a difference.
   const fits = ([id, { values }]: readonly [string, SeenCopy]): boolean =>

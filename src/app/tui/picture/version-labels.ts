@@ -1,4 +1,4 @@
-import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import { formatTimestamp } from '../../commands/status/conflict-words.ts';
 import { listPossibleWrites, findSeenPosition } from '../../observe/anomalies.ts';
 import {
@@ -7,9 +7,20 @@ import {
   type SeenOperation,
   type Observation,
 } from '../../observe/observation.ts';
-import { dotOfPosition, type Dot } from '../../../replication/causality/version-vector.ts';
-import { diskOfActor, formatActor } from '../../../replication/causality/actor.ts';
+import {
+  covers,
+  dotOfPosition,
+  formatCounters,
+  labelDot,
+  sameDot,
+  withDot,
+  type Dot,
+  type VersionVector,
+} from '../../../replication/causality/version-vector.ts';
 import { parsePosition } from '../../../replication/log/position.ts';
+
+/** With more nodes, a box is too narrow for the context of a dotted version. */
+const maxNodesForContexts = 2;
 
 /** For each node, a word for each of its values: the timestamp, or else the version. */
 export function labelVersions(
@@ -43,10 +54,28 @@ export function describeContext(write: SeenOperation, { keys, operations }: Obse
   if (contextText !== '-' && listHomeCopies(key).some(([, { revisions }]) => revisions !== undefined))
     return `had seen ${contextText}`;
   if (seen.length === 0) return 'had seen nothing';
-  return `had seen up to ${seen.map((one) => labelVersion(one, key, operations)).join(' ')}`;
+  if (key.versioning?.rule === 'single')
+    return `had seen version ${Math.max(...seen.map(({ counter }) => counter))}`;
+  return `had seen {${formatCounters(seen.reduce(withDot, []))}}`;
 }
 
-/** Versions say more than the values only for a key that several clients write, or that has siblings or a tombstone. */
+/** True if two nodes each have a version that the other lacks, and the recorded writes of these had not seen each other. */
+export function hasConcurrentCopies(key: SeenKey, operations: readonly SeenOperation[]): boolean {
+  if (!showsVersions(key, operations)) return false;
+  const copies = listHomeCopies(key).map(([, { versions = [] }]) => versions);
+  const isUnknownTo = (dot: Dot, other: Dot): boolean => {
+    const context = findContext(other, key, operations);
+    return context !== undefined && !sameDot(dot, other) && !covers(context, dot);
+  };
+  const hasNews = (own: readonly Dot[], others: readonly Dot[]): boolean =>
+    own.some((dot) => others.every((other) => isUnknownTo(dot, other)));
+  return copies.some((a) => copies.some((b) => hasNews(a, b) && hasNews(b, a)));
+}
+
+/**
+ * Versions say more than the values only under a rule that can confuse them, or for a key that several clients write, or
+ * that has siblings or a tombstone.
+ */
 function showsVersions(key: SeenKey, operations: readonly SeenOperation[]): boolean {
   const copies = listHomeCopies(key).map(([, copy]) => copy);
   if (
@@ -58,22 +87,31 @@ function showsVersions(key: SeenKey, operations: readonly SeenOperation[]): bool
   )
     return false;
   return (
+    ['single', 'vectors'].includes(key.versioning?.rule ?? '') ||
     new Set(listPossibleWrites(key.key, operations).map(({ client }) => client)).size > 1 ||
     copies.some(({ state, values }) => state !== 'stored' || values.length > 1)
   );
 }
 
-/** The number is enough if one node has made all versions. A node with a new disk counts anew, and needs its disk too. */
-function labelVersion({ actor, counter }: Dot, key: SeenKey, operations: readonly SeenOperation[]): string {
-  const written = listPossibleWrites(key.key, operations).flatMap(
-    (one) => parsePosition(findSeenPosition(one) ?? '') ?? [],
-  );
-  const dots = [
-    ...listHomeCopies(key).flatMap(([, { versions = [] }]) => versions),
-    ...written.map(dotOfPosition),
-  ];
-  const others = dots.map((one) => one.actor).filter((one) => one !== actor);
-  if (others.length === 0) return `v${counter}`;
-  const [node, ...otherNodes] = [actor, ...others].map((one) => nodeOfDisk(diskOfActor(one)));
-  return `${otherNodes.includes(node!) ? formatActor(actor) : node}/${counter}`;
+/** What the rule of the cluster compares: `version 2`, the vector `{n1:2,n2:1}`, or the dot and its context, `n1:2 saw {n2:1}`. */
+function labelVersion(dot: Dot, key: SeenKey, operations: readonly SeenOperation[]): string {
+  const { rule, nodes = Infinity } = key.versioning ?? {};
+  if (rule === 'single') return `version ${dot.counter}`;
+  const context = findContext(dot, key, operations);
+  if (context === undefined) return labelDot(dot);
+  if (rule === 'vectors') return `{${formatCounters(withDot(context, dot))}}`;
+  return nodes > maxNodesForContexts ? labelDot(dot) : `${labelDot(dot)} saw {${formatCounters(context)}}`;
+}
+
+/** The context of the write that made a version. Nodes do not report it, so it is undefined unless a client has recorded it. */
+function findContext(
+  dot: Dot,
+  { key }: SeenKey,
+  operations: readonly SeenOperation[],
+): VersionVector | undefined {
+  const write = listPossibleWrites(key, operations).find((one) => {
+    const at = parsePosition(findSeenPosition(one) ?? '');
+    return at !== null && sameDot(dotOfPosition(at), dot);
+  });
+  return write?.answer?.context?.reduce(withDot, []);
 }
