@@ -159,6 +159,13 @@ describe('marks', () => {
     ['get', { said: 'replab: a value\nevent 13' }, undefined, ['replab: a value', 'event 13']],
     ['put', { said: 'ok 1@n1/3', brief: 'ok' }, undefined, ['ok']],
     ['put', { said: 'ok 1@n1/3', brief: 'ok' }, ['@n1'], ['ok 1@n1/3']],
+    ['get', { said: 'NODE\nn1 0@n1/2', brief: 'NODE\nn1 n1:2' }, ['NODE', '@'], ['NODE', 'n1 0@n1/2']],
+    [
+      'put',
+      { said: 'No.\nf3 (isolate n1) is in\n       force.', document: { error: {} } },
+      undefined,
+      ['No.', '`isolate n1` is active.'],
+    ],
     ['kill', { said: 'n1 killed' }, undefined, []],
     ['load', { said: 'reads 1\nwrites 2' }, ['writes'], ['writes 2']],
     ['load', { said: 'reads 1\nwrites 2' }, ['other'], ['reads 1', 'writes 2']],

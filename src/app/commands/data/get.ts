@@ -156,17 +156,25 @@ function oneValue(key: string, read: SessionRead, reader: Reader): DocumentResul
   const value = valueIn(read);
   const hasPosition = read.at.index > 0 && cluster.kind.rules.regional === undefined;
   const shard = cluster.spec.shards === 1 ? '' : `, shard ${read.shard}`;
-  const where = [
-    hasPosition ? `${read.node} at ${positionView(read.at).text}${shard}` : `${read.node} answered`,
-    ...warning,
-  ];
+  // With a common log, the warning names the position of the leader, and a brief text has no positions.
+  const briefWarning = cluster.kind.rules.hasCommonLog
+    ? warning.map(() => 'the leader has a newer log')
+    : warning;
+  const describeSource = (style: Style): string =>
+    hasPosition && !isBrief(style)
+      ? `${read.node} at ${positionView(read.at).text}${shard}`
+      : `${read.node} answered`;
   return {
     kind: 'document',
     json: jsonOf(key, read, reader, { found: value !== null, value }),
     text: () => value ?? '',
     exact: true,
     note: (style) => {
-      const clauses = [...where, ...listReadNotes(read)];
+      const clauses = [
+        describeSource(style),
+        ...(isBrief(style) ? briefWarning : warning),
+        ...listReadNotes(read, style),
+      ];
       return value === null ? describeMissing(key, '', clauses, style) : clauses.join('; ');
     },
   };
@@ -223,7 +231,7 @@ function allValues(
           : [`${siblings.length} values, written without knowledge of each other${winner}`]),
         ...(siblings.length === 0 && from === node ? [] : [describeSource(style)]),
         ...warning,
-        ...listReadNotes(read),
+        ...listReadNotes(read, style),
       ];
       return siblings.length === 0 ? describeMissing(key, whose, clauses, style) : clauses.join('; ');
     },
@@ -271,18 +279,19 @@ async function showVersions(
 ): Promise<DocumentResult> {
   const answered = await session.read({ kind: 'versions', key }, options);
   const replicas = resultAs('replicas', answered).replicas.toSorted((a, b) => compareNodes(a.node, b.node));
-  const rows = replicas.flatMap(({ node, versions }): readonly (readonly TableCell[])[] => {
-    if (versions === null) return [[node, '?', { text: 'no answer', paint: 'caution' }]];
-    if (versions.length === 0) return [[node, '-', { text: 'none', paint: 'dim' }]];
-    return versions.map((version) => [
-      node,
-      nameVersion(version),
-      version.value === null ? { text: 'deleted', paint: 'dim' } : quoted(version.value),
-    ]);
-  });
+  const listRows = (style: Style): readonly (readonly TableCell[])[] =>
+    replicas.flatMap(({ node, versions }): readonly (readonly TableCell[])[] => {
+      if (versions === null) return [[node, '?', { text: 'no answer', paint: 'caution' }]];
+      if (versions.length === 0) return [[node, '-', { text: 'none', paint: 'dim' }]];
+      return versions.map((version) => [
+        node,
+        isBrief(style) || version.revision !== undefined ? nameVersion(version) : formatPosition(version.at),
+        version.value === null ? { text: 'deleted', paint: 'dim' } : quoted(version.value),
+      ]);
+    });
   const silent = replicas.find(({ versions }) => versions === null);
   const seen = answered.context?.split('/')[1] ?? '-';
-  const vector = seen === '-' ? '' : `; together they have seen the writes up to ${seen}`;
+  const vector = seen === '-' ? '' : `; together they have seen the writes up to {${seen}}`;
   const hasLosers = replicas.some(({ versions }) => versions?.[1]?.revision !== undefined);
   const winner = hasLosers ? '; at each node, the last revision wins' : '';
   const json = {
@@ -297,7 +306,7 @@ async function showVersions(
   return {
     kind: 'document',
     json,
-    text: (style) => table(['NODE', 'VERSION', 'VALUE'], rows, style),
+    text: (style) => table(['NODE', 'VERSION', 'VALUE'], listRows(style), style),
     note: () =>
       `${answered.node} asked the replicas${vector}${winner}${silent === undefined ? '' : `; if ${silent.node} runs behind a fault, --at ${silent.node} asks from the other side`}`,
   };

@@ -1,3 +1,4 @@
+import { isBrief, plain } from '../../../lib/style.ts';
 import { needsUser, parseReadPolicy, type ReadPolicy } from '../../../cluster/client/session/read-policy.ts';
 import type { SessionRead } from '../../../cluster/client/session/contract.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
@@ -19,11 +20,15 @@ export function chooseReadPolicy(command: string, { at, read, as }: ReadWords): 
 }
 
 /** Clauses about the way that a read took. */
-export function listReadNotes(read: SessionRead): readonly string[] {
+export function listReadNotes(read: SessionRead, style = plain): readonly string[] {
   const { node, lost, waited, moved, home, indeterminate } = read;
   return [
     ...waited.map((one) => `waited ${one.ms} ms at ${one.node}`),
-    ...moved.map((one) => `${one.node} could not answer: ${one.why}`),
+    ...moved.map((one) =>
+      isBrief(style) && one.why === 'not-seen-yet'
+        ? `${one.node} is behind the token`
+        : `${one.node} could not answer: ${one.why}`,
+    ),
     ...(home === null || home === node ? [] : [`${node} answered instead of ${home}`]),
     ...(lost.length === 0 ? [] : [lostNote(lost)]),
     ...(indeterminate ? ['the outcome of an earlier write to this key by the same user is unknown'] : []),

@@ -9,6 +9,7 @@ import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../shared/event-number.ts';
+import { isBrief } from '../../../lib/style.ts';
 
 type Promotion = Methods['promote'];
 
@@ -53,7 +54,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         const { from, heldMs, changed } = answer;
         const held = cluster.kind.engine.handoverFailsWrites ? 'failed or waited for' : 'waited';
         return [
-          `${answer.node} ${changed ? 'leads' : 'already leads'}${where} epoch ${answer.epoch}${changed ? '' : ', so nothing has changed'}`,
+          `${answer.node} ${changed ? 'leads' : 'already leads'}${where} epoch ${isBrief(style) ? answer.epoch.split('@')[0] : answer.epoch}${changed ? '' : ', so nothing has changed'}`,
           ...(from === null
             ? []
             : [`${from} handed over${heldMs === null ? '' : `, and writes ${held} ${heldMs} ms`}`]),

@@ -23,7 +23,7 @@ import {
 import { showRevisionConflicts } from './revision-conflicts.ts';
 import { flag, integerOr, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
-import type { Style } from '../../../lib/style.ts';
+import { isBrief, type Style } from '../../../lib/style.ts';
 import { table, type TableCell } from '../shared/table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';
@@ -39,6 +39,7 @@ export const conflictsCommand = defineCommand({
     )
       .map(([name, { summary }]) => `  ${name.padEnd(policyWidth)}  ${summary}`)
       .join('\n')}`,
+    'A node with a higher number has a higher priority. A region counts as its first node.',
     "A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. A write is `lost` if the result lacks its value, so a losing write with the winner's value is `kept`. A conflict is `diverged` if the handler returned different results on different nodes. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read, and is rejected if there are increments that the user has not read. Under `lww-wall`, the list also has writes that lost to an earlier one. WRITTEN AT is the wall clock of the leader. Where a hybrid clock was ahead of it, TIMESTAMP has the deciding timestamps.",
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
     'The handler runs on each leader in a separate process, with no access to files, clock or random numbers, for at most 200 ms. These limits guard against mistakes; run only files that you trust. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then retries the failed keys.',
@@ -155,10 +156,17 @@ function tabulateConflict(
   // A hybrid clock can be ahead of the wall clock, whose times then do not explain the outcome.
   const stamps = versions.map((one) => formatDecidingTime(one, versions));
   const hasStamps = versions.some(({ time }, i) => stamps[i] !== null && stamps[i] !== formatTimestamp(time));
-  const titles = ['WRITTEN BY', 'WRITTEN AT', ...(hasStamps ? ['TIMESTAMP'] : []), 'OUTCOME', 'VALUE'];
+  // The writer says what a learner needs of a position.
+  const hasVersions = !isBrief(style);
+  const titles = [
+    ...(hasVersions ? ['  VERSION', 'WRITTEN BY'] : ['  WRITTEN BY']),
+    'WRITTEN AT',
+    ...(hasStamps ? ['TIMESTAMP'] : []),
+    'OUTCOME',
+    'VALUE',
+  ];
   const rows = versions.map((one, i): readonly TableCell[] => [
-    `  ${one.at}`,
-    describeWriter(one),
+    ...(hasVersions ? [`  ${one.at}`, describeWriter(one)] : [`  ${describeWriter(one)}`]),
     formatTimestamp(one.time),
     ...(hasStamps ? [stamps[i]!] : []),
     one.lost ? { text: 'lost', paint: 'bad' } : 'kept',
@@ -166,7 +174,7 @@ function tabulateConflict(
   ]);
   return [
     `${style.bold(quoted(key))}  ${style[conflictPaints[state]](state)}: ${resolution}`,
-    table(['  VERSION', ...titles], rows, style),
+    table(titles, rows, style),
     `  ${state === 'replaced' ? 'result before that write' : 'result'}: ${result.map((value) => quote(value)).join(', ') || 'deleted'}`,
     ...(error === null ? [] : [style.caution(`  ${escapeControls(error)}`)]),
   ].join('\n');

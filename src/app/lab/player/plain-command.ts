@@ -25,6 +25,9 @@ const silent = new Set<string>([
   ...(['link', 'lag', 'trap', 'skew', 'limit', 'kill', 'stop', 'start', 'pause', 'resume'] as const),
 ] satisfies CommandName[]);
 
+/** These options make a load reliable as a test, and teach nothing. */
+const loadSafeguards = ['--min', '--settle', '--within'];
+
 /** The number of words before the command that `expect-exit` runs. */
 function countWrapping(words: readonly string[]): number {
   if (words[0] !== 'expect-exit' || !/^\d/.test(words[1] ?? '')) return 0;
@@ -47,14 +50,16 @@ export function wasTurnedAway({ exit, document }: Pick<LabStep, 'exit' | 'docume
   return seen === exitCodes.refused || Boolean(moved?.length);
 }
 
-/** The line as a person would type it: without `!`, `expect-exit` and `--save`. */
-export function plainCommandText({ text, negated }: CommandLine): string {
+/** The line as a person would type it: without `!`, `expect-exit`, `--save` and the safeguards of a load. */
+export function plainCommandText(command: CommandLine): string {
+  const { text, negated } = command;
   const line = negated ? text.slice(2) : text;
   const split = splitWords(line);
   if (split.type !== 'words') return line;
   const words = split.words.slice(countWrapping(split.words.map((word) => word.text)));
+  const hidden = new Set(['--save', ...(nameOfCommand(command) === 'load' ? loadSafeguards : [])]);
   return words
-    .filter((word, i) => !/^--save(=|$)/.test(word.text) && words[i - 1]?.text !== '--save')
+    .filter((word, i) => !hidden.has(word.text.split('=')[0]!) && !hidden.has(words[i - 1]?.text ?? ''))
     .map(({ from, to }) => line.slice(from, to))
     .join(' ');
 }
@@ -69,17 +74,26 @@ export function plainAnswerLines(
   wanted?: readonly string[],
 ): readonly string[] {
   if (wanted?.length === 0) return [];
-  const chosen = [brief, said]
-    .map((output) => listLines(output).filter((line) => wanted?.some((text) => line.includes(text))))
-    .find((matches) => matches.length > 0);
-  if (chosen !== undefined) return chosen;
-  const lines = listLines(brief);
+  const countFound = (output: string): number => wanted?.filter((text) => output.includes(text)).length ?? 0;
+  const chosen = listLines(countFound(said) > countFound(brief) ? said : brief).filter((line) =>
+    wanted?.some((text) => line.includes(text)),
+  );
+  if (chosen.length > 0) return chosen;
   const outer = (document ?? {}) as AnswerFacts;
   const { seen = exit } = outer;
   // A command line that is not valid leaves no document.
   const isError = (outer.document ?? outer).error !== undefined || seen === exitCodes.usage;
-  if (isError) return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
-  return silent.has(nameOfCommand(command)) ? [] : lines;
+  if (!isError) return silent.has(nameOfCommand(command)) ? [] : listLines(brief);
+  const lines = listLines(simplifyError(brief));
+  return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
+}
+
+/** A screen folds long lines itself. It shows no ids of faults, so the reader knows a fault only by its command. */
+function simplifyError(text: string): string {
+  return text
+    .replaceAll(/\n +/g, ' ')
+    .replaceAll(/\bf\d+ \(([^()]+)\)/g, '`$1`')
+    .replaceAll(/` (is|are) in force/g, '` $1 active');
 }
 
 function listLines(text: string): readonly string[] {

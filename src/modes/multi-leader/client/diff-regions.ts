@@ -42,9 +42,12 @@ export async function diffRegions(snapshot: Snapshot): Promise<ClusterDiff> {
     const state = keys[0]?.state ?? (includesClock(own.totals.have, all) ? 'equal' : 'behind');
     return { node, state, forked: false, keys, at: null, size: own.totals.keys };
   });
+  const isAnyBehind = read.some(
+    ({ totals }) => countLacking(totals.have, all) > countLacking(best!.totals.have, all),
+  );
   const reference = best && {
     name: best.node,
-    about: `${best.node}, which has the most changes`,
+    about: isAnyBehind ? `${best.node}, which has the most changes` : best.node,
     node: best.node,
     at: null,
     keys: best.totals.keys,

@@ -52,7 +52,7 @@ export const conflictPolicies = {
     ignoresCauses: true,
   },
   priority: {
-    summary: 'the highest-numbered node wins; a region counts as its first node',
+    summary: 'the leader with the highest priority wins',
     order: (a, b, { rankOf }) => rankOf(a.actor) - rankOf(b.actor),
   },
   merge: {

@@ -5,7 +5,7 @@ import { count } from '../../../../lib/text.ts';
 import { epochView, positionView, type PositionView } from '../../../../replication/log/position-view.ts';
 import { formatEpoch, formatPosition } from '../../../../replication/log/position.ts';
 import type { DocumentResult, StreamItem } from '../../command.ts';
-import type { Style } from '../../../../lib/style.ts';
+import { isBrief, type Style } from '../../../../lib/style.ts';
 import { table } from '../../shared/table.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 
@@ -123,8 +123,12 @@ function describeRemarks(
     lines.unshift(`The log does not reach back far enough, so the store got a snapshot at ${snapshot.text}.`);
   if (firstRefused?.fencedBy) {
     const { at, sourceEpoch } = firstRefused.transaction;
-    const tokens = `its fencing token is the epoch ${formatEpoch(sourceEpoch)}, and the store has already seen ${formatEpoch(firstRefused.fencedBy)}`;
-    lines.push(style.bad(`The store refused ${formatPosition(at)}: ${tokens}.`));
+    const [change, token, seen] =
+      isBrief(style) && sourceEpoch.number !== firstRefused.fencedBy.number
+        ? ['a change', sourceEpoch.number, firstRefused.fencedBy.number]
+        : [formatPosition(at), formatEpoch(sourceEpoch), formatEpoch(firstRefused.fencedBy)];
+    const tokens = `its fencing token is the epoch ${token}, and the store has already seen ${seen}`;
+    lines.push(style.bad(`The store refused ${change}: ${tokens}.`));
   }
   return lines;
 }
