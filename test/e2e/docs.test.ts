@@ -19,17 +19,17 @@ const scripts = readTopics().flatMap(({ name }) => {
 /** The statements of a page about the output of its commands. */
 const promised: Readonly<Record<string, RegExp>> = {
   'docs/by-hand.md':
-    /^green$[^]*^blue$[^]*: 2 leaders[^]*n1 has 1 entry that n2 lacks[^]*1 acknowledged write is lost[^]*"red"[^]*^white$/m,
+    /^Oslo$[^]*^Lima$[^]*: 2 leaders[^]*n1 has 1 entry that n2 lacks[^]*1 acknowledged write is lost[^]*"Rome"[^]*^Kyiv$/m,
   'docs/failovers.md': /^no acknowledged write is lost$[^]*order-1 +"book"/m,
   'docs/fault-kinds.md': /^f1 +link n1:n2[^]*^f2 +isolate n3/m,
   'docs/sweeps.md': /^written twice[^]*visits is 2; the clean run left 1[^]*^exit 1$/m,
   'docs/leaderless.md':
-    /not exist according to n3[^]*^green$[^]*^milk\neggs$[^]*^1 key copied[^]*in place of[^]*partitions moved[^]*^pears$/m,
+    /not exist according to n3[^]*^Oslo$[^]*^milk\neggs$[^]*^1 key copied[^]*in place of[^]*partitions moved[^]*^pears$/m,
   'docs/lost-writes.md': /order-1 +"book"/,
   'docs/multi-leader.md': /^1 conflict: 1 open[^]*^B\nC$[^]*^2$[^]*^\["milk","tea"\]$[^]*1 of 2 paths/m,
   'docs/traps.md': /^the client saw an error$[^]*^1$[^]*^f1 fired at n1: .*visits/m,
   'docs/own-database.md': /^ann$/m,
-  'docs/own-nodes.md': /^red$[^]*^blue$[^]*^red$/m,
+  'docs/own-nodes.md': /^Rome$[^]*^Lima$[^]*^Rome$/m,
   'docs/sql-tables.md': /^ann$/m,
   'docs/redis-clients.md': /^hello$/m,
   'docs/shards.md': /^2$[^]*^1$/m,
