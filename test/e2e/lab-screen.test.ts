@@ -193,9 +193,9 @@ test('the first step of the course goes message by message: "ok" comes before th
   await terminal.shows('All nodes have the same data.');
   terminal.type('nnn');
   await terminal.shows('n1 answers "ok" to alice. Only n1 has the write.');
-  expect(screen().match(/│ color +green/g)).toHaveLength(1);
+  expect(screen().match(/│ city +Oslo/g)).toHaveLength(1);
   terminal.type('n');
-  await terminal.shows('green►');
+  await terminal.shows('Oslo►');
   terminal.type('q');
   await expectEnd(watching, 0, 'You left the lab');
 }, 60_000);

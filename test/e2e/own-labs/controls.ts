@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
@@ -7,13 +8,15 @@ import { plainAnswerLines } from '../../../src/app/lab/player/plain-command.ts';
 import { planLab } from '../../../src/app/lab/player/plan-screens.ts';
 import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
 import type { ModeName } from '../../../src/replication/modes.ts';
+import { tempDir } from '../../support/until.ts';
 import { runJson } from '../labs.ts';
 import { shell } from '../replab.ts';
+import { checkScreens, hasScreenChecks } from './screens.ts';
 
 /** `npm test` runs these: one lab for each mode. */
 export const firstLabs: readonly string[] = ['failover-lost-writes', 'convergence-merge', 'read-repair'];
 
-/** These labs expect a latency below 100 ms, so no other test runs beside them. */
+/** The tests of these labs expect a latency below 100 ms, so no other test runs beside them. */
 export const latencyLabs: readonly string[] = ['why-latency'];
 
 /** The other labs that begin in this mode. Each mode has a file, so that the labs of several run at the same time. */
@@ -53,13 +56,38 @@ export function findIdleOutputMarks({
   });
 }
 
+/** The lab itself does not check what `pbs --measure` has counted, because a reader's machine may be overloaded. */
+function expectSharesNearModel({ labs }: Awaited<ReturnType<typeof runJson>>): void {
+  const { rows } = labs[0]!.steps.find(({ document }) => document !== null && 'trials' in document)!
+    .document as {
+    rows: readonly { predicted: { percent: number }; measured: { percent: number; stale: number } }[];
+  };
+  for (const { predicted, measured } of rows)
+    expect(Math.abs(measured.percent - predicted.percent)).toBeLessThan(10);
+  expect(rows[0]!.measured.stale).toBeGreaterThan(rows[1]!.measured.stale);
+}
+
+/** The lab counts the reads that leave their region. The others must also be fast. */
+function expectFastLocalReads({ labs }: Awaited<ReturnType<typeof runJson>>): void {
+  const documents: readonly ({ reads?: { latencyMs: { p50: number } | null } } | null)[] = labs[0]!.steps.map(
+    ({ document }) => document,
+  );
+  const [far, , near, nearUs] = documents.flatMap((document) => document?.reads?.latencyMs?.p50 ?? []);
+  expect(far).toBeGreaterThanOrEqual(10 * near!);
+  expect(nearUs).toBeLessThan(50);
+}
+
 /** Both controls of each lab: it holds, and without its fix it does not. */
 export function testControls(names: readonly string[]): void {
   describe.for(names)('%s', { timeout: 180_000 }, (name) => {
     test('holds', async () => {
-      const ran = await runJson(shell(), name);
+      const page = hasScreenChecks(name) ? join(tempDir(), 'lab.html') : null;
+      const ran = await runJson(shell(), name, ...(page === null ? [] : ['--report', page]));
       expect({ exit: ran.exit, wrong: wrong(ran) }).toEqual({ exit: 0, wrong: [] });
       expect(findIdleOutputMarks(ran.labs[0]!)).toEqual([]);
+      if (page !== null) checkScreens(name, readFileSync(page, 'utf8'));
+      if (name === 'why-latency') expectFastLocalReads(ran);
+      if (name === 'quorums') expectSharesNearModel(ran);
     });
   });
 
