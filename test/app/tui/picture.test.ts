@@ -185,8 +185,8 @@ test('a lost write says why its node still shows it', () => {
   const operations = operationsOf('al write x A n1 lost', 'bo write x B n2');
   const drawWith = (x: readonly string[]) =>
     asText(draw(observationOf(twoLeaders(2, 20, 0), operations, { x })));
-  expect(drawWith(['A', 'B'])).toContain('✕ LOST only a forked log has it');
-  expect(drawWith(['B', 'B'])).not.toContain('only a forked log');
+  expect(drawWith(['A', 'B'])).toContain('✕ LOST the new leader lacks it');
+  expect(drawWith(['B', 'B'])).not.toContain('the new leader lacks');
 });
 
 test.for([

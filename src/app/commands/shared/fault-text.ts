@@ -69,7 +69,9 @@ export function effectText(hit: HitView, text: string, trap?: TrapView): string 
   ];
   if (endings.length > 0) return `it ${endings.join(' and ')}`;
   const isHeld = holding.includes(outlineFault(text).kind) && !('custom' in hit.byClass);
-  return `it ${isHeld ? 'held back' : 'affected'} ${hitText(hit)}`;
+  // A node resends a write until it is acknowledged, so a few writes make many messages.
+  const retries = isHeld && hit.payload > 1 && !('chunk' in hit.byClass) ? ' (retries included)' : '';
+  return `it ${isHeld ? 'held back' : 'affected'} ${hitText(hit)}${retries}`;
 }
 
 /** True for a fault on a node: it has no effects on links. */

@@ -176,7 +176,7 @@ function describeOperation(
       ...told,
       ' ',
       ['alarm', ` ${glyphs.cut} LOST `],
-      ['dim', hasDetail && isOnForkedLog(operation, story) ? ' only a forked log has it' : ''],
+      ['dim', hasDetail && isOnForkedLog(operation, story) ? ' the new leader lacks it' : ''],
     ];
   if (stale !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
   return operation.missesLostWrite ? [...told, ['caution', '  ! missed a lost write']] : told;

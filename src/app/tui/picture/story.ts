@@ -16,7 +16,7 @@ import {
   type SeenStore,
 } from '../../observe/observation.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
-import { labelVersions } from './version-labels.ts';
+import { hasConcurrentCopies, labelVersions } from './version-labels.ts';
 
 export interface StoryOptions {
   readonly ascii: boolean;
@@ -175,6 +175,7 @@ function listOddNodes(key: SeenKey, seen: Observation, nodes: readonly StoryNode
   const copies = listHomeCopies(key);
   const groups = [...Map.groupBy(copies, ([, copy]) => identifyCopy(copy)).values()];
   if (groups.length < 2) return [];
+  if (hasConcurrentCopies(key, seen.operations)) return copies.map(([id]) => id);
   const leader = seen.kind.rules.hasCommonLog
     ? seen.snapshot.health.shards[key.shard]?.writers[0]
     : undefined;
