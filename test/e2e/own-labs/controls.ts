@@ -77,6 +77,13 @@ function expectFastLocalReads({ labs }: Awaited<ReturnType<typeof runJson>>): vo
   expect(nearUs).toBeLessThan(50);
 }
 
+/** The lab asks only for some reads without a leader, because they have a short timeout. */
+function expectAllReadsWithoutLeader({ labs }: Awaited<ReturnType<typeof runJson>>): void {
+  type Rates = Partial<Record<'reads' | 'writes', { successRate: number }>>;
+  const documents: readonly (Rates | null)[] = labs[0]!.steps.map(({ document }) => document);
+  expect(documents.find((document) => document?.writes?.successRate === 0)?.reads?.successRate).toBe(1);
+}
+
 /** Both controls of each lab: it holds, and without its fix it does not. */
 export function testControls(names: readonly string[]): void {
   describe.for(names)('%s', { timeout: 180_000 }, (name) => {
@@ -87,6 +94,7 @@ export function testControls(names: readonly string[]): void {
       expect(findIdleOutputMarks(ran.labs[0]!)).toEqual([]);
       if (page !== null) checkScreens(name, readFileSync(page, 'utf8'));
       if (name === 'why-latency') expectFastLocalReads(ran);
+      if (name === 'why-availability') expectAllReadsWithoutLeader(ran);
       if (name === 'quorums') expectSharesNearModel(ran);
     });
   });

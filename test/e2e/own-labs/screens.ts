@@ -6,7 +6,7 @@ import { blocksOf } from '../../../src/app/lab/lab.ts';
 
 /** Notation that a new learner cannot read, and that the tour does not explain. */
 const innerWords: Readonly<Record<string, RegExp>> = {
-  'a class of messages': /--class/,
+  'a class of messages': /--class|\(only (append|store|changes)\)/,
   'a safeguard of a test': /--(settle|within|min|limit|after|save)\b/,
   // The first lab explains `1@n1/3`, and lists of log entries begin each line with a position.
   'a position or an epoch in a sentence': /\S.*(?<![`\d])\d+@n\d/,
