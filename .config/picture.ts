@@ -29,8 +29,8 @@ const steps: readonly (readonly [line: string, condition?: string])[] = [
   ['heal', 'caught-up'],
 ];
 const size = { columns: 96, rows: 21 };
-/** The slow motion of `watch` plays at two thirds of its speed, and the result of a step stays for a reader. */
-const [frameMs, frameSeconds, stillSeconds] = [100, 0.15, 2.5];
+/** Few frames keep the file small. The result of a step stays for a reader. */
+const [frameMs, stillSeconds] = [250, 2.5];
 const root = fileURLToPath(new URL('..', import.meta.url));
 const stateHome = mkdtempSync(join(tmpdir(), 'rl-picture-'));
 
@@ -73,7 +73,7 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
     model.receive(seen.snapshot, nowMs);
     model.observed(seen, nowMs);
     for (; model.seen.moment !== undefined; model.tick((nowMs += frameMs)))
-      screens.push({ lines: frameOf(model.scene(), size).lines, seconds: frameSeconds });
+      screens.push({ lines: frameOf(model.scene(), size).lines, seconds: frameMs / 1000 });
     screens.push({ lines: frameOf(model.scene(), size).lines, seconds: stillSeconds });
   }
   return screens;

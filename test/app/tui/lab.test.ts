@@ -376,3 +376,15 @@ test('a point keeps the reason for a refusal, also where room is short', async (
   for await (const shot of walk(modelOf(80, 20, { player: fakePlayer(own) }))) shots.push(shot);
   expect(shots.find((shot) => shot.includes('The answer is'))).toContain('It is a follower.');
 });
+
+test('the point and the verdict wait for the end of the slow motion, and the picture keeps its place', async () => {
+  const model = modelOf();
+  for await (const shown of walk(model)) if (shown.includes('The answer is')) break;
+  const ended = screen(model);
+  vi.spyOn(model.motion, 'moment', 'get').mockReturnValue({} as never);
+  const playing = screen(model);
+  expect(ended).toMatch(/◆[^]*The answer is[^]*picture of/);
+  expect(playing).not.toMatch(/◆|The answer is/);
+  const findPicture = (text: string) => text.split('\n').findIndex((line) => line.includes('picture of'));
+  expect(findPicture(playing)).toBe(findPicture(ended));
+});
