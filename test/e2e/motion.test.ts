@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
 import { Film } from '../../src/app/observe/motion/film.ts';
-import { TrafficReader } from '../../src/app/observe/motion/seen-traffic.ts';
+import { joinPolls, TrafficReader } from '../../src/app/observe/motion/seen-traffic.ts';
 import type { Observation } from '../../src/app/observe/observation.ts';
 import { ClusterObserver, observeCluster } from '../../src/app/observe/observe-cluster.ts';
 import { lineText } from '../../src/app/tui/line.ts';
@@ -67,14 +67,14 @@ test('a write is confirmed, travels, waits at a cut, and arrives at heal, also i
 });
 
 test('an election plays the kill, the timeout and the votes before the new leader, also under load', async () => {
-  const { step } = await start('--failover quorum --election-timeout 1500ms');
+  const { step } = await start('--failover quorum --election-timeout 3s');
   const { told, frames } = await step(
     'load register --background --rate 50/s --for 1m',
     'kill n1',
     'wait leader',
   );
   expect(told).toMatch(
-    /^n1 is killed[^]*(n[23]) hears no leader, and its election timeout \(1500ms\) expires[^]*would vote for \1[^]*\1 asks n[23] for a vote[^]*n[23] votes for \1[^]*\1 is now a leader/,
+    /^n1 is killed[^]*(n[23]) hears no leader, and its election timeout \(3s\) expires[^]*would vote for \1[^]*\1 asks n[23] for a vote[^]*n[23] votes for \1[^]*\1 is now a leader/,
   );
   expect(frames.find((frame) => frame.includes('votes for'))).not.toMatch(/n[23] ★/);
   expect(frames.filter((frame) => !frame.includes('n1 ✕ killed'))).toEqual([]);
@@ -100,6 +100,28 @@ test('watch plays a write that a poll has interrupted, at the chosen speed, or s
   onTestFinished(() => motionSpeed.press('-'));
   expect([2200, 2300].map(kindAt)).toEqual(['store', 'answer']);
   expect(watch(torn, after).stateAt(0).omission).toBe('the machine was too busy to follow the write');
+});
+
+test('a leader that returns in its old role does not lead the epoch that it wins later', async () => {
+  const { step, first } = await start('--election-timeout 1h');
+  const polls = [first];
+  for (const lines of [
+    ['kill n1', 'promote n2'],
+    ['start n1', 'wait caught-up'],
+    ['switchover n1', 'wait caught-up'],
+  ]) {
+    const { seen } = await step(...lines);
+    // A live screen has no snapshots between its polls.
+    polls.push({ ...seen, traffic: { ...seen.traffic!, snapshots: seen.traffic!.snapshots!.slice(-1) } });
+  }
+  const whole = Film.between(first, joinPolls(polls))!;
+  expect(listFilmViolations(whole, polls.at(-1)!)).toEqual([]);
+  const motion = new LiveMotion(true);
+  for (const poll of polls) {
+    motion.skip();
+    motion.observed(poll, 0);
+  }
+  expect(motion.stateAt(0).moment!.happenings[0]!.atMs).toBeGreaterThan(polls[2]!.traffic!.atMs);
 });
 
 test('a second leader does not store the write that reaches it', async () => {
@@ -129,7 +151,7 @@ test('a write that has died with its node does not travel after the restart', as
   expect((await step('isolate n1', 'put x blue --at n1')).end).toContain('"blue" is held');
   await step('kill n1', 'promote n2', 'put x red');
   const { frames } = await step('heal', 'start n1', 'wait caught-up');
-  const restart = frames.findIndex((frame) => frame.includes('n1 is running, as a'));
+  const restart = frames.findIndex((frame) => frame.includes('n1 is running, as a leader'));
   expect(frames[restart - 1]).toContain('n1 ✕ killed');
   expect(frames[restart]).not.toContain('n1 ✕ killed');
   expect(frames.join()).not.toMatch(/blue(►|" is held)/);

@@ -4,27 +4,22 @@
  * write in this part was written before its client's first operation there.
  */
 import { isBefore, listPossibleWrites, listTexts, mayLeave } from './anomalies.ts';
-import type { SeenOperation } from './observation.ts';
-
-/** The newest reads of a load. */
-export interface LoadReads {
-  readonly load: string;
-  readonly total: number;
-  readonly stale: number;
-}
+import type { LoadReads, SeenOperation } from './observation.ts';
 
 /** `single`: the single commands, which can write the keys of a load too. */
 export function markLoadReads(
   operations: readonly SeenOperation[],
   single: readonly SeenOperation[],
 ): readonly SeenOperation[] {
-  const firsts = [...Map.groupBy(operations, ({ client }) => client).values()].map(
-    ([first]) => first!.startMs,
+  const clients = [...Map.groupBy(operations, ({ client }) => client).values()];
+  // With unknown outcomes or with `--pipeline`, an earlier write can still take effect.
+  const isSequential = clients.every((own) =>
+    own.every(
+      ({ answer }, i) =>
+        answer?.outcome !== 'info' && (answer?.endMs ?? Infinity) <= (own[i + 1]?.startMs ?? Infinity),
+    ),
   );
-  // While outcomes are unknown, an earlier write can still take effect.
-  const wholeFromMs = operations.some(({ answer }) => answer?.outcome === 'info')
-    ? Infinity
-    : Math.max(...firsts);
+  const wholeFromMs = isSequential ? Math.max(...clients.map(([first]) => first!.startMs)) : Infinity;
   const byKey = Map.groupBy([...single, ...operations], ({ key }) => key);
   return operations.map((read) => {
     if (read.f !== 'read' || read.answer?.outcome !== 'ok') return read;

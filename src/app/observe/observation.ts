@@ -5,7 +5,6 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 import type { Value } from '../../verify/history/value.ts';
 import type { Dot } from '../../replication/causality/version-vector.ts';
-import type { LoadReads } from './load-reads.ts';
 import type { SeenTraffic } from './motion/seen-traffic.ts';
 
 /** Everything that was seen of a cluster at one time. The picture draws nothing else. */
@@ -49,6 +48,13 @@ export interface SeenOperation {
   readonly stale?: StaleRead<SeenOperation>;
   /** The read would be stale, but the write that it has missed is lost. */
   readonly missesLostWrite?: boolean;
+}
+
+/** The newest reads of a load. */
+export interface LoadReads {
+  readonly load: string;
+  readonly total: number;
+  readonly stale: number;
 }
 
 export interface SeenAnswer {

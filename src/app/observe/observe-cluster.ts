@@ -9,7 +9,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { readRecordedEvents } from '../../cluster/recording/read-events.ts';
 import { cutEventKey, listEventVersions } from '../../replication/events/conflict-event.ts';
 import { isNamed } from '../../replication/events/event.ts';
-import { isNewer } from './motion/cluster-timeline.ts';
+import { isNewer } from './motion/compare-snapshots.ts';
 import type { TrafficReader } from './motion/seen-traffic.ts';
 import { findSeenPosition, listKeysOf, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { listDivergedRows } from './diverged-rows.ts';

@@ -2,7 +2,8 @@ import { isFollowed } from '../../cluster/recording/traffic.ts';
 import { Film } from '../observe/motion/film.ts';
 import { listTravellers } from '../observe/motion/under-way.ts';
 import type { Observation, SeenOperation } from '../observe/observation.ts';
-import { ClusterTimeline, isUnchanged, justBeforeMs } from '../observe/motion/cluster-timeline.ts';
+import { ClusterTimeline, justBeforeMs } from '../observe/motion/cluster-timeline.ts';
+import { isUnchanged } from '../observe/motion/compare-snapshots.ts';
 import { joinPolls } from '../observe/motion/seen-traffic.ts';
 import { isAcknowledgedWrite } from '../observe/anomalies.ts';
 import { rateLastsMs } from './picture/travel.ts';
@@ -45,15 +46,18 @@ export class LiveMotion {
     const commands = listAnswered(before, now);
     if (this.#playing !== null && commands.length === 0) {
       const longer = this.#filmFrom(this.#playing.start);
-      if (longer !== null && longer.happenings.length <= maxHappenings)
+      if (longer !== null && longer.happenings.length <= maxHappenings) {
         this.#playing.motion = new SlowMotion(longer);
-      return;
+        return;
+      }
     }
     const causeMs = commands[0]?.startMs ?? this.#findChangeMs(before);
     if (causeMs === undefined) return;
     const start = this.#polls.findLast(({ traffic }) => traffic!.atMs < causeMs);
     const film = start === undefined ? null : this.#filmFrom(start);
-    this.#omission = explainOmission(film, commands, now);
+    const hasSkipped = now.traffic.wholeFromMs > (start?.traffic!.atMs ?? causeMs);
+    const isTooLong = hasSkipped || (film?.happenings.length ?? 0) > maxHappenings;
+    this.#omission = isTooLong ? 'there were too many messages' : explainOmission(film, commands, now);
     this.#playing =
       film === null || this.#omission !== undefined
         ? null
@@ -137,9 +141,7 @@ function explainOmission(
   now: Observation,
 ): string | undefined {
   const { kind, traffic, operations } = now;
-  if (film !== null && commands.length > 1) return 'several commands came at once';
-  if (film !== null)
-    return film.happenings.length > maxHappenings ? 'there were too many messages' : undefined;
+  if (film !== null) return commands.length > 1 ? 'several commands came at once' : undefined;
   // A user's program can answer a write without any message.
   const write = kind.access.readKnown === undefined ? commands.find(isAcknowledgedWrite) : undefined;
   if (write === undefined || traffic!.messages.length === 0) return undefined;

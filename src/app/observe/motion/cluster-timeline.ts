@@ -6,9 +6,11 @@
  */
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import type { FaultView, NodeView, Snapshot } from '../../../model/snapshot.ts';
+import type { MessageClass } from '../../../replication/messages/message-class.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Observation } from '../observation.ts';
 import type { ChangeRecord } from './change-records.ts';
+import { findStatus, findView, isNewer } from './compare-snapshots.ts';
 
 export interface ClusterChange extends ChangeRecord {
   /** The first snapshot that shows the change. */
@@ -20,6 +22,14 @@ export interface ClusterChange extends ChangeRecord {
 
 /** A cause stands this far before its first recorded effect. The records have whole microseconds. */
 export const justBeforeMs = 0.0005;
+
+type Role = 'leader' | 'follower';
+
+/** Only a node in this role sends these messages. */
+const roleMessages: Readonly<Record<Role, readonly MessageClass[]>> = {
+  leader: ['heartbeat', 'append'],
+  follower: ['subscribe', 'ack', 'poll', 'ask-vote'],
+};
 
 export class ClusterTimeline {
   /** The oldest first. */
@@ -77,7 +87,10 @@ export class ClusterTimeline {
   #chooseSource(id: NodeId, atMs: number, wanted: number): Snapshot {
     const own = this.changes.filter(({ subject }) => subject === id);
     const from = own.findLast((one) => one.atMs <= atMs)?.index ?? 0;
-    const fitting = this.#snapshots.slice(from, own.find((one) => one.atMs > atMs)?.index);
+    const fitting = this.#snapshots.slice(
+      from,
+      Math.max(from + 1, own.find((one) => one.atMs > atMs)?.index ?? Infinity),
+    );
     const isKnown = (snapshot: Snapshot): boolean => findStatus(snapshot, id) !== null;
     return (
       fitting.findLast((one, i) => from + i <= wanted && isKnown(one)) ?? fitting.find(isKnown) ?? fitting[0]!
@@ -114,17 +127,34 @@ export class ClusterTimeline {
       const status = findStatus(snapshot, id);
       if (status === null) continue;
       const to = classifyChange(findView(earlier, id), findView(snapshot, id));
-      if (to !== null) changes.push(this.#time({ subject: id, to, index, status }, changes.at(-1)?.atMs));
       earlier = snapshot;
+      if (to === null) continue;
+      const change = this.#time({ subject: id, to, index, status }, changes.at(-1)?.atMs);
+      // A replaced leader comes back in its old role, and often steps down before its first probe.
+      if (
+        to === 'on' &&
+        status === 'follower' &&
+        this.#findLastActMs(id, 'leader', snapshot.tMs) > change.atMs
+      )
+        changes.push({ ...change, status: 'leader' }, this.#time({ ...change, to: 'follower' }, change.atMs));
+      else changes.push(change);
     }
     return changes;
+  }
+
+  /** When a node has last sent a message in this role, or 0. */
+  #findLastActMs(id: NodeId, role: Role, beforeMs: number): number {
+    const { messages } = this.#now.traffic!;
+    return messages.findLast((one) => one.sentMs < beforeMs && isSentAs(id, role, one))?.sentMs ?? 0;
   }
 
   /** The snapshot, the record and the first effect of a change all come after it, so the earliest of them is nearest. */
   #time(change: Omit<ClusterChange, 'atMs'>, previousMs = -Infinity): ClusterChange {
     const { messages, changes = [] } = this.#now.traffic!;
-    const afterMs = Math.max(previousMs, this.#snapshots[0]!.tMs);
     const shownMs = this.#snapshots[change.index]!.tMs;
+    const oldRole = change.to === 'leader' ? 'follower' : change.to === 'follower' ? 'leader' : null;
+    const actedMs = oldRole === null ? 0 : this.#findLastActMs(change.subject, oldRole, shownMs);
+    const afterMs = Math.max(previousMs, actedMs, this.#snapshots[0]!.tMs);
     const record = changes.findLast(
       ({ subject, to, atMs }) =>
         subject === change.subject && to === change.to && atMs > previousMs && atMs <= shownMs,
@@ -148,37 +178,13 @@ function classifyChange(old: NodeView | undefined, now: NodeView | undefined): C
 
 /** When a message proves that a node has changed; null if it could have passed without the change. */
 function findEffectMs({ subject, to }: Omit<ChangeRecord, 'atMs'>, message: PassingMessage): number | null {
-  if (to === 'on' && message.to === subject) return message.arrivedMs;
-  const classes = { on: [message.class], off: [], leader: ['heartbeat', 'append'], follower: ['subscribe'] }[
-    to
-  ];
-  const isEffect =
-    message.from === subject && message.shard === 0 && classes.some((name) => name === message.class);
-  return isEffect ? message.sentMs : null;
+  if (to === 'on')
+    return message.to === subject ? message.arrivedMs : message.from === subject ? message.sentMs : null;
+  return to !== 'off' && isSentAs(subject, to, message) ? message.sentMs : null;
 }
 
-/** True if no fault has begun or ended, and no node has another state or role. */
-export function isUnchanged(a: Snapshot, b: Snapshot): boolean {
-  const stamp = (snapshot: Snapshot): string =>
-    [
-      ...snapshot.faults.map(({ id }) => id),
-      ...snapshot.nodes.map(({ id }) => findStatus(snapshot, id)),
-    ].join();
-  return stamp(a) === stamp(b);
-}
-
-export function isNewer(a: Snapshot, b: Snapshot): boolean {
-  return (a.seq - b.seq || a.events - b.events) > 0;
-}
-
-/** Null if the node is starting or has missed the probe. */
-function findStatus(snapshot: Snapshot, id: NodeId): string | null {
-  const { state = 'removed', role = null } = findView(snapshot, id) ?? {};
-  return state === 'running' ? role : state === 'starting' ? null : state;
-}
-
-function findView({ nodes }: Snapshot, node: NodeId): NodeView | undefined {
-  return nodes.find(({ id }) => id === node);
+function isSentAs(id: NodeId, role: Role, message: PassingMessage): boolean {
+  return message.from === id && message.shard === 0 && roleMessages[role].includes(message.class);
 }
 
 function isWriter({ health }: Snapshot, id: NodeId): boolean {

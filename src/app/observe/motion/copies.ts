@@ -96,6 +96,12 @@ export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: Co
   const own = deliveries.filter((one) => one.node === node && one.shard === key.shard);
   const touches = own.filter((one) => mayChange(one, key.key));
   const initial = findInitial(key, node, evidence) ?? (touches.length === 0 ? final : undefined);
+  if (
+    evidence.isLoaded &&
+    isUnreached(node, done, evidence) &&
+    findInitial(key, node, evidence) !== undefined
+  )
+    return initial!;
   if (evidence.isLoaded)
     return initial !== undefined && final !== undefined && identifyCopy(initial) === identifyCopy(final)
       ? final
@@ -130,6 +136,23 @@ export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: Co
   return isFirst && applying === 'at-once' && value != null
     ? { state: 'stored', values }
     : { state: 'reached', values };
+}
+
+/** True if the node was a follower, and by this point has neither got data, nor been told to rewind, nor led. */
+function isUnreached(node: NodeId, done: number, evidence: CopyEvidence): boolean {
+  const { before, now, happenings } = evidence;
+  const fromMs = before.traffic!.atMs;
+  const atMs = happenings[done - 1]?.atMs ?? fromMs;
+  const isRecent = (ms: number | null): boolean => ms !== null && ms > fromMs && ms <= atMs;
+  return (
+    before.snapshot.nodes.some(({ id, role }) => id === node && role === 'follower') &&
+    findApplying(evidence, node) === 'at-once' &&
+    now.traffic!.messages.every(({ from, to, sentMs, arrivedMs, count, class: name }) =>
+      to === node
+        ? !isRecent(arrivedMs) || (count === 0 && name !== 'snapshot' && name !== 'reject')
+        : from !== node || name !== 'heartbeat' || !isRecent(sentMs),
+    )
+  );
 }
 
 /** An entry without a key is most often no write at all, so it counts only in a message that is not recorded whole. */

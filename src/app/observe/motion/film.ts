@@ -78,7 +78,7 @@ export class Film {
     const past = this.happenings.slice(0, done);
     const atMs = past.at(-1)?.atMs ?? this.#fromMs;
     const base = this.#timeline.compose(atMs, (id) => this.#chooseSnapshot(id, done));
-    const { snapshot, logShifts } = alignLogs(markCandidates(base, past, atMs), done, this.#evidence, (id) =>
+    const { snapshot, logShifts } = alignLogs(showBriefStates(base, past, atMs), done, this.#evidence, (id) =>
       this.#timeline.findAnswer(id, this.happenings[done]?.atMs ?? atMs),
     );
     const running = snapshot.nodes.filter(({ role }) => role !== null);
@@ -106,7 +106,7 @@ export class Film {
     return !past.some((one) => one.kind === 'arrive' && one.message.count > 0 && one.atMs > store.atMs);
   }
 
-  /** The first snapshot after the last happening at a node, unless that already shows the next one. */
+  /** A snapshot from between the last happening at a node and its next one, or else an earlier one. */
   #chooseSnapshot(id: NodeId, done: number): number {
     const concerns = (one: Happening): boolean =>
       'message' in one
@@ -119,10 +119,9 @@ export class Film {
       this.happenings.slice(done).find(concerns),
     ];
     if (last === undefined) return 0;
-    return Math.min(
-      this.#timeline.indexBefore(last.atMs) + 1,
-      this.#timeline.indexBefore(next?.atMs ?? Infinity),
-    );
+    const newest = this.#timeline.indexBefore(next?.atMs ?? Infinity);
+    // After a fault or a kill, later snapshots show what the silence has led to.
+    return last.kind === 'change' ? Math.min(this.#timeline.indexBefore(last.atMs) + 1, newest) : newest;
   }
 
   /** A write of this film is marked as lost only at its end, because that is known only there. */
@@ -179,11 +178,25 @@ export class Film {
   }
 }
 
-/** An election is over in a few milliseconds, so a snapshot rarely shows its candidate. */
-function markCandidates(snapshot: Snapshot, past: readonly Happening[], atMs: number): Snapshot {
-  const ids = past.flatMap((one) => (one.kind === 'timeout' && one.untilMs > atMs ? one.node : []));
-  const nodes = snapshot.nodes.map((view) =>
-    view.role === 'follower' && ids.includes(view.id) ? { ...view, troubles: ['candidate'] } : view,
-  );
+/** Some states of a follower last only milliseconds, and a snapshot shows them by chance. So the happenings decide. */
+function showBriefStates(snapshot: Snapshot, past: readonly Happening[], atMs: number): Snapshot {
+  const nodes = snapshot.nodes.map((view) => {
+    if (view.role !== 'follower') return view;
+    const isCandidate = view.troubles?.includes('candidate') === true;
+    const brief =
+      past.map((one) => findBriefState(one, view.id, atMs)).findLast(Boolean) ??
+      (isCandidate ? ['candidate'] : []);
+    const lasting = (view.troubles ?? []).filter((name) => name !== 'candidate' && name !== 'rewinding');
+    return { ...view, troubles: [...brief, ...lasting], candidate: brief.includes('candidate') };
+  });
   return { ...snapshot, nodes };
+}
+
+/** Empty if the happening ends such a state, and undefined if it says nothing about it. */
+function findBriefState(one: Happening, id: NodeId, atMs: number): readonly string[] | undefined {
+  if (one.kind === 'timeout' && one.node === id) return one.untilMs > atMs ? ['candidate'] : [];
+  if (one.kind === 'arrive' && one.message.from === id && ['vote', 'subscribe'].includes(one.message.class))
+    return [];
+  const change = one.kind === 'change' ? one.changes.find(({ subject }) => subject === id) : undefined;
+  return change && (change.status === 'leader' ? ['old leader'] : []);
 }

@@ -4,7 +4,7 @@ import { readRecordedSnapshots } from '../../../cluster/recording/read-snapshots
 import { snapshotJournal } from '../../../cluster/state/recording-facts.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { readChangeRecords, type ChangeRecord } from './change-records.ts';
-import { isNewer, isUnchanged } from './cluster-timeline.ts';
+import { isNewer, isUnchanged } from './compare-snapshots.ts';
 
 export interface SeenTraffic extends FollowedTraffic {
   /** The snapshots since the poll before, with their times on the axis. A live screen has only that of its poll. */

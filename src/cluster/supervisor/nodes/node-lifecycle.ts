@@ -126,6 +126,8 @@ export class NodeLifecycle {
     const { address } = this.#world.record.now;
     // Otherwise the kernel's FIN could pass the proxy before it has silenced the connection.
     if (isSilencing(address?.behaviour) || isSilencing(address?.replicaBehaviour)) await unreachable;
+    // A snapshot can fall between the death of the process and the report of its signal.
+    this.#rest = 'killed';
     await process.kill();
     const lost = keeps ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
     await Promise.all([unreachable, process.exited]);
