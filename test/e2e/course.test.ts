@@ -81,4 +81,4 @@ test('a practice task is no part of an answer file, or of its grade', async () =
   const graded = await own.ok('lab', 'grade', file);
   expect(graded).toContain('all right');
   expect(graded).not.toContain('another text');
-}, 60_000);
+});

@@ -84,6 +84,10 @@ test('leaderless: last write wins, a quorum that overlaps, and hints', async () 
   expect(await step('put x a --as al --w all', 'put x b --as bo --w all')).toMatch(
     /put x a → ok.*GONE.*Overwritten: bo's "b" replaced al's "a"/,
   );
+  expect(await step('put x z --as cy --w all')).toContain(
+    `cy's "z" replaced bo's "b", which cy had never read; al's "a" is gone too.`,
+  );
+  await step('get x --as bo');
   const [first, , last] = /on (n\d) (n\d) (n\d)/.exec(await step())!.slice(1);
   await step(`link ${first}:${last} --loss 100% --class store`, `put x c --as bo --at ${first}`);
   expect(await step(`get x --replicas ${first},${last}`)).toMatch(/≠.*missed "c", but the read also asked/);

@@ -87,8 +87,8 @@ describe('watch, in a terminal', () => {
       /alice: put city Lima → ok[^]*bob: put city Rome → ok[^]*city +Lima ≠.*(?: city +Rome +│.*){2}/,
     );
     await press('kv', 'get city --at n1 --as alice  Lima');
-    await press('h', '$ replab heal  healed');
-    expect(terminal.lines().join('\n')).toMatch(/^ +1 acknowledged write is lost *$/m);
+    await press('h', 'healed f1');
+    await terminal.shows(/^ +1 acknowledged write is lost *$/m);
     await press('5', 'n1 discarded an acknowledged write of city');
     await terminal.shows(/^ . 1 acknowledged write is lost/);
     terminal.type('q');

@@ -16,6 +16,8 @@ export interface TypedLines {
 export interface TaskSurroundings {
   readonly position: string | null;
   readonly following: string;
+  /** It follows the verdict once the last task is solved. */
+  readonly closing?: string;
 }
 
 /** `go-on`: the learner is through. `leave` and `interrupt`: the learner has typed `quit` or Ctrl-C. */

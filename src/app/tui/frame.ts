@@ -47,7 +47,7 @@ export function frameOf(scene: Scene, size: Size): ScreenFrame {
   const top = [headline(scene, columns), ...(small ? [] : [about(scene, columns)])];
   const bottom = [
     ...(replay === undefined ? [] : drawPlayback(scene, replay, columns)),
-    ...(small ? [smallFoot(scene, columns)] : [...saidLines(scene, columns), footer(scene, columns)]),
+    ...(small ? [smallFoot(scene, columns)] : [...saidLines(scene, size), footer(scene, columns)]),
   ];
   const room: Size = { columns, rows: rows - top.length - bottom.length - (small ? 0 : 1) };
   const { lines, scrollMax, note, buckets } = room.rows > 0 ? viewOf(scene)(scene, room) : body([]);
@@ -167,8 +167,8 @@ function saidLine(scene: Scene, columns: number): Line {
 
 const maxSaidLines = 6;
 
-/** At most six lines of a command's answer, and always the advice on what to do next. */
-function saidLines(scene: Scene, columns: number): readonly Line[] {
+/** A command's answer, on at most half of the screen, and always the advice on what to do next. */
+function saidLines(scene: Scene, { columns, rows }: Size): readonly Line[] {
   const { state, glyphs } = scene;
   if (state.input.kind === 'ask') {
     const question: Line = [['alarm', ` ${safe(state.input.question, scene.ascii)} `]];
@@ -180,19 +180,20 @@ function saidLines(scene: Scene, columns: number): readonly Line[] {
   // Advice would be about a cluster of the past.
   if (scene.replay !== undefined) return [state.said === null ? describeSkip(scene.replay) : said];
   const advice = adviceOf(scene);
-  const { text = '', level = 'dim' } = state.said ?? {};
-  const further = text
-    .split('\n')
-    .slice(1)
-    .map((line): Line => ['  ', [level, safe(line, scene.ascii)]]);
   const whole: Line = [...said, ...advice];
-  if (further.length === 0 && widthOfLine(whole) <= columns) return [whole];
-  const lines = [said, ...further]
+  if (state.said === null || (!state.said.text.includes('\n') && widthOfLine(whole) <= columns))
+    return [whole];
+  const { text, level } = state.said;
+  const answer = text.split('\n').map((line): Line => [' ', [level, safe(line, scene.ascii)]]);
+  // A command has already folded its lines to the whole width.
+  const isBeside = answer.length === 1 || widthOfLine(said) <= columns;
+  const lines = (isBeside ? answer.with(0, said) : [said.slice(0, 1), ...answer])
     .flatMap((line) => wrapLine(line, columns, maxSaidLines, glyphs.more))
     .filter((line) => lineText(line).trim() !== '');
-  const cut: Line = [['dim', `  ${glyphs.more} ${count(lines.length - maxSaidLines + 1, 'more line')}`]];
+  const max = Math.floor(rows / 2);
+  const cut: Line = [['dim', ` ${glyphs.more} ${count(lines.length - max + 1, 'more line')}`]];
   return [
-    ...(lines.length > maxSaidLines ? [...lines.slice(0, maxSaidLines - 1), cut] : lines),
+    ...(lines.length > max ? [...lines.slice(0, max - 1), cut] : lines),
     ...(advice.length === 0 ? [] : [advice]),
   ];
 }

@@ -187,7 +187,7 @@ export const keyBindings: readonly Key[] = [
     group: 'look',
     does: 'show all details of the selected node; Esc goes back',
     footer: 'zoom',
-    press: seen(({ state }) => ({ state: { ...state, zoomed: true, scroll: 0 } })),
+    press: seen(({ state }) => ({ state: { ...state, zoomed: true, scroll: 0, said: null } })),
   },
   {
     keys: ['/'],

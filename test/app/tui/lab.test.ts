@@ -384,7 +384,7 @@ test('the point and the verdict wait for the end of the slow motion, and the pic
   vi.spyOn(model.motion, 'moment', 'get').mockReturnValue({} as never);
   const playing = screen(model);
   expect(ended).toMatch(/◆[^]*The answer is[^]*picture of/);
-  expect(playing).not.toMatch(/◆|The answer is/);
+  expect(playing).not.toMatch(/◆|→|The answer is/);
   const findPicture = (text: string) => text.split('\n').findIndex((line) => line.includes('picture of'));
   expect(findPicture(playing)).toBe(findPicture(ended));
 });

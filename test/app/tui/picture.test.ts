@@ -89,7 +89,10 @@ test.for([
   ['al write x 0, al write x 2, al write x 1, bo read x 0 n3', `although al's "1" was already confirmed`],
   ['al write x 2 n1 lost', `Lost write: n1 confirmed al's "2" for x`],
   ['al write x 2 n3 fail', "Refused: al's write of x at n3 did not happen (not leader)."],
-  [`al write x ${'a'.repeat(50)}0, al write x 1, al read x ${'a'.repeat(50)}0`, 'a…aaaaaaaaaaaa0" from n1'],
+  [
+    `al write x ${'a'.repeat(50)}0, al write x 1, al read x ${'a'.repeat(50)}0`,
+    'a…aaaaaaaaaaaaaaaa0" from n1',
+  ],
   ['al write x 1', `The nodes differ in x: n1 and n2 have al's "1", but n3 has nothing.`],
 ] as const)('the sentence for %s', ([lines, sentence]) => {
   const seen = observationOf(behind(3, 9, 1, 0), operationsOf(...lines.split(', ')), { x: ['1', '1', null] });

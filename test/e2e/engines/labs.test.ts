@@ -167,7 +167,6 @@ describe('lab run --engine', () => {
       );
       expect(terminal.written()).not.toContain('isolate n2');
     },
-    90_000,
   );
 
   test('a missing engine: 7 with the install command, before anything runs', async () => {

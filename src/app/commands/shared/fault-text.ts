@@ -70,7 +70,7 @@ export function effectText(hit: HitView, text: string, trap?: TrapView): string 
   if (endings.length > 0) return `it ${endings.join(' and ')}`;
   const isHeld = holding.includes(outlineFault(text).kind) && !('custom' in hit.byClass);
   // A node resends a write until it is acknowledged, so a few writes make many messages.
-  const retries = isHeld && hit.payload > 1 && !('chunk' in hit.byClass) ? ' (retries included)' : '';
+  const retries = isHeld && hit.payload > 1 && !('chunk' in hit.byClass) ? ' (with retries)' : '';
   return `it ${isHeld ? 'held back' : 'affected'} ${hitText(hit)}${retries}`;
 }
 

@@ -7,15 +7,15 @@ export function explainPosition(
   at: PositionView | null,
   isBrief: boolean,
 ): string | null {
-  if (at === null || !engine.logsEntries) return null;
+  // A brief answer shows no position.
+  if (at === null || isBrief || !engine.logsEntries) return null;
   const { text, index, number, node } = at;
   // A common log begins with the entries for its epoch and its settings.
   if (rules.hasCommonLog)
     return index > 3
       ? null
       : `${text} is a position: epoch ${number}, leader ${node}, entry ${index} of the log`;
-  // Each key has a first version, and a brief answer does not even show it.
-  if (index > 1 || (isBrief && rules.locateKey !== undefined)) return null;
+  if (index > 1) return null;
   return rules.locateKey === undefined
     ? `${text} is a position: epoch ${number}, leader ${node}, its change ${index}`
     : `${text} is a version of this key, made by ${node}; other keys can have it too`;

@@ -4,7 +4,7 @@ import type { CommandResult } from '../../commands/command.ts';
 import type { LabAid, TaskScreen } from '../aid.ts';
 import type { LabPlayerSettings } from '../player/lab-player.ts';
 import type { Lab } from '../lab.ts';
-import { findCoursePosition, labelCoursePosition } from '../course/standing.ts';
+import { describeFurtherWork, findCoursePosition, labelCoursePosition } from '../course/standing.ts';
 import { markLabDone } from '../course/progress.ts';
 import { tellLabFinished } from '../course/standing-text.ts';
 import { Talk, type Talking } from './talk.ts';
@@ -41,6 +41,7 @@ export function practiseTasks(
     const around = {
       position: position && labelCoursePosition(position),
       following: position?.next ? 'next lab' : 'leave',
+      closing: position?.track === 'course' ? describeFurtherWork(position, 'replab').join() : '',
     };
     const ending = await showTasks(
       tasks.map((one) => new TaskWork(one)),

@@ -52,6 +52,7 @@ export async function* askAndCompare(
     json: null,
     text: (style) => [...compareRuns(results, engines, aid.width, style), sumText(results, style)].join('\n'),
   };
+  yield talk.text('To watch each step and read the explanation, run the lab with a single `--engine`.');
 }
 
 /** The prose between two lines of the lab. Comments stand in for the commands, if all engines share them. */

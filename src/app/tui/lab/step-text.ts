@@ -30,7 +30,7 @@ export function listShownCommands({ items }: StepScreen): readonly CommandItem[]
 
 /** The sentences of a step, its commands with their answers, and its point. */
 export function layOutStepText(model: LabModel, screen: StepScreen, brevity: Brevity): readonly Line[] {
-  const lines = layOutCommands(model, screen, brevity);
+  const lines = layOutItems(model, screen, brevity, true);
   const point = pointLines(model, screen);
   const closing = screen.items
     .slice(findClosing(screen))
@@ -43,8 +43,22 @@ function findClosing({ items }: StepScreen): number {
   return items.findLastIndex(({ kind }) => kind !== 'text') + 1;
 }
 
-/** The text of a step without its conclusion: the point, the verdict on the answer, and the closing prose. */
+/** The text of a step without its conclusion: the point, the results that lead to it, the verdict, and the closing prose. */
 export function layOutCommands(model: LabModel, screen: StepScreen, brevity: Brevity): readonly Line[] {
+  // The sentence of a check can follow the last command.
+  const items = screen.items.slice(
+    0,
+    screen.items.indexOf(listShownCommands(screen).at(-1)!) + 1 || undefined,
+  );
+  return layOutItems(model, { ...screen, items }, brevity, screen.point === null);
+}
+
+function layOutItems(
+  model: LabModel,
+  screen: StepScreen,
+  brevity: Brevity,
+  hasResults: boolean,
+): readonly Line[] {
   const hidden: readonly StepScreenItem[] = listShownCommands(screen).slice(0, brevity.hidden);
   const lines: Line[] = [];
   let isAfterProse = false;
@@ -52,7 +66,12 @@ export function layOutCommands(model: LabModel, screen: StepScreen, brevity: Bre
     if (hidden.includes(item) && item !== hidden.at(-1)) continue;
     const own = hidden.includes(item)
       ? [describeLeftOut(model, count(hidden.length, 'earlier command'))]
-      : itemLines(model, item, screen.point === null ? 'bold' : 'point', brevity);
+      : itemLines(
+          model,
+          item.kind === 'command' && !hasResults ? { ...item, output: [] } : item,
+          screen.point === null ? 'bold' : 'point',
+          brevity,
+        );
     if (own.length === 0) continue;
     if (lines.length > 0 && (isAfterProse || item.kind === 'text')) lines.push([]);
     isAfterProse = item.kind === 'text';

@@ -216,6 +216,8 @@ function describeWaiting(from: StoryNode, to: StoryNode, story: PictureStory, lo
   if (hints > 0) return `${count(hints, 'hint')} for ${to.id}`;
   // The lag of a moment of slow motion is not recorded.
   if (loads.isMoment) return '';
+  // The box names the time of a `lag` fault, and a second time would seem to contradict it.
+  if (story.snapshot.faults.some(({ lag }) => lag?.nodes.includes(to.id))) return '';
   const shards = eachShard(loads.whole);
   const lags = shards.flatMap(({ nodes, options, health }, shard) => {
     const view = nodes.find(({ id, role }) => id === to.id && role !== null);

@@ -245,7 +245,12 @@ function describeDeed(message: PassingMessage, to: string, story: PictureStory):
   if (serves !== undefined && name === 'fetch')
     return `asks ${to} for the stored version of ${showText(serves.key, 24, story)}${isWriting(story) ? ', before it writes' : ''}`;
   if (name === 'reject' && text in rejections) return rejections[text]!.replace('$', to);
-  if (name === 'polled') return `answers that it ${text} for ${to}`;
+  if (name === 'polled') {
+    const [own = 0, other = own] = [message.from, message.to].map(
+      (node) => story.nodes.find(({ id }) => id === node)?.sketch.log?.length,
+    );
+    return `answers that it ${text} for ${to}${text === 'would not vote' && other < own ? ', whose log is shorter' : ''}`;
+  }
   if (message.count === 0)
     return jobs[name]?.[1].replace('$', to) ?? `tells ${to}: ${showText(text || name, 40, story)}`;
   const sent = `sends ${nameCarried(writes, message.count, story)} to ${to}`;

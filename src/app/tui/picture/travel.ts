@@ -127,7 +127,7 @@ export class LinkLoads {
     const number = this.#spanMs === null ? writes : Number(((writes * 1000) / this.#spanMs).toPrecision(2));
     const amount = `${number}${isWhole ? '' : '+'}`;
     if (this.#spanMs !== null) return [`${amount} writes/s`, `${amount}/s`];
-    return [`${countWrites(number, this.#story, isWhole)} arrived`, `${amount} arrived`, amount];
+    return [`${countWrites(number, this.#story, isWhole)} arrived`, `${amount} arrived`];
   }
 
   /** The types of the user's messages that a fault has just dropped on a link. */

@@ -146,7 +146,11 @@ export class TaskModel extends PromptModel {
     const { verdict, why, inWords = why, advice } = judged;
     const known = { right: 'Your commands reach the goal.', missing: 'Type a command first; `hint` helps.' };
     const reason = verdict === 'right' || verdict === 'missing' ? known[verdict] : inWords;
-    const markdown = [`**${answerWords[verdict].toUpperCase()}.**`, reason, advice].filter(Boolean).join(' ');
+    const closing =
+      verdict === 'right' && this.#work.task === this.#work.lab.tasks.at(-1) && this.#around.closing;
+    const markdown = [`**${answerWords[verdict].toUpperCase()}.**`, reason, advice, closing]
+      .filter(Boolean)
+      .join(' ');
     this.#told = judged;
     this.answer({ markdown, paint: answerPaints[verdict] }, wasAsked);
   }

@@ -15,7 +15,7 @@ import { isOneOf } from '../../../replication/events/event.ts';
 export const eventsView: View = (scene, size) => eventLines(scene, size, scene.state.scroll);
 
 const maxLanes = 16;
-const maxEventRows = 3;
+export const maxEventRows = 3;
 
 /** The newest events that fit, or older ones if the user has scrolled by `scroll` events. */
 export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number): ViewBody {
@@ -53,7 +53,7 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
 }
 
 /** The time, a column for each of `ids`, and the sentence, which can take several rows. */
-function drawEvent(
+export function drawEvent(
   row: EventRow,
   ids: readonly string[] | null,
   { columns, rows }: Size,

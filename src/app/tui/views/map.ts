@@ -11,6 +11,7 @@ import { faultLines } from './faults.ts';
 
 /** A shorter list of events would say too little. */
 const minEventRows = 4;
+const loadNewsMs = 5000;
 
 /** The picture of the cluster. Faults and the newest events take the rows that it leaves. */
 export const mapView: View = (scene, { columns, rows }) => {
@@ -46,9 +47,10 @@ export const mapView: View = (scene, { columns, rows }) => {
   );
 };
 
-/** Empty once a single command has followed the load. */
+/** Empty if the load had ended some time before the poll. */
 function describeLoadReads(seen: Observation | undefined): readonly Line[] {
-  if (seen?.loadReads === undefined || seen.operations.at(-1)?.load === null) return [];
+  const lastMs = seen?.operations.findLast(({ load }) => load !== null)?.startMs ?? 0;
+  if (seen?.loadReads === undefined || (seen.traffic?.atMs ?? 0) - lastMs > loadNewsMs) return [];
   const { load, stale, total } = seen.loadReads;
   return [
     [['bad', ` ! Stale reads: at least ${stale} of the last ${count(total, 'read')} of load ${load}.`]],

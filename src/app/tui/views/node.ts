@@ -1,6 +1,7 @@
 import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { formatDuration } from '../../../lib/duration.ts';
+import { eventRows } from '../event-rows.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { bucketMs } from '../history.ts';
 import { safe, type Line, type Span } from '../line.ts';
@@ -10,7 +11,7 @@ import type { Scene } from '../scene.ts';
 import { selectedView } from '../selection.ts';
 import { peakOf, sparkline } from '../sparkline.ts';
 import { body, scrolled, type View } from '../view.ts';
-import { eventLines, isNamedIn } from './events.ts';
+import { drawEvent, isNamedIn, maxEventRows } from './events.ts';
 import { faultLines } from './faults.ts';
 import { rule } from './rule.ts';
 
@@ -37,7 +38,10 @@ export const nodeView: View = (scene, { columns, rows }) => {
     [],
     ...(hasLag ? lagLines(lags, columns, glyphs) : []),
     rule(`events of ${node.id}`, columns, glyphs),
-    ...eventLines(own, { columns: 40, rows: 1000 }, 0).lines.toReversed(),
+    ...(own.events.length === 0 ? [[['dim', 'no events yet']] as const] : []),
+    ...eventRows(own.events, scene.state.view === 'events' ? scene.state.filter : '')
+      .toReversed()
+      .flatMap((row) => drawEvent(row, null, { columns, rows: maxEventRows }, own)),
   ];
   return { ...scrolled(lines, rows, scene.state.scroll), buckets: hasLag ? lags.length : 0 };
 };

@@ -33,7 +33,7 @@ export function quoteSeen(values: readonly string[], story: PictureStory): strin
   if (values.length === 0 || values.length > 3)
     return values.length === 0 ? 'nothing' : `${values.length} values`;
   // JSON has quotes of its own.
-  return values.map((one) => showEnds(one, 28, story).replace(/^(?![[{]).*/, '"$&"')).join(' and ');
+  return values.map((one) => showEnds(one, 36, story).replace(/^(?![[{]).*/, '"$&"')).join(' and ');
 }
 
 export function quoteWritten(write: SeenOperation, story: PictureStory): string {
