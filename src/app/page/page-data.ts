@@ -79,6 +79,8 @@ export interface LessonMotion<Line = PaintedLine> {
   readonly lines: readonly Line[];
   readonly frames: readonly (readonly number[])[];
   readonly frameMs: number;
+  /** Replaces the step's text during the motion, and has as many lines. Absent if nothing is held back. */
+  readonly text?: readonly number[];
   /** One frame for each request, message and answer; empty if they are too many. */
   readonly stops: readonly (readonly number[])[];
 }

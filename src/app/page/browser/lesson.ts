@@ -6,18 +6,20 @@ import { connectPredictions } from './predictions.ts';
 const fontPixels = { min: 8, readable: 13, max: 36 };
 /** Prose keeps lines of several words in a narrow window. */
 const minLineEms = 20;
+const speeds = [0.5, 1, 2, 4];
 
 /** Shows the screens of a lesson one at a time, each as large as the window allows. */
 export class Lesson {
   readonly #root: HTMLElement;
   readonly #screens: readonly HTMLElement[];
   readonly #motions: PackedMotions;
-  /** The markup of each picture after its motion. */
+  /** The markup of each text and picture after its motion. */
   readonly #ends: ReadonlyMap<Element, string>;
   readonly #bar = Object.assign(document.createElement('nav'), { className: 'steer' });
   readonly #count = document.createElement('span');
-  readonly #buttons: Readonly<Record<'back' | 'next' | 'replay' | 'message', HTMLButtonElement>>;
+  readonly #buttons: Readonly<Record<'back' | 'next' | 'replay' | 'message' | 'speed', HTMLButtonElement>>;
   #at = 0;
+  #speed = 1;
   /** The index of the stop that the picture shows; -1 during a play and at the end. */
   #stop = -1;
   #timer: number | undefined;
@@ -26,14 +28,16 @@ export class Lesson {
     this.#root = root;
     this.#motions = motions;
     this.#screens = [...root.querySelectorAll<HTMLElement>('.screen')];
-    this.#ends = new Map([...root.querySelectorAll('.picture')].map((one) => [one, one.innerHTML]));
+    this.#ends = new Map([...root.querySelectorAll('.drawing pre')].map((one) => [one, one.innerHTML]));
     connectPredictions(root, () => this.#go(1));
     this.#buttons = {
       back: this.#addButton('← Back', 'ArrowLeft'),
       next: this.#addButton('Next →', 'ArrowRight'),
       replay: this.#addButton('Replay', 'm'),
       message: this.#addButton('Next message', 'n'),
+      speed: this.#addButton('1x', '- +', () => this.#changeSpeed(1, speeds[0])),
     };
+    this.#buttons.speed.title = 'Speed';
     if (document.fullscreenEnabled) this.#addButton('Full screen', 'f');
     this.#bar.append(this.#count);
     root.append(this.#bar);
@@ -57,6 +61,7 @@ export class Lesson {
     if (option !== undefined) option.click();
     else if (key === 'm') this.#play(0);
     else if (key === 'n') this.#showNextStop();
+    else if (['-', '+', '='].includes(key)) this.#changeSpeed(key === '-' ? -1 : 1);
     else if (key === 'f')
       void (document.fullscreenElement ? document.exitFullscreen() : this.#root.requestFullscreen());
     else return false;
@@ -73,20 +78,26 @@ export class Lesson {
     return this.#motions[this.#at]?.find((_, i) => drawings[i]!.getClientRects().length > 0) ?? null;
   }
 
-  #addButton(textContent: string, key: string): HTMLButtonElement {
+  #addButton(textContent: string, key: string, act = (): unknown => this.press(key)): HTMLButtonElement {
     const button = Object.assign(document.createElement('button'), { textContent });
-    if (key.length === 1) button.ariaKeyShortcuts = key;
+    if (!key.startsWith('Arrow')) button.ariaKeyShortcuts = key;
     button.addEventListener('click', ({ detail }) => {
-      this.press(key);
+      act();
       // After a click with the pointer, the space bar has to go on, and must not press this button again.
       if (detail > 0) button.blur();
     });
     return this.#bar.appendChild(button);
   }
 
+  #changeSpeed(by: 1 | -1, pastTheEnd = this.#speed): void {
+    this.#speed = speeds[speeds.indexOf(this.#speed) + by] ?? pastTheEnd;
+    this.#buttons.speed.textContent = `${this.#speed}x`;
+  }
+
   #go(by: 1 | -1): boolean {
-    // A reader who skips the motion must still see the verdict.
-    if (by > 0 && this.#screen.matches('.playing:has(.verdict)')) {
+    // A reader who skips the motion must still see the conclusion.
+    const holdsBack = this.#motion?.text !== undefined || this.#screen.matches(':has(.verdict)');
+    if (by > 0 && holdsBack && this.#screen.matches('.playing')) {
       this.#drawFrame(undefined);
       return true;
     }
@@ -126,7 +137,8 @@ export class Lesson {
   #play(from: number): void {
     const motion = this.#motion;
     this.#drawFrame(motion?.frames[from]);
-    if (motion?.frames[from]) this.#timer = setTimeout(() => this.#play(from + 1), motion.frameMs);
+    if (motion?.frames[from])
+      this.#timer = setTimeout(() => this.#play(from + 1), motion.frameMs / this.#speed);
   }
 
   #showNextStop(): void {
@@ -136,15 +148,16 @@ export class Lesson {
     if (frame !== undefined) this.#stop = stop;
   }
 
-  /** Ends a play. Without a frame, draws the picture after the motion. */
+  /** Ends a play. Without a frame, draws the step after the motion. */
   #drawFrame(frame: readonly number[] | undefined): void {
     clearTimeout(this.#timer);
     this.#stop = -1;
-    const lines = this.#motion?.lines ?? [];
+    const { lines = [], text } = this.#motion ?? {};
     this.#screen.classList.toggle('playing', frame !== undefined);
-    for (const picture of this.#screen.querySelectorAll('.picture')) {
-      picture.innerHTML = frame?.map((i) => lines[i]).join('') ?? this.#ends.get(picture)!;
-      picture.ariaHidden = frame === undefined ? null : 'true';
+    for (const part of this.#screen.querySelectorAll(text ? '.drawing pre' : '.picture')) {
+      const shown = frame && (part.matches('.picture') ? frame : text);
+      part.innerHTML = shown?.map((i) => lines[i]).join('') ?? this.#ends.get(part)!;
+      part.ariaHidden = frame === undefined ? null : 'true';
     }
   }
 }

@@ -14,7 +14,7 @@ import type { Size } from '../scene.ts';
 import { motionFrameMs, SlowMotion, type PictureMoment } from '../slow-motion.ts';
 import { textOfItem } from './layout.ts';
 import { LabModel } from './model.ts';
-import { layOutStepText } from './step-text.ts';
+import { layOutCommands, layOutStepText } from './step-text.ts';
 
 /** With a few lines of text above it, a picture of this size fills a screen of 16:9. */
 const wideSize: Size = { columns: 84, rows: 17 };
@@ -109,7 +109,8 @@ function chooseNarrowSize({ text }: DrawnStep): Size {
 function drawStep(model: LabModel, screen: StepScreen, size: Size, hasVerdict: boolean): DrawnStep {
   model.resize(size);
   const told = hasVerdict ? { ...screen, isAnswer: false } : screen;
-  const text = layOutStepText(model, told, { hasNotes: true, maxOutput: Infinity, hidden: 0 });
+  const brevity = { hasNotes: true, maxOutput: Infinity, hidden: 0 };
+  const text = layOutStepText(model, told, brevity);
   const step = { text, picture: [], motion: null };
   const pictured = screen.isTextOnly ? null : model.findPictured(screen);
   if (pictured === null) return step;
@@ -119,23 +120,29 @@ function drawStep(model: LabModel, screen: StepScreen, size: Size, hasVerdict: b
     return lines.slice(0, lines.findLastIndex((line) => lineText(line).trim() !== '') + 1);
   };
   const film = screen.pictureLine === null ? null : Film.between(before, now);
-  return { ...step, picture: draw(), motion: film && recordMotion(new SlowMotion(film), draw) };
+  const commands = layOutCommands(model, screen, brevity);
+  const during = isDeepStrictEqual(commands, text) ? null : text.map((_, i) => commands[i] ?? []);
+  return { ...step, picture: draw(), motion: film && recordMotion(new SlowMotion(film), draw, during) };
 }
 
-function recordMotion(motion: SlowMotion, draw: (moment: PictureMoment) => readonly Line[]): LessonMotion {
+function recordMotion(
+  motion: SlowMotion,
+  draw: (moment: PictureMoment) => readonly Line[],
+  text: readonly Line[] | null,
+): LessonMotion {
   const lines: Line[] = [];
   const indexes = new Map<string, number>();
-  const record = (moment: PictureMoment): readonly number[] =>
-    draw(moment).map((line) => {
+  const record = (drawn: readonly Line[]): readonly number[] =>
+    drawn.map((line) => {
       const key = JSON.stringify(line);
       if (!indexes.has(key)) indexes.set(key, lines.push(line) - 1);
       return indexes.get(key)!;
     });
   const length = motion.total > maxStops ? 0 : motion.total;
-  const stops = Array.from({ length }, (_, i) => record(motion.momentOf(i + 1)));
+  const stops = Array.from({ length }, (_, i) => record(draw(motion.momentOf(i + 1))));
   const moments = motion.listMoments().filter((_, i) => i % frameStride === 0);
   const frames: (readonly number[])[] = [];
   for (const [i, moment] of moments.entries())
-    frames.push(isDeepStrictEqual(moment, moments[i - 1]) ? frames.at(-1)! : record(moment));
-  return { frames, frameMs: motionFrameMs * frameStride, stops, lines };
+    frames.push(isDeepStrictEqual(moment, moments[i - 1]) ? frames.at(-1)! : record(draw(moment)));
+  return { frames, frameMs: motionFrameMs * frameStride, stops, lines, ...(text && { text: record(text) }) };
 }
