@@ -14,7 +14,7 @@ try {
   // A folder that the user names may hold other files.
   if (values.out === undefined) rmSync(out, { recursive: true, force: true });
   await writeTour(labs, out);
-  await writeSearch(await writeManual(labs, out), out);
+  await writeSearch(await writeManual(labs, out), labs, out);
   console.log(`Open ${join(out, 'index.html')}`);
 } catch (error) {
   const { message, originalError } = error as Error & { originalError?: Error };

@@ -17,15 +17,20 @@ export function readTourLab(nameOrFile: string): Lab {
 /** Throws at the first lab that does not pass. */
 export async function writeTour(labs: readonly Lab[], out: string): Promise<void> {
   mkdirSync(join(out, 'tour'), { recursive: true });
+  // Ctrl-C also reaches the running lab. The build waits until that has stopped, and then deletes its folder.
+  const interruption = new AbortController();
+  const interrupt = (): void => interruption.abort(new Error('it was interrupted.'));
+  process.on('SIGINT', interrupt);
   const scratch = mkdtempSync(join(tmpdir(), 'rl-site-'));
   try {
     for (const [i, lab] of labs.entries()) {
       console.log(`Running lab ${i + 1} of ${labs.length}: ${lab.name}`);
-      const report = await recordLab(lab, scratch);
+      const report = await recordLab(lab, scratch).finally(() => interruption.signal.throwIfAborted());
       writeFileSync(join(out, 'tour', `${lab.name}.html`), addNavigation(report, lab, labs[i + 1]));
     }
   } finally {
     rmSync(scratch, { recursive: true, force: true });
+    process.off('SIGINT', interrupt);
   }
 }
 
@@ -47,25 +52,34 @@ async function recordLab(lab: Lab, scratch: string): Promise<string> {
   );
   if (failed) throw new Error(`the lab ${lab.name} did not pass.\n\n${all}`);
   const html = readFileSync(report, 'utf8');
-  // The rest of that report is about a file that the reader does not have.
-  return isTask ? replacePart(html, /<section class="timeline"[^]*?(?=<\/article>)/, () => '') : html;
+  // After the lesson, the report of a task is about a file that the reader does not have.
+  return replacePart(html, /<section class="timeline"[^]*?(?=<\/article>)/, (rest) =>
+    isTask
+      ? ''
+      : `<details><summary>The full report of this run (shows the answers)</summary>${rest}</details>`,
+  );
 }
 
-/** A lab that poses the task, plays its solution one command at a time, and checks its goal. */
+/** A lab that poses the task, gives its hints, plays its solution one command at a time, and checks its goal. */
 function formatSolutionLab({ name, source, front, tasks: [task] }: Lab): string {
   const solution = task?.examples.find(({ mark }) => mark === 'solution')?.commands;
   if (task === undefined || solution === undefined) throw new Error(`${name} has no steps and no solution.`);
+  // The page has no prompt at which to type `again`.
+  const hints = task.hints.filter((hint) => !hint.includes('`again`'));
   return [
     /^---\n[^]*?\n---\n/.exec(source)![0],
     `# ${front.title}\n\n**${task.title}.** ${task.brief}\n`,
-    'In a terminal, you type the commands on a live cluster. Here, work out your answer, and then press Next to watch a solution.\n',
+    'In a terminal, you type the commands on a live cluster. Here, work out your answer, and then press Next for hints and a solution.\n',
     '```replab weak\n# This is the cluster at the start.',
     ...task.setUp.map(({ text }) => text),
-    '```\n\n## A solution\n\n```replab fix',
-    ...solution.map(({ text }, i) => `# Command ${i + 1} of ${solution.length}:\n${text}`),
-    '```\n\n```replab\n# set-up: The goal of the task is reached.',
-    ...task.goal.map(({ text }) => text),
     '```\n',
+    ...hints.map((hint) => `**Hint:** ${hint}\n`),
+    '## A solution\n\n```replab fix',
+    ...solution.map(({ text }, i) => `# Command ${i + 1} of ${solution.length}:\n${text}`),
+    '```\n\n```replab\n# set-up:',
+    ...task.goal.map(({ text }) => text),
+    '```\n\n## The goal is reached\n\nreplab has checked the cluster after these commands:\n',
+    ...task.goal.flatMap(({ comment }) => (comment === null ? [] : `- ${comment}`)),
   ].join('\n');
 }
 

@@ -14,9 +14,9 @@ const hasGenerator = installed(
   'sh .config/site/setup.sh',
 );
 
-function buildSite(dir: string, lab: string) {
+function buildSite(dir: string, ...labs: string[]) {
   const options = { cwd: root, env: { XDG_STATE_HOME: dir }, reject: false };
-  return execa(process.execPath, ['.config/site/build.ts', '--out', join(dir, 'a site'), lab], options);
+  return execa(process.execPath, ['.config/site/build.ts', '--out', join(dir, 'a site'), ...labs], options);
 }
 
 test('a task whose solution misses the goal fails the build of the site', async () => {
@@ -34,7 +34,7 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
-    const { failed, stderr } = await buildSite(dir, 'failover-lost-writes');
+    const { failed, stderr } = await buildSite(dir, 'failover-lost-writes', 'try-single-leader');
     if (failed) throw new Error(stderr);
   }, 300_000);
   afterAll(() => browser.close());
@@ -76,6 +76,48 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     expect(await page.locator(':target').textContent()).toBe('Export a slide');
   });
 
+  test('finds a task of the tour, whose page has a hint, the solution and the goals', async () => {
+    const page = await openSite(1280);
+    await page.getByRole('searchbox').fill('lose a write');
+    await page.keyboard.press('Enter');
+    await page.getByRole('link', { name: 'Tour: Your turn' }).click();
+    const text = await page.locator('.stepping').textContent();
+    expect(text).toMatch(
+      /Hint: [^]*replab isolate n1[^]*n2 or n3 has taken over\.\s*An acknowledged write is lost/,
+    );
+    expect(text).not.toContain('start anew');
+  });
+
+  test('holds back the point of a step without a verdict, for a time that the speed sets', async () => {
+    const page = await openSite(390);
+    await page.clock.install({ time: 0 });
+    await page.clock.pauseAt(3_600_000);
+    await page.getByRole('link', { name: 'Start the tour' }).click();
+    const speed = page.getByTitle('Speed');
+    await speed.waitFor();
+    const at = await page.evaluate<number>(`[...document.querySelectorAll('.screen')].findIndex((one) =>
+      one.matches(':has(.picture):has(pre:not(.picture) .point):not(:has(.verdict))'))`);
+    expect(at).toBeGreaterThan(0);
+    while (!(await page.locator('.screen').nth(at).isVisible())) await page.keyboard.press('ArrowRight');
+    const [text, picture] = [page.locator('.shown pre:visible').first(), page.locator('.picture:visible')];
+    const [during, box] = [await text.innerText(), await picture.boundingBox()];
+    await page.keyboard.press('ArrowRight');
+    expect(during).toContain('$ replab');
+    expect(during).not.toContain((await text.innerText()).trim().split('\n').at(-1));
+    expect((await picture.boundingBox())!.y).toBe(box!.y);
+    const countTicks = async (keys: string, tickMs: number): Promise<number> => {
+      for (const key of keys) await page.keyboard.press(key);
+      let ticks = 0;
+      for (; await page.locator('.playing').isVisible(); ticks += 1) await page.clock.runFor(tickMs);
+      return ticks;
+    };
+    const ticks = await countTicks('-m', 4000);
+    expect(ticks).toBeGreaterThan(1);
+    expect(await countTicks('++++m', 500)).toBe(ticks);
+    await speed.click();
+    expect(await speed.textContent()).toBe('0.5x');
+  });
+
   test.for([
     [1280, 'On no node', /^On no node.*this happened\s*your prediction$/s],
     [390, 'On n1 only', /^On n1 only\.\s*your prediction\s*On no node.*this happened$/s],
@@ -107,9 +149,13 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     expect(await page.locator('.shown code').innerText()).toBe('replab lab run failover-lost-writes');
   });
 
-  test('names faults in words, and draws no edge of a bar through its name', async () => {
+  test('unfolds a diagram that names faults in words, with no edge of a bar through a name', async () => {
     const page = await openSite(1280);
     await page.getByRole('link', { name: 'Start the tour' }).click();
+    await page.locator('.surface').waitFor({ state: 'attached' });
+    expect(await page.locator('.timeline').isVisible()).toBe(false);
+    await page.getByText('The full report of this run').click();
+    await page.locator('.surface .diagram').waitFor();
     expect(await page.locator('.surface .band.faults').first().textContent()).toMatch(
       /^copies from n1 .* lost/,
     );

@@ -34,7 +34,8 @@ export class Viewer {
   constructor(root: HTMLElement, timeline: Timeline) {
     this.root = root;
     this.timeline = timeline;
-    this.view = buildFirstView(timeline, buildEvenAxis(timeline), root.clientWidth);
+    // A figure that is folded away may have no width yet.
+    this.view = buildFirstView(timeline, buildEvenAxis(timeline), root.clientWidth || innerWidth);
     this.figure.innerHTML = joinMarkup([
       tag('div', { class: 'surface', tabindex: 0, role: 'application', 'aria-label': 'Diagram and plots' }),
       tag('aside', { class: 'details', 'aria-live': 'polite' }),
