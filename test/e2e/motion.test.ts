@@ -124,6 +124,12 @@ test('a leader that returns in its old role does not lead the epoch that it wins
   expect(motion.stateAt(0).moment!.happenings[0]!.atMs).toBeGreaterThan(polls[2]!.traffic!.atMs);
 });
 
+test('with several shards, the lag in a box follows from the drawn logs too', async () => {
+  const { step } = await start('--shards 2 --election-timeout 1h');
+  const { frames } = await step('cut n1:n3', 'put question a', 'put reply b', 'heal', 'wait caught-up');
+  expect(frames.find((frame) => frame.includes('n1 stores'))!.match(/1 behind|-1/g)).toHaveLength(2);
+});
+
 test('a second leader does not store the write that reaches it', async () => {
   const { step } = await start('--election-timeout 1h');
   await step('isolate n1', 'promote n2 --force', 'put x Bob --at n2', 'put x Alice --at n1');

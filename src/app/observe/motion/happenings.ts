@@ -110,7 +110,7 @@ function dropRetries(all: readonly Happening[], before: Observation): readonly H
     if (!('message' in one)) return false;
     const { writes, shard, count, class: name } = one.message;
     if (count === 0)
-      return !messageClasses[name].payload && !['poll', 'polled', 'ask-vote', 'vote'].includes(name);
+      return !messageClasses[name].payload && !['fetch', 'poll', 'polled', 'ask-vote', 'vote'].includes(name);
     return (
       one.kind !== 'arrive' && before.operations.some((command) => isWriteOf(command, writes.at(-1)!, shard))
     );

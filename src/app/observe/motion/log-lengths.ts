@@ -44,7 +44,13 @@ export function alignLogs(
   const nodes = snapshot.nodes.map((view) => {
     if (!lengths.has(view.id)) return view;
     const follows = now.kind.rules.hasCommonLog && view.role !== 'leader';
-    return { ...view, behind: follows ? Math.max(0, end - lengths.get(view.id)!) : null };
+    const behind = follows ? Math.max(0, end - lengths.get(view.id)!) : null;
+    // With several shards, the picture reads the first replica instead of the node.
+    return {
+      ...view,
+      behind,
+      replicas: view.replicas.with(0, { ...view.replicas[0]!, behind, troubles: view.troubles }),
+    };
   });
   return { snapshot: { ...snapshot, nodes }, logShifts };
 }
