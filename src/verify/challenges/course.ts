@@ -14,7 +14,13 @@ import {
 import { holdBack, shuffleNodes, type PlannedFault } from './nemesis.ts';
 import { demandRecovery, serves } from './progress.ts';
 import { replicates } from './replication.ts';
-import { lowerValue, restartedCluster, restartedFollower, shuffledWrites } from './scenarios.ts';
+import {
+  lowerValue,
+  restartedCluster,
+  restartedFollower,
+  restartedLeader,
+  shuffledWrites,
+} from './scenarios.ts';
 import { trueMismatches } from './single-values.ts';
 import { answersReads, waitingReads } from './waiting-reads.ts';
 
@@ -92,7 +98,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [300, `cut n0:${cutOff}`, 1800],
       ]);
     },
-    scenarios: [shuffledWrites, restartedFollower],
+    scenarios: [shuffledWrites, restartedLeader, restartedFollower],
     demands: [
       ...basics,
       limitToFaults(/^isolate|^kill n[12]/, servesDuringFaults),

@@ -28,9 +28,13 @@ export function explainByCrash(run: ChallengeRun, read: Operation): CrashLoss | 
     const isOlder = (shown: Operation): boolean =>
       findValueAfter(shown) === null || precedes(findWrite(shown) ?? lost, lost);
     if (!atNode.slice(atNode.indexOf(before) + 1).every(isOlder)) continue;
-    const had = `${read.node} had ${keyIs(read.key, findValueAfter(before)!)} before its crash, and lost it`;
+    const had = `${read.node} had ${keyIs(read.key, findValueAfter(before)!)} before its crash`;
+    const cause =
+      read.output === null
+        ? `A crash lost a value: ${had}, and lost it`
+        : `A node went back to an older value: ${had}, and either lost it or applied older writes over it`;
     return {
-      sentence: `A crash lost a value: ${had}; ${describeOperation(read)} came after the restart.`,
+      sentence: `${cause}; ${describeOperation(read)} came after the restart.`,
       operations: [before, read],
     };
   }

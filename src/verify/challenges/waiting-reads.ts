@@ -6,15 +6,21 @@ import { patientMs, planPatientRead, planRead } from '../workloads/messages/keys
 import type { Demand } from './demand.ts';
 import { holdBack } from './nemesis.ts';
 import type { Scenario, ScenarioHost } from './scenario.ts';
+import { waitForWrite } from './scenarios.ts';
 
-/** In `sessionKv`, both clients use this key, and the second only reads. */
-const [writer, observer, key] = [1, 2, 'k1'];
+/** In `sessionKv`, both clients of a pair use this key, and the observer only reads. */
+const pairs = [
+  { writer: 1, observer: 2, key: 'k1' },
+  { writer: 4, observer: 5, key: 'k4' },
+] as const;
+/** Longer than any delay of the challenge's network. */
+const gapMs = 150;
 /** A node may drop a read after the usual timeout of 1 s. So silence counts only if the write has arrived by this time. */
 const arrivalMs = 750;
 const rounds = { decisive: 3, max: 12 };
 
 export const waitingReads: Scenario = {
-  summary: 'a read reaches a follower before the write of its client',
+  summary: 'two reads reach a follower before the writes of their clients',
   async run(host) {
     const operations: Operation[] = [];
     for (let i = 0; i < rounds.max && judgeRounds(operations, host).verdict === 'unknown'; i += 1)
@@ -28,35 +34,48 @@ export const answersReads: Demand = {
   judge: (run) => judgeRounds(run.scripted, run),
 };
 
+/** The second read must go on waiting when the first write arrives. The reads begin last, to save `arrivalMs`. */
 async function playRound(host: ScenarioHost): Promise<readonly Operation[]> {
-  const read = planRead(key, host.follower);
-  const { write, waiting } = await host.withFault(holdBack(host.nodes[host.follower]!), async () => {
-    const written = await host.write(writer, key);
-    const answer = host.request(writer, planPatientRead(key, host.follower));
-    await Promise.race([answer, host.sleep(30)]);
-    // After the round trip of a later request, the follower has the read.
-    await host.request(observer, read);
-    return { write: written, waiting: answer };
+  const node = host.follower;
+  // If each message leaves at its own time, two that are `gapMs` apart keep their order.
+  const held = await host.withFault(`${holdBack(host.nodes[node]!)} --reorder 100%`, async () => {
+    const writes: Operation[] = [];
+    for (const { writer, key } of pairs) {
+      writes.push(await host.write(writer, key));
+      await host.sleep(gapMs);
+    }
+    const asked = pairs.map(async ({ writer, observer, key }, i) => {
+      const answer = host.request(writer, planPatientRead(key, node));
+      await Promise.race([answer, host.sleep(30)]);
+      // After the round trip of a later request, the follower has the read.
+      const { startMs } = await host.request(observer, planRead(key, node));
+      return { write: writes[i]!, answer, watch: { client: observer, node, untilMs: startMs! + arrivalMs } };
+    });
+    return Promise.all(asked);
   });
-  for (; ; await host.sleep(30)) {
-    const seen = await host.request(observer, read);
-    if (seen.output === write.input || seen.startMs! > write.endMs! + arrivalMs)
-      return [write, await waiting, seen];
-  }
+  return Promise.all(
+    held.flatMap(({ write, answer, watch }) => [
+      Promise.resolve(write),
+      answer,
+      waitForWrite(host, write, watch),
+    ]),
+  );
 }
 
 function judgeRounds(operations: readonly Operation[], run: Pick<ScenarioHost, 'hasTimedOut'>): Finding {
   const dropped: (readonly Operation[])[] = [];
-  let answered = 0;
+  const answers = new Map<Operation['session'], number>();
   for (const write of operations.filter(({ f, outcome }) => f === 'write' && outcome === 'ok')) {
     const later = operations.filter(({ f, start }) => f === 'read' && start > write.end);
     const read = later.find(({ session }) => session === write.session);
     const seen = later.find(({ output }) => output === write.input);
     if (read === undefined) continue;
-    if (!run.hasTimedOut(read)) answered += 1;
-    else if (seen !== undefined && seen.endMs! - read.startMs! <= arrivalMs)
+    answers.set(read.session, (answers.get(read.session) ?? 0) + Number(!run.hasTimedOut(read)));
+    if (run.hasTimedOut(read) && seen !== undefined && seen.endMs! - read.startMs! <= arrivalMs)
       dropped.push([write, read, seen]);
   }
+  // The answers to one client say nothing about the reads of the other.
+  const answered = answers.size === 0 ? 0 : Math.min(...answers.values());
   if (dropped.length < rounds.decisive)
     return answered < rounds.decisive
       ? unknown('the follower neither answered the waiting reads nor got their writes in time')

@@ -48,6 +48,9 @@ const cheats = [
 /** A scenario exposes each of these, so `--force` does nothing for them. */
 const scripted = [
   { name: 'catch-up', file: 'log', mistake: 'saves-while-loading', breaks: ['convergence'] },
+  { name: 'catch-up', file: 'log', mistake: 'leader-saves-twice', breaks: ['convergence'] },
+  { name: 'read-your-writes', file: 'log', mistake: 'forgets-other-reads', breaks: ['answers-reads'] },
+  { name: 'read-your-writes', file: 'log', mistake: 'one-waiting-read', breaks: ['answers-reads'] },
   { name: 'read-your-writes', file: 'log', mistake: 'drops-waiting-read', breaks: ['answers-reads'] },
   { name: 'followers', file: 'log', mistake: 'order-per-key', breaks: ['consistent-prefix'] },
   { name: 'many-leaders', file: 'gossip', mistake: 'highest-value-wins', breaks: ['overwrites'] },

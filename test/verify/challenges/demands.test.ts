@@ -218,6 +218,16 @@ describe('progress', () => {
     expect(judge(answersReads, { ...run, scripted: run.operations }).verdict).toBe(verdict);
   });
 
+  test('the answers to one client do not decide the waiting reads of another', () => {
+    const run = runOf(
+      null,
+      ['', '', '', ' ?'].flatMap((ending, i) => [`write k=${i} @n0`, `read k → ${i} @n1${ending}`]),
+    );
+    for (const [i, operation] of run.operations.entries())
+      Object.assign(operation, { session: i < 6 ? 'served' : 'waiting' });
+    expect(judge(answersReads, { ...run, scripted: run.operations }).verdict).toBe('unknown');
+  });
+
   test('requests that got no answer long before a fault are no misses in it', () => {
     const faults = [{ line: 'kill n1', fromMs: 20, toMs: 30 }];
     expect(judge(servesDuringFaults, runOf(null, times(3, `${write} ?`), { faults })).verdict).toBe(
@@ -300,17 +310,17 @@ describe('the verdict', () => {
   });
 
   test.for([
-    ['kill n1', [read], true],
-    ['kill n1', ['read k → nil @n1'], true],
-    ['kill n1', ['read k → 2 @n1', read], false],
-    ['kill n0', [read], false],
-    ['isolate n1', [read], false],
-  ] as const)('after `%s` and %j, blames a crash: %s', ([line, after, isLoss]) => {
+    ['kill n1', [read], 'either lost it or applied older writes over it'],
+    ['kill n1', ['read k → nil @n1'], 'lost it'],
+    ['kill n1', ['read k → 2 @n1', read], null],
+    ['kill n0', [read], null],
+    ['isolate n1', [read], null],
+  ] as const)('after `%s` and %j, blames a crash: %s', ([line, after, cause]) => {
     const run = runOf('register', [write, 'write k=2 @n0', 'read k → 2 @n1', ...after], {
       faults: [{ line, fromMs: 5.2, toMs: 5.8 }],
     });
     expect(judge(demandClaim('consistent-prefix'), run).sentence).toContain(
-      isLoss ? 'n1 had `k` = 2 before its crash, and lost it' : 'out of their order',
+      cause === null ? 'out of their order' : `n1 had \`k\` = 2 before its crash, and ${cause};`,
     );
   });
 
