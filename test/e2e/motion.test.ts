@@ -124,6 +124,18 @@ test('a leader that returns in its old role does not lead the epoch that it wins
   expect(motion.stateAt(0).moment!.happenings[0]!.atMs).toBeGreaterThan(polls[2]!.traffic!.atMs);
 });
 
+test('in watch, the pre-votes of an isolated node are no part of a later failover', async () => {
+  const { step, first } = await start('--failover quorum --election-timeout 1500ms');
+  const motion = new LiveMotion(true);
+  motion.observed(first, 0);
+  motion.observed((await step('isolate n3', 'wait suspects')).seen, 0);
+  const { seen: healed } = await step('set election-timeout=1h', 'heal', 'wait caught-up');
+  motion.observed(healed, 0);
+  motion.skip();
+  motion.observed((await step('switchover n3', 'wait caught-up')).seen, 0);
+  expect(motion.stateAt(0).moment!.happenings[0]!.atMs).toBeGreaterThan(healed.traffic!.atMs);
+});
+
 test('with several shards, the lag in a box follows from the drawn logs too', async () => {
   const { step } = await start('--shards 2 --election-timeout 1h');
   const { frames } = await step('cut n1:n3', 'put question a', 'put reply b', 'heal', 'wait caught-up');

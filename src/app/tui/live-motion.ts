@@ -4,6 +4,7 @@ import { listTravellers } from '../observe/motion/under-way.ts';
 import type { Observation, SeenOperation } from '../observe/observation.ts';
 import { ClusterTimeline, justBeforeMs } from '../observe/motion/cluster-timeline.ts';
 import { isUnchanged } from '../observe/motion/compare-snapshots.ts';
+import { listTimeouts } from '../observe/motion/happenings.ts';
 import { joinPolls } from '../observe/motion/seen-traffic.ts';
 import { isAcknowledgedWrite } from '../observe/anomalies.ts';
 import { rateLastsMs } from './picture/travel.ts';
@@ -69,19 +70,20 @@ export class LiveMotion {
     return at < 0 ? null : Film.between(start, joinPolls(this.#polls.slice(at)));
   }
 
-  /** When the change that the newest poll shows has begun. A new leader begins with the first pre-vote of its election. */
+  /** When the change that the newest poll shows has begun. A new leader begins with its election timeout. */
   #findChangeMs(before: Observation): number | undefined {
     const polls = this.#polls;
     if (isUnchanged(before.snapshot, polls.at(-1)!.snapshot)) return undefined;
-    const timeline = new ClusterTimeline(polls[0]!, joinPolls(polls));
-    const lastIndex = timeline.indexBefore(Infinity);
-    const changes = timeline.changes.filter(({ index }) => index === lastIndex);
-    if (changes.every(({ to }) => to !== 'leader')) return changes[0]?.atMs;
-    const calm = polls.findLast(
-      ({ traffic }) =>
-        traffic!.atMs < changes[0]!.atMs && traffic!.messages.every((one) => one.class !== 'poll'),
+    const joined = joinPolls(polls);
+    const timeline = new ClusterTimeline(polls[0]!, joined);
+    const knownIndex = timeline.indexBefore(before.traffic!.atMs + justBeforeMs);
+    const changes = timeline.changes.filter(({ index }) => index > knownIndex);
+    if (changes.length === 0) return undefined;
+    const timeouts = listTimeouts(joined.traffic!.messages).filter(({ node, untilMs }) =>
+      changes.some(({ subject, to, atMs }) => subject === node && to === 'leader' && untilMs >= atMs),
     );
-    return (calm ?? polls[0]!).traffic!.atMs + justBeforeMs;
+    const firstMs = Math.min(...[...changes, ...timeouts].map(({ atMs }) => atMs));
+    return Math.max(firstMs, polls[0]!.traffic!.atMs + justBeforeMs);
   }
 
   skip(): void {

@@ -39,6 +39,8 @@ export type Happening = { readonly atMs: number } & (
   | { readonly kind: 'timeout'; readonly node: NodeId; readonly untilMs: number }
 );
 
+type Timeout = Extract<Happening, { readonly kind: 'timeout' }>;
+
 /** What has happened between two observations, the first first. */
 export function listHappenings(
   before: Observation,
@@ -90,11 +92,11 @@ export function listHappenings(
 }
 
 /** A follower sends its first pre-vote when its timeout expires, and repeats it until it hears a leader or is one. */
-function listTimeouts(messages: readonly PassingMessage[]): readonly Happening[] {
+export function listTimeouts(messages: readonly PassingMessage[]): readonly Timeout[] {
   const own = messages.filter(({ shard }) => shard === 0);
   const heartbeats = own.filter((one) => one.class === 'heartbeat');
   const candidateUntilMs = new Map<NodeId, number>();
-  return own.flatMap(({ from: node, sentMs, class: name }): readonly Happening[] => {
+  return own.flatMap(({ from: node, sentMs, class: name }): readonly Timeout[] => {
     if (name !== 'poll' || sentMs < (candidateUntilMs.get(node) ?? 0)) return [];
     const untilMs = heartbeats
       .map((one) => (one.from === node ? one.sentMs : one.to === node ? (one.arrivedMs ?? 0) : 0))

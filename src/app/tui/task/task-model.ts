@@ -148,7 +148,12 @@ export class TaskModel extends PromptModel {
     const reason = verdict === 'right' || verdict === 'missing' ? known[verdict] : inWords;
     const closing =
       verdict === 'right' && this.#work.task === this.#work.lab.tasks.at(-1) && this.#around.closing;
-    const markdown = [`**${answerWords[verdict].toUpperCase()}.**`, reason, advice, closing]
+    const markdown = [
+      `**${answerWords[verdict].toUpperCase()}.**`,
+      reason,
+      advice,
+      closing && `\n\n${closing}`,
+    ]
       .filter(Boolean)
       .join(' ');
     this.#told = judged;
