@@ -190,8 +190,9 @@ test('the first step of the course goes message by message: "ok" comes before th
   await terminal.shows('Enter starts the cluster.');
   terminal.type('\r');
   await until('slow motion', () => /► \d+\/\d+/.test(terminal.written()));
-  terminal.type('++');
-  await until('the new speed', () => terminal.written().includes('speed 4x'));
+  terminal.type('-');
+  await terminal.shows('speed 0.5x');
+  terminal.type('+++');
   await terminal.shows('All nodes have the same data.');
   terminal.type('nnn');
   await terminal.shows('n1 answers "ok" to alice. Only n1 has the write.');

@@ -99,6 +99,11 @@ test('watch plays a write that a poll has interrupted, at the chosen speed, or s
   motionSpeed.press('+');
   onTestFinished(() => motionSpeed.press('-'));
   expect([2200, 2300].map(kindAt)).toEqual(['store', 'answer']);
+  const skipTo = (wholeFromMs: number) =>
+    watch(first, { ...during, traffic: { ...during.traffic!, wholeFromMs } }).stateAt(0);
+  const { startMs } = during.operations[0]!;
+  expect(skipTo(startMs - 0.01).moment?.happenings[0]!.kind).toBe('request');
+  expect(skipTo(startMs + 0.01).omission).toBe('there were too many messages');
   expect(watch(torn, after).stateAt(0).omission).toBe('the machine was too busy to follow the write');
 });
 

@@ -1,5 +1,5 @@
 import { isFollowed } from '../../cluster/recording/traffic.ts';
-import { Film } from '../observe/motion/film.ts';
+import { Film, hasSkippedActivity } from '../observe/motion/film.ts';
 import { listTravellers } from '../observe/motion/under-way.ts';
 import type { Observation, SeenOperation } from '../observe/observation.ts';
 import { ClusterTimeline, justBeforeMs } from '../observe/motion/cluster-timeline.ts';
@@ -56,7 +56,7 @@ export class LiveMotion {
     if (causeMs === undefined) return;
     const start = this.#polls.findLast(({ traffic }) => traffic!.atMs < causeMs);
     const film = start === undefined ? null : this.#filmFrom(start);
-    const hasSkipped = now.traffic.wholeFromMs > (start?.traffic!.atMs ?? causeMs);
+    const hasSkipped = hasSkippedActivity(start ?? before, now);
     const isTooLong = hasSkipped || (film?.happenings.length ?? 0) > maxHappenings;
     this.#omission = isTooLong ? 'there were too many messages' : explainOmission(film, commands, now);
     this.#playing =
@@ -146,7 +146,7 @@ function explainOmission(
   if (film !== null) return commands.length > 1 ? 'several commands came at once' : undefined;
   // A user's program can answer a write without any message.
   const write = kind.access.readKnown === undefined ? commands.find(isAcknowledgedWrite) : undefined;
-  if (write === undefined || traffic!.messages.length === 0) return undefined;
+  if (write?.answer?.at == null || traffic!.messages.length === 0) return undefined;
   const isLoaded = operations.some(
     ({ load, startMs }) => load !== null && startMs > write.startMs - rateLastsMs,
   );

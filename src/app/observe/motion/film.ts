@@ -43,9 +43,9 @@ export class Film {
   static between(before: Observation | undefined, now: Observation): Film | null {
     if (before?.traffic === undefined || now.traffic === undefined) return null;
     const { messages, wholeFromMs } = now.traffic;
-    const fromMs = before.traffic.atMs;
-    if (messages.length === 0 || wholeFromMs > fromMs) return null;
-    const film = new Film(before, now, fromMs);
+    if (messages.length === 0 || hasSkippedActivity(before, now)) return null;
+    const fromMs = Math.max(before.traffic.atMs, wholeFromMs);
+    const film = new Film({ ...before, traffic: { ...before.traffic, atMs: fromMs } }, now, fromMs);
     return film.happenings.some((one) => 'message' in one || ['store', 'try', 'timeout'].includes(one.kind))
       ? film
       : null;
@@ -176,6 +176,16 @@ export class Film {
           },
       );
   }
+}
+
+/** A poll skips old records if there are many. After some idle minutes these are only heartbeats, which no film needs. */
+export function hasSkippedActivity(before: Observation, now: Observation): boolean {
+  const [fromMs, { wholeFromMs, changes = [] }] = [before.traffic!.atMs, now.traffic!];
+  // Only the last operations of a load are known.
+  const starts = now.operations.map(({ load, startMs }) =>
+    load === null ? startMs : Math.min(startMs, wholeFromMs),
+  );
+  return [...starts, ...changes.map(({ atMs }) => atMs)].some((ms) => ms > fromMs && ms <= wholeFromMs);
 }
 
 /** Some states of a follower last only milliseconds, and a snapshot shows them by chance. So the happenings decide. */

@@ -2,8 +2,7 @@ import { clip, widthOf } from '../line.ts';
 
 /**
  * Breaks a line of output or code, and cuts nothing off. A line ends after a clause if the rest then fits, or else at a
- * blank, or else after a comma (JSON has no blanks), or else in the middle of a word.
- * The following lines are indented.
+ * blank, or else after a comma (JSON has no blanks), or else in the middle of a word. The following lines are indented.
  */
 export function wrapWhole(text: string, width: number): readonly string[] {
   const lines: string[] = [];
