@@ -26,8 +26,8 @@ test('with a leader, a lab shows no positions of writes, ports, addresses or num
     'heal',
   );
   expect(put).toBe('ok, on 1 of 2 nodes');
-  expect(value).toMatch(/^event 13\nn1 at /);
-  expect(missing).toMatch(/^nothing\nn1 at /);
+  expect(value).toMatch(/^event 13\nn1 answered$/);
+  expect(missing).toMatch(/^nothing\nn1 answered$/);
   expect(refused).toMatch(/^n2 [^\n]*(\n[^\n]*)?$/);
   expect(log).toMatch(/ by alice$/);
   expect(status).toMatch(/^NODE .* KEYS$/m);
