@@ -3,6 +3,7 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { longLimitMs, testLimitMs } from '../test/support/limits.ts';
 import { longestFirst, longFiles, testFiles } from './suites.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -24,10 +25,9 @@ export default defineConfig({
   test: {
     globalSetup: ['test/support/built.ts', 'test/support/leftovers.ts'],
     setupFiles: ['test/support/built-entries.ts'],
-    // A wait in a test has a limit of its own, and says what it waited for. This limit is for a test that hangs: it
-    // must not come first, however busy the machine is.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    testTimeout: testLimitMs,
+    hookTimeout: testLimitMs,
+    expect: { poll: { timeout: longLimitMs } },
     // Tests with clusters often wait, so one file for each core would leave cores idle. With more files than these, the
     // processes queue for a core until timeouts fire.
     maxWorkers: Math.min(Math.ceil(1.5 * availableParallelism()), 12),
@@ -39,7 +39,7 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [
       { extends: true, test: { name: 'unit', ...testFiles.unit } },
-      { extends: true, test: { name: 'seeds', ...testFiles.seeds, testTimeout: 300_000 } },
+      { extends: true, test: { name: 'seeds', ...testFiles.seeds } },
       { extends: true, test: { name: 'e2e', ...testFiles.e2e, maxConcurrency: 2 } },
       {
         extends: true,

@@ -30,7 +30,6 @@ export function setup(): () => Promise<void> {
   });
   return async () => {
     await until('every process of the tests to end', () => marked(run).length === 0, {
-      deadlineMs: 3000,
       show: () => marked(run),
     });
   };

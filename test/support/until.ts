@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { afterAll, onTestFinished, TestRunner } from 'vitest';
+import { longLimitMs } from './limits.ts';
 
 export interface UntilOptions {
   /** How long the condition may stay false. */
@@ -22,7 +23,7 @@ type Truthy<T> = Exclude<T, false | null | undefined | 0 | ''>;
 export async function until<T>(
   what: string,
   condition: () => T | Promise<T>,
-  { deadlineMs = 30_000, show }: UntilOptions = {},
+  { deadlineMs = longLimitMs, show }: UntilOptions = {},
 ): Promise<Truthy<T>> {
   const end = performance.now() + deadlineMs;
   let last: unknown;
