@@ -7,6 +7,7 @@ import type { fileErrors } from '../../../src/cluster/control/errors/file-errors
 import type { programErrors } from '../../../src/cluster/control/errors/program-errors.ts';
 import { killIdentity, waitGone } from '../../../src/cluster/os/process-identity.ts';
 import { paths } from '../../../src/cluster/state/state-dir.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { clusterDirIn, recordIn } from '../remains.ts';
 import type { User } from './user.ts';
 import { oneNode, waiting, type Advice } from './recipe.ts';
@@ -16,7 +17,7 @@ const toSupervisor =
   async ({ shell }: User): Promise<void> => {
     const { supervisor } = recordIn(shell.env, 'c1');
     killIdentity(supervisor, signal);
-    if (signal === 'SIGKILL') await waitGone([supervisor], 5000);
+    if (signal === 'SIGKILL') await waitGone([supervisor], longLimitMs);
   };
 
 async function damageRecord(user: User): Promise<void> {

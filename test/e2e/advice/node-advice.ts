@@ -2,6 +2,7 @@ import { openResp } from '../../../src/cluster/servers/drivers/resp-connection.t
 import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
 import type { nodeErrors } from '../../../src/cluster/control/errors/node-errors.ts';
 import type { leaderErrors } from '../../../src/cluster/control/errors/single-leader-errors.ts';
+import { longLimit, longLimitMs } from '../../support/limits.ts';
 import type { User } from './user.ts';
 import { oneNode, waiting, type Advice, type Recipe } from './recipe.ts';
 
@@ -21,7 +22,7 @@ async function depose(user: User): Promise<void> {
   const { nodes } = JSON.parse(await user.ok('status --json')) as SingleLeaderSnapshot;
   const n1 = openResp(nodes[0]!.address.direct!);
   const preface = ['RL.SESSION', 'alice', 'EPOCH', nodes[1]!.epoch!.text];
-  await n1.ask(['RL.PUT', 'x', '2'], 5000, [preface]);
+  await n1.ask(['RL.PUT', 'x', '2'], longLimitMs, [preface]);
   n1.close();
 }
 
@@ -55,7 +56,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
     {
       before: ['set lease=on read-level=barrier write-timeout=300ms', 'partition n1/n2,n3'],
       line: 'get x',
-      then: [['set write-timeout=30s', 'get x']],
+      then: [[`set write-timeout=${longLimit}`, 'get x']],
     },
   ],
   'no-majority': [
@@ -92,7 +93,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'not-leader': [{ line: 'put x 1 --at n2' }],
   'leader-unknown': [
     {
-      before: ['isolate n3', `expect 'nodes[id="n3"].suspects[0]="n1"' --within 10s`],
+      before: ['isolate n3', `expect 'nodes[id="n3"].suspects[0]="n1"' --within ${longLimit}`],
       line: 'put x 1 --at n3',
       then: [undefined, 'get x --read n3'],
     },
@@ -103,7 +104,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
     { before: ['set election-timeout=3s', ...quorum, 'kill n1'], line: 'set sync=1' },
     { before: [...quorum, 'kill n1,n2'], line: 'put x 1' },
     { before: ['kill n1 --wipe', 'start n1'], line: 'put x 1' },
-    { before: ['pause n1', "expect '$count(leaders)=0' --within 5s"], line: 'get x' },
+    { before: ['pause n1', `expect '$count(leaders)=0' --within ${longLimit}`], line: 'get x' },
     { before: ['promote n2', 'kill all'], line: 'put x 1' },
     { up: '--shards 2', before: ['kill n2'], line: 'put y 1' },
   ],
@@ -120,7 +121,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
         'put x 2',
         'failover',
         'heal',
-        "expect 'nodes[0].keptOut' --within 10s",
+        `expect 'nodes[0].keptOut' --within ${longLimit}`,
       ],
       line: 'get x --read n1',
       then: [undefined, 'wait caught-up'],
@@ -155,7 +156,10 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'no-answer': [{ before: ['cut client:n1'], line: 'put x 1 --timeout 1s' }],
   // The timeout has to expire during the search for a leader, which waits 500 ms for the paused node.
   'not-sent': [
-    { before: ['pause n1', "expect '$count(leaders)=0' --within 5s"], line: 'put x 1 --timeout 400ms' },
+    {
+      before: ['pause n1', `expect '$count(leaders)=0' --within ${longLimit}`],
+      line: 'put x 1 --timeout 400ms',
+    },
   ],
   'connection-lost': [whileItWaits('kill n1')],
 };

@@ -10,6 +10,7 @@ import type { sessionErrors } from '../../../src/cluster/control/errors/session-
 import type { sinkErrors } from '../../../src/cluster/control/errors/sink-errors.ts';
 import { paths } from '../../../src/cluster/state/state-dir.ts';
 import type { versionErrors } from '../../../src/cluster/control/errors/leaderless-errors.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { clusterDirIn } from '../remains.ts';
 import type { User } from './user.ts';
@@ -111,7 +112,8 @@ const leaderless = '--mode leaderless';
 async function writeApart(user: User): Promise<void> {
   const { nodes } = JSON.parse(await user.ok('status --json')) as Snapshot;
   const n1 = openResp(nodes[0]!.address.direct!);
-  for (let i = 0; i < 64; i += 1) await n1.ask(['RL.PUT', 'x', `${i}`], 5000, [['RL.SESSION', `user${i}`]]);
+  for (let i = 0; i < 64; i += 1)
+    await n1.ask(['RL.PUT', 'x', `${i}`], longLimitMs, [['RL.SESSION', `user${i}`]]);
   n1.close();
 }
 

@@ -1,3 +1,4 @@
+import { longLimit } from '../../support/limits.ts';
 import type { User } from './user.ts';
 
 /** How people get into the situation that an error is about, and what the ways out of its fix are good for. */
@@ -23,7 +24,7 @@ export interface Recipe {
 export const oneNode = '--nodes 1';
 
 /** A write then waits at n1 for followers that do not hear of it. */
-export const waiting: readonly string[] = ['set sync=all write-timeout=20s', 'isolate n1'];
+export const waiting: readonly string[] = [`set sync=all write-timeout=${longLimit}`, 'isolate n1'];
 
 /** A fix with nothing to run: only people can do it. */
 export interface ForPeople {

@@ -98,7 +98,7 @@ test('each challenge has a solution', () => {
   );
 });
 
-describe.for(seeds)('seed %i', { timeout: 120_000 }, (seed) => {
+describe.for(seeds)('seed %i', (seed) => {
   test.concurrent.for([...solutions, ...scripted, ...cheats])(
     '$name fails with $mistake',
     async ({ name, file, mistake, breaks }) => {

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { ChallengeFigures } from '../../../src/app/challenges/result.ts';
 import { markOf } from '../../../src/cluster/state/cluster-record.ts';
 import { listMarked } from '../../../src/cluster/os/process-identity.ts';
+import { longLimit } from '../../support/limits.ts';
 import { root } from '../../support/root.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { clusterDirIn, recordIn } from '../remains.ts';
@@ -216,7 +217,7 @@ describe('on a running cluster', () => {
 
   test('a counter may be behind until the end, and takes only one load', async () => {
     const { ok, json, say } = await up('pn-counter');
-    await ok('load', 'pn-counter', '--ops', '200', '--rate', 'max', '--settle', '10s');
+    await ok('load', 'pn-counter', '--ops', '200', '--rate', 'max', '--settle', longLimit);
     expect(await json('check')).toMatchObject({ verdict: 'valid' });
     expect((await say(['load', 'pn-counter'])).stderr).toContain('replab reset');
   });

@@ -13,7 +13,7 @@ async function ask({ socket, received }: End, line: string): Promise<string> {
   const before = received().length;
   const answer = (): string => received().subarray(before).toString();
   socket.write(`${line}\r\n`);
-  await until(`the answer to ${line}`, () => answer().endsWith('\r\n'), { deadlineMs: 30_000 });
+  await until(`the answer to ${line}`, () => answer().endsWith('\r\n'));
   return answer();
 }
 
@@ -129,7 +129,7 @@ test.runIf(process.platform === 'linux')('TCP keepalive ends the connections to 
   await ok('kill', 'all');
   expect(await ok('status')).toContain('old connections lose all packets · 1 connection at an old leader');
   for (const { socket } of ends) socket.setKeepAlive(true, 1000);
-  await until('ten keepalive probes', () => ends.every(({ closed }) => closed), { deadlineMs: 30_000 });
+  await until('ten keepalive probes', () => ends.every(({ closed }) => closed));
   expect(ends.map(({ error }) => error)).toEqual(['ETIMEDOUT', 'ETIMEDOUT']);
   await until(
     'the end at the proxy',

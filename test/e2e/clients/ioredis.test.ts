@@ -1,5 +1,6 @@
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { holdAcks, impatient, servedCluster } from './served.ts';
 
@@ -44,7 +45,7 @@ describe('ioredis', () => {
     expect(await leader.del('a', 'none')).toBe(1);
     expect(await leader.dbsize()).toBe(1);
     expect(await leader.select(0)).toBe('OK');
-    expect(await leader.wait(2, 5000)).toBe(2);
+    expect(await leader.wait(2, longLimitMs)).toBe(2);
     expect(await leader.info('replication')).toMatch(/^role:master\r$/m);
     expect(await leader.client('SETNAME', 'app')).toBe('OK');
     expect(await leader.client('GETNAME')).toBe('app');
@@ -113,7 +114,7 @@ describe('ioredis', () => {
     expect(await refusal(client.incr('n'))).toMatch(/^UNKNOWN not-replicated \d+@n1\S*\/\d+ 1 /);
     expect(await client.get('n')).toBe('2');
     await ok('heal');
-    await ok('set', 'write-timeout=30s');
+    await ok('set', `write-timeout=${longLimit}`);
     expect(await client.incr('n')).toBe(3);
   });
 
@@ -152,7 +153,7 @@ describe('ioredis', () => {
     ['by its defaults it is sent again, and counts twice', {}, 3],
     ['with maxRetriesPerRequest 0 it is not', { maxRetriesPerRequest: 0 }, 2],
   ])('the connection is lost under an INCR: %s', async (_, options, count) => {
-    const { port, ok, ...shell } = await served('sync=all', 'write-timeout=60s');
+    const { port, ok, ...shell } = await served('sync=all', `write-timeout=${longLimit}`);
     // The client gives up after 20 attempts, which have to outlast the restart of n1.
     const client = connect(port('n1'), { retryStrategy: () => 1000, ...options });
     const witness = connect(port('n1'));

@@ -1,5 +1,6 @@
 import { createClient } from 'redis';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { holdAcks, impatient, servedCluster } from './served.ts';
 
@@ -42,7 +43,7 @@ describe('node-redis', () => {
     expect(await leader.dbSize()).toBe(1);
     await leader.select(0);
     expect(await refusal(leader.select(1))).toBe('ERR DB index is out of range');
-    expect(await leader.wait(2, 5000)).toBe(2);
+    expect(await leader.wait(2, longLimitMs)).toBe(2);
     expect(await leader.info('replication')).toMatch(/^role:master\r$/m);
     expect(await leader.configGet('save')).toEqual({ save: '' });
     expect(await leader.clientSetName('app')).toBe('OK');
@@ -107,7 +108,7 @@ describe('node-redis', () => {
     expect(await refusal(client.incr('n'))).toMatch(/^UNKNOWN not-replicated \d+@n1\S*\/\d+ 1 /);
     expect(await client.get('n')).toBe('2');
     await ok('heal');
-    await ok('set', 'write-timeout=30s');
+    await ok('set', `write-timeout=${longLimit}`);
     expect(await client.incr('n')).toBe(3);
   });
 
@@ -131,7 +132,7 @@ describe('node-redis', () => {
   });
 
   test('the connection is lost under an INCR: it is told, and not sent again', async () => {
-    const { port, ok, ...shell } = await served('sync=all', 'write-timeout=60s');
+    const { port, ok, ...shell } = await served('sync=all', `write-timeout=${longLimit}`);
     const client = await connect(port('n1'));
     const witness = await connect(port('n1'));
     expect(await client.incr('n')).toBe(1);

@@ -110,7 +110,7 @@ async function expectDirectReplies(shell: Shell, script: string): Promise<void> 
   expect(await readTrap(shell)).toEqual({ passed: script.split('!').length - 1, fired: null, unread: [] });
 }
 
-describe('traps on built-in nodes', { timeout: 180_000 }, () => {
+describe('traps on built-in nodes', () => {
   test.for([
     ['--mode', 'leaderless'],
     ['--mode', 'multi-leader', '--nodes', '2'],
@@ -127,7 +127,7 @@ describe('traps on built-in nodes', { timeout: 180_000 }, () => {
   });
 });
 
-describe.skipIf(!(await isEngineInstalled('redis')))('traps on Redis', { timeout: 180_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('redis')))('traps on Redis', () => {
   const redis = (): Promise<Shell> => cluster('--engine', 'redis', '--nodes', '1');
 
   test('hit exactly the chosen commit', async () => {

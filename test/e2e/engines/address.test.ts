@@ -38,7 +38,6 @@ test.for([
   ['redis', { message: expect.stringMatching(/^READONLY/) as string }, 1],
 ] as const)(
   '%s: a stale address leaves a pool at the old leader, until it connects again',
-  { timeout: 180_000 },
   async ([engine, error, stayed], { skip }) => {
     skip(!(await isEngineInstalled(engine)));
     const { ok, json } = await cluster('--engine', engine, '--nodes', '2', '--address', 'stale:1h');

@@ -46,7 +46,7 @@ function awaitRoles(
       now,
     );
   };
-  return until(what, look, { deadlineMs: 60_000 });
+  return until(what, look);
 }
 
 /** The files of the state directory that contain the password, with their modes. */
@@ -61,83 +61,69 @@ function findPassword({ env }: Shell): readonly string[] {
 
 for (const { name, start, own } of engines) {
   describe.skipIf(!(await isEngineInstalled(name)))(`a cluster of ${name} that replab did not start`, () => {
-    test(
-      'stays as it is, takes a load with --write, and is followed through a failover',
-      { timeout: 180_000 },
-      async () => {
-        const [outside, replab, file] = [await start(), shell(), join(tempDir(), 'urls')];
-        const { ok, say, json } = replab;
-        const before = await outside.describe();
-        const wrong = await say(['attach', outside.urls.join().replace('hunter2', 'hunter2b')]);
-        expect(wrong).toMatchObject({ exit: 8, stderr: expect.stringContaining('n1 (127.0.0.1:') });
-        writeFileSync(file, outside.urls.join('\n'));
+    test('stays as it is, takes a load with --write, and is followed through a failover', async () => {
+      const [outside, replab, file] = [await start(), shell(), join(tempDir(), 'urls')];
+      const { ok, say, json } = replab;
+      const before = await outside.describe();
+      const wrong = await say(['attach', outside.urls.join().replace('hunter2', 'hunter2b')]);
+      expect(wrong).toMatchObject({ exit: 8, stderr: expect.stringContaining('n1 (127.0.0.1:') });
+      writeFileSync(file, outside.urls.join('\n'));
 
-        const said = [wrong.stderr, await ok('attach', '--from', file), await ok('wait', 'caught-up')];
-        expect((await json<Snapshot>('status')).engine).toBe(name);
-        expect((await json<Snapshot>('status')).nodes).toMatchObject([
-          { role: 'leader', pid: null },
-          { role: 'follower', pid: null, leader: 'n1' },
-        ]);
-        said.push(
-          await ok('diff'),
-          await ok('status', '--json'),
-          await ok('events'),
-          await ok('ls', '--json'),
+      const said = [wrong.stderr, await ok('attach', '--from', file), await ok('wait', 'caught-up')];
+      expect((await json<Snapshot>('status')).engine).toBe(name);
+      expect((await json<Snapshot>('status')).nodes).toMatchObject([
+        { role: 'leader', pid: null },
+        { role: 'follower', pid: null, leader: 'n1' },
+      ]);
+      said.push(await ok('diff'), await ok('status', '--json'), await ok('events'), await ok('ls', '--json'));
+      said.push((await say(['log'])).stdout);
+      if (!own.test('replab_kv')) expect(await ok('get', 'theirs')).toBe('1\n');
+      for (const line of refused) {
+        const { exit, stderr } = await say(
+          (name === 'mariadb' ? line.replace('majority', '1') : line).split(' '),
         );
-        said.push((await say(['log'])).stdout);
-        if (!own.test('replab_kv')) expect(await ok('get', 'theirs')).toBe('1\n');
-        for (const line of refused) {
-          const { exit, stderr } = await say(
-            (name === 'mariadb' ? line.replace('majority', '1') : line).split(' '),
-          );
-          expect({ line, exit, stderr }).toMatchObject({
-            exit: 8,
-            stderr: expect.stringContaining('attached'),
-          });
-        }
-        expect(said.join()).not.toContain('hunter2');
-        expect(findPassword(replab)).toEqual(['replab/c1/cluster.json 600']);
-        expect(await ok('down')).toContain('detached');
-        expect(await outside.describe()).toEqual(before);
+        expect({ line, exit, stderr }).toMatchObject({
+          exit: 8,
+          stderr: expect.stringContaining('attached'),
+        });
+      }
+      expect(said.join()).not.toContain('hunter2');
+      expect(findPassword(replab)).toEqual(['replab/c1/cluster.json 600']);
+      expect(await ok('down')).toContain('detached');
+      expect(await outside.describe()).toEqual(before);
 
-        await ok('attach', '--from', file, '--write');
-        await ok('put', 'replab:x', '1');
-        if (!own.test('replab_kv')) expect((await say(['put', 'theirs', '2'])).exit).toBe(8);
-        await ok('load', 'register', '--ops', '60', '--rate', 'max');
-        await ok('check', 'l1', '--as', 'linearizable');
-        expect((await outside.list()).filter((one) => !own.test(one))).toEqual(['theirs']);
-        await ok('cut', 'client:n1', '--reset');
-        expect((await say(['get', 'replab:x', '--read', 'n1', '--timeout', '2s'])).exit).not.toBe(0);
-        await ok('heal');
+      await ok('attach', '--from', file, '--write');
+      await ok('put', 'replab:x', '1');
+      if (!own.test('replab_kv')) expect((await say(['put', 'theirs', '2'])).exit).toBe(8);
+      await ok('load', 'register', '--ops', '60', '--rate', 'max');
+      await ok('check', 'l1', '--as', 'linearizable');
+      expect((await outside.list()).filter((one) => !own.test(one))).toEqual(['theirs']);
+      await ok('cut', 'client:n1', '--reset');
+      expect((await say(['get', 'replab:x', '--read', 'n1', '--timeout', '2s'])).exit).not.toBe(0);
+      await ok('heal');
 
-        const startAgain = await outside.killSecond();
-        await awaitRoles(replab, 'the silence of n2', (roles) => roles[1] === null);
-        const { nodes: shown } = await replab.json<Snapshot>('status');
-        const port = Number(shown[1]!.address.client!.split(':')[1]);
-        await until('a refusal at its link', async () => (await dial(port)).error === 'ECONNREFUSED');
-        startAgain();
-        await awaitRoles(
-          replab,
-          'the return of n2',
-          (roles) => roles.includes('leader') && !roles.includes(null),
-        );
-        await ok('wait', 'caught-up');
-        await outside.failOver();
-        await awaitRoles(
-          replab,
-          'n2 as the leader',
-          (_, { health }) => health.shards[0]!.writers[0] === 'n2',
-        );
-        expect(await ok('incr', 'replab:x')).toMatch(/^2\b/);
-      },
-    );
+      const startAgain = await outside.killSecond();
+      await awaitRoles(replab, 'the silence of n2', (roles) => roles[1] === null);
+      const { nodes: shown } = await replab.json<Snapshot>('status');
+      const port = Number(shown[1]!.address.client!.split(':')[1]);
+      await until('a refusal at its link', async () => (await dial(port)).error === 'ECONNREFUSED');
+      startAgain();
+      await awaitRoles(
+        replab,
+        'the return of n2',
+        (roles) => roles.includes('leader') && !roles.includes(null),
+      );
+      await ok('wait', 'caught-up');
+      await outside.failOver();
+      await awaitRoles(replab, 'n2 as the leader', (_, { health }) => health.shards[0]!.writers[0] === 'n2');
+      expect(await ok('incr', 'replab:x')).toMatch(/^2\b/);
+    });
   });
 }
 
 for (const name of ['mysql', 'mariadb'] as const)
   test.skipIf(!(await isEngineInstalled(name)))(
     `lost finds the write that a failover of an attached ${name} has dropped`,
-    { timeout: 180_000 },
     async () => {
       const [outside, replab] = [await startOutsideMysql(name), shell()];
       await replab.ok('attach', outside.urls.join(), '--write');

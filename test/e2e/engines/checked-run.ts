@@ -30,7 +30,7 @@ export async function startCheckedRun(engine: string, schema: string, accepted =
     '-c',
     script,
   ]);
-  await until('the URLs', () => run.seen.stdout.includes('\n'), { deadlineMs: 90_000, show: () => run.seen });
+  await until('the URLs', () => run.seen.stdout.includes('\n'), { show: () => run.seen });
   return {
     own,
     urls: run.seen.stdout.trim().split(' '),

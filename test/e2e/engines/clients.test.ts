@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { cluster } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 
-describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine', { timeout: 180_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine', () => {
   test('a session, diff and lost tell the writes before a fork from those after it', async () => {
     const { ok, say } = await cluster('--engine', 'redis', '--fencing', 'off');
     const read = async (...words: readonly string[]) => {

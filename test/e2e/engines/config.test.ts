@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { ChangedSetting } from '../../../src/app/commands/about/server-settings.ts';
 import { openPostgresDriver } from '../../../src/engines/postgres/driver.ts';
+import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 import { connectAsApp, findPgEndpoint } from './postgres-access.ts';
 
 const configs = (...all: readonly string[]): readonly string[] => all.flatMap((one) => ['--config', one]);
-const patience = { deadlineMs: 60_000 };
 
 for (const [engine, wrong, words] of [
   ['postgres', 'n2:work_mem=x', 'invalid value for parameter "work_mem"'],
@@ -51,12 +51,15 @@ async function expectReadSurvivesConflict(replab: Shell): Promise<void> {
     ['n1', 'n1', 'n2'].map((node) => connectAsApp(replab, node)),
   );
   const awaitRow = (sql: string) =>
-    until(sql, async () => (await standby!.query(`select from ${sql}`)).length > 0, patience);
+    until(sql, async () => (await standby!.query(`select from ${sql}`)).length > 0);
   await leader!.query('create table a (i int); create table b (i int)');
   await locker!.query('begin; lock b');
   await leader!.query('insert into a values (1)');
   await replab.ok('wait', 'caught-up');
-  const driver = await openPostgresDriver(await findPgEndpoint(replab, 'n2'), AbortSignal.timeout(30_000));
+  const driver = await openPostgresDriver(
+    await findPgEndpoint(replab, 'n2'),
+    AbortSignal.timeout(longLimitMs),
+  );
   atEnd(() => driver.close());
   const reading = driver.readContents(false);
   await awaitRow("pg_stat_activity where wait_event = 'relation' and usename = 'postgres'");
@@ -67,40 +70,36 @@ async function expectReadSurvivesConflict(replab: Shell): Promise<void> {
   expect(await replab.ok('logs', 'n2')).toContain('conflict with recovery');
 }
 
-describe.skipIf(!(await isEngineInstalled('postgres')))(
-  '--config on PostgreSQL',
-  { timeout: 180_000 },
-  () => {
-    test('no setting is hidden, and each node keeps its own through a rejoin and a failed start', async () => {
-      const text = "it's, \\ #\nport = 1";
-      const given = configs(
-        'max_standby_streaming_delay=0',
-        'n2:work_mem=7MB',
-        'Work-Mem=5MB',
-        `app.text=${text}`,
-        'n1:primary_slot_name=one',
-      );
-      const replab = await cluster('--engine', 'postgres', '--nodes', '2', ...given);
-      const ask = async (node: string, sql: string) =>
-        Object.values((await (await connectAsApp(replab, node)).query(sql))[0] ?? {});
-      await expectListedSettings(replab, ['max_standby_streaming_delay', 'work_mem']);
-      await expectReadSurvivesConflict(replab);
+describe.skipIf(!(await isEngineInstalled('postgres')))('--config on PostgreSQL', () => {
+  test('no setting is hidden, and each node keeps its own through a rejoin and a failed start', async () => {
+    const text = "it's, \\ #\nport = 1";
+    const given = configs(
+      'max_standby_streaming_delay=0',
+      'n2:work_mem=7MB',
+      'Work-Mem=5MB',
+      `app.text=${text}`,
+      'n1:primary_slot_name=one',
+    );
+    const replab = await cluster('--engine', 'postgres', '--nodes', '2', ...given);
+    const ask = async (node: string, sql: string) =>
+      Object.values((await (await connectAsApp(replab, node)).query(sql))[0] ?? {});
+    await expectListedSettings(replab, ['max_standby_streaming_delay', 'work_mem']);
+    await expectReadSurvivesConflict(replab);
 
-      await ask('n1', "alter system set temp_buffers = '1MB'");
-      await ask('n2', "alter system set work_mem = '9MB'");
-      await replab.ok('switchover', 'n2');
-      await replab.ok('wait', 'converged', '--timeout', '60s');
-      expect(await ask('n2', 'select slot_name from pg_replication_slots')).toEqual(['one']);
-      await replab.ok('down', '--keep');
-      expect(await replab.run(['up', ...configs('shared_preload_libraries=missing')])).toMatchObject({
-        exit: 3,
-        stderr: expect.stringContaining('could not access file "missing"'),
-      });
-      await replab.ok('up', ...configs('geqo=off'));
-      const names = ['work_mem', 'temp_buffers', 'app.text', 'geqo'].map(
-        (name) => `current_setting('${name}') as "${name}"`,
-      );
-      expect(await ask('n1', `select ${names.join()}`)).toEqual(['5MB', '1MB', text, 'off']);
+    await ask('n1', "alter system set temp_buffers = '1MB'");
+    await ask('n2', "alter system set work_mem = '9MB'");
+    await replab.ok('switchover', 'n2');
+    await replab.ok('wait', 'converged', '--timeout', longLimit);
+    expect(await ask('n2', 'select slot_name from pg_replication_slots')).toEqual(['one']);
+    await replab.ok('down', '--keep');
+    expect(await replab.run(['up', ...configs('shared_preload_libraries=missing')])).toMatchObject({
+      exit: 3,
+      stderr: expect.stringContaining('could not access file "missing"'),
     });
-  },
-);
+    await replab.ok('up', ...configs('geqo=off'));
+    const names = ['work_mem', 'temp_buffers', 'app.text', 'geqo'].map(
+      (name) => `current_setting('${name}') as "${name}"`,
+    );
+    expect(await ask('n1', `select ${names.join()}`)).toEqual(['5MB', '1MB', text, 'off']);
+  });
+});

@@ -9,13 +9,13 @@ import { waitGone } from '../../../src/cluster/os/process-identity.ts';
 import { isInDownload, listDownloads } from '../../../src/cluster/installations/downloads.ts';
 import { databases, engines } from '../../../src/engines/engines.ts';
 import { copyPackage } from '../../support/copy-package.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { noteFootprint, showsFootprints } from './footprint.ts';
 import { isEngineInstalled } from './installed.ts';
 import type { Engine } from '../../../src/cluster/servers/kind.ts';
 
-const long = { timeout: 120_000 };
 const asUser =
   process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : ['env'];
 const hasUser = spawnSync(asUser[0]!, [...asUser.slice(1), process.execPath, '--version']).status === 0;
@@ -61,10 +61,7 @@ async function expectCleanDeath({ name, database }: Engine): Promise<void> {
   expect(statSync(`/proc/${nodes[0]!.process!.pid}`).uid).not.toBe(0);
   const listLeft = noteFootprint(supervisor.pid);
   process.kill(supervisor.pid, 'SIGKILL');
-  await until('the end of the cluster', () => listLeft().length === 0, {
-    show: listLeft,
-    deadlineMs: 30_000,
-  });
+  await until('the end of the cluster', () => listLeft().length === 0, { show: listLeft });
 }
 
 async function expectCleanInterrupt(engine: Engine): Promise<void> {
@@ -80,10 +77,7 @@ async function expectCleanInterrupt(engine: Engine): Promise<void> {
     // The script of a server in Erlang replaces itself with the virtual machine.
     return program === realpathSync(server) || script === server || basename(program) === 'beam.smp';
   };
-  await until('the first server', runsServer, {
-    deadlineMs: 60_000,
-    show: () => up.seen,
-  });
+  await until('the first server', runsServer, { show: () => up.seen });
   const record = findRecord(stateHome);
   const listLeft = noteFootprint(record.supervisor.pid);
   up.child.kill('SIGINT');
@@ -95,7 +89,6 @@ async function expectCleanInterrupt(engine: Engine): Promise<void> {
 
 test.skipIf(!(showsFootprints && (await isEngineInstalled('postgres'))))(
   'down frees the shared memory of PostgreSQL if the reaper has died with the supervisor',
-  long,
   async () => {
     const stateHome = tempDir();
     const { ok } = shell(stateHome);
@@ -103,7 +96,7 @@ test.skipIf(!(showsFootprints && (await isEngineInstalled('postgres'))))(
     const { supervisor, reaper } = findRecord(stateHome);
     const listLeft = noteFootprint(supervisor.pid);
     for (const { pid } of [reaper!, supervisor]) process.kill(pid, 'SIGKILL');
-    await waitGone([supervisor], 30_000);
+    await waitGone([supervisor], longLimitMs);
     await ok('down');
     expect(listLeft()).toEqual([]);
   },
@@ -132,9 +125,8 @@ for (const engine of engines) {
   describe.skipIf(!(showsFootprints && (await isEngineInstalled(engine.name))))(`on ${engine.name}`, () => {
     test.skipIf(!hasUser)(
       'it runs without root, and SIGKILL of the supervisor leaves nothing, even of a paused node',
-      long,
       () => expectCleanDeath(engine),
     );
-    test('Ctrl-C during up leaves nothing', long, () => expectCleanInterrupt(engine));
+    test('Ctrl-C during up leaves nothing', () => expectCleanInterrupt(engine));
   });
 }

@@ -10,7 +10,6 @@ import { expectCleanDown, expectPauseAndKill, expectVerifiedStart } from './ever
 import { isEngineInstalled } from './installed.ts';
 import { listDifferences, readCopies, settle } from './replicas.ts';
 
-const long = { timeout: 120_000 };
 const everywhere = (...values: string[]) => ({ n1: values, n2: values, n3: values });
 
 async function readSuspects({ json }: Shell) {
@@ -145,9 +144,7 @@ async function expectLoadAndReport({ ok, json }: Shell): Promise<void> {
 }
 
 async function expectChaosToHold({ json }: Shell): Promise<void> {
-  expect(await json('chaos', '--seed', '7', '--for', '3s', '--timeout', '100s')).toMatchObject({
-    verdict: 'valid',
-  });
+  expect(await json('chaos', '--seed', '7', '--for', '3s')).toMatchObject({ verdict: 'valid' });
 }
 
 async function expectKeepAndReset(own: Shell): Promise<void> {
@@ -169,28 +166,24 @@ for (const engine of engines.filter(({ modes }) => 'leaderless' in modes)) {
   // The tests of an engine share one cluster, because its start takes seconds.
   describe.skipIf(!(await isEngineInstalled(engine.name)))(`leaderless on ${engine.name}`, () => {
     const own = shell();
-    beforeAll(() => expectVerifiedStart(own, engine, flags), long.timeout);
+    beforeAll(() => expectVerifiedStart(own, engine, flags));
     describe('after a reset', () => {
-      beforeEach(async () => void (await own.ok('reset')), long.timeout);
-      test('put, get and del take levels', long, () => expectLevels(own));
-      test('a lost disk stays empty until anti-entropy is on', long, () =>
-        expectAntiEntropyToFillDisk(own, engine),
-      );
+      beforeEach(async () => void (await own.ok('reset')));
+      test('put, get and del take levels', () => expectLevels(own));
+      test('a lost disk stays empty until anti-entropy is on', () =>
+        expectAntiEntropyToFillDisk(own, engine));
       // This test follows the one above, so it also shows that anti-entropy goes off again.
-      test('a stale copy survives every look, and ends with a read or a repair', long, () =>
-        expectStaleCopiesUntilRepair(own),
-      );
-      test('concurrent writes become siblings, which a write after a read replaces', long, () =>
-        expectSiblings(own),
-      );
-      test('a one-way cut makes suspects, and a heal clears them', long, () => expectOneWayCut(own, engine));
-      test('a quorum needs no paused node, and diff does not call that node equal', long, () =>
-        expectQuorumWithoutPausedNode(own),
-      );
-      test('a load passes its check, and a report shows operations', long, () => expectLoadAndReport(own));
-      test('the promises hold under chaos', long, () => expectChaosToHold(own));
-      test('down --keep keeps the data, and reset removes them', long, () => expectKeepAndReset(own));
+      test('a stale copy survives every look, and ends with a read or a repair', () =>
+        expectStaleCopiesUntilRepair(own));
+      test('concurrent writes become siblings, which a write after a read replaces', () =>
+        expectSiblings(own));
+      test('a one-way cut makes suspects, and a heal clears them', () => expectOneWayCut(own, engine));
+      test('a quorum needs no paused node, and diff does not call that node equal', () =>
+        expectQuorumWithoutPausedNode(own));
+      test('a load passes its check, and a report shows operations', () => expectLoadAndReport(own));
+      test('the promises hold under chaos', () => expectChaosToHold(own));
+      test('down --keep keeps the data, and reset removes them', () => expectKeepAndReset(own));
     });
-    test('down leaves no process, port or shared memory', long, () => expectCleanDown(own));
+    test('down leaves no process, port or shared memory', () => expectCleanDown(own));
   });
 }

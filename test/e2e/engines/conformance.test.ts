@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { engines } from '../../../src/engines/engines.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { longLimit } from '../../support/limits.ts';
 import { until, atEnd } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';
 import { expectCleanDown, expectPauseAndKill, expectVerifiedStart } from './every-mode.ts';
@@ -9,7 +10,6 @@ import { isEngineInstalled } from './installed.ts';
 import type { Engine } from '../../../src/cluster/servers/kind.ts';
 import { openCluster } from '../../../src/modes/open-cluster.ts';
 
-const long = { timeout: 120_000 };
 const optionalFaults = {
   skew: 'skew n1 --offset 1s',
   'link --duplicate': 'link n1:n2 --duplicate 5%',
@@ -28,7 +28,7 @@ async function readRoles({ json }: Shell) {
 
 /** Waits until every running node has the value. */
 async function expectEverywhere({ ok, json }: Shell, key: string, value: string): Promise<void> {
-  await ok('wait', 'caught-up', '--timeout', '60s');
+  await ok('wait', 'caught-up', '--timeout', longLimit);
   for (const { id } of (await json<Snapshot>('status')).nodes)
     expect(await json('get', key, '--read', id), id).toMatchObject({ value });
 }
@@ -85,7 +85,7 @@ async function expectOldLeaderToLeadAgain(own: Shell, staysOut: boolean): Promis
       const old = (await json<Snapshot>('status')).nodes.find(({ id }) => id === leader.id)!;
       return old.role === 'follower' && old.troubles.includes('kept-out');
     };
-    await until('the old leader stays out as a follower', isOut, { deadlineMs: 60_000 });
+    await until('the old leader stays out as a follower', isOut);
   }
   expect(await promote(leader.id)).toBe(between + 1);
   await ok('heal');
@@ -217,33 +217,24 @@ for (const engine of engines.filter(({ modes }) => 'single-leader' in modes)) {
   // The tests of an engine share one cluster, because its start takes seconds. Each leaves it healthy.
   describe.skipIf(!(await isEngineInstalled(name)))(`on ${name}`, () => {
     const own = shell();
-    beforeAll(() => expectVerifiedStart(own, engine, flags), long.timeout);
-    test('each node shows all its keys, or those with a prefix', long, () => expectKeysOfEachNode(own));
-    test('del, diff, lost and log read a healthy cluster', long, () => expectLooksAtData(own));
-    test('faults hit the traffic between servers and count it, or are refused', long, () =>
-      expectFaultsToCount(own, engine),
+    beforeAll(() => expectVerifiedStart(own, engine, flags));
+    test('each node shows all its keys, or those with a prefix', () => expectKeysOfEachNode(own));
+    test('del, diff, lost and log read a healthy cluster', () => expectLooksAtData(own));
+    test('faults hit the traffic between servers and count it, or are refused', () =>
+      expectFaultsToCount(own, engine));
+    test('a trap takes only the commit of a program, or is refused', () => expectTrapOrRefusal(own, engine));
+    test('pause and kill reach every process of a node', () => expectSignalsToReachAll(own));
+    test('a write survives the death of the leader, which then follows', () =>
+      expectFailover(own, accepted.operations.includes('sql')));
+    test('down --keep keeps the data, and reset removes them', () => expectKeepAndReset(own));
+    test('a switchover keeps every write', () => expectSwitchover(own));
+    test('a lag acts on the next write, and stays with the role', () => expectLagToFollowRole(own, engine));
+    test.skipIf(engine.database === null || !sync)('an old leader that leads again has a new epoch', () =>
+      expectOldLeaderToLeadAgain(
+        own,
+        options.some((option) => option.name === 'rejoin'),
+      ),
     );
-    test('a trap takes only the commit of a program, or is refused', long, () =>
-      expectTrapOrRefusal(own, engine),
-    );
-    test('pause and kill reach every process of a node', long, () => expectSignalsToReachAll(own));
-    test('a write survives the death of the leader, which then follows', long, () =>
-      expectFailover(own, accepted.operations.includes('sql')),
-    );
-    test('down --keep keeps the data, and reset removes them', long, () => expectKeepAndReset(own));
-    test('a switchover keeps every write', long, () => expectSwitchover(own));
-    test('a lag acts on the next write, and stays with the role', long, () =>
-      expectLagToFollowRole(own, engine),
-    );
-    test.skipIf(engine.database === null || !sync)(
-      'an old leader that leads again has a new epoch',
-      long,
-      () =>
-        expectOldLeaderToLeadAgain(
-          own,
-          options.some((option) => option.name === 'rejoin'),
-        ),
-    );
-    test('down leaves no process, port or shared memory', long, () => expectCleanDown(own));
+    test('down leaves no process, port or shared memory', () => expectCleanDown(own));
   });
 }

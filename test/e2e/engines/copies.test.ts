@@ -27,5 +27,5 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('copies of the data of a 
     // With a follower, the restore is refused before it changes anything.
     expect((await say(['disk', 'n1', 'restore', 'old'])).exit).toBe(8);
     expect(await ok('get', 'later')).toBe('1\n');
-  }, 180_000);
+  });
 });

@@ -4,7 +4,7 @@ import { isEngineInstalled } from './installed.ts';
 
 const isMissing = !(await isEngineInstalled('couchdb'));
 
-test.skipIf(isMissing)('single CouchDB nodes replicate around a ring', { timeout: 180_000 }, async () => {
+test.skipIf(isMissing)('single CouchDB nodes replicate around a ring', async () => {
   const flags = ['--engine', 'couchdb', '--mode', 'multi-leader', '--topology', 'circular'];
   const { ok, say, json } = await cluster(...flags);
   const printed = (await ok('url', 'n1')).trim();
@@ -45,7 +45,8 @@ test.skipIf(isMissing)('single CouchDB nodes replicate around a ring', { timeout
     ],
   });
 
-  // Without help, a job whose connection broke would hang for 30 s, and then be dropped.
+  // Without help, a job whose connection broke would hang for 30 s, and then be dropped. So the limit of
+  // `wait suspects` must be shorter than that.
   await ok('partition', 'n1', '--reset');
   await ok('put', 'x', 'resolved', '--at', 'n1');
   await ok('wait', 'suspects', '--timeout', '25s');

@@ -4,6 +4,7 @@ import { MysqlConnection } from '../../../src/engines/mysql-family/connection.ts
 import { RedisConnection } from '../../../src/engines/redis/connection.ts';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import type { LostReport } from '../../../src/model/lost-report.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { cluster } from '../replab.ts';
 import { isEngineInstalled, listPostgresVersions } from './installed.ts';
 
@@ -89,12 +90,11 @@ test
   .skipIf(!(await isEngineInstalled('postgres')))
   .for(postgresWords.length > 0 ? postgresWords : ['postgres'])(
   'lost names the committed rows of a leader of %s that was rewound',
-  { timeout: 180_000 },
   async (engine) => {
     const config = ['--config', 'max_prepared_transactions=2', '--config', 'n2:wal_level=replica'];
     const shell = await cluster('--engine', engine, '--nodes', '2', ...config);
     const { ok } = shell;
-    const client = await PgConnection.open(await findEndpoint(shell), AbortSignal.timeout(60_000));
+    const client = await PgConnection.open(await findEndpoint(shell), AbortSignal.timeout(longLimitMs));
     await client.query(`create table o (id int primary key, gone int, item text, price numeric, at timestamp);
     alter table o drop gone; insert into o values (1); create table z (a int primary key);
     create type mood as enum ('new', 'paid'); ${pgSample.create}`);
@@ -167,7 +167,6 @@ const mariaSample = buildSample([
 
 test.skipIf(!(await isEngineInstalled('mariadb')))(
   'lost names the rows that MariaDB has committed, and none that it has rolled back',
-  { timeout: 180_000 },
   async () => {
     const shell = await cluster(
       '--engine',
@@ -211,10 +210,9 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
 
 test.skipIf(!(await isEngineInstalled('redis')))(
   'lost names the commands of Redis, with their database and their bytes',
-  { timeout: 120_000 },
   async () => {
     const shell = await cluster('--engine', 'redis', '--nodes', '2', '--database', '3');
-    const client = await RedisConnection.open(await findEndpoint(shell), AbortSignal.timeout(60_000));
+    const client = await RedisConnection.open(await findEndpoint(shell), AbortSignal.timeout(longLimitMs));
     await client.send(['select', '5'], ['set', 'kept', '1']);
     await strand(shell);
     await client.send(['del', 'kept'], ['select', '3'], ['multi'], ['set', 'no', '1'], ['discard']);

@@ -9,7 +9,6 @@ import { tempDir } from '../../support/until.ts';
 import { cluster, shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 
-const slow = { timeout: 180_000 };
 const fixture = (engine: string): string => join(import.meta.dirname, 'dumps', `shop.${engine}.sql`);
 
 /** The output has one character for each byte. */
@@ -32,7 +31,7 @@ function saveFolder(files: Record<string, string>): string {
   return folder;
 }
 
-test('a dump of sqlite3 brings its rows, triggers and counters to a follower', slow, async () => {
+test('a dump of sqlite3 brings its rows, triggers and counters to a follower', async () => {
   const { json, ok, say } = await cluster('--nodes', '2', '--init', fixture('sqlite'));
   await ok('switchover', 'n2');
   await ok('sql', "insert into items values (null, 'new', null); insert into jobs values (null, 1)");
@@ -47,7 +46,6 @@ test('a dump of sqlite3 brings its rows, triggers and counters to a follower', s
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
   'what pg_dump writes gives the same dump again in PostgreSQL',
-  slow,
   async () => {
     const { json, ok, say } = await cluster('--engine', 'postgres', '--nodes', '1', '--database', 'shop');
     const program = join(dirname((await postgresEngine.find(process.env))!.server), 'pg_dump');
@@ -98,7 +96,6 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
 
 test.skipIf(!(await isEngineInstalled('mariadb')))(
   'a dump and a user of MariaDB reach a new node, where only the admin can write',
-  slow,
   async () => {
     const { ok, say } = await cluster('--engine', 'mariadb', '--nodes', '1');
     const { programs } = (await mariadbEngine.find(process.env))!;
@@ -143,7 +140,7 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
   },
 );
 
-test.skipIf(!(await isEngineInstalled('redis')))('Redis loads a file of commands', slow, async () => {
+test.skipIf(!(await isEngineInstalled('redis')))('Redis loads a file of commands', async () => {
   const long = 'x'.repeat(2 ** 21);
   const { json } = await cluster(
     '--engine',
@@ -159,37 +156,33 @@ test.skipIf(!(await isEngineInstalled('redis')))('Redis loads a file of commands
   expect(await json('get', 'x')).toMatchObject({ value: 'a bc' });
 });
 
-test(
-  'the counters of SQLite outlast the requests of a long file, also under a statement log',
-  slow,
-  async () => {
-    const pad = `'${'x'.repeat(9000)}'`;
-    const order = `insert into orders values (null), (null); select ${pad};
+test('the counters of SQLite outlast the requests of a long file, also under a statement log', async () => {
+  const pad = `'${'x'.repeat(9000)}'`;
+  const order = `insert into orders values (null), (null); select ${pad};
     insert into lines values (last_insert_rowid (), changes(), ${pad}), (last_insert_rowid(), 2, '');`;
-    const schema = `create table orders (id integer primary key);
+  const schema = `create table orders (id integer primary key);
     create table lines (id, changes, note, primary key (id, note)) without rowid;`;
-    const { json, ok } = await cluster(
-      '--nodes',
-      '2',
-      '--log',
-      'statement',
-      '--init',
-      save(schema + order.repeat(30)),
-    );
-    const check = 'select count(*) as lines, sum(id) as ids, sum(changes) as changes from lines';
-    expect(await json('sql', check, '--read', 'n2')).toMatchObject({
-      rows: [{ lines: 60, ids: 1860, changes: 120 }],
-    });
-    const trigger =
-      'pragma foreign_keys = on; create /* audit */ trigger t after delete on orders begin select 1; end;';
-    expect(await ok('sql', '--file', save(trigger))).toContain('PRAGMA foreign_keys is left out');
-    const marked = '-- +goose Up\ncreate table pets (a);\n-- +goose Down\ndrop table pets;';
-    await ok('sql', '--file', save(marked));
-    await ok('sql', 'select * from pets');
-  },
-);
+  const { json, ok } = await cluster(
+    '--nodes',
+    '2',
+    '--log',
+    'statement',
+    '--init',
+    save(schema + order.repeat(30)),
+  );
+  const check = 'select count(*) as lines, sum(id) as ids, sum(changes) as changes from lines';
+  expect(await json('sql', check, '--read', 'n2')).toMatchObject({
+    rows: [{ lines: 60, ids: 1860, changes: 120 }],
+  });
+  const trigger =
+    'pragma foreign_keys = on; create /* audit */ trigger t after delete on orders begin select 1; end;';
+  expect(await ok('sql', '--file', save(trigger))).toContain('PRAGMA foreign_keys is left out');
+  const marked = '-- +goose Up\ncreate table pets (a);\n-- +goose Down\ndrop table pets;';
+  await ok('sql', '--file', save(marked));
+  await ok('sql', 'select * from pets');
+});
 
-test('numbered scripts that need the order of their names get it, with a warning', slow, async () => {
+test('numbered scripts that need the order of their names get it, with a warning', async () => {
   const { say } = shell();
   const start = async (last: string) => {
     const files = { '1_a.sql': 'create table t (a)', '10_b.sql': 'create table u (a)', '2_c.sql': last };
@@ -208,7 +201,7 @@ test('numbered scripts that need the order of their names get it, with a warning
   expect(await say(['sql', 'select b from t, u'])).toMatchObject({ exit: 0 });
 });
 
-test('folders that releases loaded still load, and -q hides no warning about their data', slow, async () => {
+test('folders that releases loaded still load, and -q hides no warning about their data', async () => {
   const { run: replab, say } = shell();
   const start = (files: Record<string, string>) =>
     replab([
@@ -270,7 +263,6 @@ const transactionFiles = {
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
   '--init and sql --file leave the same data in PostgreSQL, and CREATE DATABASE keeps its options',
-  slow,
   async () => {
     const folder = saveFolder(transactionFiles);
     const create = save(
@@ -311,7 +303,6 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
 
 test.skipIf(!(await isEngineInstalled('mariadb')))(
   'MariaDB takes bodies without DELIMITER, the options of its database, and names its limit',
-  slow,
   async () => {
     const create = save('CREATE DATABASE /*!32312 IF NOT EXISTS*/ `app` /*!40100 COLLATE utf8mb4_bin */;');
     const migrations = saveFolder({

@@ -5,12 +5,12 @@ import { describe, expect, test } from 'vitest';
 import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
 import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 import { findServer, serve } from './outside.ts';
 
-const slowly = { deadlineMs: 60_000 };
 const password = 'hunter2';
 
 async function startOneServer(...flags: readonly string[]): Promise<number> {
@@ -25,7 +25,7 @@ async function startOneServer(...flags: readonly string[]): Promise<number> {
   return ports[0]!;
 }
 
-describe.skipIf(!(await isEngineInstalled('etcd')))('an attached etcd', { timeout: 120_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('etcd')))('an attached etcd', () => {
   test('serves a user with rights on one prefix, also after its JWT has become old', async () => {
     const [{ ok, say, json }, keyFile] = [shell(), join(tempDir(), 'key')];
     const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -36,13 +36,13 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('an attached etcd', { timeou
     );
     const root = { host: '127.0.0.1', port, user: 'root', password, database: null };
     const call = (path: string, body = {}) =>
-      withEtcdGateway(root, AbortSignal.timeout(20_000), (gateway) => gateway.call(path, body));
+      withEtcdGateway(root, AbortSignal.timeout(longLimitMs), (gateway) => gateway.call(path, body));
     const grant = (key: string, end: string) =>
       call('auth/role/grant', {
         name: 'app',
         perm: { permType: 'READWRITE', key: btoa(key), range_end: btoa(end) },
       });
-    await until('etcd', () => call('kv/put', { key: btoa('theirs') }), slowly);
+    await until('etcd', () => call('kv/put', { key: btoa('theirs') }));
     for (const name of ['root', 'app']) {
       await call('auth/user/add', { name, password });
       await call('auth/role/add', { name });
@@ -63,16 +63,13 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('an attached etcd', { timeou
 
     await grant('\0', '\0');
     await ok('put', 'replab:x', '1');
-    await ok('expect', 'nodes[0].keys > 1', '--within', '30s');
+    await ok('expect', 'nodes[0].keys > 1', '--within', longLimit);
   });
 
   test('without its gateway is refused with the name of the setting', async () => {
     const [{ say }, port] = [shell(), await startOneServer('--enable-grpc-gateway=false')];
-    const refusal = await until(
-      'an answer of etcd',
-      async () =>
-        /404.*/.exec((await say(['attach', `http://127.0.0.1:${port}`])).stderr.replaceAll(`${port}`, '')),
-      slowly,
+    const refusal = await until('an answer of etcd', async () =>
+      /404.*/.exec((await say(['attach', `http://127.0.0.1:${port}`])).stderr.replaceAll(`${port}`, '')),
     );
     expect(refusal[0]).toContain('enable-grpc-gateway');
   });

@@ -6,6 +6,7 @@ import { etcdEngine } from '../../../src/engines/etcd/etcd.ts';
 import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
 import { listEtcdMembers } from '../../../src/engines/etcd/members.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
@@ -23,10 +24,10 @@ async function awaitCandidacy({ json }: Shell): Promise<void> {
     const { nodes } = await json<{ nodes: { role: string | null; leader: string | null }[] }>('status');
     return nodes[2]!.role !== null && nodes[2]!.leader === null;
   };
-  await until('n3 to begin an election', hasBegun, { deadlineMs: 30_000 });
+  await until('n3 to begin an election', hasBegun);
 }
 
-describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', () => {
   test('a follower catches up from a saved disk, unless that is from before a wipe or reset', async () => {
     const replab = await etcd();
     const { ok, say } = replab;
@@ -73,7 +74,7 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }
       readFileSync(locateOnlyCluster(replab, 'cluster.json'), 'utf8'),
     ) as ClusterRecord;
     const endpoint = buildEndpoint(etcdEngine, record, address!);
-    const members = await withEtcdGateway(endpoint, AbortSignal.timeout(30_000), listEtcdMembers);
+    const members = await withEtcdGateway(endpoint, AbortSignal.timeout(longLimitMs), listEtcdMembers);
     for (const node of nodes)
       expect(members.find(({ name }) => name === node.id)).toMatchObject({
         clientURLs: [`http://${node.address.client}`],

@@ -91,32 +91,24 @@ for (const [engine, labs] of Object.entries(expected)) {
   });
 
   describe.skipIf(isMissing)(`on ${engine}`, () => {
-    test.for(Object.entries(labs))('%s', { timeout: 180_000 }, ([lab, values]) =>
-      expectMeasures(lab, engine, values),
-    );
+    test.for(Object.entries(labs))('%s', ([lab, values]) => expectMeasures(lab, engine, values));
 
     // own-labs/ has this control for the other files. Redis runs the same labs as PostgreSQL, and the built-in nodes
     // the same as CouchDB. Both start faster.
     const withOwnFile = Object.keys(labs).filter((lab) =>
       existsSync(join(root, 'labs/engines', `${lab}.md`)),
     );
-    test.for(['postgres', 'couchdb'].includes(engine) ? [] : withOwnFile)(
-      '%s fails without its fix',
-      { timeout: 180_000 },
-      (lab) => expectFailureWithoutFix(lab, '--engine', engine),
+    test.for(['postgres', 'couchdb'].includes(engine) ? [] : withOwnFile)('%s fails without its fix', (lab) =>
+      expectFailureWithoutFix(lab, '--engine', engine),
     );
   });
 }
 
-describe.for(Object.entries(withoutLeader(false)))(
-  '%s, as the column beside CouchDB',
-  { timeout: 180_000 },
-  ([lab, values]) => {
-    const file = join(root, 'labs/engines', `${lab}.md`);
-    test('holds', () => expectMeasures(file, 'replab', values));
-    test('fails without its fix', () => expectFailureWithoutFix(file, '--engine', 'replab'));
-  },
-);
+describe.for(Object.entries(withoutLeader(false)))('%s, as the column beside CouchDB', ([lab, values]) => {
+  const file = join(root, 'labs/engines', `${lab}.md`);
+  test('holds', () => expectMeasures(file, 'replab', values));
+  test('fails without its fix', () => expectFailureWithoutFix(file, '--engine', 'replab'));
+});
 
 const hasRedis = await isEngineInstalled('redis');
 
@@ -158,7 +150,7 @@ describe('lab run --engine', () => {
       await terminal.shows('Your first answer counts');
       expect(terminal.written()).not.toContain('running');
       terminal.type('a\r');
-      await expect.poll(() => terminal.written(), { timeout: 60_000 }).toContain('Press Enter');
+      await expect.poll(() => terminal.written()).toContain('Press Enter');
       terminal.type('\r');
       await expectEnd(
         watching,

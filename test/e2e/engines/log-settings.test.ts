@@ -15,7 +15,6 @@ const settings = [
 
 test.skipIf(!(await isEngineInstalled('mariadb')))(
   'lost and log read a binary log with other settings, and a filter leaves the losses open',
-  { timeout: 120_000 },
   async () => {
     const config = settings.flatMap((one) => ['--config', one]);
     const { ok, say } = await cluster('--engine', 'mariadb', '--nodes', '2', ...config);

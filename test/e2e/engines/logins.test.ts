@@ -10,13 +10,13 @@ import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import { chooseServerUser } from '../../../src/cluster/servers/process/server-user.ts';
 import { installed } from '../../support/installed.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 import { findServer, serve } from './outside.ts';
 
 const hasOpenssl = installed(['openssl'], 'on Debian: apt-get install openssl');
-const slowly = { deadlineMs: 60_000 };
 
 /** One certificate serves as the authority, the server and the client. */
 function createCertificate(dir: string): Readonly<Record<'cert' | 'key', string>> {
@@ -34,13 +34,12 @@ async function listen(server: Server): Promise<number> {
 
 async function askPostgres(url: string, sql: string): Promise<unknown> {
   const { servers } = await parseServerUrls(url, { HOME: tempDir() });
-  const connection = await PgConnection.open(servers[0]!.endpoint, AbortSignal.timeout(20_000));
+  const connection = await PgConnection.open(servers[0]!.endpoint, AbortSignal.timeout(longLimitMs));
   return Object.values((await connection.query(sql).finally(() => connection.close()))[0]!)[0];
 }
 
 test.skipIf(!hasOpenssl || !(await isEngineInstalled('postgres')))(
   'PostgreSQL gets the TLS and the login that psql would use',
-  { timeout: 120_000 },
   async () => {
     const [dir, server, [port]] = [tempDir(), await findServer('postgres'), await reservePorts(1)];
     const [{ cert, key }, user, data] = [
@@ -65,7 +64,7 @@ test.skipIf(!hasOpenssl || !(await isEngineInstalled('postgres')))(
     );
     const url = (login: string, query = '') => `postgres://${login}@localhost:${port}/postgres?${query}`;
     const users = ['tls', 'plain', 'localhost'].map((name) => `create user ${name} password 'pw';`).join('');
-    await until('PostgreSQL', () => askPostgres(url('boss'), `${users} select 1`), slowly);
+    await until('PostgreSQL', () => askPostgres(url('boss'), `${users} select 1`));
 
     const ask =
       "select case when ssl then 'is encrypted' else 'is plain' end from pg_stat_ssl where pid = pg_backend_pid()";
@@ -132,7 +131,7 @@ test.skipIf(!(await isEngineInstalled('redis'))).for([
   serve([await findServer('redis'), join(dir, 'conf'), ...options.replace('BUS', String(bus)).split(' ')]);
   const { say } = shell();
   const attach = () => say(['attach', `redis://hunter2@127.0.0.1:${port}/1`]);
-  await until('Redis', async () => !(await attach()).stderr.includes('ECONNREFUSED'), slowly);
+  await until('Redis', async () => !(await attach()).stderr.includes('ECONNREFUSED'));
   expect(await attach()).toMatchObject({ exit: 8, stderr: expect.stringContaining(words) });
 });
 

@@ -7,12 +7,11 @@ import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/drivers/login.ts';
 import { connectionEndings } from '../../../src/cluster/servers/drivers/unanswered.ts';
 import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
+import { longLimit } from '../../support/limits.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 import { locateOnlyCluster } from './postgres-access.ts';
-
-const slow = { timeout: 180_000 };
 
 function awaitStatus({ ok }: Shell, text: RegExp): Promise<unknown> {
   return until(`status says ${text}`, async () => text.test(await ok('status')));
@@ -36,7 +35,7 @@ async function expectConcurrentWritesToPass(shell: Shell): Promise<void> {
     const report = await shell.json(
       'load',
       workload,
-      ...'--ops 30 --rate max --keys 1 --reads 0% --within 1m'.split(' '),
+      ...`--ops 30 --rate max --keys 1 --reads 0% --within ${longLimit}`.split(' '),
     );
     expect(JSON.stringify(report['errors'])).not.toContain('sql-error');
     expect(report['ok']).toBeGreaterThan(0);
@@ -44,7 +43,10 @@ async function expectConcurrentWritesToPass(shell: Shell): Promise<void> {
 }
 
 async function expectRunawayToEnd(shell: Shell): Promise<void> {
-  expect((await shell.say(['sql', 'select benchmark(1e12, md5(1))', '--timeout', '1s'])).exit).toBe(5);
+  const { exit, document } = await shell.say(['sql', 'select benchmark(1e12, md5(1))', '--timeout', '1s']);
+  // On a busy machine, the limit can expire before the statement is sent.
+  const { error } = document as { readonly error?: { readonly code: string } };
+  expect(exit).toBe(error?.code === 'not-sent' ? 8 : 5);
   const running = `select count(*) from information_schema.processlist where info like 'select benchmark%'`;
   await until('the statement has ended', async () => (await select(shell, running, 'n1')) === 0);
 }
@@ -99,61 +101,57 @@ async function expectBrokenStreamToReject(admin: MysqlConnection): Promise<void>
 }
 
 describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
-  test(
-    'semi-synchronous replication falls back in silence, and a failover then loses the write',
-    slow,
-    async () => {
-      const shell = await cluster(
-        '--engine',
-        'mariadb',
-        '--nodes',
-        '2',
-        '--sync',
-        '1',
-        '--sync-timeout',
-        '1m',
-      );
-      const { ok, json, say } = shell;
-      expect(await json('put', 'kept', '1')).toMatchObject({ copies: 2 });
-      await ok('sql', 'create table t (v text); insert into t values (uuid())');
-      expect((await say(['sql', 'create table half (v text); wrong'])).exit).toBe(9);
-      expect((await say(['sql', 'insert into half values (1); wrong'])).exit).toBe(8);
-      await ok('wait', 'caught-up');
-      await awaitStatus(shell, /contents equal/);
+  test('semi-synchronous replication falls back in silence, and a failover then loses the write', async () => {
+    const shell = await cluster(
+      '--engine',
+      'mariadb',
+      '--nodes',
+      '2',
+      '--sync',
+      '1',
+      '--sync-timeout',
+      longLimit,
+    );
+    const { ok, json, say } = shell;
+    expect(await json('put', 'kept', '1')).toMatchObject({ copies: 2 });
+    await ok('sql', 'create table t (v text); insert into t values (uuid())');
+    expect((await say(['sql', 'create table half (v text); wrong'])).exit).toBe(9);
+    expect((await say(['sql', 'insert into half values (1); wrong'])).exit).toBe(8);
+    await ok('wait', 'caught-up');
+    await awaitStatus(shell, /contents equal/);
 
-      await ok('set', 'on-sync-lost=block', 'sync-timeout=50ms', 'write-timeout=2s');
-      await ok('isolate', 'n2');
-      expect((await say(['put', 'blocked', '1'])).exit).toBe(9);
-      await ok('set', 'on-sync-lost=degrade', 'write-timeout=1m');
-      expect(await json('put', 'lost', '1')).toMatchObject({ copies: 1 });
-      await until('the fallback is an event', async () => (await ok('events')).includes('sync-degraded'));
+    await ok('set', 'on-sync-lost=block', 'sync-timeout=50ms', 'write-timeout=2s');
+    await ok('isolate', 'n2');
+    expect((await say(['put', 'blocked', '1'])).exit).toBe(9);
+    await ok('set', 'on-sync-lost=degrade', `write-timeout=${longLimit}`);
+    expect(await json('put', 'lost', '1')).toMatchObject({ copies: 1 });
+    await until('the fallback is an event', async () => (await ok('events')).includes('sync-degraded'));
 
-      await ok('kill', 'n1');
-      await ok('failover');
-      await ok('heal');
-      await ok('start', 'n1');
-      await ok('wait', 'caught-up');
-      expect(await ok('events')).toMatch(/n1 +rewound +entries=2/);
-      const rows = ['blocked', 'lost'].map((key) => ({ action: 'insert', values: { key, value: '1' } }));
-      expect(JSON.parse((await say(['lost', '--json'])).stdout)).toMatchObject({
-        dropped: [{ acknowledged: 'perhaps', unknown: null, rows }],
-      });
-      expect(await select(shell, 'select group_concat(`key`) from replab_kv', 'n1')).toBe('kept');
+    await ok('kill', 'n1');
+    await ok('failover');
+    await ok('heal');
+    await ok('start', 'n1');
+    await ok('wait', 'caught-up');
+    expect(await ok('events')).toMatch(/n1 +rewound +entries=2/);
+    const rows = ['blocked', 'lost'].map((key) => ({ action: 'insert', values: { key, value: '1' } }));
+    expect(JSON.parse((await say(['lost', '--json'])).stdout)).toMatchObject({
+      dropped: [{ acknowledged: 'perhaps', unknown: null, rows }],
+    });
+    expect(await select(shell, 'select group_concat(`key`) from replab_kv', 'n1')).toBe('kept');
 
-      // The second leadership of n1 is a branch of its own, also for a client that was connected before it.
-      await ok('switchover', 'n1');
-      await ok('put', 'later', '1');
-      await ok('wait', 'caught-up');
-      await awaitStatus(shell, /contents equal/);
-      expect(await select(shell, 'select @@gtid_binlog_pos', 'n2')).toMatch(/^0-1025-/);
-      expect((await json<SingleLeaderSnapshot>('status')).nodes.map(({ role }) => role)).toEqual([
-        'leader',
-        'follower',
-      ]);
-    },
-  );
+    // The second leadership of n1 is a branch of its own, also for a client that was connected before it.
+    await ok('switchover', 'n1');
+    await ok('put', 'later', '1');
+    await ok('wait', 'caught-up');
+    await awaitStatus(shell, /contents equal/);
+    expect(await select(shell, 'select @@gtid_binlog_pos', 'n2')).toMatch(/^0-1025-/);
+    expect((await json<SingleLeaderSnapshot>('status')).nodes.map(({ role }) => role)).toEqual([
+      'leader',
+      'follower',
+    ]);
+  });
 
-  test('under a statement log, UUID() diverges, and a follower halts until it skips', slow, async () => {
+  test('under a statement log, UUID() diverges, and a follower halts until it skips', async () => {
     const shell = await cluster('--engine', 'mariadb', '--nodes', '2', '--log', 'statement');
     const { ok, say } = shell;
     await ok(
@@ -179,7 +177,7 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
     await expectRunawayToEnd(shell);
   });
 
-  test('in a ring, ids do not collide, updates diverge in silence, and inserts halt', slow, async () => {
+  test('in a ring, ids do not collide, updates diverge in silence, and inserts halt', async () => {
     const shell = await cluster('--engine', 'mariadb', '--mode', 'multi-leader', '--topology', 'circular');
     const { ok } = shell;
     await ok('sql', 'create table t (id int auto_increment primary key)', '--at', 'n1');

@@ -8,6 +8,7 @@ import { findEngine } from '../../../src/engines/engines.ts';
 import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
 import { reservePorts } from '../../../src/cluster/servers/process/reserve-ports.ts';
 import { chooseServerUser } from '../../../src/cluster/servers/process/server-user.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { parentDeathCommand } from '../../../src/cluster/os/parent-death.ts';
 
@@ -27,7 +28,6 @@ export interface Outside {
 
 const outsidePassword = 'hunter2/@x';
 const login = encodeURIComponent(outsidePassword);
-const slowly = { deadlineMs: 60_000 };
 
 /** Starts a server that ends with the test. */
 export function serve(command: readonly string[], signal: NodeJS.Signals = 'SIGKILL') {
@@ -79,14 +79,10 @@ export async function startOutsidePostgres(): Promise<Outside> {
     ),
   );
   start(0);
-  await until('the primary', () => sql(0, 'create table theirs (id int primary key)'), slowly);
+  await until('the primary', () => sql(0, 'create table theirs (id int primary key)'));
   await run(tool('pg_basebackup', ...to(0), '-RN', '-c', 'fast', '-D', join(dir, '1')));
   const killSecond = start(1);
-  await until(
-    'the standby',
-    () => sql(1, "select 1 from pg_stat_wal_receiver where status = 'streaming'"),
-    slowly,
-  );
+  await until('the standby', () => sql(1, "select 1 from pg_stat_wal_receiver where status = 'streaming'"));
   // Each change of data or of the catalog takes a transaction id.
   const facts = `select txid_snapshot_xmax(txid_current_snapshot()), pg_conf_load_time(), pg_is_in_recovery(),
     (select count(*) from pg_replication_slots), (select string_agg(name || setting, ',') from pg_file_settings)`;
@@ -160,13 +156,11 @@ export async function startOutsideMysql(
     );
   start(0);
   const killSecond = start(1);
-  await until(
-    'the source',
-    () => sql(0, 'create database shop; create table shop.theirs (id int primary key); select 1'),
-    slowly,
+  await until('the source', () =>
+    sql(0, 'create database shop; create table shop.theirs (id int primary key); select 1'),
   );
-  await until('the replica', () => follow(1), slowly);
-  await until('its table', () => sql(1, 'select count(*) from shop.theirs'), slowly);
+  await until('the replica', () => follow(1));
+  await until('its table', () => sql(1, 'select count(*) from shop.theirs'));
   const facts = `select @@read_only, ${isMysql ? '@@gtid_executed' : '@@gtid_current_pos'}; show databases`;
   return {
     sql,
@@ -200,9 +194,9 @@ export async function startOutsideRedis(): Promise<Outside> {
   const start = (i: number, ...more: string[]) =>
     serve([server, '--port', String(ports[i]), '--dir', tempDir(), '--save', '', ...common, ...more]);
   start(0, '--repl-diskless-sync-delay', '0');
-  await until('the master', () => cli(0, 'set', 'theirs', '1'), slowly);
+  await until('the master', () => cli(0, 'set', 'theirs', '1'));
   const killSecond = start(1, '--replicaof', 'localhost', String(ports[0]));
-  await until('the replica', async () => (await cli(1, 'get', 'theirs')) === '1', slowly);
+  await until('the replica', async () => (await cli(1, 'get', 'theirs')) === '1');
   const describe = async (i: number) => [
     (await cli(i, 'config', 'get', '*')).split('\n').toSorted(),
     (await cli(i, 'info')).match(
@@ -247,7 +241,7 @@ export async function startOutsideEtcd(): Promise<Outside> {
       database: null,
     };
     const tls = { name: 'localhost', verifies: false };
-    return withEtcdGateway({ ...endpoint, tls }, AbortSignal.timeout(20_000), (gateway) =>
+    return withEtcdGateway({ ...endpoint, tls }, AbortSignal.timeout(longLimitMs), (gateway) =>
       gateway.call<{ header: Record<string, string>; leader: string; kvs: { key: string }[] }>(path, body),
     );
   };
@@ -256,7 +250,7 @@ export async function startOutsideEtcd(): Promise<Outside> {
     if (leader !== header['member_id'])
       await call(1 - i, 'maintenance/transfer-leadership', { targetID: header['member_id'] });
   };
-  await until('etcd', () => call(0, 'kv/put', { key: btoa('theirs'), value: btoa('1') }), slowly);
+  await until('etcd', () => call(0, 'kv/put', { key: btoa('theirs'), value: btoa('1') }));
   await lead(0);
   await call(0, 'auth/user/add', { name: 'root', password: outsidePassword });
   await call(0, 'auth/role/add', { name: 'root' });

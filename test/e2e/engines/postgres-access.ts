@@ -6,6 +6,7 @@ import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/drivers/login.ts';
 import type { Endpoint } from '../../../src/cluster/state/attachment.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { atEnd } from '../../support/until.ts';
 import type { Shell } from '../replab.ts';
 
@@ -22,7 +23,10 @@ export async function findPgEndpoint(replab: Shell, node: string): Promise<Endpo
 
 /** A connection of an application, which knows nothing of replab's driver. */
 export async function connectAsApp(replab: Shell, node: string): Promise<PgConnection> {
-  const connection = await PgConnection.open(await findPgEndpoint(replab, node), AbortSignal.timeout(30_000));
+  const connection = await PgConnection.open(
+    await findPgEndpoint(replab, node),
+    AbortSignal.timeout(longLimitMs),
+  );
   atEnd(() => connection.close());
   return connection;
 }

@@ -14,7 +14,6 @@ async function logIn(connectionString: string): Promise<Client> {
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
   'clients get no login error in a switchover and no goodbye at a kill, and psql goes on to its second host',
-  { timeout: 180_000 },
   async () => {
     const { ok } = await cluster('--engine', 'postgres', '--nodes', '2');
     const readUrl = async (...node: readonly string[]): Promise<string> => (await ok('url', ...node)).trim();
@@ -34,9 +33,7 @@ test.skipIf(!(await isEngineInstalled('postgres')))(
     expect(outcomes).toContain('ECONNREFUSED');
     expect(outcomes).not.toContain('28000');
 
-    await until('n1 to take clients', async () => (await (await logIn(first)).end(), true), {
-      deadlineMs: 60_000,
-    });
+    await until('n1 to take clients', async () => (await (await logIn(first)).end(), true));
     const idle = await Promise.all(Array.from({ length: 20 }, () => logIn(first)));
     const errors = Promise.all(idle.map((client) => once(client, 'error')));
     await ok('kill', 'n1');

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { longLimit } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
 import { isEngineInstalled, listPostgresVersions } from './installed.ts';
@@ -13,13 +14,12 @@ if (version > 0 && newest === undefined)
     'tests of the mesh are skipped because they need PostgreSQL 16 (replab engines install postgres)',
   );
 
-const slow = { timeout: 180_000 };
 const mesh = ['--mode', 'multi-leader', '--nodes', '2'];
 const createTable = 'create table t (id int primary key, v text)';
 
 function awaitStatus({ json }: Shell, text: RegExp): Promise<unknown> {
   const says = async (): Promise<boolean> => text.test((await json<Snapshot>('status')).health.summary);
-  return until(`status says ${text}`, says, { deadlineMs: 60_000 });
+  return until(`status says ${text}`, says);
 }
 
 async function readRows({ json }: Shell, node: string): Promise<unknown> {
@@ -33,15 +33,15 @@ async function expectIndexToDiffer({ ok, say }: Shell): Promise<void> {
     await ok('sql', 'create table u (id int primary key, v int)', '--at', node);
   await ok('wait', 'caught-up');
   // A write at a subscriber moves no position, so only its next periodic digest includes the table.
-  await ok('expect', 'divergence.state = "equal"', '--within', '30s');
+  await ok('expect', 'divergence.state = "equal"', '--within', longLimit);
   await ok('diff');
   await ok('sql', 'create unique index only_here on u (v)');
   const { exit, stdout } = await say(['diff']);
   expect(exit).not.toBe(0);
   expect(stdout).toContain('only_here');
-  await ok('expect', 'divergence.state = "diverged"', '--within', '30s');
+  await ok('expect', 'divergence.state = "diverged"', '--within', longLimit);
   await ok('sql', 'drop index only_here');
-  await ok('expect', 'divergence.state = "equal"', '--within', '30s');
+  await ok('expect', 'divergence.state = "equal"', '--within', longLimit);
 }
 
 const otherSettings = [
@@ -105,12 +105,11 @@ async function expectOnlyDataToCount(replab: Shell): Promise<void> {
 describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
   test.skipIf(version < 15)(
     'a subscriber differs by an index, waits for its table, halts at a duplicate, and never leads',
-    slow,
     async () => {
       const replab = await cluster('--engine', 'postgres', '--log', 'logical', '--nodes', '2');
       const { ok, say } = replab;
       await ok('put', 'x', 'copied');
-      await ok('wait', 'caught-up', '--timeout', '60s');
+      await ok('wait', 'caught-up', '--timeout', longLimit);
       expect(await ok('get', 'x', '--read', 'n2')).toContain('copied');
       await expectIndexToDiffer(replab);
       await expectOnlyDataToCount(replab);
@@ -137,32 +136,28 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
     expect([exit, stderr]).toEqual([8, expect.stringContaining('version 16 or newer')]);
   });
 
-  test.skipIf(newest === undefined)(
-    'in a mesh, updates diverge in silence, and inserts halt',
-    slow,
-    async () => {
-      const replab = await cluster('--engine', newest!.word, ...mesh);
-      const { ok } = replab;
-      const nodes = ['n1', 'n2'];
-      const writeApart = async (sql: string): Promise<void> => {
-        await ok('isolate', 'n2');
-        for (const node of nodes) await ok('sql', sql.replace('NODE', node), '--at', node);
-        await ok('heal');
-      };
-      for (const node of nodes) await ok('sql', createTable, '--at', node);
-      await ok('sql', "insert into t values (1, 'a')", '--at', 'n2');
-      await ok('wait', 'converged', '--timeout', '60s');
+  test.skipIf(newest === undefined)('in a mesh, updates diverge in silence, and inserts halt', async () => {
+    const replab = await cluster('--engine', newest!.word, ...mesh);
+    const { ok } = replab;
+    const nodes = ['n1', 'n2'];
+    const writeApart = async (sql: string): Promise<void> => {
+      await ok('isolate', 'n2');
+      for (const node of nodes) await ok('sql', sql.replace('NODE', node), '--at', node);
+      await ok('heal');
+    };
+    for (const node of nodes) await ok('sql', createTable, '--at', node);
+    await ok('sql', "insert into t values (1, 'a')", '--at', 'n2');
+    await ok('wait', 'converged', '--timeout', longLimit);
 
-      await writeApart("update t set v = 'NODE'");
-      await awaitStatus(replab, /diverged/);
-      expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2', '1n1']);
+    await writeApart("update t set v = 'NODE'");
+    await awaitStatus(replab, /diverged/);
+    expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2', '1n1']);
 
-      await writeApart("insert into t values (2, 'NODE')");
-      await awaitStatus(replab, /halted.*halted/);
-      expect(await replab.json('conflicts')).toMatchObject({ open: 2 });
-      for (const node of nodes) await ok('skip', node);
-      await ok('wait', 'caught-up', '--timeout', '60s');
-      expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2 2n1', '1n1 2n2']);
-    },
-  );
+    await writeApart("insert into t values (2, 'NODE')");
+    await awaitStatus(replab, /halted.*halted/);
+    expect(await replab.json('conflicts')).toMatchObject({ open: 2 });
+    for (const node of nodes) await ok('skip', node);
+    await ok('wait', 'caught-up', '--timeout', longLimit);
+    expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2 2n1', '1n1 2n2']);
+  });
 });

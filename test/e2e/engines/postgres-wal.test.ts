@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import type { LostReport } from '../../../src/model/lost-report.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { cluster } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 
@@ -10,13 +11,12 @@ const note = `${'ab'.repeat(90)}é`;
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
   'the settings of PostgreSQL change no dropped row, and lost says when they hide some',
-  { timeout: 120_000 },
   async () => {
     const config = ['wal_level=replica', 'quote_all_identifiers=on'].flatMap((one) => ['--config', one]);
     const { ok, say } = await cluster('--engine', 'postgres', '--nodes', '2', '--sync', '1', ...config);
     const { hostname: host, port, username: user, password } = new URL(await ok('url', 'n1'));
     const endpoint = { host, port: Number(port), user, password, database: 'postgres' };
-    const client = await PgConnection.open(endpoint, AbortSignal.timeout(60_000));
+    const client = await PgConnection.open(endpoint, AbortSignal.timeout(longLimitMs));
     const [server] =
       await client.query(`create table t (c0 text, at timestamp); insert into t values ('kept');
       create role hasty; alter role hasty set synchronous_commit = off;

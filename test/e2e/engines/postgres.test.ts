@@ -2,14 +2,14 @@ import { mkdirSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
+import { longLimit } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 import { connectAsApp, locateOnlyCluster } from './postgres-access.ts';
 
 const postgres = (...flags: readonly string[]): Promise<Shell> => cluster('--engine', 'postgres', ...flags);
-const converge = ({ ok }: Shell): Promise<string> => ok('wait', 'converged', '--timeout', '60s');
-const patience = { deadlineMs: 60_000 };
+const converge = ({ ok }: Shell): Promise<string> => ok('wait', 'converged', '--timeout', longLimit);
 
 async function query(replab: Shell, node: string, sql: string): Promise<readonly unknown[]> {
   const connection = await connectAsApp(replab, node);
@@ -36,7 +36,7 @@ async function imitatePackage(project: string): Promise<string> {
   return native;
 }
 
-describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout: 180_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', () => {
   test('each cluster from the cache has a system identifier and statistics of its own, and its standby needs no base backup', async () => {
     const replab = await postgres('--nodes', '2');
     const identify = (node: string) =>
@@ -63,7 +63,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout:
     await put(replab, 'n3', 'third');
     await ok('heal');
     await ok('start', 'n1');
-    await until('n2 to step down', async () => /n2 +stepped-down/.test(await ok('events')), patience);
+    await until('n2 to step down', async () => /n2 +stepped-down/.test(await ok('events')));
     // A standby with the history file of a timeline that it cannot reach would refuse to start.
     await ok('kill', 'n1');
     await ok('start', 'n1');
@@ -112,7 +112,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout:
     // The copy waits for the link, and a kill must not wait for the copy.
     await ok('cut', 'n1:n2');
     const start = replab.run(['start', 'n2']);
-    await until('n2 to start', async () => /n2 +starting/.test(await ok('status')), patience);
+    await until('n2 to start', async () => /n2 +starting/.test(await ok('status')));
     await ok('kill', 'n2');
     expect((await start).exit).not.toBe(0);
     await ok('heal');
@@ -160,7 +160,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout:
     await app.query('alter system set max_connections = 400');
     await ok('restart', 'n1');
     const reason = 'n2 has paused its replay: it has max_connections = 300, and the leader 400';
-    await until('n2 to halt', async () => (await ok('status')).includes(reason), patience);
+    await until('n2 to halt', async () => (await ok('status')).includes(reason));
   });
 
   test('the npm package serves without pg_basebackup and pg_rewind, in a directory with odd characters', async () => {

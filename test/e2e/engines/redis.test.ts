@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { readScalar, listItems, RedisConnection } from '../../../src/engines/redis/connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 
 const redis = (...flags: readonly string[]): Promise<Shell> => cluster('--engine', 'redis', ...flags);
-const slowly = { deadlineMs: 60_000 };
 
 /** Connects as an app would. */
 async function connect(url: string, otherPort?: string): Promise<RedisConnection> {
   const { hostname: host, port, username: user, password } = new URL(url.trim());
   const endpoint = { host, port: Number(otherPort ?? port), user, password, database: null };
-  const connection = await RedisConnection.open(endpoint, AbortSignal.timeout(30_000));
+  const connection = await RedisConnection.open(endpoint, AbortSignal.timeout(longLimitMs));
   atEnd(() => connection.close());
   return connection;
 }
@@ -21,7 +21,7 @@ async function readLeader({ json }: Shell): Promise<string | undefined> {
   return (await json<Snapshot>('status')).health.shards[0]!.writers[0];
 }
 
-describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('redis')))('Redis', () => {
   test('keys behave as at the built-in nodes, and diff knows all types and bytes', async () => {
     const { ok, say } = await redis('--nodes', '2');
     await ok('put', 'é', '');
@@ -85,7 +85,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
   });
 
   test('WAIT gives up, min-replicas refuses, and a failover loses a write that was not waited for', async () => {
-    const { ok, say, json } = await redis('--nodes', '2', '--sync', '1', '--write-timeout', '1m');
+    const { ok, say, json } = await redis('--nodes', '2', '--sync', '1', '--write-timeout', longLimit);
     expect(await json('put', 'kept', '1')).toMatchObject({ copies: 2 });
     expect((await say(['set', 'sync=n2'])).stderr).toContain('WAIT');
     expect((await say(['set', 'failover=sentinel'])).stderr).toContain('--engine redis');
@@ -100,7 +100,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     await ok('put', 'lost', '1');
     await ok('set', 'min-replicas=1');
     const put = ['put', 'more', '1', '--at', 'n2'];
-    await until('a refusal', async () => (await say(put)).stderr.includes('min-replicas'), slowly);
+    await until('a refusal', async () => (await say(put)).stderr.includes('min-replicas'));
     await ok('set', 'min-replicas=0');
     await ok('kill', 'n2');
     await ok('failover');
@@ -132,11 +132,11 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
 
   test('Sentinels can replace the leader as soon as a node was added and another removed', async () => {
     const { ok } = await redis('--failover', 'sentinel', '--election-timeout', '3s');
-    await ok('node', 'add', '--timeout', '60s');
-    await ok('node', 'rm', 'n2', '--timeout', '60s');
+    await ok('node', 'add', '--timeout', longLimit);
+    await ok('node', 'rm', 'n2', '--timeout', longLimit);
     await ok('kill', 'n1');
-    expect(await ok('wait', 'leader', 'n3', 'n4', '--timeout', '90s')).toMatch(/n[34] leads/);
-  }, 240_000);
+    expect(await ok('wait', 'leader', 'n3', 'n4', '--timeout', longLimit)).toMatch(/n[34] leads/);
+  });
 
   test('failover kills a paused leader, and a second one waits until the Sentinels have finished', async () => {
     const { ok, json } = await redis('--failover', 'sentinel');
@@ -160,7 +160,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
   });
 
   test('a master that no Sentinel has elected restarts as a follower after its demotion', async () => {
-    const { ok } = await redis('--failover', 'sentinel', '--election-timeout', '30s');
+    const { ok } = await redis('--failover', 'sentinel', '--election-timeout', longLimit);
     const server = await connect(await ok('url', 'n2'));
     const [, host, port] = listItems(await server.call(['ROLE'])).map(readScalar);
     await server.call(['REPLICAOF', 'NO', 'ONE']);
@@ -187,7 +187,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     await ok('put', 'x', '1');
     expect((await say(['promote', 'n3'])).stderr).toContain('Sentinels choose');
     await ok('isolate', 'n1');
-    await until('a new leader', async () => ['n2', 'n3'].includes((await readLeader(replab)) ?? ''), slowly);
+    await until('a new leader', async () => ['n2', 'n3'].includes((await readLeader(replab)) ?? ''));
     const leader = (await readLeader(replab))!;
     expect(await ok('wait', 'leader')).toMatch(/^.*\nthe Sentinel of n1 does not name this leader.*\n$/);
     const url = await ok('url', leader, '--sentinel');
@@ -202,7 +202,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
       const master = await connect(url, readScalar(port)!);
       await master.call(['SET', 'x', '2']);
     };
-    await until('the write of the app', async () => (await ask(), (await ok('get', 'x')) === '2\n'), slowly);
+    await until('the write of the app', async () => (await ask(), (await ok('get', 'x')) === '2\n'));
     expect(await replab.json('failover', '--kill-old')).toMatchObject({
       node: leader === 'n2' ? 'n3' : 'n2',
       staleSentinels: ['n1'],

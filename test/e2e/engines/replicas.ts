@@ -1,4 +1,5 @@
 /** What replab says about the replicas of a cluster without a leader. */
+import { longLimit } from '../../support/limits.ts';
 import type { Shell } from '../replab.ts';
 
 interface Versions {
@@ -31,5 +32,5 @@ export async function listDifferences({ say }: Shell): Promise<Record<string, un
 }
 
 export async function settle({ ok }: Shell, condition: 'suspects' | 'converged'): Promise<void> {
-  await ok('wait', condition, '--timeout', '60s');
+  await ok('wait', condition, '--timeout', longLimit);
 }

@@ -77,7 +77,7 @@ async function keepRows(replab: Shell): Promise<() => Promise<'rows' | 'disks'>>
   return async () => ((await open.request('reset', { usesRows: true })).inPlace ? 'rows' : 'disks');
 }
 
-describeEngines('the reset of a sweep on', { timeout: 120_000 }, (engine) => {
+describeEngines('the reset of a sweep on', (engine) => {
   test('restores the rows, counters and triggers of each node without a restart', async () => {
     const log = engine === 'mysql' ? 'row' : 'statement';
     const replab = await cluster('--engine', engine, '--nodes', '2', '--sync', '1', '--log', log);
@@ -114,20 +114,16 @@ describeEngines('the reset of a sweep on', { timeout: 120_000 }, (engine) => {
 
 const hasMaria = await isEngineInstalled('mariadb');
 
-test.skipIf(!hasMaria)(
-  'a sweep on mariadb restarts no server, also without --init',
-  { timeout: 120_000 },
-  async () => {
-    const file = join(tempDir(), 'events');
-    const program = `replab events --json > '${file}'; replab put n 1 --as-app || replab put n 1 --as-app`;
-    const flags = ['--engine', 'mariadb', '--only', '1:lose-reply'];
-    expect(await shell().run(['sweep', ...flags, '--', 'sh', '-c', program])).toMatchObject({ exit: 0 });
-    const resets = readFileSync(file, 'utf8').match(/"baseline": ?true[^}]*/g);
-    expect(new Set(resets!.map((fields) => fields.includes('inPlace')))).toEqual(new Set([true]));
-  },
-);
+test.skipIf(!hasMaria)('a sweep on mariadb restarts no server, also without --init', async () => {
+  const file = join(tempDir(), 'events');
+  const program = `replab events --json > '${file}'; replab put n 1 --as-app || replab put n 1 --as-app`;
+  const flags = ['--engine', 'mariadb', '--only', '1:lose-reply'];
+  expect(await shell().run(['sweep', ...flags, '--', 'sh', '-c', program])).toMatchObject({ exit: 0 });
+  const resets = readFileSync(file, 'utf8').match(/"baseline": ?true[^}]*/g);
+  expect(new Set(resets!.map((fields) => fields.includes('inPlace')))).toEqual(new Set([true]));
+});
 
-test.skipIf(!hasMaria)('a sweep on mariadb says once why it restarts', { timeout: 120_000 }, async () => {
+test.skipIf(!hasMaria)('a sweep on mariadb says once why it restarts', async () => {
   const setup = "replab sql 'CREATE TABLE old (n INT) ENGINE = MyISAM'";
   const flags = ['--engine', 'mariadb', '--nodes', '1', '--only', '1:lose-reply', '--setup', setup];
   const { stderr } = await shell().run(['sweep', ...flags, '--', 'replab', 'put', 'n', '1', '--as-app']);

@@ -4,7 +4,6 @@ import { isEngineInstalled } from './installed.ts';
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
   '--lag returns after a reset, a delay beyond the timeout keeps the stream, and a cut ends it',
-  { timeout: 120_000 },
   async () => {
     const { ok, json } = shell();
     await ok('up', '--engine', 'postgres', '--nodes', '2', '--lag', '1m', '--election-timeout', '400ms');

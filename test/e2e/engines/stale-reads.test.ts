@@ -99,9 +99,7 @@ async function connect(url: string): Promise<pg.Client> {
 }
 
 const awaitTrue = (client: pg.Client, condition: string) =>
-  until(condition, async () => (await client.query(`select where ${condition}`)).rowCount, {
-    deadlineMs: 60_000,
-  });
+  until(condition, async () => (await client.query(`select where ${condition}`)).rowCount);
 
 /** Runs statements in both protocols and as one query, and returns what the client sees of them. */
 async function play(client: pg.Client, statements: readonly string[]): Promise<unknown[]> {
@@ -130,197 +128,183 @@ async function startRun(accepted = '', ...flags: string[]) {
 }
 
 describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads', () => {
-  test(
-    'names the wrong reads and no right one, also after a reset and a new leader',
-    { timeout: 240_000 },
-    async () => {
-      const { own, connectBoth, end } = await startRun();
-      let [leader, replica] = await connectBoth();
-      const direct = await connect((await own.ok('url', 'n2', '--direct')).trim());
+  test('names the wrong reads and no right one, also after a reset and a new leader', async () => {
+    const { own, connectBoth, end } = await startRun();
+    let [leader, replica] = await connectBoth();
+    const direct = await connect((await own.ok('url', 'n2', '--direct')).trim());
 
-      await awaitTrue(direct, "current_setting('recovery_min_apply_delay') = '1h'");
+    await awaitTrue(direct, "current_setting('recovery_min_apply_delay') = '1h'");
 
-      // At the leader, this transaction would not see the writes either.
-      await replica.query('begin isolation level repeatable read; table quiet');
-      await leader.query(pay, [10]);
+    // At the leader, this transaction would not see the writes either.
+    await replica.query('begin isolation level repeatable read; table quiet');
+    await leader.query(pay, [10]);
+    await leader.query(
+      "refresh materialized view sums; refresh materialized view unfilled; select nextval('numbers'), nextval('numbers')",
+    );
+    await leader.query("select lo_put(7, 0, 'b')");
+    await leader.query("insert into feed values (1); insert into orders values (1, 'lamp')");
+    await leader.query(
+      'insert into notes values (1); insert into other.users values (3, 0); delete from other.users where id = 3',
+    );
+    await leader.query(
+      'insert into users values (3, 0); create table added (); alter table keyless add primary key (id)',
+    );
+    await leader.query('delete from users where id = 3');
+    await replica.query('select balance as before from users; commit');
+
+    for (const [statements] of cases)
+      expect(await play(replica, statements)).toEqual(await play(direct, statements));
+    const prepared = { name: 'p', text: 'select balance from users where id = $1', binary: true };
+    for (const id of [2, 1, 2]) await replica.query({ ...prepared, values: [id] });
+    const traces = "select count(*)::int locks, (table quiet) from pg_locks where locktype = 'advisory'";
+    expect((await leader.query(traces)).rows).toEqual([{ locks: 0, id: 1 }]);
+
+    // A write comes between the two runs at the leader.
+    for (const id of [1, 2]) {
+      await leader.query('select pg_advisory_lock(8)');
+      const read = replica.query(gated, [id]);
+      await awaitTrue(leader, 'exists (select from pg_locks where not granted)');
       await leader.query(
-        "refresh materialized view sums; refresh materialized view unfilled; select nextval('numbers'), nextval('numbers')",
+        `update users set balance = 0 where id = ${id}; commit; select pg_advisory_unlock(8)`,
       );
-      await leader.query("select lo_put(7, 0, 'b')");
-      await leader.query("insert into feed values (1); insert into orders values (1, 'lamp')");
-      await leader.query(
-        'insert into notes values (1); insert into other.users values (3, 0); delete from other.users where id = 3',
-      );
-      await leader.query(
-        'insert into users values (3, 0); create table added (); alter table keyless add primary key (id)',
-      );
-      await leader.query('delete from users where id = 3');
-      await replica.query('select balance as before from users; commit');
+      await read;
+    }
 
-      for (const [statements] of cases)
-        expect(await play(replica, statements)).toEqual(await play(direct, statements));
-      const prepared = { name: 'p', text: 'select balance from users where id = $1', binary: true };
-      for (const id of [2, 1, 2]) await replica.query({ ...prepared, values: [id] });
-      const traces = "select count(*)::int locks, (table quiet) from pg_locks where locktype = 'advisory'";
-      expect((await leader.query(traces)).rows).toEqual([{ locks: 0, id: 1 }]);
+    await own.ok('heal');
+    await own.ok('wait', 'caught-up');
+    await replica.query('select balance as replayed from users');
+    await own.ok('reset');
+    await own.ok('heal');
+    await own.ok('switchover', 'n2');
+    await own.ok('wait', 'caught-up');
+    await own.ok('lag', 'n1', '--pause');
+    [leader] = await connectBoth();
+    replica = await connect((await own.ok('url', 'n1')).trim());
+    await awaitTrue(replica, 'pg_is_wal_replay_paused()');
+    await own.ok('sql', 'update users set balance = 0');
+    await replica.query('select balance as of_others from users');
+    await leader.query('insert into orders values (2)');
+    await replica.query('select item from orders');
 
-      // A write comes between the two runs at the leader.
-      for (const id of [1, 2]) {
-        await leader.query('select pg_advisory_lock(8)');
-        const read = replica.query(gated, [id]);
-        await awaitTrue(leader, 'exists (select from pg_locks where not granted)');
-        await leader.query(
-          `update users set balance = 0 where id = ${id}; commit; select pg_advisory_unlock(8)`,
-        );
-        await read;
-      }
+    const { exit, json, page } = await end();
+    const { stale, failed, unjudged, allowed } = json.staleReads;
+    const found = Object.entries<readonly ReadGroup[]>({ stale, failed, unjudged, allowed }).flatMap(
+      ([list, groups]) =>
+        groups.map(({ statement, detail, times }) => `${statement}: ${list} ${times}: ${detail}`),
+    );
+    expect(found.toSorted()).toEqual(
+      [
+        ...cases.flatMap(([texts, list, detail]) => (list ? [`${texts.at(-1)}: ${list} 3: ${detail}`] : [])),
+        `${gated}: stale 1: ${old}`,
+        `${prepared.text}: stale 1: ${old}`,
+        `select item from orders: stale 1: ${absent}`,
+      ].toSorted(),
+    );
+    expect([0, 3, -1].map((at) => stale.at(at))).toMatchObject([
+      { nodes: ['n2'], missed: [{ statement: pay }, { statement: 'delete from users where id = 3' }, {}] },
+      { missed: [{ statement: "insert into orders values (1, 'lamp')" }] },
+      { nodes: ['n1'], missed: [{ statement: 'insert into orders values (2)' }] },
+    ]);
+    expect(exit).toBe(1);
+    expect(json).toMatchObject({
+      outcome: 'violated',
+      commandExit: 0,
+      staleReads: { unusedPatterns: ['typo'], unread: [] },
+    });
+    expect(page).toContain('select item from orders');
+  });
 
-      await own.ok('heal');
-      await own.ok('wait', 'caught-up');
-      await replica.query('select balance as replayed from users');
-      await own.ok('reset');
-      await own.ok('heal');
-      await own.ok('switchover', 'n2');
-      await own.ok('wait', 'caught-up');
-      await own.ok('lag', 'n1', '--pause');
-      [leader] = await connectBoth();
-      replica = await connect((await own.ok('url', 'n1')).trim());
-      await awaitTrue(replica, 'pg_is_wal_replay_paused()');
-      await own.ok('sql', 'update users set balance = 0');
-      await replica.query('select balance as of_others from users');
-      await leader.query('insert into orders values (2)');
-      await replica.query('select item from orders');
+  test('tells repeats at the leader and open transactions from stale reads, and accepts the rest', async () => {
+    const read = (name: string) => `select balance ${name} from users where id <= $1`;
+    const { own, password, connectBoth, end } = await startRun(
+      `version: 1\nstale-reads:\n- {statement: ${read('fixed')}, result: stale}`,
+      '--accept',
+    );
+    const [[leader, replica], [frozen]] = [await connectBoth(), await connectBoth()];
+    const ask = async (name: string, ...clients: pg.Client[]) => {
+      for (const client of clients) await client.query({ name, text: read(name), values: [1] });
+    };
+    await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
+    await frozen.query('begin isolation level repeatable read; table quiet');
+    await leader.query(pay, [10]);
+    await ask('fixed', replica);
+    await leader.query('/* again */ SELECT balance fixed from users where id<=1');
+    await ask('twice', replica, replica, leader);
+    await ask('early', leader, replica);
+    await ask('frozen', replica, frozen);
+    const [tenant] = await connectBoth();
+    await tenant.query('set search_path = other, public');
+    await ask('tenant', replica, tenant);
+    await ask('used', replica);
+    await leader.query('create table invoices (n int); insert into invoices values (100)');
+    await ask('used', leader, replica);
+    await leader.query('begin; insert into invoices values (100)');
+    await ask('used', leader);
+    await leader.query('commit');
+    await replica.query(`${read('other')} /*a ${password}*/`, [1]);
+    await replica.query(`-- b\n${read('other')}`, [2]);
+    await leader.query(read('other'), [3]);
+    await ask('written', replica);
+    await leader.query('begin');
+    await leader.query(pay, [10]);
+    await ask('written', leader);
+    await leader.query('savepoint s');
+    await leader.query('select sneak()');
+    await replica.query('begin; table quiet; table orders; commit');
+    await leader.query('rollback to s');
+    await replica.query('table quiet');
+    await leader.query('commit');
+    await ask('written', leader);
+    await ask('undone', replica);
+    await own.ok('reset');
+    await own.ok('sql', 'update users set balance = 0');
+    await ask('undone', (await connectBoth())[0]);
 
-      const { exit, json, page } = await end();
-      const { stale, failed, unjudged, allowed } = json.staleReads;
-      const found = Object.entries<readonly ReadGroup[]>({ stale, failed, unjudged, allowed }).flatMap(
-        ([list, groups]) =>
-          groups.map(({ statement, detail, times }) => `${statement}: ${list} ${times}: ${detail}`),
-      );
-      expect(found.toSorted()).toEqual(
-        [
-          ...cases.flatMap(([texts, list, detail]) =>
-            list ? [`${texts.at(-1)}: ${list} 3: ${detail}`] : [],
-          ),
-          `${gated}: stale 1: ${old}`,
-          `${prepared.text}: stale 1: ${old}`,
-          `select item from orders: stale 1: ${absent}`,
-        ].toSorted(),
-      );
-      expect([0, 3, -1].map((at) => stale.at(at))).toMatchObject([
-        { nodes: ['n2'], missed: [{ statement: pay }, { statement: 'delete from users where id = 3' }, {}] },
-        { missed: [{ statement: "insert into orders values (1, 'lamp')" }] },
-        { nodes: ['n1'], missed: [{ statement: 'insert into orders values (2)' }] },
-      ]);
-      expect(exit).toBe(1);
-      expect(json).toMatchObject({
-        outcome: 'violated',
-        commandExit: 0,
-        staleReads: { unusedPatterns: ['typo'], unread: [] },
-      });
-      expect(page).toContain('select item from orders');
-    },
-  );
+    const { exit, json, page, accepted } = await end();
+    const stale = (name: string) => ({ acceptAs: read(name), result: 'stale', times: 1 });
+    const callers = [
+      { comment: '/*a …*/', parameters: [["'1'"]] },
+      { comment: '-- b', parameters: [["'2'"]] },
+    ];
+    expect(json.staleReads).toMatchObject({
+      recovered: [{ statement: read('fixed') }, { statement: read('twice'), times: 1 }],
+      accepted: [
+        ...['twice', 'early', 'frozen', 'tenant'].map(stale),
+        { callers },
+        ...['written', 'undone'].map(stale),
+        { acceptAs: read('used'), result: 'not judged', times: 2 },
+        { statement: 'table quiet', result: 'uncommitted', times: 1 },
+      ],
+      acceptedFile: { added: 9, gone: [{ statement: read('fixed') }] },
+    });
+    expect([exit, accepted.match(/statement:/g)?.length, page.includes(password)]).toEqual([0, 9, false]);
+  });
 
-  test(
-    'tells repeats at the leader and open transactions from stale reads, and accepts the rest',
-    { timeout: 120_000 },
-    async () => {
-      const read = (name: string) => `select balance ${name} from users where id <= $1`;
-      const { own, password, connectBoth, end } = await startRun(
-        `version: 1\nstale-reads:\n- {statement: ${read('fixed')}, result: stale}`,
-        '--accept',
-      );
-      const [[leader, replica], [frozen]] = [await connectBoth(), await connectBoth()];
-      const ask = async (name: string, ...clients: pg.Client[]) => {
-        for (const client of clients) await client.query({ name, text: read(name), values: [1] });
-      };
-      await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
-      await frozen.query('begin isolation level repeatable read; table quiet');
-      await leader.query(pay, [10]);
-      await ask('fixed', replica);
-      await leader.query('/* again */ SELECT balance fixed from users where id<=1');
-      await ask('twice', replica, replica, leader);
-      await ask('early', leader, replica);
-      await ask('frozen', replica, frozen);
-      const [tenant] = await connectBoth();
-      await tenant.query('set search_path = other, public');
-      await ask('tenant', replica, tenant);
-      await ask('used', replica);
-      await leader.query('create table invoices (n int); insert into invoices values (100)');
-      await ask('used', leader, replica);
-      await leader.query('begin; insert into invoices values (100)');
-      await ask('used', leader);
-      await leader.query('commit');
-      await replica.query(`${read('other')} /*a ${password}*/`, [1]);
-      await replica.query(`-- b\n${read('other')}`, [2]);
-      await leader.query(read('other'), [3]);
-      await ask('written', replica);
-      await leader.query('begin');
-      await leader.query(pay, [10]);
-      await ask('written', leader);
-      await leader.query('savepoint s');
-      await leader.query('select sneak()');
-      await replica.query('begin; table quiet; table orders; commit');
-      await leader.query('rollback to s');
-      await replica.query('table quiet');
-      await leader.query('commit');
-      await ask('written', leader);
-      await ask('undone', replica);
-      await own.ok('reset');
-      await own.ok('sql', 'update users set balance = 0');
-      await ask('undone', (await connectBoth())[0]);
-
-      const { exit, json, page, accepted } = await end();
-      const stale = (name: string) => ({ acceptAs: read(name), result: 'stale', times: 1 });
-      const callers = [
-        { comment: '/*a …*/', parameters: [["'1'"]] },
-        { comment: '-- b', parameters: [["'2'"]] },
-      ];
-      expect(json.staleReads).toMatchObject({
-        recovered: [{ statement: read('fixed') }, { statement: read('twice'), times: 1 }],
-        accepted: [
-          ...['twice', 'early', 'frozen', 'tenant'].map(stale),
-          { callers },
-          ...['written', 'undone'].map(stale),
-          { acceptAs: read('used'), result: 'not judged', times: 2 },
-          { statement: 'table quiet', result: 'uncommitted', times: 1 },
-        ],
-        acceptedFile: { added: 9, gone: [{ statement: read('fixed') }] },
-      });
-      expect([exit, accepted.match(/statement:/g)?.length, page.includes(password)]).toEqual([0, 9, false]);
-    },
-  );
-
-  test(
-    'a read that is polled until it is fresh recovers, and exit 255 hides no other',
-    { timeout: 120_000 },
-    async () => {
-      const { own, connectBoth, end } = await startRun();
-      const [leader, replica] = await connectBoth();
-      const poll = '(select min(balance) = 90 from users)';
-      await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
-      await leader.query(pay, [10]);
-      await replica.query('table users');
-      const isFresh = async () =>
-        (await replica.query<{ fresh: boolean }>(`select ${poll} fresh`)).rows[0]!.fresh;
-      expect([await isFresh(), await isFresh()]).toEqual([false, false]);
-      await own.ok('heal');
-      await until('a fresh read', isFresh);
-      expect(await end(255)).toMatchObject({
-        exit: 1,
-        json: {
-          commandExit: 255,
-          staleReads: {
-            stale: [{ statement: 'table users' }],
-            recovered: [{ statement: `select ${poll} fresh` }],
-          },
+  test('a read that is polled until it is fresh recovers, and exit 255 hides no other', async () => {
+    const { own, connectBoth, end } = await startRun();
+    const [leader, replica] = await connectBoth();
+    const poll = '(select min(balance) = 90 from users)';
+    await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
+    await leader.query(pay, [10]);
+    await replica.query('table users');
+    const isFresh = async () =>
+      (await replica.query<{ fresh: boolean }>(`select ${poll} fresh`)).rows[0]!.fresh;
+    expect([await isFresh(), await isFresh()]).toEqual([false, false]);
+    await own.ok('heal');
+    await until('a fresh read', isFresh);
+    expect(await end(255)).toMatchObject({
+      exit: 1,
+      json: {
+        commandExit: 255,
+        staleReads: {
+          stale: [{ statement: 'table users' }],
+          recovered: [{ statement: `select ${poll} fresh` }],
         },
-      });
-    },
-  );
+      },
+    });
+  });
 
-  test('does not pass data that change without a commit of the program', { timeout: 120_000 }, async () => {
+  test('does not pass data that change without a commit of the program', async () => {
     const { own, connectBoth, end } = await startRun();
     const [leader, replica] = await connectBoth();
     await awaitTrue(replica, "current_setting('recovery_min_apply_delay') = '1h'");
@@ -339,18 +323,14 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('run --check stale-reads
     ]);
   });
 
-  test(
-    'passes a program that reads at no replica, and warns even with --quiet',
-    { timeout: 120_000 },
-    async () => {
-      const flags = ['--quiet', '--engine', 'postgres', '--nodes', '2', '--check', 'stale-reads'];
-      const { exit, stderr } = await shell().say(['run', ...flags, '--', 'true']);
-      expect([exit, stderr]).toEqual([
-        0,
-        expect.stringContaining('nothing to judge: no read went to a replica'),
-      ]);
-    },
-  );
+  test('passes a program that reads at no replica, and warns even with --quiet', async () => {
+    const flags = ['--quiet', '--engine', 'postgres', '--nodes', '2', '--check', 'stale-reads'];
+    const { exit, stderr } = await shell().say(['run', ...flags, '--', 'true']);
+    expect([exit, stderr]).toEqual([
+      0,
+      expect.stringContaining('nothing to judge: no read went to a replica'),
+    ]);
+  });
 });
 
 test.each([[[]], [['--engine', 'postgres', '--log', 'logical']]])(

@@ -15,11 +15,10 @@ import { identify, waitGone } from '../../../src/cluster/os/process-identity.ts'
 import { redisEngine } from '../../../src/engines/redis/redis.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { installed } from '../../support/installed.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { shell, type Ran } from '../replab.ts';
 import { isEngineInstalled, listPostgresVersions } from './installed.ts';
-
-const slow = { timeout: 120_000 };
 
 function writeScript(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
@@ -81,7 +80,7 @@ function openUserWithMirror() {
 }
 
 describe.skipIf(!installed(['micromamba', 'bzip2'], 'see docs/databases.md'))('engines install', () => {
-  test('installs at the same time take each version once, and only from conda-forge', slow, async () => {
+  test('installs at the same time take each version once, and only from conda-forge', async () => {
     const { engines, listBuilds, listDownloaded } = openUserWithMirror();
     const ran = await Promise.all(
       ['etcd', 'etcd@90', 'etcd@90.1'].map((word) => engines('install', word, '--json')),
@@ -111,25 +110,21 @@ describe.skipIf(!installed(['micromamba', 'bzip2'], 'see docs/databases.md'))('e
     expect(listBuilds()).toHaveLength(1);
   });
 
-  test.for(['SIGINT', 'SIGKILL'] as const)(
-    '%s leaves no process and no half of a server',
-    slow,
-    async (signal) => {
-      const { env, start, engines, listBuilds, listDownloaded } = openUserWithMirror();
-      const HOLD = join(tempDir(), 'pid');
-      const installing = start(['engines', 'install', 'etcd'], { env: { ...env, HOLD } });
-      const readHeld = () => existsSync(HOLD) && identify(Number.parseInt(readFileSync(HOLD, 'utf8'), 10));
-      await until('the script of the package', readHeld, { deadlineMs: 60_000, show: () => installing.seen });
-      const held = readHeld() || null;
-      installing.child.kill(signal);
-      await installing.ended;
-      expect(await waitGone([held!], 30_000)).toEqual([]);
-      expect(await listDownloaded()).toEqual([]);
-      if (signal === 'SIGINT') expect(listBuilds()).toEqual([]);
-      expect(await engines('install', 'etcd')).toMatchObject({ exit: 0 });
-      expect(listBuilds()).toHaveLength(1);
-    },
-  );
+  test.for(['SIGINT', 'SIGKILL'] as const)('%s leaves no process and no half of a server', async (signal) => {
+    const { env, start, engines, listBuilds, listDownloaded } = openUserWithMirror();
+    const HOLD = join(tempDir(), 'pid');
+    const installing = start(['engines', 'install', 'etcd'], { env: { ...env, HOLD } });
+    const readHeld = () => existsSync(HOLD) && identify(Number.parseInt(readFileSync(HOLD, 'utf8'), 10));
+    await until('the script of the package', readHeld, { show: () => installing.seen });
+    const held = readHeld() || null;
+    installing.child.kill(signal);
+    await installing.ended;
+    expect(await waitGone([held!], longLimitMs)).toEqual([]);
+    expect(await listDownloaded()).toEqual([]);
+    if (signal === 'SIGINT') expect(listBuilds()).toEqual([]);
+    expect(await engines('install', 'etcd')).toMatchObject({ exit: 0 });
+    expect(listBuilds()).toHaveLength(1);
+  });
 });
 
 test('without an installer it exits 7, and a lab cannot install or remove', async () => {
@@ -156,7 +151,6 @@ test('without an installer it exits 7, and a lab cannot install or remove', asyn
 
 test.skipIf(!(await isEngineInstalled('redis')))(
   'a kept Redis cluster prefers its own major version, and else takes one that can read it',
-  slow,
   async () => {
     const [cache, project, stateHome] = [tempDir(), tempDir(), tempDir()];
     const real = (await redisEngine.find(process.env))!.server;
@@ -224,7 +218,6 @@ const newest = (await listPostgresVersions()).at(-1);
 
 test.skipIf(process.getuid?.() !== 0 || newest?.isDownloaded !== true)(
   'without user namespaces, root runs PostgreSQL from its private cache',
-  slow,
   async () => {
     const dir = tempDir();
     writeScript(join(dir, 'unshare'), 'exit 1');

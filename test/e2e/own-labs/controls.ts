@@ -86,7 +86,7 @@ function expectAllReadsWithoutLeader({ labs }: Awaited<ReturnType<typeof runJson
 
 /** Both controls of each lab: it holds, and without its fix it does not. */
 export function testControls(names: readonly string[]): void {
-  describe.for(names)('%s', { timeout: 180_000 }, (name) => {
+  describe.for(names)('%s', (name) => {
     test('holds', async () => {
       const page = hasScreenChecks(name) ? join(tempDir(), 'lab.html') : null;
       const ran = await runJson(shell(), name, ...(page === null ? [] : ['--report', page]));
@@ -101,9 +101,7 @@ export function testControls(names: readonly string[]): void {
 
   // A lab that is only a task has no fix. Its run proves that an empty answer is wrong.
   const experiments = names.filter((name) => blocksOf(openLab(ownLabs(), name)).length > 0);
-  test.for(experiments)('%s does not hold without its fix', { timeout: 180_000 }, (name) =>
-    expectFailureWithoutFix(name),
-  );
+  test.for(experiments)('%s does not hold without its fix', (name) => expectFailureWithoutFix(name));
 }
 
 export async function expectFailureWithoutFix(name: string, ...flags: readonly string[]): Promise<void> {

@@ -13,7 +13,6 @@ import { listDifferences, readCopies, settle } from '../replicas.ts';
 import { listShardPaths, openHttp } from './http.ts';
 import { expectSeededRunToHold } from './seeded-run.ts';
 
-const long = { timeout: 180_000 };
 const hasCouch = await isEngineInstalled('couchdb');
 const database = 'shop';
 const noDifference = { exit: 0, n1: [], n2: [], n3: [] };
@@ -46,14 +45,14 @@ async function plant(
   expect(answer).toEqual({ status: 201, body: [] });
 }
 
-test.skipIf(!hasCouch)('nano works under run', long, async () => {
+test.skipIf(!hasCouch)('nano works under run', async () => {
   const program = join(import.meta.dirname, 'fixtures/nano-program.ts');
   const ran = await shell().run(['run', '--engine', 'couchdb', '--', process.execPath, program, 'replab']);
   expect(ran).toMatchObject({ exit: 0, stdout: '{"statusCode":409,"items":["eggs","rice"]}\n' });
   expect(ran.stderr).toContain('to the cluster address, 0 to REPLICA_URL');
 });
 
-test.skipIf(!hasCouch)('reset returns to the data of --setup', long, async () => {
+test.skipIf(!hasCouch)('reset returns to the data of --setup', async () => {
   const own = await cluster('--engine', 'couchdb', '--nodes', '2', '--setup', 'replab put seed 1 >/dev/null');
   await own.ok('put', 'seed', '2');
   await own.ok('put', 'later', '1');
@@ -83,10 +82,10 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     ];
     const { exit, stderr } = await own.run(['up', '--engine', 'couchdb', ...flags], { env });
     if (exit !== 0) throw new Error(stderr);
-  }, long.timeout);
-  beforeEach(async () => void (await ok('reset')), long.timeout);
+  });
+  beforeEach(async () => void (await ok('reset')));
 
-  test('--database and --config reach every node', long, async () => {
+  test('--database and --config reach every node', async () => {
     await ok('put', 'x', '1', '--w', 'all');
     for (const node of ['n1', 'n2', 'n3']) {
       const http = await openHttp(own, node);
@@ -99,7 +98,7 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     }
   });
 
-  test('a key keeps its characters, and one that CouchDB cannot take is refused', long, async () => {
+  test('a key keeps its characters, and one that CouchDB cannot take is refused', async () => {
     const keys = ['a/b', 'a%2Fb', 'a+b', 'a b', '100%', '.', '..', 'a?b#c', 'ключ 🔑', 'é'.repeat(1024)];
     for (const [i, key] of keys.entries()) await ok('put', key, String(i), '--w', 'all');
     const { body } = await (await openHttp(own))<{ rows: { id: string }[] }>('GET', `/${database}/_all_docs`);
@@ -113,7 +112,7 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
       expect((await say(['put', key, '1'])).exit).toBe(8);
   });
 
-  test('a write on a revision that another write has replaced is refused', long, async () => {
+  test('a write on a revision that another write has replaced is refused', async () => {
     await ok('put', 'x', 'first', '--as', 'ann', '--w', 'all');
     await ok('put', 'x', 'second', '--w', 'all');
     const refused = await say(['put', 'x', 'late', '--as', 'ann']);
@@ -121,7 +120,7 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await readCopies(own, 'x')).toEqual({ n1: ['second'], n2: ['second'], n3: ['second'] });
   });
 
-  test('below its quorum, a write is stored with an unknown outcome, and a read answers', long, async () => {
+  test('below its quorum, a write is stored with an unknown outcome, and a read answers', async () => {
     await ok('put', 'x', 'old', '--w', 'all');
     await ok('isolate', 'n3', '--reset');
     await settle(own, 'suspects');
@@ -139,37 +138,33 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await readCopies(own, 'y')).toEqual({ n1: ['alone'], n2: ['alone'], n3: ['alone'] });
   });
 
-  test(
-    'diff, wait converged, repair and reset cover all databases, wherever their shards are',
-    long,
-    async () => {
-      const http = await openHttp(own, 'n1');
-      const docs = Array.from({ length: 12 }, (_, i) => ({ _id: `d${i}` }));
-      for (const [name, query] of Object.entries({ plain: '', split: '?q=4', single: '?n=1&q=2' })) {
-        expect((await http('PUT', `/${name}${query}`)).status).toBe(201);
-        expect(
-          (await http('POST', `/${name}/_bulk_docs?w=${name === 'single' ? 1 : 3}`, { docs })).status,
-        ).toBe(201);
-      }
-      await settle(own, 'converged');
+  test('diff, wait converged, repair and reset cover all databases, wherever their shards are', async () => {
+    const http = await openHttp(own, 'n1');
+    const docs = Array.from({ length: 12 }, (_, i) => ({ _id: `d${i}` }));
+    for (const [name, query] of Object.entries({ plain: '', split: '?q=4', single: '?n=1&q=2' })) {
+      expect((await http('PUT', `/${name}${query}`)).status).toBe(201);
+      expect(
+        (await http('POST', `/${name}/_bulk_docs?w=${name === 'single' ? 1 : 3}`, { docs })).status,
+      ).toBe(201);
+    }
+    await settle(own, 'converged');
+    expect(await listDifferences(own)).toEqual(noDifference);
+
+    for (const name of ['plain', 'split']) {
+      await plant(own, 'n2', name, { _id: 'extra', _rev: '1-a' });
+      expect((await say(['wait', 'converged', '--timeout', '1s'])).exit).toBe(5);
+      const lacked = [`_db/${name}/extra`];
+      expect(await listDifferences(own)).toEqual({ exit: 2, n1: lacked, n2: [], n3: lacked });
+      await ok('repair');
       expect(await listDifferences(own)).toEqual(noDifference);
+    }
 
-      for (const name of ['plain', 'split']) {
-        await plant(own, 'n2', name, { _id: 'extra', _rev: '1-a' });
-        expect((await say(['wait', 'converged', '--timeout', '1s'])).exit).toBe(5);
-        const lacked = [`_db/${name}/extra`];
-        expect(await listDifferences(own)).toEqual({ exit: 2, n1: lacked, n2: [], n3: lacked });
-        await ok('repair');
-        expect(await listDifferences(own)).toEqual(noDifference);
-      }
+    expect(await json('reset')).toMatchObject({ inPlace: true });
+    for (const node of ['n1', 'n2', 'n3'])
+      expect((await (await openHttp(own, node))('GET', '/_all_dbs')).body).toEqual([database]);
+  });
 
-      expect(await json('reset')).toMatchObject({ inPlace: true });
-      for (const node of ['n1', 'n2', 'n3'])
-        expect((await (await openHttp(own, node))('GET', '/_all_dbs')).body).toEqual([database]);
-    },
-  );
-
-  test('the first read and the first deletion find a sibling that only one replica has', long, async () => {
+  test('the first read and the first deletion find a sibling that only one replica has', async () => {
     for (const _id of ['read', 'deleted', '_design/app'])
       for (const [node, value] of Object.entries({ n1: 'a', n2: 'a', n3: 'b' }))
         await plant(own, node, database, { _id, _rev: `1-${value}`, value });
@@ -182,7 +177,7 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await listDifferences(own)).toEqual(noDifference);
   });
 
-  test('a write is not confirmed while a sibling that it should replace may be left', long, async () => {
+  test('a write is not confirmed while a sibling that it should replace may be left', async () => {
     for (const node of ['n1', 'n2', 'n3'])
       await plant(own, node, database, { _id: 'x', _rev: '1-b', value: 'b' });
     await plant(own, 'n3', database, { _id: 'x', _rev: '1-a', value: 'a' });
@@ -195,7 +190,7 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     });
   });
 
-  test('a database that both sides of a cut have created is a divergence', long, async () => {
+  test('a database that both sides of a cut have created is a divergence', async () => {
     await ok('isolate', 'n3', '--reset');
     await settle(own, 'suspects');
     for (const [node, shards] of Object.entries({ n1: 1, n3: 2 }))
@@ -207,7 +202,7 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await json('status')).toMatchObject({ divergence: { state: 'diverged' } });
   });
 
-  test('a repair that spreads a purge ends, and counts no copy', long, async () => {
+  test('a repair that spreads a purge ends, and counts no copy', async () => {
     await ok('put', 'x', '1', '--w', 'all');
     const http = await openHttp(own, 'n3');
     const { _rev } = (await http<{ _rev: string }>('GET', `/${database}/x`)).body;
@@ -218,7 +213,7 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await readCopies(own, 'x')).toEqual({ n1: [], n2: [], n3: [] });
   });
 
-  test('two bodies under one revision are a difference that no repair hides', long, async () => {
+  test('two bodies under one revision are a difference that no repair hides', async () => {
     for (const [node, value] of Object.entries({ n1: 'a', n2: 'a', n3: 'b' }))
       await plant(own, node, database, { _id: 'x', _rev: '1-a', value });
     expect(await say(['repair'])).toMatchObject({
@@ -231,30 +226,26 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     await ok('repair');
   });
 
-  test(
-    'an attachment that one edit keeps and an equal one uploads again is no difference',
-    long,
-    async () => {
-      const _attachments = { photo: { content_type: 'image/png', data: btoa('picture') } };
-      const http = await openHttp(own, 'n1');
-      const { rev: _rev } = (await http<{ rev: string }>('PUT', `/${database}/x?w=3`, { _attachments })).body;
-      const [shard] = await listShardPaths(http, database);
-      const seen = [];
-      for (const [node, photo] of Object.entries({ n1: { stub: true }, n3: _attachments.photo })) {
-        const at = await openHttp(own, node);
-        await at('PUT', `${shard}/x`, { _rev, title: 'new', _attachments: { photo } });
-        seen.push((await at<{ _rev: string }>('GET', `${shard}/x`)).body);
-      }
-      expect(seen).toMatchObject([
-        { _attachments: { photo: { revpos: 1 } } },
-        { _attachments: { photo: { revpos: 2 } }, _rev: seen[0]!._rev },
-      ]);
-      await ok('repair');
-      expect(await listDifferences(own)).toEqual(noDifference);
-    },
-  );
+  test('an attachment that one edit keeps and an equal one uploads again is no difference', async () => {
+    const _attachments = { photo: { content_type: 'image/png', data: btoa('picture') } };
+    const http = await openHttp(own, 'n1');
+    const { rev: _rev } = (await http<{ rev: string }>('PUT', `/${database}/x?w=3`, { _attachments })).body;
+    const [shard] = await listShardPaths(http, database);
+    const seen = [];
+    for (const [node, photo] of Object.entries({ n1: { stub: true }, n3: _attachments.photo })) {
+      const at = await openHttp(own, node);
+      await at('PUT', `${shard}/x`, { _rev, title: 'new', _attachments: { photo } });
+      seen.push((await at<{ _rev: string }>('GET', `${shard}/x`)).body);
+    }
+    expect(seen).toMatchObject([
+      { _attachments: { photo: { revpos: 1 } } },
+      { _attachments: { photo: { revpos: 2 } }, _rev: seen[0]!._rev },
+    ]);
+    await ok('repair');
+    expect(await listDifferences(own)).toEqual(noDifference);
+  });
 
-  test('a disk from before a reset, which would hide newer writes, is not restored', long, async () => {
+  test('a disk from before a reset, which would hide newer writes, is not restored', async () => {
     await ok('disk', 'n3', 'save', 'early');
     await ok('reset');
     await ok('put', 'x', 'new', '--w', 'all');
@@ -268,7 +259,7 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await readCopies(own, 'x')).toEqual({ n1: ['new'], n2: ['new'], n3: ['new'] });
   });
 
-  test('reset takes new disks after a client has changed a setting', long, async () => {
+  test('reset takes new disks after a client has changed a setting', async () => {
     const setting = '/_node/_local/_config/couchdb/max_document_size';
     const before = await openHttp(own, 'n2');
     expect((await before('PUT', setting, '9000')).status).toBe(200);
@@ -277,21 +268,17 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
     expect(await json('reset')).toMatchObject({ inPlace: true });
   });
 
-  test('reset takes new disks after a client has made a database of a single node', long, async () => {
+  test('reset takes new disks after a client has made a database of a single node', async () => {
     const local = '/_node/_local/scratch';
     expect((await (await openHttp(own, 'n2'))('PUT', local)).status).toBe(201);
     expect(await json('reset')).toMatchObject({ inPlace: false });
     expect((await (await openHttp(own, 'n2'))('GET', local)).status).toBe(404);
   });
 
-  test.for(seeds)(
-    'each write with 201 survives kills and cuts, and diff is right: seed %i',
-    long,
-    async (seed) => {
-      const counts = await expectSeededRunToHold(own, database, seed);
-      if (seeds.length > 1) console.log(JSON.stringify(counts));
-    },
-  );
+  test.for(seeds)('each write with 201 survives kills and cuts, and diff is right: seed %i', async (seed) => {
+    const counts = await expectSeededRunToHold(own, database, seed);
+    if (seeds.length > 1) console.log(JSON.stringify(counts));
+  });
 
   // These come last, so that they also cover the restarts and the repairs above.
   test.skipIf(!showsFootprints)(

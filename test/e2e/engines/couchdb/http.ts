@@ -1,4 +1,5 @@
 /** An ordinary HTTP client of CouchDB, which shares no code with replab's driver. */
+import { longLimitMs } from '../../../support/limits.ts';
 import type { Shell } from '../../replab.ts';
 
 export interface Answer<T> {
@@ -6,7 +7,7 @@ export interface Answer<T> {
   readonly body: T;
 }
 
-export type Http = <T>(method: string, path: string, body?: unknown) => Promise<Answer<T>>;
+export type Http = <T>(method: string, path: string, body?: unknown, limitMs?: number) => Promise<Answer<T>>;
 
 /** `words` are the arguments of `replab url`. */
 export async function openHttp({ ok }: Shell, ...words: readonly string[]): Promise<Http> {
@@ -15,8 +16,13 @@ export async function openHttp({ ok }: Shell, ...words: readonly string[]): Prom
     authorization: `Basic ${btoa(`${username}:${password}`)}`,
     'content-type': 'application/json',
   };
-  return async <T>(method: string, path: string, body?: unknown): Promise<Answer<T>> => {
-    const signal = AbortSignal.timeout(30_000);
+  return async <T>(
+    method: string,
+    path: string,
+    body?: unknown,
+    limitMs = longLimitMs,
+  ): Promise<Answer<T>> => {
+    const signal = AbortSignal.timeout(limitMs);
     const response = await fetch(origin + path, {
       method,
       headers,

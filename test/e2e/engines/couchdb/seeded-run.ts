@@ -1,6 +1,7 @@
 /** Clients write under random kills and cuts. Their own record, and their own reads of the files, then judge replab. */
 import { expect } from 'vitest';
 import { createRng } from '../../../../src/lib/rng.ts';
+import { longLimit } from '../../../support/limits.ts';
 import { until } from '../../../support/until.ts';
 import type { Shell } from '../../replab.ts';
 import { listDifferences, settle } from '../replicas.ts';
@@ -9,7 +10,8 @@ import { listShardPaths, openHttp } from './http.ts';
 const nodes = ['n1', 'n2', 'n3'];
 const faultsPerRun = 4;
 const writesPerFault = 12;
-const slowly = { deadlineMs: 90_000 };
+/** A write under a cut may never get an answer. The run accepts that outcome, so this limit may expire. */
+const writeLimitMs = 30_000;
 
 /** For each node, its sorted leaves as `ID REVISION`. */
 type Copies = readonly (readonly string[])[];
@@ -53,7 +55,7 @@ async function expectDiffToAgree(own: Shell, database: string): Promise<Copies> 
     const [copies, said] = [await readAll(), await listDifferences(own)];
     return JSON.stringify(copies) === JSON.stringify(await readAll()) && { copies, said };
   };
-  const { copies, said } = await until('copies that rest', look, slowly);
+  const { copies, said } = await until('copies that rest', look);
   const [n1, n2, n3] = listLacking(copies);
   expect(said).toEqual({ exit: listLacking(copies).flat().length === 0 ? 0 : 2, n1, n2, n3 });
   return copies;
@@ -83,9 +85,12 @@ async function writeUnderFaults(own: Shell, database: string, seed: number): Pro
         const n = client.next++;
         const id = n % 8 === 7 ? `shared-${n}` : `${client.node}-${n}`;
         const answer = await client
-          .http<{ rev?: string }>('PUT', `/${database}/${id}?w=${1 + ((n + seed) % 3)}`, {
-            value: client.node,
-          })
+          .http<{ rev?: string }>(
+            'PUT',
+            `/${database}/${id}?w=${1 + ((n + seed) % 3)}`,
+            { value: client.node },
+            writeLimitMs,
+          )
           .catch(() => null);
         writes.push({ id, status: answer?.status ?? 0, rev: answer?.body.rev });
       }
@@ -106,7 +111,7 @@ export async function expectSeededRunToHold(own: Shell, database: string, seed: 
   await own.ok('heal');
   await settle(own, 'suspects');
   const healed = await expectDiffToAgree(own, database);
-  await own.ok('repair', '--timeout', '60s');
+  await own.ok('repair', '--timeout', longLimit);
   const repaired = await expectDiffToAgree(own, database);
 
   const created = writes.filter(({ status }) => status === 201).map(({ id, rev }) => `${id} ${rev}`);

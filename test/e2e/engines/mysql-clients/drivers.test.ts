@@ -114,7 +114,7 @@ const listCommits = (joinsBatch: boolean) => [
   ...(joinsBatch ? [[6, 7]] : [[6], [7]]).map((rows) => ({ step: 'batch', rows })),
 ];
 
-describeEngines('drivers on', { timeout: 180_000 }, (engine) => {
+describeEngines('drivers on', (engine) => {
   const replab = shell();
   let admin: mysql.Connection;
   const findUrl = async (...words: string[]) => (await replab.ok('url', ...words)).trim();
@@ -124,7 +124,7 @@ describeEngines('drivers on', { timeout: 180_000 }, (engine) => {
     await replab.ok('up', '--engine', engine, '--nodes', '1');
     admin = await mysql.createConnection(await findUrl('n1', '--direct'));
     await admin.query(schema);
-  }, 180_000);
+  });
   afterAll(() => admin.end());
 
   /** Each of `traps` has the words of one trap. They come before the connection, or after it if `isLate`. */

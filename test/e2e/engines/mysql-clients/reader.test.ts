@@ -43,7 +43,7 @@ const listCommits = ({ commits }: Talk) =>
     return `${isOpaque ? '?' : ''}${names.join()}: ${statement}`;
   });
 
-describeEngines('a conversation with a real server of', {}, (engine) => {
+describeEngines('a conversation with a real server of', (engine) => {
   const replab = shell();
   let admin: mysql.Connection;
   let port: number;
@@ -54,7 +54,7 @@ describeEngines('a conversation with a real server of', {}, (engine) => {
     port = Number(new URL(uri).port);
     admin = await mysql.createConnection({ uri, multipleStatements: true });
     await admin.query(schema);
-  }, 180_000);
+  });
   afterAll(() => admin.end());
 
   /** The lock waits for a session that is still ending. */

@@ -56,7 +56,7 @@ const variety = [
   failsAtCommit,
 ];
 
-describe.skipIf(!(await isEngineInstalled('postgres')))('traps on PostgreSQL', { timeout: 180_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('postgres')))('traps on PostgreSQL', () => {
   const replab = shell();
   let direct: pg.Client;
   const findUrl = async (...words: string[]) => (await replab.ok('url', ...words)).trim();
@@ -73,7 +73,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('traps on PostgreSQL', {
     direct = new pg.Client(await findUrl('n1', '--direct'));
     await direct.connect();
     await direct.query(schema);
-  }, 180_000);
+  });
   beforeEach(async () => {
     await replab.ok('heal');
     await takeIds();
@@ -90,9 +90,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('traps on PostgreSQL', {
           () => (isWaiting = false),
         );
         if (effect !== 'hang') await sending;
-        const fired = await until('the trap fires', async () => (await readTrap()).fired, {
-          deadlineMs: 60_000,
-        });
+        const fired = await until('the trap fires', async () => (await readTrap()).fired);
         expect(fired).toEqual({ statement: write, tables: ['orders'], node: 'n1' });
         expect(isWaiting).toBe(effect === 'hang');
         await replab.ok('heal');
