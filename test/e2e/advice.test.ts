@@ -33,14 +33,14 @@ test('an error without a recipe has nothing to run in its fix, or is one of few'
   expect(codes.filter((code) => 'notMade' in advice[code]).length).toBeLessThanOrEqual(13);
 });
 
-test('on one cluster', { timeout: 300_000 }, async () => {
+test('on one cluster', async () => {
   const user = newUser();
   await user.shell.ok('up', '-q');
   const chosen = cases.filter(({ recipe }) => recipe.up === undefined);
   expect(await tryAll(user, chosen, () => user.ok('reset -c c1'))).toBe('');
 });
 
-test('where clusters come and go', { timeout: 600_000 }, async () => {
+test('where clusters come and go', async () => {
   const user = newUser();
   const list = async () =>
     (await user.shell.json<Listed>('ls')).clusters.map(({ name, state, spec }) => ({ name, state, spec }));

@@ -16,7 +16,7 @@ function writeSql(text: string): string {
 const valueOf = async ({ json }: Shell, ...words: readonly [string, ...string[]]): Promise<unknown> =>
   (await json<{ readonly value: unknown }>(...words)).value;
 
-describe('the baseline', { timeout: 120_000 }, () => {
+describe('the baseline', () => {
   test('outlives its file, an empty cluster and kept data, and brings back the leader and the settings', async () => {
     const files = ['create table t (id integer primary key);', 'insert into t values (7);'].map(writeSql);
     const flags = ['--nodes', '2', ...files.flatMap((file) => ['--init', file])];
@@ -99,21 +99,16 @@ describe('the baseline', { timeout: 120_000 }, () => {
 });
 
 for (const engine of ['redis', 'etcd', 'mariadb', 'mysql']) {
-  test.skipIf(!(await isEngineInstalled(engine)))(
-    `${engine} returns to its baseline`,
-    { timeout: 120_000 },
-    async () => {
-      const replab = await cluster('--engine', engine, '--nodes', '1', '--setup', 'replab put a 1');
-      await replab.ok('put', 'a', '2');
-      await replab.ok('reset');
-      expect(await valueOf(replab, 'get', 'a')).toBe('1');
-    },
-  );
+  test.skipIf(!(await isEngineInstalled(engine)))(`${engine} returns to its baseline`, async () => {
+    const replab = await cluster('--engine', engine, '--nodes', '1', '--setup', 'replab put a 1');
+    await replab.ok('put', 'a', '2');
+    await replab.ok('reset');
+    expect(await valueOf(replab, 'get', 'a')).toBe('1');
+  });
 }
 
 test.skipIf(!(await isEngineInstalled('mariadb')))(
   'a MEMORY table forks no follower of MariaDB',
-  { timeout: 120_000 },
   async () => {
     const file = writeSql('create table m (id int primary key) engine = memory;');
     const replab = await cluster('--engine', 'mariadb', '--nodes', '2', '--init', file);
@@ -127,7 +122,6 @@ test.skipIf(!(await isEngineInstalled('mariadb')))(
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
   'PostgreSQL uses templates only while they are exact',
-  { timeout: 180_000 },
   async () => {
     const file = writeSql(`create table t (id serial); insert into t default values;
     create unlogged table cache as select 1; create role clerk; grant create on database shop to clerk;

@@ -4,8 +4,6 @@ import { expect, test } from 'vitest';
 import { until } from '../support/until.ts';
 import { cluster, shell, type Started } from './replab.ts';
 
-const slow = { timeout: 180_000 };
-
 /** The plan is printed once at the start, and each step again when it runs. */
 function untilFirstStep({ seen }: Started): Promise<unknown> {
   return until('the first fault', () => /\n\n[^]*\ds {2}\w/.test(seen.stderr), { deadlineMs: 120_000 });
@@ -13,7 +11,6 @@ function untilFirstStep({ seen }: Started): Promise<unknown> {
 
 test.for(['single-leader', 'multi-leader', 'leaderless'])(
   '%s keeps its promises, and its cluster goes again',
-  slow,
   async (mode) => {
     const { json } = shell();
     const run = await json('chaos', ...`--mode ${mode} --seed 1 --profile rough --for 3s`.split(' '));
@@ -26,7 +23,7 @@ test.for(['single-leader', 'multi-leader', 'leaderless'])(
   },
 );
 
-test('a counter that changes without a recorded operation breaks a promise', slow, async () => {
+test('a counter that changes without a recorded operation breaks a promise', async () => {
   const { ok, start, env } = await cluster('--nodes', '2', '--sync', 'all');
   // This plan only slows a link down.
   const chaos = start(['chaos', '--seed', '8', '--for', '2s']);
@@ -49,7 +46,7 @@ test('a counter that changes without a recorded operation breaks a promise', slo
   });
 });
 
-test('an interruption leaves no fault, no dead node and no load', slow, async () => {
+test('an interruption leaves no fault, no dead node and no load', async () => {
   const { ok, json, start } = await cluster('--mode', 'leaderless');
   const chaos = start(['chaos', '--seed', '1', '--profile', 'rough', '--for', '5m']);
   await untilFirstStep(chaos);

@@ -32,7 +32,7 @@ test('Enter leads from the screen of an exercise to its task, and from there to 
   terminal.type('q');
   await expectEnd(watching, 0, `You left the lab ${courseLabs[at + 1]}`);
   expect(await own.json('lab')).toMatchObject({ done: at + 1, next: { number: at + 2 } });
-}, 120_000);
+});
 
 test('the tour passes over the other labs, and a reader who leaves `lab step` sees the place', async () => {
   const own = shell();
@@ -51,9 +51,9 @@ test('the tour passes over the other labs, and a reader who leaves `lab step` se
   await expectEnd(watching, 0, 'lab next --tour');
   const { stdout } = await own.run(['lab', 'step', '2'], { input: 'q\n' });
   expect(stdout).toContain(`You left ${courseLabs[1]} (lab 2 of ${courseLabs.length}).`);
-}, 60_000);
+});
 
-test('the tour shows the picture of the README', { timeout: 120_000 }, async () => {
+test('the tour shows the picture of the README', async () => {
   const { shown } = readmeTranscript('replab lab next --tour')[0]!;
   const watching = inTerminal(shell(), 'lab next --tour', { env: { CI: '' }, columns: 100, rows: 30 });
   const { terminal } = watching;

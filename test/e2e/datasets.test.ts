@@ -20,7 +20,7 @@ async function read({ env }: Shell): Promise<Dataset> {
 
 const [hasPostgres, hasRedis] = [await isEngineInstalled('postgres'), await isEngineInstalled('redis')];
 
-describe('the data that a sweep compares', { timeout: 120_000 }, () => {
+describe('the data that a sweep compares', () => {
   test.for([
     ['--nodes 2 --shards 2', ''],
     ['--mode leaderless --nodes 2 --n 1 --w 1 --r 1', ''],

@@ -173,7 +173,6 @@ async function watchFetches({ env }: Shell): Promise<() => Promise<void>> {
 for (const engine of ['postgres', 'mariadb', 'mysql'])
   test.skipIf(!(await isEngineInstalled(engine)))(
     `diff on ${engine} names exactly the damaged keys and rows, with the seed ${seed}`,
-    { timeout: 240_000 },
     async () => {
       const dialect = engine === 'postgres' ? engine : 'mysql';
       const isPostgres = dialect === 'postgres';

@@ -11,44 +11,31 @@ import { shell } from './replab.ts';
 import { hasClients, redisCli, serveLine } from './served.ts';
 
 const drill = drillIn(shell());
-const slow = { timeout: 240_000 };
 const increment = `${redisCli} incr n`;
 const fixture = (name: string) => join(import.meta.dirname, 'fixtures', name);
 const hasPsycopg = !(await execa('/usr/bin/python3', ['-c', 'import psycopg'], { reject: false })).failed;
 const canLosePackets = process.platform === 'linux' && hasClients && hasPsycopg;
 
-describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))(
-  'TCP settings on PostgreSQL',
-  slow,
-  () => {
-    const keepalive = 'keepalives_idle=1 keepalives_interval=1 keepalives_count=2';
-    const both = `${keepalive} tcp_user_timeout=2000`;
+describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))('TCP settings on PostgreSQL', () => {
+  const keepalive = 'keepalives_idle=1 keepalives_interval=1 keepalives_count=2';
+  const both = `${keepalive} tcp_user_timeout=2000`;
 
-    test.for([
-      ['vanish --within 60s', both, { verdict: 'recovered' }],
-      [
-        'vanish --within 6s',
-        keepalive,
-        { verdict: 'hangs', fix: expect.stringMatching(/or set tcp_user_timeout$/) },
-      ],
-      [
-        'freeze --within 6s',
-        both,
-        { verdict: 'hangs', fix: expect.stringMatching(/closes its connection$/) },
-      ],
-    ] as const)('%s with %s', async ([only, settings, run]) => {
-      const serve = `/usr/bin/python3 ${quoteLiterally(fixture('tcp-timeouts.py'))} ${settings}`;
-      const flags = [
-        '--init',
-        fixture('orders/schema.sql'),
-        ...`--engine postgres --only ${only}`.split(' '),
-      ];
-      expect((await drill(serve, flags)).runs).toMatchObject([run]);
-    });
-  },
-);
+  test.for([
+    ['vanish --within 60s', both, { verdict: 'recovered' }],
+    [
+      'vanish --within 6s',
+      keepalive,
+      { verdict: 'hangs', fix: expect.stringMatching(/or set tcp_user_timeout$/) },
+    ],
+    ['freeze --within 6s', both, { verdict: 'hangs', fix: expect.stringMatching(/closes its connection$/) }],
+  ] as const)('%s with %s', async ([only, settings, run]) => {
+    const serve = `/usr/bin/python3 ${quoteLiterally(fixture('tcp-timeouts.py'))} ${settings}`;
+    const flags = ['--init', fixture('orders/schema.sql'), ...`--engine postgres --only ${only}`.split(' ')];
+    expect((await drill(serve, flags)).runs).toMatchObject([run]);
+  });
+});
 
-describe.runIf(hasClients && (await isEngineInstalled('redis')))('on Redis', slow, () => {
+describe.runIf(hasClients && (await isEngineInstalled('redis')))('on Redis', () => {
   test('a script of an earlier scenario is not cached at the next leader', async () => {
     const load = `export SHA=$(${redisCli} script load "return redis.call('incr', 'n')")`;
     const serve = `${load}; ${serveLine(`${redisCli} evalsha $SHA 0`)}`;
@@ -82,7 +69,7 @@ describe.runIf(hasClients && (await isEngineInstalled('redis')))('on Redis', slo
   });
 });
 
-describe.runIf(hasClients)('a drill', slow, () => {
+describe.runIf(hasClients)('a drill', () => {
   test('counts the lost writes, and --verify finds the reused ids', async () => {
     enterTempDir();
     const verify = `${redisCli} get n >kept; cp ids issued; ! sort ids | uniq -d | head -n 1 | sed 's/^/twice: /' | grep .`;

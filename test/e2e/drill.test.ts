@@ -13,13 +13,11 @@ import { shell } from './replab.ts';
 import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
 
 const own = shell();
-const slow = { timeout: 240_000 };
 const writer = serveLine(`${redisCli} incr n`);
 const drill = drillIn(own);
 
 describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
   'a server on PostgreSQL with switchable bugs',
-  slow,
   () => {
     const drillOrders = (env: Record<string, string>, ...flags: string[]) =>
       own.run(
@@ -64,7 +62,7 @@ describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
   },
 );
 
-describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', slow, () => {
+describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', () => {
   test.concurrent.for([
     ['does not write', 'crash', serveLine(`${redisCli} get n`), sendRequest],
     ['before the fault', 'crash', serveLine(`[ "$(${redisCli} incr n)" = 1 ] || kill -9 $PPID`), sendRequest],
@@ -92,7 +90,7 @@ describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', slow, (
   });
 });
 
-describe.skipIf(!hasClients)('a drill', slow, () => {
+describe.skipIf(!hasClients)('a drill', () => {
   test.concurrent.for([
     [
       'redis',

@@ -14,7 +14,7 @@ async function eventsOf({ ok }: Shell): Promise<readonly ClusterEvent[]> {
 }
 
 describe('what changes a cluster answers with the number of the event it caused', () => {
-  test('each of them, one after the other', { timeout: 120_000 }, async () => {
+  test('each of them, one after the other', async () => {
     const own = shell();
     let before = 0;
     for (const [line, name] of changing) {

@@ -80,7 +80,6 @@ async function copyExample(name: string) {
 
 test.for(programs)(
   'the $folder program on $engine fails for each of its bugs, and passes with the fix',
-  { timeout: 400_000 },
   async ({ folder, engine, words, bugs }, { skip }) => {
     if (!(await isEngineInstalled(engine)) || (folder === 'shop' && !hasPython)) skip();
     const { cwd, run } = await copyExample(folder);
@@ -96,70 +95,64 @@ test.for(programs)(
   },
 );
 
-test(
-  'PostgreSQL: a sweep, a trap and the check of reads report the checkout as their guides show, and accept its fix',
-  { timeout: 400_000 },
-  async ({ skip }) => {
-    if (!(await isEngineInstalled('postgres')) || !hasPython) skip();
-    const { cwd, run } = await copyExample('checkout');
-    const expectRun = async (line: string, code: number, page: string, block: number) => {
-      const { exit, text } = await run(...line.split(' '));
-      expect(exit, text).toBe(code);
-      expect(missingLines(codeBlocksOf(`docs/${page}.md`, 'text')[block]!, text), text).toEqual([]);
-    };
-    const [sweep, check] = ['sweep --strict --timeout 3m', 'run --lag 1m --check stale-reads'];
+test('PostgreSQL: a sweep, a trap and the check of reads report the checkout as their guides show, and accept its fix', async ({
+  skip,
+}) => {
+  if (!(await isEngineInstalled('postgres')) || !hasPython) skip();
+  const { cwd, run } = await copyExample('checkout');
+  const expectRun = async (line: string, code: number, page: string, block: number) => {
+    const { exit, text } = await run(...line.split(' '));
+    expect(exit, text).toBe(code);
+    expect(missingLines(codeBlocksOf(`docs/${page}.md`, 'text')[block]!, text), text).toEqual([]);
+  };
+  const [sweep, check] = ['sweep --strict --timeout 3m', 'run --lag 1m --check stale-reads'];
 
-    await expectRun(sweep, 1, 'sweeps', 0);
-    await expectRun(check, 1, 'stale-reads', 0);
-    await expectRun('run -- python3 -m pytest -q', 1, 'traps', 1);
+  await expectRun(sweep, 1, 'sweeps', 0);
+  await expectRun(check, 1, 'stale-reads', 0);
+  await expectRun('run -- python3 -m pytest -q', 1, 'traps', 1);
 
-    await execa('git', ['apply', 'fix.patch'], { cwd });
-    await expectRun(sweep, 2, 'sweeps', 1);
-    await expectRun(check, 0, 'stale-reads', 1);
-    expect(await run('run', '--', 'python3', '-m', 'pytest')).toMatchObject({ exit: 0 });
-  },
-);
+  await execa('git', ['apply', 'fix.patch'], { cwd });
+  await expectRun(sweep, 2, 'sweeps', 1);
+  await expectRun(check, 0, 'stale-reads', 1);
+  expect(await run('run', '--', 'python3', '-m', 'pytest')).toMatchObject({ exit: 0 });
+});
 
-test(
-  'PostgreSQL: PgBouncer stays at the old leader in a drill, and recovers with the fix',
-  { timeout: 400_000 },
-  async ({ skip }) => {
-    if (!(await isEngineInstalled('postgres')) || !hasPgBouncer) skip();
-    const { cwd, run } = await copyExample('pgbouncer');
-    const drill = (within: string) => run('drill', '--only', 'stale-dns', '--within', within);
+test('PostgreSQL: PgBouncer stays at the old leader in a drill, and recovers with the fix', async ({
+  skip,
+}) => {
+  if (!(await isEngineInstalled('postgres')) || !hasPgBouncer) skip();
+  const { cwd, run } = await copyExample('pgbouncer');
+  const drill = (within: string) => run('drill', '--only', 'stale-dns', '--within', within);
 
-    const broken = await drill('3s');
-    expect(broken.exit, broken.text).toBe(1);
-    expect(broken.text).toContain('cannot execute INSERT in a read-only transaction');
+  const broken = await drill('3s');
+  expect(broken.exit, broken.text).toBe(1);
+  expect(broken.text).toContain('cannot execute INSERT in a read-only transaction');
 
-    await execa('git', ['apply', 'fix.patch'], { cwd });
-    const fixed = await drill('60s');
-    expect(fixed.exit, fixed.text).toBe(0);
-  },
-);
+  await execa('git', ['apply', 'fix.patch'], { cwd });
+  const fixed = await drill('60s');
+  expect(fixed.exit, fixed.text).toBe(0);
+});
 
-test(
-  'PostgreSQL with Redis: a sweep and a drill report the profiles as their README shows, and accept the fix',
-  { timeout: 400_000 },
-  async ({ skip }) => {
-    if (!(await isEngineInstalled('postgres')) || !(await isEngineInstalled('redis'))) skip();
-    const { cwd, run } = await copyExample('profiles');
-    const shown = codeBlocksOf('docs/examples/profiles/README.md', 'text');
-    // To save time, only the faults that the README shows.
-    const sweepAndDrill = async () => [
-      await run('sweep', '--strict', '--nodes', '1', '--only', '1:lose-reply'),
-      await run('drill', '--only', 'postgres:lost-writes', '--verify', 'node check.js'),
-    ];
+test('PostgreSQL with Redis: a sweep and a drill report the profiles as their README shows, and accept the fix', async ({
+  skip,
+}) => {
+  if (!(await isEngineInstalled('postgres')) || !(await isEngineInstalled('redis'))) skip();
+  const { cwd, run } = await copyExample('profiles');
+  const shown = codeBlocksOf('docs/examples/profiles/README.md', 'text');
+  // To save time, only the faults that the README shows.
+  const sweepAndDrill = async () => [
+    await run('sweep', '--strict', '--nodes', '1', '--only', '1:lose-reply'),
+    await run('drill', '--only', 'postgres:lost-writes', '--verify', 'node check.js'),
+  ];
 
-    for (const [index, { exit, text }] of (await sweepAndDrill()).entries()) {
-      expect(exit, text).toBe(1);
-      expect(missingLines(shown[index]!, text), text).toEqual([]);
-    }
+  for (const [index, { exit, text }] of (await sweepAndDrill()).entries()) {
+    expect(exit, text).toBe(1);
+    expect(missingLines(shown[index]!, text), text).toEqual([]);
+  }
 
-    await execa('git', ['apply', 'fix.patch'], { cwd });
-    for (const { exit, text } of await sweepAndDrill()) expect(exit, text).toBe(0);
-  },
-);
+  await execa('git', ['apply', 'fix.patch'], { cwd });
+  for (const { exit, text } of await sweepAndDrill()) expect(exit, text).toBe(0);
+});
 
 test.for([
   ['testing', '(?:python|js|diff)'],

@@ -157,7 +157,7 @@ const byFlags = Map.groupBy(
 );
 
 describe('examples work as they stand', () => {
-  test('on a cluster', { timeout: 400_000 }, async () => {
+  test('on a cluster', async () => {
     enterNewFolder();
     // Some examples are about regions; distance would only make all of them slower.
     const own = await cluster('--regions', 'us,eu,ap', '--latency', '0ms');
@@ -191,7 +191,7 @@ describe('examples work as they stand', () => {
     },
   );
 
-  test.for(alone)('%s, alone', { timeout: 120_000 }, async (name) => {
+  test.for(alone)('%s, alone', async (name) => {
     enterNewFolder();
     for (const example of await examplesOf([name])) {
       // engines/versions.test.ts runs these commands without a download.

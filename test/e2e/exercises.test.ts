@@ -36,7 +36,7 @@ async function grade(own: Shell, dir: string, ...words: readonly string[]) {
   return { exit, files };
 }
 
-describe("a teacher's folder", { timeout: 120_000 }, () => {
+describe("a teacher's folder", () => {
   test('its lab passes, and the output has no solution', async () => {
     const { exit, stdout } = await shell().say(['lab', 'run', '--dir', labs, '--all', '--ci']);
     expect(stdout).toMatch(/an empty answer is wrong.*\n.*the solution is right/);
@@ -121,9 +121,9 @@ test('the example that `help exercises` prints runs when it is copied', async ()
   const { exit, stdout } = await own.say(['lab', 'run', '--dir', folderOf({ copied }), '--all', '--ci']);
   expect(stdout).toContain('passed  copied  2 checks of tasks');
   expect(exit).toBe(0);
-}, 120_000);
+});
 
-describe('lab grade', { timeout: 120_000 }, () => {
+describe('lab grade', () => {
   test('with --dir it also finds the labs that come with replab, and it explains a wrong path', async () => {
     const own = forge([], { lab: 'exercise-leaderless' });
     const { files } = await grade(shell(), labs, own, course, join(course, 'none.json'));
@@ -215,7 +215,7 @@ test('lab run fails if an empty answer reaches the goal, or if the solution does
     ['passed', 'failed'],
   ]);
   for (const lab of ran.labs) expect(readdirSync(join(lab.dir!, 'task', 'logs'))).not.toEqual([]);
-}, 120_000);
+});
 
 test('an answer that reaches the goal only without pauses is not called right', async () => {
   const dir = folderOf({ brief: taskLab("expect '$count(faults) = 1'") });
@@ -226,7 +226,7 @@ test('an answer that reaches the goal only without pauses is not called right', 
   expect(readJson(out)['tasks']).toEqual([
     { commands: ['skew n1 --offset 1s --for 150ms'], verdict: expect.stringMatching(/^(unknown|wrong)$/) },
   ]);
-}, 120_000);
+});
 
 test('a load in a lab does not name its history, which goes away with the lab', async () => {
   const dir = tempDir();

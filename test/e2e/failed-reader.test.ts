@@ -6,7 +6,6 @@ import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
 
 const own = shell();
 const env = { NODE_OPTIONS: `--require "${join(import.meta.dirname, 'fixtures/failing-reader.cjs')}"` };
-const slow = { timeout: 120_000 };
 const meetBug = `${redisCli} planted`;
 
 async function run(words: string, script: string, ...more: string[]) {
@@ -14,7 +13,7 @@ async function run(words: string, script: string, ...more: string[]) {
   return { exit: ran.exit, said: ran.stdout + ran.stderr };
 }
 
-describe.skipIf(!hasClients)('after a failure of a reader', slow, () => {
+describe.skipIf(!hasClients)('after a failure of a reader', () => {
   test('the proxy goes on and logs the stack, and neither `wait trapped` nor `run` is decided', async () => {
     const steps = [
       'replab trap lose-reply',
@@ -50,7 +49,6 @@ describe.skipIf(!hasClients)('after a failure of a reader', slow, () => {
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
   'the check for stale reads on PostgreSQL is not decided, although the broken connection makes the program fail',
-  slow,
   async () => {
     const client = `new (require('pg').Client)(process.env.DATABASE_URL || process.exit(9))`;
     const script = `node -e "const c = ${client}; c.connect().then(() => c.query('select planted'))"`;

@@ -201,4 +201,4 @@ test('the first step of the course goes message by message: "ok" comes before th
   await terminal.shows('Oslo►');
   terminal.type('q');
   await expectEnd(watching, 0, 'You left the lab');
-}, 60_000);
+});

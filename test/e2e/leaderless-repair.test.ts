@@ -43,34 +43,24 @@ test('a repair that cannot compare two nodes says so', async () => {
   });
 });
 
-test(
-  'all nodes are replaced under load, and clients lose and miss nothing',
-  { timeout: 180_000 },
-  async () => {
-    const { type, json } = await startLeaderless('--nodes 3');
-    for (const workload of ['set --reads 0%', 'register'])
-      await type(`load ${workload} --rate 30/s --background --repair`);
-    await type(
-      'node add',
-      'node rm n1',
-      'kill n2',
-      'node add',
-      'expect-exit 8 -- node rm n2',
-      'node rm n2 --force',
-      'node add',
-      'wait moved',
-    );
-    const { moved } = await json<{ moved: { partitions: number } }>('node', 'rm', 'n3');
-    expect(moved.partitions).toBeGreaterThan(100);
-    await type(
-      'load stop l1',
-      'load stop l2',
-      'check l1 --as lost-writes',
-      'check l2 --as staleness',
-      'diff',
-    );
-  },
-);
+test('all nodes are replaced under load, and clients lose and miss nothing', async () => {
+  const { type, json } = await startLeaderless('--nodes 3');
+  for (const workload of ['set --reads 0%', 'register'])
+    await type(`load ${workload} --rate 30/s --background --repair`);
+  await type(
+    'node add',
+    'node rm n1',
+    'kill n2',
+    'node add',
+    'expect-exit 8 -- node rm n2',
+    'node rm n2 --force',
+    'node add',
+    'wait moved',
+  );
+  const { moved } = await json<{ moved: { partitions: number } }>('node', 'rm', 'n3');
+  expect(moved.partitions).toBeGreaterThan(100);
+  await type('load stop l1', 'load stop l2', 'check l1 --as lost-writes', 'check l2 --as staleness', 'diff');
+});
 
 test('a write that only a dead home has moves when this home is back', async () => {
   const { type, ok, json } = await startLeaderless('--nodes 2 --read-repair off');

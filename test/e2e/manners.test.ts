@@ -161,7 +161,7 @@ test.runIf(process.platform === 'linux')(
 /** Commands that print a screen, or the output of other command lines. */
 const withoutText: readonly string[] = ['watch', 'lab', 'shell', 'expect-exit'];
 
-test('in colour, every command says what it says without', { timeout: 120_000 }, async () => {
+test('in colour, every command says what it says without', async () => {
   const { env } = await cluster('--nodes', '3', '--regions', 'eu,us,ap', '--latency', '0ms');
   const root = join(env['XDG_STATE_HOME']!, 'replab');
   const colour = await loadStyle(true);

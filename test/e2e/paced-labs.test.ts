@@ -24,7 +24,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
 /** A follower takes over after its election timeout of 1.5 s and up to half as much again. */
 const pace = '2500ms';
 
-test('labs with timeouts give the same results to a slow reader', { timeout: 480_000 }, async () => {
+test('labs with timeouts give the same results to a slow reader', async () => {
   const { exit, labs } = await runJson(shell(), ...Object.keys(answers), '--pace', pace, '--jobs', '4');
   const wrong = labs.flatMap(({ name, steps }) =>
     steps

@@ -44,7 +44,7 @@ beforeAll(async () => {
   const [packed] = JSON.parse(stdout) as readonly Packed[];
   installed.tarball = join(home, packed!.filename);
   installed.files = packed!.files.map(({ path }) => path);
-}, 300_000);
+});
 
 test('publint finds nothing wrong with the package', async () => {
   const options = { cwd: root, preferLocal: true, all: true, reject: false } as const;
@@ -78,10 +78,10 @@ describe.runIf(hasRegistry)('the installed package', () => {
     await execa('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', installed.tarball], {
       cwd: home,
     });
-  }, 300_000);
+  });
 
   // `npm run test:install` tries all ways with each Node.js.
-  test('with Node.js 20, a global install fetches its runtime and works', { timeout: 600_000 }, async () => {
+  test('with Node.js 20, a global install fetches its runtime and works', async () => {
     const tools = await installTools(join(root, '.tmp/install/20'), { node: '20', npm: '10' });
     const user = createUser(tempDir(), tools);
     const replab = await ways['global-file'](user, { repository: '', tarball: installed.tarball });
@@ -98,47 +98,41 @@ describe.runIf(hasRegistry)('the installed package', () => {
     await execa(process.execPath, [tsc, '-p', home, ...typeRoots]);
   });
 
-  test(
-    'runs the first line of the README, whose drill on PostgreSQL fails as shown and passes with the fix',
-    { timeout: 600_000 },
-    async ({ skip }) => {
-      if (!(await isEngineInstalled('postgres')) || !hasClients) skip();
-      const env = { ...shell().env, PATH: `${home}/node_modules/replab/bin:${PATH}` };
-      const inShell = execa({ cwd: tempDir(), env, extendEnv: false, shell: true, all: true, reject: false });
-      const [failure, recovery] = codeBlocksOf('docs/drills.md', 'text');
+  test('runs the first line of the README, whose drill on PostgreSQL fails as shown and passes with the fix', async ({
+    skip,
+  }) => {
+    if (!(await isEngineInstalled('postgres')) || !hasClients) skip();
+    const env = { ...shell().env, PATH: `${home}/node_modules/replab/bin:${PATH}` };
+    const inShell = execa({ cwd: tempDir(), env, extendEnv: false, shell: true, all: true, reject: false });
+    const [failure, recovery] = codeBlocksOf('docs/drills.md', 'text');
 
-      const broken = await inShell(/^replab init --example .+/m.exec(read('README.md'))![0]);
-      expect(broken.exitCode, broken.all).toBe(1);
-      for (const shown of [readmeTranscript('replab drill')[0]!.shown, failure!])
-        expect(missingLines(shown, broken.stdout), broken.all).toEqual([]);
+    const broken = await inShell(/^replab init --example .+/m.exec(read('README.md'))![0]);
+    expect(broken.exitCode, broken.all).toBe(1);
+    for (const shown of [readmeTranscript('replab drill')[0]!.shown, failure!])
+      expect(missingLines(shown, broken.stdout), broken.all).toEqual([]);
 
-      const fixed = await inShell('cd orders && git apply fix.patch && replab drill --only stale-dns');
-      expect(fixed.exitCode, fixed.all).toBe(0);
-      expect(missingLines(recovery!, fixed.stdout), fixed.all).toEqual([]);
-    },
-  );
+    const fixed = await inShell('cd orders && git apply fix.patch && replab drill --only stale-dns');
+    expect(fixed.exitCode, fixed.all).toBe(0);
+    expect(missingLines(recovery!, fixed.stdout), fixed.all).toEqual([]);
+  });
 
   test.for([
     { engine: 'postgres', file: 'orders', tests: 5 },
     { engine: 'redis', file: 'wallet', tests: 4 },
-  ])(
-    'tests an app on $engine: the example $file',
-    { timeout: 400_000 },
-    async ({ engine, file, tests }, { skip }) => {
-      if (!(await isEngineInstalled(engine))) skip();
-      const dir = join(tempDir(), 'library');
-      await execa(join(home, 'node_modules/.bin/replab'), ['init', '--example', 'library'], {
-        cwd: dirname(dir),
-        env: { PATH },
-      });
-      // To save time, the project gets the packages that are already installed.
-      mkdirSync(join(dir, 'node_modules'));
-      symlinkSync(join(home, 'node_modules/replab'), join(dir, 'node_modules/replab'));
-      for (const name of ['pg', 'ioredis', 'vitest', '.bin'])
-        symlinkSync(join(root, 'node_modules', name), join(dir, 'node_modules', name));
-      const env = { ...shell().env, PATH, NO_COLOR: '1' };
-      const { stdout } = await execa('npm', ['test', '--', file], { cwd: dir, env, extendEnv: false });
-      expect(stdout).toContain(`${tests} passed (${tests})`);
-    },
-  );
+  ])('tests an app on $engine: the example $file', async ({ engine, file, tests }, { skip }) => {
+    if (!(await isEngineInstalled(engine))) skip();
+    const dir = join(tempDir(), 'library');
+    await execa(join(home, 'node_modules/.bin/replab'), ['init', '--example', 'library'], {
+      cwd: dirname(dir),
+      env: { PATH },
+    });
+    // To save time, the project gets the packages that are already installed.
+    mkdirSync(join(dir, 'node_modules'));
+    symlinkSync(join(home, 'node_modules/replab'), join(dir, 'node_modules/replab'));
+    for (const name of ['pg', 'ioredis', 'vitest', '.bin'])
+      symlinkSync(join(root, 'node_modules', name), join(dir, 'node_modules', name));
+    const env = { ...shell().env, PATH, NO_COLOR: '1' };
+    const { stdout } = await execa('npm', ['test', '--', file], { cwd: dir, env, extendEnv: false });
+    expect(stdout).toContain(`${tests} passed (${tests})`);
+  });
 });

@@ -34,47 +34,42 @@ describe.skipIf(!hasBrowser())('the page of a real run, in a browser', () => {
   });
   afterAll(() => browser.close());
 
-  test(
-    'split-brain shows two leaders, the writes of each, and the lost ones',
-    { timeout: 120_000 },
-    async () => {
-      const file = join(tempDir(), 'out.html');
-      const slide = file.replace(/html$/, 'svg');
-      await shell().ok('lab', 'run', 'split-brain', '--ci', '--report', slide, '--report', file);
-      expect(readFileSync(slide, 'utf8')).toMatch(/^<\?xml[^]*(cut off|network is split)/);
-      for (const javaScriptEnabled of [true, false]) {
-        const viewport = { width: 1280, height: 720 };
-        const { page, problems } = await openPage(browser, file, { javaScriptEnabled, viewport });
-        expect(await page.locator('.result:visible').textContent()).toMatch(/Alice.*Bob/);
-        const { y, height } = (await page.locator('.diagram:visible').boundingBox())!;
-        const top = (await page.locator('.timeline').boundingBox())!.y;
-        expect(top).toBeGreaterThanOrEqual(viewport.height);
-        expect(y + height - top).toBeLessThanOrEqual(viewport.height);
-        const screens = (await page.locator('.screen').allTextContents()).join('\n');
-        expect(screens).toMatch(/Predict[^]*n1 ★ leader[^]*✓ this happened[^]*Explain/);
-        if (javaScriptEnabled) {
-          expect(await page.locator('.screen:visible').innerText()).not.toContain('✓');
-          const replay = page.getByRole('button', { name: 'Replay' });
-          for (let i = 0; i < 5 && (await replay.isDisabled()); i += 1)
-            await page.keyboard.press('ArrowRight');
-          expect(await replay.isEnabled()).toBe(true);
-        }
-        const alarms = await page.locator('.diagram .band.alarms').allTextContents();
-        expect(alarms[0]).toMatch(/2 nodes lead: n1, n[23]/);
-        expect(await readLabels(page, 'bob', '.write')).toEqual([expect.stringMatching(/seat-12.Bob → ok/)]);
-        expect(await readLabels(page, 'alice', '.gone')).toEqual([
-          expect.stringMatching(/seat-12.Alice → ok, but lost/),
-          expect.stringMatching(/seat-13.Alice → ok, but lost/),
-        ]);
-        expect(await page.locator('.lost-writes').textContent()).toContain('discarded by n1');
-        expect(await page.locator('.lost-writes tbody tr').count()).toBe(3);
-        expect(await page.locator('.diagram .message.held').count()).toBeGreaterThan(0);
-        expect(await findOverlaps(page)).toEqual([]);
-        expect(problems).toEqual([]);
-        await page.close();
+  test('split-brain shows two leaders, the writes of each, and the lost ones', async () => {
+    const file = join(tempDir(), 'out.html');
+    const slide = file.replace(/html$/, 'svg');
+    await shell().ok('lab', 'run', 'split-brain', '--ci', '--report', slide, '--report', file);
+    expect(readFileSync(slide, 'utf8')).toMatch(/^<\?xml[^]*(cut off|network is split)/);
+    for (const javaScriptEnabled of [true, false]) {
+      const viewport = { width: 1280, height: 720 };
+      const { page, problems } = await openPage(browser, file, { javaScriptEnabled, viewport });
+      expect(await page.locator('.result:visible').textContent()).toMatch(/Alice.*Bob/);
+      const { y, height } = (await page.locator('.diagram:visible').boundingBox())!;
+      const top = (await page.locator('.timeline').boundingBox())!.y;
+      expect(top).toBeGreaterThanOrEqual(viewport.height);
+      expect(y + height - top).toBeLessThanOrEqual(viewport.height);
+      const screens = (await page.locator('.screen').allTextContents()).join('\n');
+      expect(screens).toMatch(/Predict[^]*n1 ★ leader[^]*✓ this happened[^]*Explain/);
+      if (javaScriptEnabled) {
+        expect(await page.locator('.screen:visible').innerText()).not.toContain('✓');
+        const replay = page.getByRole('button', { name: 'Replay' });
+        for (let i = 0; i < 5 && (await replay.isDisabled()); i += 1) await page.keyboard.press('ArrowRight');
+        expect(await replay.isEnabled()).toBe(true);
       }
-    },
-  );
+      const alarms = await page.locator('.diagram .band.alarms').allTextContents();
+      expect(alarms[0]).toMatch(/2 nodes lead: n1, n[23]/);
+      expect(await readLabels(page, 'bob', '.write')).toEqual([expect.stringMatching(/seat-12.Bob → ok/)]);
+      expect(await readLabels(page, 'alice', '.gone')).toEqual([
+        expect.stringMatching(/seat-12.Alice → ok, but lost/),
+        expect.stringMatching(/seat-13.Alice → ok, but lost/),
+      ]);
+      expect(await page.locator('.lost-writes').textContent()).toContain('discarded by n1');
+      expect(await page.locator('.lost-writes tbody tr').count()).toBe(3);
+      expect(await page.locator('.diagram .message.held').count()).toBeGreaterThan(0);
+      expect(await findOverlaps(page)).toEqual([]);
+      expect(problems).toEqual([]);
+      await page.close();
+    }
+  });
 
   test('the numbers of a load equal those of its history', async () => {
     const { ok, json } = await cluster();

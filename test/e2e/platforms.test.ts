@@ -13,7 +13,6 @@ import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
 
-const slow = { timeout: 180_000 };
 const hasPostgres = await isEngineInstalled('postgres');
 const fixture = (name: string) => join(import.meta.dirname, 'fixtures', name);
 const echoNode = `require('node:readline').createInterface(process.stdin).on('line', (line) => {
@@ -62,7 +61,7 @@ async function startProcess(file: string, args: string[], env: NodeJS.ProcessEnv
   return child;
 }
 
-describe.runIf(process.platform === 'linux')('on a simulated macOS', slow, () => {
+describe.runIf(process.platform === 'linux')('on a simulated macOS', () => {
   test('a cluster shows the right states after each signal', async () => {
     const { ok, nodes, states } = macShell();
     await ok('up --sync all');
@@ -161,7 +160,6 @@ const loopbacks = Object.values(networkInterfaces())
 
 test.for(loopbacks)(
   'a port at which %s answers is refused, also if a kept cluster has stored it',
-  slow,
   async (host) => {
     const own = shell();
     let calls = 0;
@@ -186,25 +184,21 @@ test.for(loopbacks)(
   },
 );
 
-test.skipIf(!hasClients)(
-  'where a closed port hangs, doctor says so and a drill is not decided',
-  slow,
-  async () => {
-    const own = shell();
-    const options = { nodeArgs: ['--require', fixture('as-mirrored-wsl.cjs')], cwd: copyProjects() };
-    const reason = expect.stringContaining('a closed port does not refuse');
-    expect((await own.run(['doctor', '--json'], options)).stdout).toEqual(reason);
-    const flags = '--json --only crash --junit drill.xml --report drill.html -- sh probe.sh'.split(' ');
-    const { exit, stdout } = await own.run(['drill', '--serve', 'node server.mjs', ...flags], options);
-    expect(JSON.parse(stdout)).toMatchObject({
-      runs: [{ verdict: 'not-decided', summary: reason }],
-      warnings: expect.arrayContaining([reason]),
-    });
-    for (const name of ['drill.xml', 'drill.html'])
-      expect(readFileSync(join(options.cwd, name), 'utf8')).toEqual(reason);
-    expect(exit).toBe(2);
-  },
-);
+test.skipIf(!hasClients)('where a closed port hangs, doctor says so and a drill is not decided', async () => {
+  const own = shell();
+  const options = { nodeArgs: ['--require', fixture('as-mirrored-wsl.cjs')], cwd: copyProjects() };
+  const reason = expect.stringContaining('a closed port does not refuse');
+  expect((await own.run(['doctor', '--json'], options)).stdout).toEqual(reason);
+  const flags = '--json --only crash --junit drill.xml --report drill.html -- sh probe.sh'.split(' ');
+  const { exit, stdout } = await own.run(['drill', '--serve', 'node server.mjs', ...flags], options);
+  expect(JSON.parse(stdout)).toMatchObject({
+    runs: [{ verdict: 'not-decided', summary: reason }],
+    warnings: expect.arrayContaining([reason]),
+  });
+  for (const name of ['drill.xml', 'drill.html'])
+    expect(readFileSync(join(options.cwd, name), 'utf8')).toEqual(reason);
+  expect(exit).toBe(2);
+});
 
 test('on Arm, no hint offers a download of CouchDB', async () => {
   const own = shell();

@@ -51,7 +51,7 @@ function disturbed(open: Open, disturb: (node: string, driver: Driver) => Promis
   return { ...open, kind: { ...open.kind, access: { ...access, askDriver } } };
 }
 
-describe.skipIf(!(await isEngineInstalled('redis')))('a read of a redis server', { timeout: 120_000 }, () => {
+describe.skipIf(!(await isEngineInstalled('redis')))('a read of a redis server', () => {
   test('shows a divergence although a ping moves the log meanwhile', async () => {
     const { open, snapshot } = await openDiverged();
     const slow = disturbed(open, async (_, driver) => {
@@ -85,7 +85,6 @@ describe.skipIf(!(await isEngineInstalled('redis')))('a read of a redis server',
 
 test.skipIf(!(await isEngineInstalled('postgres')))(
   'the sums of diff on postgres give way to a lock, and nodes that catch up meanwhile show one position',
-  { timeout: 120_000 },
   async () => {
     const replab = await cluster('--engine', 'postgres', '--nodes', '2');
     const app = await connectAsApp(replab, 'n1');

@@ -21,7 +21,7 @@ function installedClone(): string {
   return clone;
 }
 
-test('the commands of the README work from top to bottom, at human speed', { timeout: 180_000 }, async () => {
+test('the commands of the README work from top to bottom, at human speed', async () => {
   // The tour runs in course.test.ts, and the drill in package.test.ts.
   expect(codeBlocksOf('README.md', 'console')).toHaveLength(3);
   const byHand = readmeTranscript('replab up');

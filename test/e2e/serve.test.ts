@@ -42,40 +42,32 @@ describe.skipIf(!hasClients)('--serve', () => {
     expect(ran.stderr).toMatch(sentence);
   });
 
-  test.for([[], ['--keep-server']])(
-    'a sweep finds the blind retry of a server (%#)',
-    { timeout: 120_000 },
-    async (flags) => {
-      enterTempDir();
-      const handler = `mkdir state && [ "$(${redisCli} get seed)" = 1 ] && { ${redisCli} incr n || ${redisCli} incr n; }`;
-      const server = `echo start >>starts; ${redisCli} set seed 1; ${serveLine(handler)}`;
-      const { document } = await own.say(
-        serve('sweep', server, ...flags, '--match', 'incr', '--before-each', 'rm -rf state'),
-      );
-      const { count } = document!['programRuns'] as { count: number };
-      expect(document).toMatchObject({
-        exit: 1,
-        doubts: [],
-        runs: [{ verdict: 'twice' }, { verdict: 'passed' }],
-      });
-      expect(readLines('starts')).toHaveLength(flags.length === 0 ? count : 1);
-    },
-  );
+  test.for([[], ['--keep-server']])('a sweep finds the blind retry of a server (%#)', async (flags) => {
+    enterTempDir();
+    const handler = `mkdir state && [ "$(${redisCli} get seed)" = 1 ] && { ${redisCli} incr n || ${redisCli} incr n; }`;
+    const server = `echo start >>starts; ${redisCli} set seed 1; ${serveLine(handler)}`;
+    const { document } = await own.say(
+      serve('sweep', server, ...flags, '--match', 'incr', '--before-each', 'rm -rf state'),
+    );
+    const { count } = document!['programRuns'] as { count: number };
+    expect(document).toMatchObject({
+      exit: 1,
+      doubts: [],
+      runs: [{ verdict: 'twice' }, { verdict: 'passed' }],
+    });
+    expect(readLines('starts')).toHaveLength(flags.length === 0 ? count : 1);
+  });
 
-  test(
-    'a sweep starts a kept server again after a crash, and takes back the writes of that start',
-    { timeout: 120_000 },
-    async () => {
-      const handler = `[ "$(${redisCli} get starts)" = 1 ] && ${redisCli} set a 1 || kill -9 $PPID`;
-      const { document } = await own.say(
-        serve('sweep', `${redisCli} incr starts; ${serveLine(handler)}`, '--keep-server'),
-      );
-      expect(document).toMatchObject({ runs: [{ verdict: 'failed' }, { verdict: 'failed' }] });
-      expect(String(document!['warnings'])).toContain('In some runs, the server');
-    },
-  );
+  test('a sweep starts a kept server again after a crash, and takes back the writes of that start', async () => {
+    const handler = `[ "$(${redisCli} get starts)" = 1 ] && ${redisCli} set a 1 || kill -9 $PPID`;
+    const { document } = await own.say(
+      serve('sweep', `${redisCli} incr starts; ${serveLine(handler)}`, '--keep-server'),
+    );
+    expect(document).toMatchObject({ runs: [{ verdict: 'failed' }, { verdict: 'failed' }] });
+    expect(String(document!['warnings'])).toContain('In some runs, the server');
+  });
 
-  test('a kept server that crashes once between two runs starts again', { timeout: 120_000 }, async () => {
+  test('a kept server that crashes once between two runs starts again', async () => {
     enterTempDir();
     const server = serveLine(
       `if rm crash; then kill -9 $PPID; else ${redisCli} set a 1 || ${redisCli} set a 1; fi`,
@@ -89,18 +81,14 @@ describe.skipIf(!hasClients)('--serve', () => {
     });
   });
 
-  test(
-    'a server that ends at the error has crashed, although the test passes after a lost reply',
-    { timeout: 120_000 },
-    async () => {
-      const words = serve('sweep', serveLine(`${redisCli} set a 1 || kill -9 $PPID`), '--strict');
-      const { document, stdout } = await own.say(
-        words.toSpliced(-1, 1, `${sendRequest}; [ "$(${redisCli} get a)" = 1 ]`),
-      );
-      expect(document).toMatchObject({ runs: [{ verdict: 'passed' }, { verdict: 'failed' }] });
-      expect(stdout).toContain('the server crashed in 1');
-    },
-  );
+  test('a server that ends at the error has crashed, although the test passes after a lost reply', async () => {
+    const words = serve('sweep', serveLine(`${redisCli} set a 1 || kill -9 $PPID`), '--strict');
+    const { document, stdout } = await own.say(
+      words.toSpliced(-1, 1, `${sendRequest}; [ "$(${redisCli} get a)" = 1 ]`),
+    );
+    expect(document).toMatchObject({ runs: [{ verdict: 'passed' }, { verdict: 'failed' }] });
+    expect(stdout).toContain('the server crashed in 1');
+  });
 
   test.for([
     ['false', /--before-each ended with exit 1/],

@@ -36,7 +36,7 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     browser = await launchBrowser();
     const { failed, stderr } = await buildSite(dir, 'failover-lost-writes', 'try-single-leader');
     if (failed) throw new Error(stderr);
-  }, 300_000);
+  });
   afterAll(() => browser.close());
 
   /** The test fails if the page logs an error, or requests anything outside the site. */

@@ -15,7 +15,7 @@ const slice = {
 };
 
 for (const [engine, names] of Object.entries(slice)) {
-  describe.skipIf(!(await isEngineInstalled(engine)))(`on ${engine}`, { timeout: 240_000 }, () => {
+  describe.skipIf(!(await isEngineInstalled(engine)))(`on ${engine}`, () => {
     test.for(names)('%s passes only with its fix', async (name, { skip }) => {
       const pair = await loadPair(`${engine}/${name}`);
       if (pair.with && !(await isEngineInstalled(pair.with))) skip();

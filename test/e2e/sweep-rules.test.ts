@@ -7,7 +7,6 @@ import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 
 const own = shell();
-const slow = { timeout: 180_000 };
 
 async function sweep(...words: string[]) {
   const { exit, stdout, stderr, document } = await own.say(['sweep', '--nodes', '1', ...words]);
@@ -26,7 +25,7 @@ async function sweep(...words: string[]) {
 
 describe.skipIf(
   !(await isEngineInstalled('postgres')) || !installed(['psql'], 'apt install postgresql-client'),
-)('on PostgreSQL', slow, () => {
+)('on PostgreSQL', () => {
   const sweepSql = (text: string, ...flags: string[]) => {
     const init = join(tempDir(), 'schema.sql');
     writeFileSync(
@@ -100,7 +99,6 @@ describe.skipIf(
 
 describe.skipIf(!(await isEngineInstalled('redis')) || !installed(['redis-cli'], 'apt install redis-tools'))(
   'on Redis',
-  slow,
   () => {
     const start =
       'set -e; r() { redis-cli --no-auth-warning -e -u "${REDIS_URL:?}" "$@"; }; retry() { r "$@" || r "$@"; }';

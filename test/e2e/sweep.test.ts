@@ -35,7 +35,6 @@ for (const [engine, client, flags, sentence] of [
 ] as const)
   test.skipIf(engine !== 'replab' && !(await isEngineInstalled(engine)))(
     `${engine}: finds a blind retry and a swallowed error, and nothing in an idempotent retry`,
-    { timeout: 180_000 },
     async () => {
       const program = [process.execPath, fixture('payments.ts'), client, 'blind', 'swallowing', 'idempotent'];
       const swept = await sweep('--engine', engine, ...flags, '--', ...program);

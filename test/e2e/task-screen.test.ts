@@ -39,7 +39,7 @@ test('a task keeps its goal in view, ticks its parts, and writes the answer that
     tasks: [{ commands: ['isolate n2', 'put a 1', 'put b 2'], verdict: 'right' }],
   });
   expect(kept(own)).toEqual([]);
-}, 60_000);
+});
 
 test('without a screen, a lab that is only a task asks it in lines, and says in words what is missing', async () => {
   const own = shell();
@@ -54,7 +54,7 @@ test('without a screen, a lab that is only a task asks it in lines, and says in 
   expect(terminal.written()).not.toContain('Seen:');
   terminal.type('quit\r');
   await expectEnd(watching, 0, 'stay open');
-}, 60_000);
+});
 
 test('"what if" begins in the state of the step, and the lab goes on as if nothing had happened', async () => {
   const own = shell();
@@ -83,4 +83,4 @@ test('"what if" begins in the state of the step, and the lab goes on as if nothi
   terminal.type('q');
   await expectEnd(watching, 0, 'Right predictions: 1 of 1');
   expect(kept(own)).toEqual([]);
-}, 60_000);
+});
