@@ -69,7 +69,7 @@ describe('losing the leader', () => {
     expect(await ok('promote', 'n3', '--force')).toMatch(/^n3 leads epoch \d+@n3/);
   });
 
-  test('(e) 1: what is so already changes nothing', async () => {
+  test('what is so already changes nothing', async () => {
     const { ok, say, json } = await reused('--nodes', '2');
     await ok('kill', 'n2');
     expect(await json('resume', 'all')).toMatchObject({ changed: false, nodes: [{ id: 'n1' }] });

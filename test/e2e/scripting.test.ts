@@ -6,7 +6,7 @@ import { cluster, reusedCluster, shell } from './replab.ts';
 
 const reused = reusedCluster();
 
-describe('(e) 5: results that are kept', () => {
+describe('results that are kept', () => {
   test('--save keeps the document with exit code and outcome, whatever came of the command', async () => {
     const { ok, say } = await cluster('--nodes', '2');
     await ok('put', 'x', '2', '--save', 'written');
@@ -74,7 +74,7 @@ describe('(e) 5: results that are kept', () => {
   });
 });
 
-describe('(e) 2: failures that are meant', () => {
+describe('failures that are meant', () => {
   test('expect-exit runs a command and checks its code', async () => {
     const { ok, say, json } = await reused();
     expect(await ok('expect-exit', '8', '--', 'put', 'x', '1', '--at', 'n2')).toBe('exit 8, as expected\n');
@@ -109,7 +109,7 @@ describe('(e) 2: failures that are meant', () => {
   });
 });
 
-test('(e) 8: what changes something answers with its event, and others can wait for it', async () => {
+test('what changes something answers with its event, and others can wait for it', async () => {
   const { json, ok, say } = await reused();
   const { event } = await json<{ event: number }>('isolate', 'n3');
   const killed = await json<{ event: number }>('kill', 'n2');
