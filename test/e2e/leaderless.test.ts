@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Client } from '../../src/app/library/index.ts';
+import { longLimit } from '../support/limits.ts';
 import { wordsOf } from './advice/ways-out.ts';
 import { reusedCluster, type Shell } from './replab.ts';
 
 const reused = reusedCluster();
-const flags = '-c t2 --mode leaderless --nodes 3 --n 3 --w 2 --r 2 --write-timeout 2s'.split(' ');
+const flags = `-c t2 --mode leaderless --nodes 3 --n 3 --w 2 --r 2 --write-timeout ${longLimit}`.split(' ');
 
 interface Got {
   readonly found: boolean;
@@ -36,10 +37,10 @@ describe('a cluster without a leader', () => {
     expect(await ok('get -c t2 x --r 3')).toBe('1\n');
     expect((await say('get -c t2 x --replicas n1,n2,n3')).stderr).toBe('n1 read from n1, n2 and n3\n');
     expect(await ok('del -c t2 none')).toBe('ok nothing changed; deleted 0\n');
-    await ok('wait -c t2 converged --timeout 10s');
+    await ok(`wait -c t2 converged --timeout ${longLimit}`);
     await ok('diff -c t2');
     await ok('partition -c t2 n1/n2,n3');
-    await ok('wait -c t2 suspects --timeout 10s');
+    await ok(`wait -c t2 suspects --timeout ${longLimit}`);
     await ok('expect-exit -c t2 8 -- put x 2 --at n1');
     await ok('put -c t2 x 2 --at n2');
     expect((await say('heal -c t2')).stderr).toContain('replab diff -c t2');
@@ -73,12 +74,15 @@ describe('a cluster without a leader', () => {
 
   test('a write that reached too few replicas names them; a session can ask for its own writes', async () => {
     const { ok, say, got } = await typing();
+    // n1 must try the write, which it refuses once it suspects the others.
+    await ok(`set write-timeout=300ms election-timeout=${longLimit}`);
     await ok('isolate n1');
     const unknown = await say('put x 1 --as ann --at n1');
     expect(unknown).toMatchObject({
       exit: 9,
       stderr: expect.stringContaining('Only these nodes are known to have it: n1.'),
     });
+    await ok(`set write-timeout=${longLimit} election-timeout=1500ms`);
     await ok('wait suspects');
     expect(await say('put x 2 --at n1')).toMatchObject({
       exit: 8,
@@ -135,7 +139,7 @@ describe('a cluster without a leader', () => {
     const { ok, got } = await typing();
     await ok('link n1:n2 --both --delay 400ms');
     await ok('put x 1 --at n1');
-    await ok('wait converged --timeout 10s');
+    await ok(`wait converged --timeout ${longLimit}`);
     expect(await got('x --replicas n2')).toMatchObject({ value: '1' });
   });
 
