@@ -1,10 +1,12 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { longLimit, longLimitMs } from '../support/limits.ts';
 import { tempDir } from '../support/until.ts';
 import { cluster, shell } from './replab.ts';
 import type { RunCounts } from '../../src/app/report/facts.ts';
 import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
+import { reservePorts } from '../../src/cluster/servers/process/reserve-ports.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 
 interface Reported {
@@ -77,11 +79,12 @@ describe('report', () => {
     await ok('get', 'l1/k0');
     await ok('isolate', 'n1');
     const n1 = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
-    await n1.ask(['SET', 'mine', 'precious'], 5000).finally(() => n1.close());
+    await n1.ask(['SET', 'mine', 'precious'], longLimitMs).finally(() => n1.close());
     await ok('get', 'mine');
     await ok('promote', 'n2', '--force');
-    await ok('expect', 'lost.acknowledged = 1', '--within', '20s');
-    await say(['sink', 'redis://:SECRET@127.0.0.1:1', '--timeout', '1s']);
+    await ok('expect', 'lost.acknowledged = 1', '--within', longLimit);
+    const [closedPort] = await reservePorts(1);
+    await say(['sink', `redis://:SECRET@127.0.0.1:${closedPort}`, '--timeout', longLimit]);
     const [only] = (await json<Reported>('report', '-o', file)).clusters;
     expect(only).toMatchObject({
       contradictions: [],
