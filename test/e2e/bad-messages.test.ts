@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { createRng } from '../../src/lib/rng.ts';
 import { maxKeyBytes, maxValueBytes } from '../../src/replication/requests/limits.ts';
+import { longLimit } from '../support/limits.ts';
 import { tempDir } from '../support/until.ts';
 import { raw, talk } from './raw.ts';
 import { recordIn } from './remains.ts';
@@ -108,7 +109,7 @@ function listeners(pid: number): readonly string[] {
 
 test('keys and values at their bounds are taken, beyond them refused with the bound', async () => {
   const { ok, say } = await reused('--nodes', '2', '--sync', '1');
-  await ok('set', 'write-timeout=30s');
+  await ok('set', `write-timeout=${longLimit}`);
   const file = join(tempDir(), 'value');
   writeFileSync(file, 'v'.repeat(maxValueBytes));
   await ok('put', 'k'.repeat(maxKeyBytes), '--file', file);

@@ -17,6 +17,7 @@ import {
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { identify, isAlive, killIdentity, waitGone } from '../../src/cluster/os/process-identity.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { tempDir } from '../support/until.ts';
 import { kept, refused } from './kept.ts';
 import { cluster, shell } from './replab.ts';
@@ -195,7 +196,7 @@ describe('what a killed supervisor leaves', () => {
     const dir = clusterDirIn(env, 'c1');
     const record = recordIn(env, 'c1');
     killIdentity(record.supervisor, 'SIGKILL');
-    await waitGone(identitiesIn(record), 5000);
+    await waitGone(identitiesIn(record), longLimitMs);
     expect(existsSync(join(dir, 'lock')) && existsSync(join(dir, 'control.sock'))).toBe(true);
     writeFileSync(join(dir, 'cluster.json.new'), '{"schema":"repl');
     appendFileSync(join(dir, 'events.ndjson'), '{"seq":99,"tMs":1');

@@ -2,6 +2,7 @@ import { cpSync, readdirSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, test } from 'vitest';
+import { longLimitMs } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
 import { kept, refused } from './kept.ts';
 import { clusterDirIn } from './remains.ts';
@@ -46,7 +47,7 @@ describe('the store of a node', () => {
     const { dir, ok, say, json } = await kept();
     const change = (disk: string): void => {
       // SQLite has one writer at a time, and a running node may be in a turn.
-      const sql = new DatabaseSync(join(dir, 'nodes', 'n2', disk, 'data.db'), { timeout: 10_000 });
+      const sql = new DatabaseSync(join(dir, 'nodes', 'n2', disk, 'data.db'), { timeout: longLimitMs });
       sql.exec("update kv set value = '9'");
       sql.close();
     };

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { readRecord } from '../../src/cluster/state/cluster-record.ts';
 import { isAlive, killIdentity, processStateOf, waitGone } from '../../src/cluster/os/process-identity.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { cluster, shell } from './replab.ts';
 import { clusterDirIn, recordIn, identitiesIn } from './remains.ts';
@@ -38,7 +39,7 @@ describe('a supervisor that hangs', () => {
     killIdentity(record.supervisor, 'SIGSTOP');
     const from = performance.now();
     expect(await ended).toMatchObject({ exit: 5 });
-    // On a busy machine processes take their time to start and end; it once took 18 s on an idle one.
+    // The promise is 5 s. The rest is for a busy machine, where processes take their time to end.
     expect(performance.now() - from).toBeLessThan(15_000);
     expect(identitiesIn(record).filter(isAlive)).toEqual([]);
     expect(await json('doctor', '--expect-clean')).toMatchObject({ clean: true });
@@ -79,7 +80,7 @@ describe('a supervisor that is killed', () => {
     const record = recordIn(env, 'c1');
     expect(identitiesIn(record).map(processStateOf)).toEqual(['alive', 'paused', 'alive', 'paused']);
     killIdentity(record.supervisor, 'SIGKILL');
-    expect(await waitGone(identitiesIn(record), 5000)).toEqual([]);
+    expect(await waitGone(identitiesIn(record), longLimitMs)).toEqual([]);
     for (const args of [['status'], ['get', 'x'], ['kill', 'n1'], ['events']]) {
       expect(await say(args)).toMatchObject({
         exit: 4,

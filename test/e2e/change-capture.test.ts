@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { LostReport } from '../../src/model/lost-report.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
 import { cluster, type Shell } from './replab.ts';
 
@@ -15,7 +16,7 @@ interface ChangeLine {
 async function runSql({ json }: Shell, ...transactions: readonly string[]): Promise<void> {
   const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
   for (const sql of transactions)
-    expect(await redis.ask(['RL.SQL', sql], 5000)).toMatchObject({ value: { kind: 'array' } });
+    expect(await redis.ask(['RL.SQL', sql], longLimitMs)).toMatchObject({ value: { kind: 'array' } });
   redis.close();
 }
 

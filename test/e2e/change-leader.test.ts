@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
+import { longLimit } from '../support/limits.ts';
 import { cluster, reusedCluster } from './replab.ts';
 
 const reused = reusedCluster();
@@ -13,7 +14,7 @@ interface Changed {
 }
 
 /** The timeout is so long that only commands change the leader. */
-const quorum = ['--nodes', '3', '--sync', '1', '--failover', 'quorum', '--election-timeout', '30s'];
+const quorum = ['--nodes', '3', '--sync', '1', '--failover', 'quorum', '--election-timeout', longLimit];
 
 test('a switchover waits for a node that has just started, although the leader still suspects it', async () => {
   const { ok, json } = await cluster('--nodes', '2', '--election-timeout', '300ms');
@@ -21,7 +22,7 @@ test('a switchover waits for a node that has just started, although the leader s
   await ok('link', 'n2:n1', '--delay', '300ms');
   await ok('kill', 'n2');
   await ok('put', 'x', '1');
-  await ok('expect', '"n2" in nodes[0].suspects', '--within', '20s');
+  await ok('expect', '"n2" in nodes[0].suspects', '--within', longLimit);
   await ok('start', 'n2');
   expect(await json('switchover', 'n2')).toMatchObject({ node: 'n2', from: 'n1' });
 });
@@ -34,7 +35,7 @@ test('automatic failovers are timed and counted, and reset and kept data work af
   await ok('resume', 'n1');
   await ok('wait', 'caught-up');
   await ok('kill', '@leader');
-  await ok('expect', 'failovers.count - failovers.unnecessary = 1', '--within', '20s');
+  await ok('expect', 'failovers.count - failovers.unnecessary = 1', '--within', longLimit);
   await ok('wait', 'leader');
   expect(await ok('status')).toMatch(/\d automatic failovers, \d unnecessary/);
   expect(await ok('events')).toMatch(/detected +in \d.*chosen +in \d.*reconfigured +in \d/s);
@@ -62,7 +63,7 @@ test('a split brain says how it ends, survives with kept data, and a setting rea
   expect(stderr).toContain('fencing=on');
   // Only the older leader acts on this setting.
   await ok('set', 'catch=older');
-  await ok('expect', 'nodes[0].state = "killed"', '--within', '20s');
+  await ok('expect', 'nodes[0].state = "killed"', '--within', longLimit);
   expect(await ok('status')).toContain('n1 was shut down (its safety catch saw the newer leader n2)');
   await ok('start', 'n1');
   await ok('wait', 'caught-up');
@@ -78,11 +79,11 @@ test('a client waits for an election that needs no vote of a dead joining node',
 });
 
 test('a repeated change to quorum failover also waits for the member that lacks it', async () => {
-  const { ok, json } = await cluster('--nodes', '3', '--election-timeout', '30s');
+  const { ok, json } = await cluster('--nodes', '3', '--election-timeout', longLimit);
   await ok('wait', 'caught-up');
   await ok('link', 'n1:n3', '--delay', '1s');
   const first = ok('set', 'failover=quorum');
-  await ok('expect', 'options.failover = "quorum"', '--within', '20s');
+  await ok('expect', 'options.failover = "quorum"', '--within', longLimit);
   const { at } = await json<{ at: string }>('set', 'failover=quorum');
   const { nodes } = await json<SingleLeaderSnapshot>('status');
   await first;
@@ -139,6 +140,6 @@ test('a replaced leader steps down although its disk is full', async () => {
   const { ok, json } = await reused(...quorum);
   const { event } = await json<{ event: number }>('disk', 'n1', 'full');
   await ok('failover');
-  await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', '20s');
+  await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', longLimit);
   expect(await ok('events', '--after', String(event))).not.toContain('recovered');
 });

@@ -6,7 +6,7 @@ import { cluster, shell, type Started } from './replab.ts';
 
 /** The plan is printed once at the start, and each step again when it runs. */
 function untilFirstStep({ seen }: Started): Promise<unknown> {
-  return until('the first fault', () => /\n\n[^]*\ds {2}\w/.test(seen.stderr), { deadlineMs: 120_000 });
+  return until('the first fault', () => /\n\n[^]*\ds {2}\w/.test(seen.stderr));
 }
 
 test.for(['single-leader', 'multi-leader', 'leaderless'])(
@@ -31,7 +31,6 @@ test('a counter that changes without a recorded operation breaks a promise', asy
   const key = await until(
     'a key of the counter',
     () => /"key":"([^"]+)"/.exec(readFileSync(history, 'utf8'))?.[1],
-    { deadlineMs: 120_000 },
   );
   // The run must not end before the counter has changed.
   chaos.child.kill('SIGSTOP');

@@ -82,7 +82,6 @@ function terminal(command: string, env: NodeJS.ProcessEnv) {
     shows: (pattern: RegExp) =>
       until(`${command} to show ${pattern}`, () => pattern.test(seen), {
         show: () => seen,
-        deadlineMs: 20_000,
       }),
   };
 }

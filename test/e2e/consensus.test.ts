@@ -11,9 +11,7 @@ async function up(flags: string) {
   const say = (line: string) => own.say(line.split(' '));
   const status = () => own.json<Snapshot>('status');
   const findLeader = (old?: string) =>
-    until('a leader', async () => (await status()).health.shards[0]!.writers.find((id) => id !== old), {
-      deadlineMs: 30_000,
-    });
+    until('a leader', async () => (await status()).health.shards[0]!.writers.find((id) => id !== old));
   return {
     say,
     status,

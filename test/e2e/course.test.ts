@@ -26,7 +26,7 @@ test('Enter leads from the screen of an exercise to its task, and from there to 
     if (terminal.isAlternate()) terminal.type(text.includes('Answer with a letter') ? 'b' : '\r');
     return text;
   };
-  await expect.poll(readOn, { timeout: 60_000, interval: 100 }).toContain('0 of 4 commands');
+  await expect.poll(readOn, { interval: 100 }).toContain('0 of 4 commands');
   terminal.type('done\r');
   await terminal.shows(`lab ${at + 2} of`);
   terminal.type('q');
@@ -59,7 +59,7 @@ test('the tour shows the picture of the README', async () => {
   const { terminal } = watching;
   await terminal.shows('Enter starts the cluster');
   terminal.type('\r');
-  await expect.poll(() => missingLines(shown, terminal.lines().join('\n')), { timeout: 90_000 }).toEqual([]);
+  await expect.poll(() => missingLines(shown, terminal.lines().join('\n'))).toEqual([]);
   terminal.type('q');
   await expectEnd(watching, 0, 'lab next --tour');
 });

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { longLimit } from '../support/limits.ts';
 import { tempDir } from '../support/until.ts';
 import { cluster, reusedCluster } from './replab.ts';
 
@@ -118,7 +119,7 @@ describe('outcomes', () => {
       error: { code: 'not-replicated', definite: false, facts: { at: expect.stringContaining('@n1') } },
     });
     expect(await ok('get', 'x')).toBe('1\n');
-    await ok('set', 'sync=1', 'write-timeout=30s');
+    await ok('set', 'sync=1', `write-timeout=${longLimit}`);
     expect(await json('put', 'x', '2')).toMatchObject({ copies: 2 });
     await ok('heal');
     await ok('wait', 'converged');

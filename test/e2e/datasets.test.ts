@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { readDataset } from '../../src/cluster/client/read-dataset.ts';
 import type { Dataset } from '../../src/model/dataset.ts';
 import { openCluster } from '../../src/modes/open-cluster.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { atEnd } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { connectAsApp } from './engines/postgres-access.ts';
@@ -11,7 +12,7 @@ import { cluster, type Shell } from './replab.ts';
 
 async function read({ env }: Shell): Promise<Dataset> {
   const open = await openCluster({ name: null, root: join(env['XDG_STATE_HOME']!, 'replab') });
-  const paged = await readDataset(open, { withinMs: 60_000 }).finally(() => open.close());
+  const paged = await readDataset(open, { withinMs: longLimitMs }).finally(() => open.close());
   const tables = paged.tables.map((table) => ({ ...table, rows: [...table.rows] }));
   const data = { ...paged, tables, keys: [...paged.keys] };
   expect(data.unread).toEqual([]);

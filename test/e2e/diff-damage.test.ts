@@ -9,6 +9,7 @@ import { TableCache } from '../../src/cluster/servers/drivers/table-cache.ts';
 import type { ReadTable } from '../../src/cluster/servers/drivers/table-scan.ts';
 import { createRng } from '../../src/lib/rng.ts';
 import { openCluster } from '../../src/modes/open-cluster.ts';
+import { longLimit, longLimitMs } from '../support/limits.ts';
 import { atEnd } from '../support/until.ts';
 import {
   createNumbers,
@@ -134,7 +135,7 @@ function listLines(items: readonly unknown[]): readonly string[] {
 
 async function runDiff({ say }: Shell): Promise<Answer> {
   return JSON.parse(
-    (await say(['diff', '--json', '--limit', '1000000', '--timeout', '2m'])).stdout,
+    (await say(['diff', '--json', '--limit', '1000000', '--timeout', longLimit])).stdout,
   ) as Answer;
 }
 
@@ -142,7 +143,7 @@ async function runDiff({ say }: Shell): Promise<Answer> {
 async function watchFetches({ env }: Shell): Promise<() => Promise<void>> {
   const open = await openCluster({ name: null, root: join(env['XDG_STATE_HOME']!, 'replab') });
   atEnd(() => open.close());
-  const patience = { withinMs: 120_000 };
+  const patience = { withinMs: longLimitMs };
   const read = async (readTable?: ReadTable) =>
     (await readDataset(open, patience, undefined, readTable)).tables;
   const cache = new TableCache();
@@ -181,7 +182,7 @@ for (const engine of ['postgres', 'mariadb', 'mysql'])
       const open = async (node: string): Promise<Server> =>
         (isPostgres ? openPostgres : openMysql)(new URL(await shell.ok('url', node, '--direct', '--admin')));
       const [n1, n2] = [await open('n1'), await open('n2')];
-      const catchUp = () => shell.ok('wait', 'caught-up', '--timeout', '2m');
+      const catchUp = () => shell.ok('wait', 'caught-up', '--timeout', longLimit);
       const stopReplication = () =>
         isPostgres ? shell.ok('partition', 'n2') : n1.run('set sql_log_bin = 0');
       const state = isPostgres ? 'behind' : 'diverged';

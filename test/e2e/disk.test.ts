@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
+import { longLimit } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { cluster, type Shell } from './replab.ts';
 
@@ -23,7 +24,7 @@ describe('disks', () => {
   });
 
   test('a wiped node does not count for what its former disk had acknowledged', async () => {
-    const own = await cluster('--sync', '1', '--write-timeout', '2s');
+    const own = await cluster('--sync', '1', '--write-timeout', longLimit);
     await own.ok('isolate', 'n2');
     await own.ok('put', 'k', 'only n1 and n3 have it');
     await own.ok('kill', 'n3', '--wipe');

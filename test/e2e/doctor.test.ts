@@ -12,6 +12,7 @@ import {
 } from '../../src/cluster/os/process-identity.ts';
 import { exitCodes } from '../../src/cluster/control/errors/exit-codes.ts';
 import { errorTable } from '../../src/cluster/control/errors/error-table.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
 import { clusterDirIn, identitiesIn, recordIn } from './remains.ts';
 import { cluster, shell, type Shell } from './replab.ts';
@@ -101,7 +102,7 @@ describe('doctor', () => {
     await own.ok('put', 'x', '1', '--save', 'r1');
     const record = recordIn(own.env, 'c1');
     killIdentity(record.supervisor, 'SIGKILL');
-    await waitGone(identitiesIn(record), 5000);
+    await waitGone(identitiesIn(record), longLimitMs);
     // A process counts as gone when its main thread has ended, but its sockets close only with its last thread.
     await until('the socket to close', async () => (await examine(own)).left.length > 1);
     const { exit, left } = await examine(own, '--expect-clean');
@@ -143,7 +144,7 @@ describe('doctor', () => {
       },
     ]);
     expect((await examine(own, '--fix')).exit).toBe(0);
-    expect(await waitGone(identitiesIn(record), 10_000)).toEqual([]);
+    expect(await waitGone(identitiesIn(record), longLimitMs)).toEqual([]);
     await own.ok('put', 'x', '1');
     await own.ok('down');
     expect(await examine(own, '--expect-clean')).toMatchObject({ exit: 0 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { quoteLiterally } from '../../src/lib/shell-words.ts';
+import { longLimit } from '../support/limits.ts';
 import { enterTempDir } from '../support/until.ts';
 import { drillIn } from './drilled.ts';
 import { isEngineInstalled } from './engines/installed.ts';
@@ -21,7 +22,7 @@ describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))('TCP set
   const both = `${keepalive} tcp_user_timeout=2000`;
 
   test.for([
-    ['vanish --within 60s', both, { verdict: 'recovered' }],
+    [`vanish --within ${longLimit}`, both, { verdict: 'recovered' }],
     [
       'vanish --within 6s',
       keepalive,

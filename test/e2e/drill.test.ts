@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { drillCommand } from '../../src/app/commands/testing/drill.ts';
 import { Cluster } from '../../src/app/library/index.ts';
 import { identify } from '../../src/cluster/os/process-identity.ts';
+import { longLimit } from '../support/limits.ts';
 import { root } from '../support/root.ts';
 import { enterTempDir, tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
@@ -129,7 +130,7 @@ describe.skipIf(!hasClients)('a drill', () => {
     expect(again[0]).toMatchObject({ leftUp: false });
     expect(String(again[1].runs[0]!.notes)).toContain('accepted only for another command');
     writeFileSync('fixed', '');
-    expect((await drill(serve, '--accept --within 60s')).acceptance.gone).toEqual([
+    expect((await drill(serve, `--accept --within ${longLimit}`)).acceptance.gone).toEqual([
       { scenario: 'crash', result: 'crashed' },
     ]);
     expect(readFileSync('replab.accepted.yaml', 'utf8')).not.toContain('crashed');

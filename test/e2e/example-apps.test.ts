@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { codeBlocksOf } from '../house/markdown.ts';
 import { sourcesIn } from '../house/sources.ts';
 import { missingLines } from '../house/transcripts.ts';
+import { longLimit } from '../support/limits.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
@@ -105,7 +106,7 @@ test('PostgreSQL: a sweep, a trap and the check of reads report the checkout as 
     expect(exit, text).toBe(code);
     expect(missingLines(codeBlocksOf(`docs/${page}.md`, 'text')[block]!, text), text).toEqual([]);
   };
-  const [sweep, check] = ['sweep --strict --timeout 3m', 'run --lag 1m --check stale-reads'];
+  const [sweep, check] = [`sweep --strict --timeout ${longLimit}`, 'run --lag 1m --check stale-reads'];
 
   await expectRun(sweep, 1, 'sweeps', 0);
   await expectRun(check, 1, 'stale-reads', 0);
@@ -129,7 +130,7 @@ test('PostgreSQL: PgBouncer stays at the old leader in a drill, and recovers wit
   expect(broken.text).toContain('cannot execute INSERT in a read-only transaction');
 
   await execa('git', ['apply', 'fix.patch'], { cwd });
-  const fixed = await drill('60s');
+  const fixed = await drill(longLimit);
   expect(fixed.exit, fixed.text).toBe(0);
 });
 

@@ -1,20 +1,21 @@
 import { expect, test } from 'vitest';
+import { longLimit } from '../support/limits.ts';
 import { cluster, shell } from './replab.ts';
 
 /** Each command is a process of its own, as people run them. */
 const script: readonly (readonly string[])[] = [
   ['up', '-c', 't1', '--nodes', '3', '--sync', '1', '--json'],
   ['put', '-c', 't1', 'x', '1'],
-  ['wait', '-c', 't1', 'caught-up', '--timeout', '10s'],
+  ['wait', '-c', 't1', 'caught-up', '--timeout', longLimit],
   ['get', '-c', 't1', 'x', '--read', 'n2'],
   ['isolate', '-c', 't1', 'n3'],
   ['put', '-c', 't1', 'x', '2'],
-  ['expect', '-c', 't1', 'nodes[id="n3"].lag.entries >= 1', '--within', '5s'],
+  ['expect', '-c', 't1', 'nodes[id="n3"].lag.entries >= 1', '--within', longLimit],
   ['heal', '-c', 't1'],
-  ['wait', '-c', 't1', 'caught-up', '--timeout', '10s'],
+  ['wait', '-c', 't1', 'caught-up', '--timeout', longLimit],
   ['diff', '-c', 't1'],
   ['kill', '-c', 't1', '@leader'],
-  ['expect', '-c', 't1', '$count(leaders) = 0', '--within', '5s'],
+  ['expect', '-c', 't1', '$count(leaders) = 0', '--within', longLimit],
   ['promote', '-c', 't1', 'n2'],
   ['put', '-c', 't1', 'x', '3'],
   ['down', '-c', 't1'],

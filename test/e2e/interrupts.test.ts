@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { listMarked } from '../../src/cluster/os/process-identity.ts';
 import { markOf, readRecord } from '../../src/cluster/state/cluster-record.ts';
+import { longLimit } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
 import { folderOf, kept, labOf, labsDir } from './labs.ts';
 import { bin, cluster, reusedCluster, shell, type Shell, type Started } from './replab.ts';
@@ -68,7 +69,7 @@ describe('Ctrl-C', () => {
     const { events } = await own.json<{ events: number }>('status');
     for (const [args, interrupt] of [
       [['wait', 'no-leader'], once],
-      [['expect', '$count(leaders) = 7', '--within', '60s'], twice],
+      [['expect', '$count(leaders) = 7', '--within', longLimit], twice],
       [['events', '--follow'], twice],
       [['log', '--follow'], once],
     ] as const) {

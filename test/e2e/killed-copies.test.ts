@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';
 
@@ -13,7 +14,7 @@ test('snapshots survive repeated SIGKILL of receiver and sender, under load', as
   const value = 'x'.repeat(20_000);
   const leader = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
   for (let i = 0; i < 100; i += 1)
-    expect(await leader.ask(['SET', `k${i}`, value], 30_000)).toMatchObject({ value: { text: 'OK' } });
+    expect(await leader.ask(['SET', `k${i}`, value], longLimitMs)).toMatchObject({ value: { text: 'OK' } });
   leader.close();
   await ok('load', 'set', '--background', '--rate', '30/s');
   await ok('kill', 'n3', '--wipe');

@@ -36,8 +36,7 @@ test('a wal log keeps every acknowledged transaction through repeated SIGKILL', 
   const thrown: unknown[] = [];
   const tryInsert = () => insert().catch((error: unknown) => void thrown.push(error));
   const write = async (): Promise<void> => {
-    while (!writing.signal.aborted)
-      await until('a write', () => writing.signal.aborted || tryInsert(), { deadlineMs: 120_000 });
+    while (!writing.signal.aborted) await until('a write', () => writing.signal.aborted || tryInsert());
   };
   const awaitWrites = async (): Promise<void> => {
     const wanted = acknowledged.length + 20;

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { longLimit } from '../support/limits.ts';
 import { tempDir } from '../support/until.ts';
 import { bitten, folderOf, kept, labOf, runJson } from './labs.ts';
 import { shell } from './replab.ts';
@@ -94,7 +95,7 @@ describe('lab run', () => {
 
   test('one whose time was up counts by what it had hit', async () => {
     const own = shell();
-    const until = "expect '$count(faults) = 0' --within 10s";
+    const until = `expect '$count(faults) = 0' --within ${longLimit}`;
     const dir = folderOf({
       hits: labOf({ weak: `heal\nisolate n2 --for 3s\nput x 2\n${until}\nisolate n2\nput x 3` }),
       misses: labOf({ weak: `put x 2\nheal\nisolate n2 --for 100ms\n${until}` }),

@@ -1,13 +1,14 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { longLimit } from '../support/limits.ts';
 import { tempDir } from '../support/until.ts';
 import type { Shell } from './replab.ts';
 
 /** A lab whose fix is a heal; lines to put between. */
 export function labOf({
   weak = '',
-  after = 'expect \'nodes[id="n2"].lag.entries = 0\' --within 5s',
+  after = `expect 'nodes[id="n2"].lag.entries = 0' --within ${longLimit}`,
   explain = '{{ w.at.text }}',
 }) {
   return [

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { killIdentity, waitGone } from '../../src/cluster/os/process-identity.ts';
 import { readObserverMemory } from '../../src/cluster/supervisor/status/observer-file.ts';
 import { hasDoubtfulLeader } from '../../src/replication/single-leader/servers/observer.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { clusterDirIn, identitiesIn, recordIn } from './remains.ts';
@@ -96,7 +97,7 @@ test.skipIf(!(await isEngineInstalled('postgres'))).for([
     );
     const record = recordIn(env, 'c1');
     killIdentity(record.supervisor, 'SIGKILL');
-    expect(await waitGone([record.supervisor, ...identitiesIn(record)], 20_000)).toEqual([]);
+    expect(await waitGone([record.supervisor, ...identitiesIn(record)], longLimitMs)).toEqual([]);
     expect((await say(['check', 'l1', '--as', 'lost-writes', '-c', 'c1'])).exit).toBe(exit);
   },
 );

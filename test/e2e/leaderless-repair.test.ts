@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { longLimit } from '../support/limits.ts';
 import { startInMode } from './typing.ts';
 
 const startLeaderless = (flags: string) => startInMode('leaderless', flags);
@@ -99,7 +100,7 @@ test('homes are not called equal while a write is only in hints', async () => {
 test('the levels of a load count, whatever the settings become', async () => {
   const { type, json } = await startLeaderless('--nodes 2');
   await type('load register --w all --r all --background', 'set w=1 r=1');
-  await type(`expect '$sum(nodes.keys) >= 20' --within 30s`, 'load stop');
+  await type(`expect '$sum(nodes.keys) >= 20' --within ${longLimit}`, 'load stop');
   const { claims } = await json<{ claims: { name: string }[] }>('check', 'l1');
   expect(claims.find(({ name }) => name === 'staleness')).toMatchObject({ promise: { state: 'promised' } });
 });

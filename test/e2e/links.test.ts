@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultView, LinkView } from '../../src/model/snapshot.ts';
+import { longLimit } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { cluster, reusedCluster } from './replab.ts';
 
@@ -72,7 +73,7 @@ describe('links', () => {
     expect(await ok('link', 'n2:n1', '--loss', '1%')).toMatch(/: it impairs 2 links$/m);
     await ok('heal');
     await ok('partition', 'n1/n2,n3');
-    await ok('expect', 'faults[0].hit.byClass.heartbeat > 0', '--within', '10s');
+    await ok('expect', 'faults[0].hit.byClass.heartbeat > 0', '--within', longLimit);
     expect(await ok('partition', 'n1,n2/n3', '--for', '1.4ms')).toMatch(
       /^f\d+ {2}partition n1,n2\/n3: it holds back all messages on 4 links, for 1ms\nit replaces f\d+ \(partition n1\/n2,n3\): it held back \d+ /,
     );

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { longLimit } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
 
@@ -148,7 +149,7 @@ describe('load', () => {
     expect(await own.ok('events', '--name', 'load-stopped')).toMatch(/id=l1 {2}ops=\d+ /);
     expect(await own.json('check', 'l1', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
 
-    await own.ok('load', 'register', '--background', '--max-history', '20KB', '--settle', '1m');
+    await own.ok('load', 'register', '--background', '--max-history', '20KB', '--settle', longLimit);
     await until('it ends', async () => (await own.ok('load', 'ls')).includes('ended (limit of history)'));
     expect(await own.ok('load', 'stop')).toContain('its history reached the size of --max-history');
     expect(readFileSync(historyOf(own, 'l2')).length).toBeLessThan(40_000);
@@ -274,7 +275,7 @@ describe('load', () => {
 
   test('in a crowd, an append loses dozens of races in a row, and still succeeds', async () => {
     const own = await reused();
-    const crowd = ['--clients', '32', '--keys', '3', '--within', '1m'];
+    const crowd = ['--clients', '32', '--keys', '3', '--within', longLimit];
     const { id, ok, errors } = await load(own, 'append', '--ops', '200', '--rate', 'max', ...crowd);
     expect({ ok, errors }).toEqual({ ok: 200, errors: [] });
     expect(await own.json('check', id, '--as', 'linearizable,lost-writes')).toMatchObject({
@@ -284,7 +285,7 @@ describe('load', () => {
 
   test('a stop ends the appends that keep losing races, and they count as refused', async () => {
     const own = await reused();
-    const crowd = ['--clients', '64', '--keys', '1', '--reads', '0%', '--within', '1m'];
+    const crowd = ['--clients', '64', '--keys', '1', '--reads', '0%', '--within', longLimit];
     await load(own, 'append', '--background', '--rate', 'max', ...crowd);
     const { errors } = await load(own, 'stop');
     expect(errors).toMatchObject([{ code: 'contended', outcome: 'refused' }]);

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { LostReport } from '../../src/model/lost-report.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { longLimit, longLimitMs } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';
 
@@ -18,7 +19,7 @@ async function strandWrites(...flags: readonly string[]) {
   await ok('partition', 'n1/n2,n3');
   await ok('put', 'x', 'mine', '--as', 'alice');
   const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
-  await redis.ask(['SET', 'y', 'plain'], 5000);
+  await redis.ask(['SET', 'y', 'plain'], longLimitMs);
   redis.close();
   expect(await lost()).toMatchObject({ exit: 0, count: 0, complete: true });
   await ok('failover', '--to', 'n2');
@@ -112,7 +113,7 @@ test('--restore respects newer writes that changed nothing, and those of a lower
   await ok('promote', 'n1', '--force');
   await ok('put', 'same', 'old');
   const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
-  await redis.ask(['DEL', 'plain'], 5000);
+  await redis.ask(['DEL', 'plain'], longLimitMs);
   redis.close();
   await ok('set', 'rejoin=keep');
   await ok('heal');
@@ -141,7 +142,7 @@ test.for(['the log', 'a snapshot'])(
       );
     }
     await ok('heal');
-    await ok('expect', 'nodes[0].keptOut and nodes[0].received.text = "1@n1/5"', '--within', '20s');
+    await ok('expect', 'nodes[0].keptOut and nodes[0].received.text = "1@n1/5"', '--within', longLimit);
     expect((await say(['status'])).stderr).toContain('rejoin=keep');
     expect((await say(['get', 'x', '--read', 'n1'])).stderr).toContain('rejoin=keep');
     expect(await lost()).toMatchObject(bothWrites('stranded'));

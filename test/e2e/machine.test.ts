@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { longLimit } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { reusedCluster, type Shell } from './replab.ts';
 
@@ -53,7 +54,7 @@ describe('faults on a machine', () => {
       'expect',
       'nodes[id="n2"].lag.entries >= 1 and faults[0].hit.counts.refused >= 1',
       '--within',
-      '10s',
+      longLimit,
     );
     await own.ok('heal');
     await own.ok('wait', 'caught-up');

@@ -9,6 +9,7 @@ import type { Context } from '../../src/app/commands/command.ts';
 import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
 import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/os/process-identity.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { enterTempDir, tempDir } from '../support/until.ts';
 import { createChoiceRng } from '../../src/lib/choice-rng.ts';
 import { changing } from '../app/commands/changing.ts';
@@ -232,7 +233,7 @@ test('in colour, every command says what it says without', async () => {
 
 function contextIn(root: string): Context {
   return {
-    ...{ cluster: 'c1', root, timeoutMs: 10_000, rng: createChoiceRng(1), last: null, bound: false },
+    ...{ cluster: 'c1', root, timeoutMs: longLimitMs, rng: createChoiceRng(1), last: null, bound: false },
     signal: new AbortController().signal,
     ...{ typedCluster: null, startsPrograms: true, takeSignals: () => () => {}, logLine: () => {} },
     progress: () => {},

@@ -6,6 +6,7 @@ import { readRecord } from '../../src/cluster/state/cluster-record.ts';
 import { waitGone } from '../../src/cluster/os/process-identity.ts';
 import type { LoadReport } from '../../src/cluster/load/report.ts';
 import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
+import { longLimit, longLimitMs } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { cluster, type Shell } from './replab.ts';
 
@@ -15,7 +16,7 @@ const membersOf = async (own: Shell) =>
 const dirOf = ({ env }: Shell) => join(env['XDG_STATE_HOME']!, 'replab', 'c1');
 
 /** No node stands for election within a test, however slow the machine is. */
-const quorum = ['--failover', 'quorum', '--election-timeout', '1m'];
+const quorum = ['--failover', 'quorum', '--election-timeout', longLimit];
 
 /** Begins to remove n3 while n2 cannot confirm it, and returns when the leader has the change in its log. */
 async function beginStuckRemoval(own: Shell) {
@@ -32,7 +33,7 @@ describe('node add and node rm', () => {
   test('all nodes of two shards are replaced under load, and no write is lost', async () => {
     const own = await cluster('--nodes', '2', '--shards', '2', '--sync', '1', ...quorum);
     const before = await statusOf(own);
-    await own.ok('load', 'append', '--background', '--rate', '50/s', '--read', 'any', '--settle', '20s');
+    await own.ok('load', 'append', '--background', '--rate', '50/s', '--read', 'any', '--settle', longLimit);
     await Promise.all([own.ok('node', 'add'), own.ok('node', 'add')]);
     expect(await own.json('node', 'rm', 'n1')).toMatchObject({ handedOver: [{ shard: 0 }] });
     await own.ok('node', 'rm', 'n2');
@@ -58,7 +59,7 @@ describe('node add and node rm', () => {
     await own.ok('wait', 'caught-up');
     const [n1, n3] = (await statusOf(own)).nodes.map(({ address }) => address.clientAt['eu']!);
     const client = openResp(n1!);
-    expect(JSON.stringify(await client.ask(['SET', 'x', '1'], 10_000))).toContain(`n3 at ${n3}`);
+    expect(JSON.stringify(await client.ask(['SET', 'x', '1'], longLimitMs))).toContain(`n3 at ${n3}`);
     client.close();
     await own.ok('down', '--keep');
     await own.ok('up', '-c', 'c1', '--nodes', '2');
@@ -94,7 +95,7 @@ describe('node add and node rm', () => {
     // The delay keeps the suspicion alive for a moment after the start.
     await own.ok('link', 'n3:n1', '--delay', '300ms');
     await own.ok('kill', 'n3');
-    await own.ok('expect', '"n3" in nodes[0].suspects', '--within', '20s');
+    await own.ok('expect', '"n3" in nodes[0].suspects', '--within', longLimit);
     await own.ok('start', 'n3');
     expect(await own.json('node', 'rm', 'n2')).toMatchObject({ nodes: ['n1', 'n3'] });
   });
@@ -129,7 +130,7 @@ describe('node add and node rm', () => {
     process.kill(read.record.supervisor.pid, 'SIGKILL');
     await ended;
     // A killed process closes its sockets before it counts as gone.
-    expect(await waitGone([read.record.supervisor], 30_000)).toEqual([]);
+    expect(await waitGone([read.record.supervisor], longLimitMs)).toEqual([]);
     await own.ok('up', '-c', 'c1');
     expect(await membersOf(own)).toEqual(['n1 full', 'n2 full', 'n3 full', 'n4 full']);
     await own.ok('diff');
@@ -141,7 +142,7 @@ describe('snapshots and trimmed logs', () => {
     const own = await cluster('--nodes', '2', '--sync', 'all', ...quorum);
     await own.ok('put', 'big', 'v'.repeat(200_000));
     await own.ok('node', 'add', '--background', '--bandwidth', '1KB/s');
-    await own.ok('expect', 'nodes[id="n3"].copy.phase = "copying"', '--within', '20s');
+    await own.ok('expect', 'nodes[id="n3"].copy.phase = "copying"', '--within', longLimit);
     expect(await own.ok('status')).toMatch(/n3 copies a snapshot from n1[^]*n3 +copying .* 0% copied/);
     await own.ok('put', 'x', '1');
     for (const _ of ['n2', 'n3'])
@@ -160,9 +161,9 @@ describe('snapshots and trimmed logs', () => {
   test('diff does not guess about a node whose entries are trimmed, and check still decides', async () => {
     const own = await cluster('--log-keep', '1KB', '--election-timeout', '300ms');
     await own.ok('isolate', 'n3', '--reset');
-    await own.ok('expect', '"n3" in nodes[0].suspects', '--within', '20s');
+    await own.ok('expect', '"n3" in nodes[0].suspects', '--within', longLimit);
     await own.ok('load', 'register', '--ops', '200', '--rate', 'max', '--settle', '0s');
-    await own.ok('expect', 'nodes[0].base.index > nodes[2].received.index', '--within', '20s');
+    await own.ok('expect', 'nodes[0].base.index > nodes[2].received.index', '--within', longLimit);
     const { exit, stdout } = await own.say(['diff']);
     expect([exit, stdout]).toEqual([2, expect.stringContaining('n1 has trimmed the entries')]);
     await own.ok('check', 'l1', '--as', 'lost-writes');

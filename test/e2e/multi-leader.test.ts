@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { longLimit } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
 import { reusedCluster, shell } from './replab.ts';
@@ -221,7 +222,11 @@ test('watch shows where long versions differ', async () => {
 test('after a merge of states, the list of conflicts stays incomplete over a restart', async () => {
   const { type, json } = await start('--nodes 2 --log-keep 1KB --offline n2');
   await type(...[1, 2, 3].map((key) => `put ${key} ${'v'.repeat(2000)} --at n1`));
-  await type(`expect '"log-exceeded" in nodes.troubles' --within 10s`, 'online n2', 'wait converged');
+  await type(
+    `expect '"log-exceeded" in nodes.troubles' --within ${longLimit}`,
+    'online n2',
+    'wait converged',
+  );
   await type('restart all', 'wait converged');
   expect(await json('conflicts')).toMatchObject({ total: 0, complete: false });
 });

@@ -8,6 +8,7 @@ import { read } from '../house/sources.ts';
 import { missingLines, readmeTranscript } from '../house/transcripts.ts';
 import { installTools } from '../install/node-tools.ts';
 import { createUser, expectWorking, type, ways } from '../install/ways.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
@@ -15,7 +16,7 @@ import { shell } from './replab.ts';
 import { hasClients } from './served.ts';
 
 const hasRegistry = await execa('npm', ['view', 'pg', 'name', '--prefer-online', '--fetch-retries=0'], {
-  timeout: 60_000,
+  timeout: longLimitMs,
   reject: false,
 }).then(({ failed }) => !failed);
 if (!hasRegistry)

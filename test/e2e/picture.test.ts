@@ -5,6 +5,7 @@ import type { Observation } from '../../src/app/observe/observation.ts';
 import { observeCluster } from '../../src/app/observe/observe-cluster.ts';
 import { lineText } from '../../src/app/tui/line.ts';
 import { drawPicture } from '../../src/app/tui/picture/picture.ts';
+import { longLimit } from '../support/limits.ts';
 import { cluster } from './replab.ts';
 
 async function start(options: string) {
@@ -74,7 +75,7 @@ test('the picture, the page and the slide have one name for a read that fits two
 test('a row that has diverged stands in the boxes', async () => {
   const { own, step } = await start('--nodes 2 --log statement');
   await own.ok('sql', 'create table dice (id integer primary key, n); insert into dice values (1, random())');
-  expect(await step('expect divergence.state="diverged" --within 20s')).toMatch(
+  expect(await step(`expect divergence.state="diverged" --within ${longLimit}`)).toMatch(
     /dice 1 n .*\d{9}.*\d{9} ≠.*! The nodes have diverged/,
   );
 });

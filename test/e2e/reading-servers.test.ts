@@ -6,13 +6,14 @@ import { readDataset } from '../../src/cluster/client/read-dataset.ts';
 import type { NodeView } from '../../src/model/snapshot.ts';
 import { openCluster } from '../../src/modes/open-cluster.ts';
 import type { LogReplicaReport } from '../../src/replication/single-leader/observer/replica-view.ts';
+import { testLimitMs } from '../support/limits.ts';
 import { atEnd, until } from '../support/until.ts';
 import { connectAsApp } from './engines/postgres-access.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { cluster } from './replab.ts';
 
-/** Longer than a test may take, so no read ends by its deadline. */
-const patience = { withinMs: 600_000 };
+/** As long as a test may take, so no read ends by its deadline. */
+const patience = { withinMs: testLimitMs };
 
 /** Three servers of Redis, of which n3 has another value. */
 async function openDiverged() {

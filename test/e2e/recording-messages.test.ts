@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
 import type { HitView } from '../../src/model/snapshot.ts';
+import { longLimit } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { allMessages, dirOf, expectRoute, followLast } from './recorded.ts';
 import { cluster } from './replab.ts';
@@ -81,7 +82,7 @@ test('the fates under loss, duplicates and reordering equal the counts of the fa
     'expect',
     'faults[0].hit.counts.lost > 2 and faults[0].hit.counts.duplicated > 2',
     '--within',
-    '20s',
+    longLimit,
   );
   const { counts } = (await json<Healed>('heal')).healed[0]!.hit;
   const count = () => {
@@ -138,7 +139,7 @@ test('without a leader: a quorum read, a hint and its handoff belong to their op
   expect(read.map(({ text }) => text)).toEqual(['x', '1']);
 
   await ok('stop', b);
-  await ok('expect', `$count(nodes["${b}" in suspects]) = 2`, '--within', '20s');
+  await ok('expect', `$count(nodes["${b}" in suspects]) = 2`, '--within', longLimit);
   await ok('put', 'x', '2', '--at', a, '--as', 'alice');
   const hinted = [`${a}>${c} hint delivered`, `${c}>${a} stored delivered`];
   await expectRoute(shell, 'x', hinted);

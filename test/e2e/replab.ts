@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { longLimitMs } from '../support/limits.ts';
 import { root } from '../support/root.ts';
 import { atEnd, tempDir } from '../support/until.ts';
 import { runHere, type Said, type SayOptions } from './here.ts';
@@ -65,7 +66,7 @@ export function shell(stateHome = tempDir()): Shell {
       reject: false,
       buffer: false,
       // By default, SIGKILL follows 5 s after a SIGTERM, and a busy machine can need longer to take a cluster down.
-      forceKillAfterDelay: 60_000,
+      forceKillAfterDelay: longLimitMs,
     });
     const seen = { stdout: '', stderr: '' };
     child.stdout.on('data', (data: Buffer) => (seen.stdout += data.toString()));

@@ -24,7 +24,7 @@ export async function startLoad({ ok, json }: Shell) {
       acknowledged()
         .slice(known)
         .filter((at) => !log.includes(`"${at}"`));
-    await until(`${count} new writes`, () => listNew().length >= count, { deadlineMs: 30_000 });
+    await until(`${count} new writes`, () => listNew().length >= count);
   };
   return { written, acknowledged, awaitWrites };
 }

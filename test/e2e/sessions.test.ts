@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { longLimit } from '../support/limits.ts';
 import { tempDir } from '../support/until.ts';
 import { cluster, reusedCluster, type Shell } from './replab.ts';
 
@@ -127,7 +128,7 @@ describe('a session', () => {
     await ok('isolate', 'n3');
     await ok('put', 'x', '1', '--as', 'alice');
     const words = ['get', 'x', '--as', 'alice', '--read', 'n3', '--guarantee', 'read-your-writes'];
-    const reading = start([...words, '--wait', '25s', '--json']);
+    const reading = start([...words, '--wait', longLimit, '--json']);
     await ok('heal');
     const { exit, stdout } = await reading.ended;
     expect({ exit, got: JSON.parse(stdout) as Got }).toMatchObject({
@@ -147,7 +148,7 @@ describe('a session', () => {
     expect(await json('get', 'x', '--as', 'alice')).toMatchObject({ indeterminate: true });
     expect(await json('get', 'y', '--as', 'alice')).toMatchObject({ indeterminate: false });
     await ok('heal');
-    await ok('set', 'write-timeout=30s');
+    await ok('set', `write-timeout=${longLimit}`);
     await ok('put', 'x', '2', '--as', 'alice');
     expect(await json('get', 'x', '--as', 'alice')).toMatchObject({ value: '2', indeterminate: false });
   });

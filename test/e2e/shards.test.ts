@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
+import { longLimit } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';
 
@@ -77,7 +78,7 @@ describe('up --shards 2', () => {
     const killed = await say(['kill', '@leader:1']);
     expect(killed).toMatchObject({ exit: 0, stdout: expect.stringContaining('n2 killed') });
     expect(killed.stderr).toMatch(/promote -c c1 n\d --shard 1/);
-    expect(await say(['put', 'y', '2', '--timeout', '2s'])).toMatchObject({
+    expect(await say(['put', 'y', '2', '--timeout', longLimit])).toMatchObject({
       exit: 8,
       stderr: expect.stringContaining('Shard 1 has no leader'),
     });

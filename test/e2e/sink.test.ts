@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { reservePorts } from '../../src/cluster/servers/process/reserve-ports.ts';
 import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
@@ -14,7 +15,7 @@ const reused = reusedCluster();
 async function write({ json }: Shell, ...transactions: readonly string[]): Promise<void> {
   const connection = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
   for (const sql of transactions)
-    expect(await connection.ask(['RL.SQL', sql], 10_000)).toMatchObject({ value: { kind: 'array' } });
+    expect(await connection.ask(['RL.SQL', sql], longLimitMs)).toMatchObject({ value: { kind: 'array' } });
   connection.close();
 }
 

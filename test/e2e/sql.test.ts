@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../src/app/library/index.ts';
+import { longLimit } from '../support/limits.ts';
 import { cluster, shell as emptyShell, type Shell } from './replab.ts';
 
 interface Diffed {
@@ -55,7 +56,7 @@ test('a follower halts at a statement that fails there, and skip lets it go on',
   const { ok, json, say } = shell;
   await ok('sql', 'CREATE TABLE t (v UNIQUE); INSERT INTO t VALUES (node_name())');
   await ok('sql', "INSERT INTO t VALUES ('n2')");
-  await ok('expect', 'nodes[1].skippable.index = 4', '--within', '10s');
+  await ok('expect', 'nodes[1].skippable.index = 4', '--within', longLimit);
   const { stdout, stderr } = await say(['status']);
   expect(stdout).toContain('; n2 halted at 1@n1/4: UNIQUE constraint failed: t.v\n');
   expect(stderr).toContain('skip -c c1 n2');
@@ -77,10 +78,10 @@ test('equal rows in tables with other definitions have diverged, also after a re
   await ok('sql', 'CREATE TABLE t (v TEXT)');
   const migration = 'DROP TABLE t; CREATE TABLE t (v INTEGER NOT NULL UNIQUE CHECK (v > 0))';
   await ok('sql', `${migration}; INSERT INTO t VALUES (node_name() = 'n1'); DELETE FROM t`);
-  await ok('expect', 'nodes[1].skippable.index > 0', '--within', '10s');
+  await ok('expect', 'nodes[1].skippable.index > 0', '--within', longLimit);
   await ok('skip', 'n2');
   await ok('restart', 'n2');
-  await ok('expect', 'divergence.state = "diverged"', '--within', '10s');
+  await ok('expect', 'divergence.state = "diverged"', '--within', longLimit);
   const reference = { definition: 'integer not null unique check (v > 0)' };
   const differences = [{ kind: 'definition', columns: ['v'], reference, node: { definition: 'text' } }];
   expect(await diffOf(shell)).toMatchObject({ exit: 1, follower: { tables: { differences } } });

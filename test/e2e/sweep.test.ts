@@ -136,11 +136,10 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
   test('Ctrl-C keeps the findings, and no process or cluster stays', async () => {
     const [pids, waits] = [join(tempDir(), 'pids'), join(tempDir(), 'waits')];
     const program = script(
-      `timeout 300 sleep 300 & echo $! >>${pids}; r incr x || r incr x; r set y 1 || { touch ${waits}; wait; }`,
+      `timeout 600 sleep 600 & echo $! >>${pids}; r incr x || r incr x; r set y 1 || { touch ${waits}; wait; }`,
     );
     const started = own.start([...small, '--only', 'lose-reply', '--timeout', '30d', ...program]);
     await until('the program waits', () => existsSync(waits), {
-      deadlineMs: 50_000,
       show: () => started.seen,
     });
     started.child.kill('SIGINT');

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { labelRun, type RunJudgement } from '../../src/app/programs/sweep/result.ts';
 import { installed } from '../support/installed.ts';
+import { longLimit } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
 import { drillIn } from './drilled.ts';
 import { isEngineInstalled } from './engines/installed.ts';
@@ -147,7 +148,7 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
   });
 
   test.for([
-    ['none', 'crash --within 60s', ['postgres: recovered', 'redis: recovered']],
+    ['none', `crash --within ${longLimit}`, ['postgres: recovered', 'redis: recovered']],
     ['gives-up', 'redis:crash --within 2s', ['redis: never-recovered']],
     ['worker', 'redis:stale-dns --within 5s', ['redis: not-decided']],
     ['stays', 'redis:stale-dns --within 2s', ['redis: never-recovered']],
