@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { longLimitMs, testLimitMs } from '../test/support/limits.ts';
-import { longestFirst, longFiles, testFiles } from './suites.ts';
+import { longestFirst, longFiles, testFiles } from './test/suites.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 

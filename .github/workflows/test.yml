@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The areas of .config/areas.ts. `core` also checks the types, the lint and unused code.
+        # The areas of .config/test/areas.ts. `core` also checks the types, the lint and unused code.
         area: [course, programs, challenges, postgres, redis, mariadb, mysql, etcd, couchdb, core]
     runs-on: ubuntu-24.04
     timeout-minutes: 90

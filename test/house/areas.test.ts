@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { areaNames, checkAreas, isSelected, selectArea } from '../../.config/areas.ts';
-import { splitTestFiles } from '../../.config/suites.ts';
+import { areaNames, checkAreas, isSelected, selectArea } from '../../.config/test/areas.ts';
+import { splitTestFiles } from '../../.config/test/suites.ts';
 import { root } from '../support/root.ts';
 
 const paths = Object.values(splitTestFiles(root)).flat();

@@ -4,7 +4,7 @@ import { root } from './root.ts';
 
 /** Processes that tests start run the built package: without this, a test could pass with code of an hour ago. */
 export function setup(): void {
-  // .config/test.ts has just built it, and sets this variable.
+  // .config/test/main.ts has just built it, and sets this variable.
   if (process.env['REPLAB_TEST_BUILT'] !== undefined) return;
   execFileSync(process.execPath, [join(root, '.config/build.ts')], { stdio: 'inherit' });
 }

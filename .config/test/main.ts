@@ -20,9 +20,9 @@ import {
   readVitestReport,
   summarize,
   type Outcome,
-} from './test-report.ts';
+} from './report.ts';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const files = splitTestFiles(root);
 const allFiles = [...files.quick, ...files.rest];
 checkAreas(allFiles);
@@ -73,7 +73,7 @@ async function chooseAreas(names: readonly string[]): Promise<Suite> {
   const unknown = names.find((name) => !areaNames.includes(name));
   if (unknown !== undefined) refuse(`There is no area "${unknown}".\n${usage}`);
   for (const name of engineAreas.filter((engine) => names.includes(engine))) {
-    const { isEngineInstalled } = await import('../test/e2e/engines/installed.ts');
+    const { isEngineInstalled } = await import('../../test/e2e/engines/installed.ts');
     if (!(await isEngineInstalled(name)))
       refuse(`The area ${name} needs its server. \`bin/replab engines ${name}\` says how to install it.`);
   }

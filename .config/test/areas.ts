@@ -104,7 +104,7 @@ export function checkAreas(paths: readonly string[]): void {
     .flatMap(expandBraces)
     .filter((glob) => !paths.some((path) => matches(path, [glob])));
   if (unused.length > 0)
-    throw new Error(`.config/areas.ts has globs that match no test: ${unused.join(', ')}`);
+    throw new Error(`.config/test/areas.ts has globs that match no test: ${unused.join(', ')}`);
 }
 
 function expandBraces(glob: string): readonly string[] {

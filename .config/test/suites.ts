@@ -106,7 +106,7 @@ export function splitTestFiles(root: string): Readonly<Record<'quick' | 'rest', 
   const gone = [...slowUnits, ...quickOthers, ...longestFirst, ...serialFiles].filter(
     (path) => !all.includes(path),
   );
-  if (gone.length > 0) throw new Error(`.config/suites.ts names files that are no tests: ${gone.join(', ')}`);
+  if (gone.length > 0) throw new Error(`.config/test/suites.ts names files that are no tests: ${gone.join(', ')}`);
   const quick = [...units.filter((path) => !slowUnits.includes(path)), ...quickOthers];
   return { quick, rest: all.filter((path) => !quick.includes(path)) };
 }
