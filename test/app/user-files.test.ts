@@ -265,7 +265,7 @@ test('the case of the extension of accepted results and of a starter makes no di
   expect(writeStarter([join(dir, 'node.PY')]).json).toMatchObject({ language: 'Python' });
 });
 
-test('a regular expression that backtracks without end is stopped', { timeout: 60_000 }, async () => {
+test('a regular expression that backtracks without end is stopped', async () => {
   expect(await evaluate(parse('$contains($, /(A+)+$/i)'), `${'a'.repeat(60)}b`)).toEqual({
     ok: false,
     reason: '/(A+)+$/ takes more than 5s',

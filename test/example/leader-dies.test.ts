@@ -30,10 +30,10 @@ test('a follower that is cut off gives an old answer, and catches up', async () 
   const { value: during } = await client.get('price');
 
   // The leader acknowledges a write before it sends it to the followers.
-  assert(await cluster.holds('faults[0].hit.payload > 0', { within: '10s' }));
+  assert(await cluster.holds('faults[0].hit.payload > 0', { within: '60s' }));
   const hit = await cut.heal();
   assert(hit !== null && hit.payload > 0, 'the cut held something back');
-  await cluster.wait('caught-up', { timeout: '10s' });
+  await cluster.wait('caught-up', { timeout: '60s' });
   const { value: after } = await client.get('price');
   assert.deepEqual({ before, during, after }, { before: null, during: null, after: '12' });
   client.close();

@@ -7,6 +7,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { epochOf, statusOf } from '../replication/single-leader/statuses.ts';
 import { at, node, sample, silent, type ClusterSample, inWords } from '../cluster/client/sample.ts';
 import { kindOf } from '../support/kinds.ts';
+import { longLimitMs } from '../support/limits.ts';
 
 const nodeAt = (id: string, index: number): NodeObservation =>
   node(id, { replicas: [at(index, { role: id === 'n1' ? 'leader' : 'follower' })] });
@@ -181,7 +182,7 @@ describe('waitFor', () => {
     const waited = await waitFor(
       () => Promise.resolve(sample()),
       () => ((rounds += 1) === 3 ? null : 'not yet'),
-      5000,
+      longLimitMs,
     );
     expect(waited).toMatchObject({ missing: null, rounds: 3 });
   });

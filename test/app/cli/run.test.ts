@@ -4,6 +4,7 @@ import { runCommand } from '../../../src/app/cli/run.ts';
 import type { Command, Context, CommandResult } from '../../../src/app/commands/command.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChoiceRng } from '../../../src/lib/choice-rng.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 
 const done: CommandResult = { kind: 'document', json: { schema: 's/1' }, text: () => 'done' };
@@ -98,7 +99,7 @@ describe('runCommand', () => {
             }),
           );
         }),
-      { unwindMs: 5000 },
+      { unwindMs: longLimitMs },
     );
     const { running, interrupts } = start(begins, null);
     interrupts.onFirst(new ReplabError('interrupted'));

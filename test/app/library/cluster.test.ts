@@ -13,6 +13,8 @@ import {
   type ClientOptions,
   type UpOptions,
 } from '../../../src/app/library/index.ts';
+import { exactDuration } from '../../../src/lib/duration.ts';
+import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 async function up(options?: UpOptions): Promise<Cluster> {
@@ -63,7 +65,12 @@ describe('Cluster', () => {
     const cluster = await up({ preset: 'consensus', electionTimeout: '600ms' });
     expect(await cluster.address()).toBe((await cluster.snapshot()).address);
     await expect(cluster.address({ shard: 1 })).rejects.toMatchObject({ code: 'usage' });
-    const client = cluster.client({ as: 'ann', guarantees: ['causal'], showEpoch: true, timeoutMs: 30_000 });
+    const client = cluster.client({
+      as: 'ann',
+      guarantees: ['causal'],
+      showEpoch: true,
+      timeoutMs: longLimitMs,
+    });
     onTestFinished(() => client.close());
     const { node } = await client.incr('n');
     expect(await client.get('n', { read: 'follower' })).toMatchObject({ value: '1' });
@@ -111,10 +118,13 @@ describe('Cluster', () => {
   });
 
   test('comes up, breaks, heals and goes down as the commands do', async () => {
-    const cluster = await up({ nodes: 3, sync: 'n2', writeTimeout: '2s' });
+    const cluster = await up({ nodes: 3, sync: 'n2', writeTimeout: longLimit });
     const client = cluster.client();
     onTestFinished(() => client.close());
-    expect((await cluster.snapshot()).options).toMatchObject({ sync: 'n2', 'write-timeout': '2s' });
+    expect((await cluster.snapshot()).options).toMatchObject({
+      sync: 'n2',
+      'write-timeout': exactDuration(longLimitMs),
+    });
     const { node, copies } = await client.put('x', 'one');
     expect({ node, enough: copies >= 2 }).toEqual({ node: 'n1', enough: true });
     await cluster.wait('caught-up');
@@ -123,9 +133,9 @@ describe('Cluster', () => {
     await client.put('x', 'two');
     expect((await client.get('x', { read: 'n3' })).value).toBe('one');
     expect((await client.get('x')).value).toBe('two');
-    expect(await cluster.holds('nodes[id="n3"].lag.entries >= 1', { within: '5s' })).toBe(true);
+    expect(await cluster.holds('nodes[id="n3"].lag.entries >= 1', { within: longLimit })).toBe(true);
     expect((await cut.heal())!.payload).toBeGreaterThan(0);
-    await cluster.wait('caught-up', { timeout: '10s' });
+    await cluster.wait('caught-up', { timeout: longLimit });
     expect((await client.get('x', { read: 'n3' })).value).toBe('two');
 
     await cluster.kill('@leader');

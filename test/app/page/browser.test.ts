@@ -90,7 +90,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     expect(await readLabels(page, 'alice')).toEqual(first);
     await page.getByRole('link', { name: '2 after' }).click();
     await expect
-      .poll(() => readLabels(page, 'alice'), { timeout: 20_000 })
+      .poll(() => readLabels(page, 'alice'))
       .toEqual([
         'get seat → at-5000 #1',
         'put seat at-5000 → ok, but lost',
@@ -105,9 +105,9 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     expect(await page.locator('.lost-writes').innerText()).toContain('ok, then lost: discarded by n1');
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
     await page.goBack();
-    await expect.poll(() => readLabels(page, 'alice'), { timeout: 20_000 }).toEqual(first);
+    await expect.poll(() => readLabels(page, 'alice')).toEqual(first);
     await page.goForward();
-    await expect.poll(() => readLabels(page, 'alice'), { timeout: 20_000 }).toHaveLength(6);
+    await expect.poll(() => readLabels(page, 'alice')).toHaveLength(6);
   });
 
   test('a lesson shows one screen at a time, and plays its motion unless the reader wants none', async () => {
@@ -177,7 +177,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     await page.keyboard.down('Control');
     await page.mouse.wheel(0, -100);
     await page.keyboard.up('Control');
-    await expect.poll(async () => (await readView())[0], { timeout: 20_000 }).not.toBe(whole[0]);
+    await expect.poll(async () => (await readView())[0]).not.toBe(whole[0]);
     const zoomed = await readView();
     expect(zoomed[1]).not.toBe(whole[1]);
     await page.mouse.down();
@@ -187,7 +187,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     expect(moved[0]).not.toBe(zoomed[0]);
     const scrolled = await page.evaluate<number>('scrollY');
     await page.mouse.wheel(0, 100);
-    await expect.poll(() => page.evaluate('scrollY'), { timeout: 20_000 }).toBeGreaterThan(scrolled);
+    await expect.poll(() => page.evaluate('scrollY')).toBeGreaterThan(scrolled);
     expect(await readView()).toEqual(moved);
   });
 
@@ -214,7 +214,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
       const touchPoints = [-1, 1].map((id) => ({ id: id + 1, x: x + id * spread, y }));
       const type = before === '' ? 'touchStart' : 'touchMove';
       await session.send('Input.dispatchTouchEvent', { type, touchPoints });
-      await expect.poll(() => read(page, '.ruler'), { timeout: 20_000 }).not.toBe(before);
+      await expect.poll(() => read(page, '.ruler')).not.toBe(before);
       before = await read(page, '.ruler');
     }
   });

@@ -5,6 +5,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { ProgramScope } from '../../../src/app/programs/processes/program-tree.ts';
 import { startUserProgram } from '../../../src/app/programs/user-program.ts';
 import { identify, killIdentity } from '../../../src/cluster/os/process-identity.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 /** A worker notes its pid once it has its final group and environment. */
@@ -94,7 +95,7 @@ describe.for(['linux', 'darwin'] as const)('on %s', (platform) => {
     simulate();
     const { program, workers } = start('session', `trap : TERM; for i in 1 2 3; do env -i ${worker}; done`);
     await workers(1);
-    const graceMs = 60_000;
+    const graceMs = longLimitMs;
     const ended = program.end(graceMs);
     await workers(2);
     // The grace period ends now, however long the second worker took to start.

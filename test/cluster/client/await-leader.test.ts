@@ -5,9 +5,10 @@ import type { ErrorCode } from '../../../src/cluster/control/errors/error-table.
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { clusterAt } from './cluster-at.ts';
 import { sample } from './sample.ts';
+import { longLimitMs } from '../../support/limits.ts';
 
 /** An operation that fails with these errors in turn, and then succeeds. */
-function attemptWith(failover: string, codes: readonly ErrorCode[], withinMs = 30_000): Promise<string> {
+function attemptWith(failover: string, codes: readonly ErrorCode[], withinMs = longLimitMs): Promise<string> {
   const recentSnapshot = () => Promise.resolve({ ...sample(), options: { failover } });
   const left = [...codes];
   return awaitLeader({ ...clusterAt({}, null), recentSnapshot }, performance.now() + withinMs, () =>

@@ -5,6 +5,7 @@ import { okOf, scriptedNode } from '../../node/process/scripted-node.ts';
 import { kindOf } from '../../support/kinds.ts';
 import { clusterAt } from './cluster-at.ts';
 import { silent } from './sample.ts';
+import { longLimitMs } from '../../support/limits.ts';
 
 /** A write and a read in a leaderless cluster whose only node has missed the last probe. */
 async function writeAndRead(state: NodeState): Promise<readonly unknown[]> {
@@ -13,8 +14,8 @@ async function writeAndRead(state: NodeState): Promise<readonly unknown[]> {
   const session = new Session({ ...cluster, kind: kindOf({ mode: 'leaderless' }) }, { as: null });
   onTestFinished(() => session.close());
   return await Promise.allSettled([
-    session.write({ kind: 'put', key: 'x', value: '1' }, { withinMs: 10_000 }),
-    session.read({ kind: 'get', key: 'x' }, { withinMs: 10_000 }),
+    session.write({ kind: 'put', key: 'x', value: '1' }, { withinMs: longLimitMs }),
+    session.read({ kind: 'get', key: 'x' }, { withinMs: longLimitMs }),
   ]);
 }
 

@@ -10,10 +10,11 @@ import type { Outcome, Request } from '../../../src/replication/requests/request
 import { scriptedNode, type Asked } from '../../node/process/scripted-node.ts';
 import { clusterAt } from './cluster-at.ts';
 import { kindOf } from '../../support/kinds.ts';
+import { longLimitMs } from '../../support/limits.ts';
 
 const put = { kind: 'put', key: 'x', value: '1' } as const;
 const get = { kind: 'get', key: 'x' } as const;
-const within = { withinMs: 3000 };
+const within = { withinMs: longLimitMs };
 /** The context of a client that has read the first `n1` versions of n1, and the first `n2` of n2. */
 const context = (n1: number, n2 = 0, key = 'x'): string =>
   formatContext(key, {

@@ -12,6 +12,7 @@ import {
   waitGone,
   whenIdentified,
 } from '../../../src/cluster/os/process-identity.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { readProcWords } from '../../../src/cluster/os/proc.ts';
 import { withProcesses } from '../../../src/cluster/os/process-view.ts';
@@ -65,7 +66,7 @@ describe('identity of a process', () => {
     const child = await sleeper();
     const identity = identify(child.pid)!;
     expect(killIdentity(identity, 'SIGKILL')).toBe(true);
-    expect(await waitGone([identity], 5000)).toEqual([]);
+    expect(await waitGone([identity], longLimitMs)).toEqual([]);
     expect([identify(child.pid), isAlive(identity)]).toEqual([null, false]);
     expect(killIdentity(identity, 'SIGKILL')).toBe(false);
   });
@@ -89,7 +90,7 @@ describe('identity of a process', () => {
     const earlier = { pid: child.pid, startTime: 'before-this:1' };
     expect(isAlive(earlier)).toBe(false);
     expect(killIdentity(earlier, 'SIGKILL')).toBe(false);
-    expect(await waitGone([earlier], 5000)).toEqual([]);
+    expect(await waitGone([earlier], longLimitMs)).toEqual([]);
     expect(identify(child.pid)).not.toBeNull();
   });
 

@@ -215,7 +215,7 @@ test.each([
     client.socket.removeAllListeners('data').pause();
     await new Promise((resolve) => client.socket.write(request, resolve));
     client.socket.resume();
-    await until('all answers', () => client.socket.bytesRead === request.length, { deadlineMs: 50_000 });
+    await until('all answers', () => client.socket.bytesRead === request.length);
     expect(notices).toHaveLength(warnings);
   },
 );

@@ -27,6 +27,7 @@ import { removeCluster } from '../../../src/cluster/state/leftovers.ts';
 import { serveControl, type Handlers } from '../../../src/cluster/control/server.ts';
 import { clusterDir, makePrivateDir } from '../../../src/cluster/state/state-dir.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { readProcWords } from '../../../src/cluster/os/proc.ts';
 
@@ -152,7 +153,7 @@ describe('which clusters there are', () => {
     makeCluster(root, 'stopped', { supervisor: stopped });
     killIdentity(stopped, 'SIGSTOP');
     await until('it to stop', () => processStateOf(stopped) === 'paused');
-    expect((await greetClusters(root, 60_000)).map(({ name, state }) => [name, state])).toEqual([
+    expect((await greetClusters(root, longLimitMs)).map(({ name, state }) => [name, state])).toEqual([
       ['answers', 'up'],
       ['gone', 'gone'],
       ['other-token', 'unresponsive'],

@@ -18,6 +18,7 @@ import { launchCluster } from '../../../src/cluster/supervisor/start/launch.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { listenLocally } from '../../../src/node/process/receiver.ts';
 import { soundOwner } from '../../soak/audit.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { tempDir } from '../../support/until.ts';
 import { ask, eventsAfter, freshNode, freshSnapshot, identitiesIn, launch, recordIn } from './live.ts';
 import { specOf } from './specs.ts';
@@ -169,7 +170,7 @@ describe('up and down', () => {
     await launch(root, specOf('c1', 2));
     const record = recordIn(root, 'c1');
     killIdentity(record.supervisor, 'SIGTERM');
-    expect(await waitGone(identitiesIn(record), 5000)).toEqual([]);
+    expect(await waitGone(identitiesIn(record), longLimitMs)).toEqual([]);
     expect(summarizeClusters(root)).toMatchObject([{ state: 'kept' }]);
   });
 
@@ -225,7 +226,7 @@ describe('no orphans', () => {
         await client.request('node', { action: 'pause', nodes: ['n2'] });
         const record = recordIn(root, 'c1');
         killIdentity(record.supervisor, 'SIGKILL');
-        expect(await waitGone(identitiesIn(record), 5000)).toEqual([]);
+        expect(await waitGone(identitiesIn(record), longLimitMs)).toEqual([]);
         await client.closed;
         expect(summarizeClusters(root)).toMatchObject([{ name: 'c1', state: 'gone' }]);
         await expect(attach(root, 'c1')).rejects.toMatchObject({ code: 'supervisor-gone' });
@@ -252,7 +253,7 @@ describe('no orphans', () => {
     const identities = children.map((pid) => identify(Number(pid))!);
     expect(identities).toHaveLength(2);
     await takeDownCluster(root, 'c1', { keep: false });
-    expect(await waitGone(identities, 5000)).toEqual([]);
+    expect(await waitGone(identities, longLimitMs)).toEqual([]);
   });
 
   test('a cluster whose supervisor died can be taken down', async () => {
@@ -260,7 +261,7 @@ describe('no orphans', () => {
     await launch(root, specOf('c1', 2));
     const record = recordIn(root, 'c1');
     killIdentity(record.supervisor, 'SIGKILL');
-    await waitGone([record.supervisor], 5000);
+    await waitGone([record.supervisor], longLimitMs);
     expect(await takeDownCluster(root, 'c1', { keep: false })).toMatchObject({ was: 'gone' });
     expect([readdirSync(root), identitiesIn(record).filter(isAlive)]).toEqual([[], []]);
   });

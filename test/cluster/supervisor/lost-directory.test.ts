@@ -5,6 +5,7 @@ import { killIdentity, processStateOf, waitGone } from '../../../src/cluster/os/
 import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster } from '../../../src/cluster/supervisor/start/launch.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { ask, identitiesIn, launch, recordIn } from './live.ts';
 import { specOf } from './specs.ts';
@@ -33,7 +34,7 @@ test.for([
     killIdentity(supervisor, 'SIGCONT');
     await expect(late).rejects.toMatchObject({ code: 'state-lost', facts: { cluster: 'c1', path: dir } });
     const second = await launch(root, specOf('c1', 1));
-    expect(await waitGone(old, 10_000)).toEqual([]);
+    expect(await waitGone(old, longLimitMs)).toEqual([]);
     expect(await ask(second, 'n1', 'GET x')).toBe('$-1');
     // By its record, its socket and its lock it is reached, and taken down in good order.
     expect(await takeDownCluster(root, 'c1', { keep: false })).toMatchObject({ was: 'up', ended: 2 });

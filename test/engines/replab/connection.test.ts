@@ -4,8 +4,7 @@ import type { ClientOp, RequestParts } from '../../../src/cluster/client/node-co
 import { formatPosition, parsePosition } from '../../../src/replication/log/position.ts';
 import type { Outcome, Result } from '../../../src/replication/requests/request.ts';
 import { lonelyLeader, okOf, scriptedNode } from '../../node/process/scripted-node.ts';
-
-const withinMs = 3000;
+import { longLimitMs } from '../../support/limits.ts';
 
 function speakTo(port: number): ReplabConnection {
   const connection = openReplabConnection(`127.0.0.1:${port}`);
@@ -67,7 +66,7 @@ test.for<readonly [ClientOp, RequestParts, Result]>([
     standIns: [{ node: 'n4', home: 'n2' }],
   } as Outcome;
   const node = await scriptedNode(() => outcome);
-  const exchange = await speakTo(node.clientPort).ask(op, parts, withinMs);
+  const exchange = await speakTo(node.clientPort).ask(op, parts, longLimitMs);
   expect(exchange).toEqual({ type: 'answer', outcome, leaderAddress: null });
   expect(node.asked.map(({ request }) => request)).toEqual([{ op, ...parts }]);
 });
@@ -76,8 +75,8 @@ test('a session is of one request, and not of the next on the same connection', 
   const node = await scriptedNode(() => okOf({ kind: 'written' }));
   const connection = speakTo(node.clientPort);
   const put = { kind: 'put', key: 'x', value: '1' } as const;
-  await connection.ask(put, { client: 'alice', seq: 3, after: [at], waitMs: 20 }, withinMs);
-  await connection.ask(put, {}, withinMs);
+  await connection.ask(put, { client: 'alice', seq: 3, after: [at], waitMs: 20 }, longLimitMs);
+  await connection.ask(put, {}, longLimitMs);
   const [first, second] = node.asked.map(({ request }) => request);
   expect(first).toMatchObject({ client: 'alice', seq: 3, waitMs: 20 });
   expect(first!.after!.map(formatPosition)).toEqual(['1@n1/7']);
@@ -86,7 +85,7 @@ test('a session is of one request, and not of the next on the same connection', 
 
 test('several keys with options: refused, since every word after RL.DEL is a key', async () => {
   const node = await scriptedNode(() => okOf({ kind: 'count', count: 2 }));
-  const exchange = await speakTo(node.clientPort).ask({ kind: 'del', keys: ['x', 'y'] }, write, withinMs);
+  const exchange = await speakTo(node.clientPort).ask({ kind: 'del', keys: ['x', 'y'] }, write, longLimitMs);
   expect(exchange).toMatchObject({ outcome: { type: 'refused', code: 'unsupported' } });
   expect(node.asked).toEqual([]);
 });
@@ -101,7 +100,7 @@ test('a write that too few replicas have: which ones, and what it left there', a
     context: 'a b',
   };
   const node = await scriptedNode(() => outcome);
-  const exchange = await speakTo(node.clientPort).ask({ kind: 'put', key: 'x', value: '1' }, {}, withinMs);
+  const exchange = await speakTo(node.clientPort).ask({ kind: 'put', key: 'x', value: '1' }, {}, longLimitMs);
   expect(exchange).toMatchObject({ type: 'answer', outcome });
 });
 
@@ -112,7 +111,7 @@ test('a mode refuses parts that it does not follow', async () => {
     { kind: 'get', key: 'x' },
     { kind: 'put', key: 'x', value: '1' },
   ] as const) {
-    const exchange = await connection.ask(op, { level: 'all' }, withinMs);
+    const exchange = await connection.ask(op, { level: 'all' }, longLimitMs);
     expect(exchange).toMatchObject({ outcome: { type: 'refused', code: 'unsupported' } });
   }
 });

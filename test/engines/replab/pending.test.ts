@@ -1,11 +1,12 @@
 import { setImmediate as immediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { Pending } from '../../../src/engines/replab/pending.ts';
+import { longLimitMs } from '../../support/limits.ts';
 
 describe('questions to a node', () => {
   test('each gets its own answer, in any order', async () => {
     const pending = new Pending<string>();
-    const [a, b] = [pending.open(10_000), pending.open(10_000)];
+    const [a, b] = [pending.open(longLimitMs), pending.open(longLimitMs)];
     pending.settle(b.id, 'b');
     pending.settle(a.id, 'a');
     expect([await a.answer, await b.answer, pending.size]).toEqual(['a', 'b', 0]);
@@ -34,9 +35,9 @@ describe('questions to a node', () => {
 
   test('the oldest is the first that is still open', () => {
     const pending = new Pending<string>();
-    const first = pending.open(10_000);
+    const first = pending.open(longLimitMs);
     const since = pending.oldest!;
-    pending.open(10_000);
+    pending.open(longLimitMs);
     expect(pending.oldest).toBe(since);
     pending.settle(first.id, 'x');
     expect(pending.oldest).toBeGreaterThanOrEqual(since);
@@ -45,8 +46,8 @@ describe('questions to a node', () => {
 
   test('who waits for room is woken by an answer, or at the deadline', async () => {
     const pending = new Pending<string>();
-    const { id } = pending.open(10_000);
-    const woken = pending.waitForAnswer(10_000);
+    const { id } = pending.open(longLimitMs);
+    const woken = pending.waitForAnswer(longLimitMs);
     pending.settle(id, 'x');
     await woken;
     await pending.waitForAnswer(5);
@@ -55,7 +56,7 @@ describe('questions to a node', () => {
 
   test('abandoned: no answer will come to any', async () => {
     const pending = new Pending<string>();
-    const [a, room] = [pending.open(10_000), pending.waitForAnswer(10_000)];
+    const [a, room] = [pending.open(longLimitMs), pending.waitForAnswer(longLimitMs)];
     pending.abandon();
     expect([await a.answer, await room, pending.size]).toEqual([null, undefined, 0]);
   });

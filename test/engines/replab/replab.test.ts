@@ -10,6 +10,7 @@ import { parentDeathCommand } from '../../../src/cluster/os/parent-death.ts';
 import { normalConditions } from '../../../src/faults/conditions.ts';
 import type { NodeInit } from '../../../src/node/process/ipc.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 interface Started {
@@ -59,19 +60,21 @@ describe('a built-in node', () => {
     expect(ready).toMatchObject({ boot: 1 });
     // Not before: while a process becomes another program (setpriv, then Node.js) its environment reads as empty.
     expect(listMarked(mark)).toEqual([node.identity]);
-    expect((await node.probe(5000))?.replicas).toMatchObject([{ role: 'follower' }]);
+    expect((await node.probe(longLimitMs))?.replicas).toMatchObject([{ role: 'follower' }]);
     const epoch = { number: 1, disk: init.disk };
-    expect(await node.operate({ kind: 'promote', epoch }, 0, 5000)).toMatchObject({ type: 'ok', copies: 1 });
-    expect((await node.probe(5000))?.replicas[0]).toMatchObject({ role: 'leader', epoch: epoch });
+    expect(await node.operate({ kind: 'promote', epoch }, 0, longLimitMs)).toMatchObject({
+      type: 'ok',
+      copies: 1,
+    });
+    expect((await node.probe(longLimitMs))?.replicas[0]).toMatchObject({ role: 'leader', epoch: epoch });
     await until('its trace was heard', () => traced.includes('promoted'));
     expect(node.silentSince()).toBeNull();
     await node.stop();
     expect(await node.exited).toEqual({ code: 0, signal: null, reason: null });
     expect([node.state(), isAlive(node.identity!)]).toEqual([null, false]);
-    expect([await node.probe(5000), await node.operate({ kind: 'set', settings: {} }, 0, 20)]).toEqual([
-      null,
-      null,
-    ]);
+    expect([await node.probe(longLimitMs), await node.operate({ kind: 'set', settings: {} }, 0, 20)]).toEqual(
+      [null, null],
+    );
   });
 
   test('paused it answers nothing, is sent no more than it can hold, and catches up when resumed', async () => {
@@ -81,7 +84,7 @@ describe('a built-in node', () => {
     expect(node.state()).toBe('paused');
     for (let i = 0; i < 8; i += 1) expect(await node.probe(5)).toBeNull();
     expect(node.silentSince()).not.toBeNull();
-    const asked = node.probe(5000);
+    const asked = node.probe(longLimitMs);
     await node.resume();
     expect((await asked)?.boot).toBe(1);
     await until('it answered all', () => node.silentSince() === null);
@@ -115,7 +118,7 @@ describe('a built-in node', () => {
     await node.exited;
     await expect(early).rejects.toThrow('SIGKILL');
     await expect(node.boot(init)).rejects.toThrow('SIGKILL');
-    expect(await node.halt(60_000)).toBe(false);
+    expect(await node.halt(longLimitMs)).toBe(false);
   });
 
   test('one that is killed while it boots says so', async () => {
@@ -144,7 +147,7 @@ describe('a built-in node', () => {
       });
       other.close();
     }
-    expect(await node.probe(5000)).not.toBeNull();
+    expect(await node.probe(longLimitMs)).not.toBeNull();
   });
 });
 

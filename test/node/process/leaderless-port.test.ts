@@ -8,6 +8,7 @@ import {
 } from '../../../src/cluster/client/node-connection.ts';
 import { leaderless } from '../../../src/replication/leaderless/mode.ts';
 import { respClient } from './resp-client.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { okOf, scriptedNode, startNode } from './scripted-node.ts';
 import { runnableModes } from '../../../src/replication/replicas.ts';
@@ -37,7 +38,7 @@ test('contexts: a write replaces what its client has read, and nothing else', as
   const connection = openReplabConnection(`127.0.0.1:${clientPort}`);
   onTestFinished(() => connection.close());
   const ask = async (op: ClientOp, parts: RequestParts = {}): Promise<OkAnswer> => {
-    const exchange = await connection.ask(op, parts, 3000);
+    const exchange = await connection.ask(op, parts, longLimitMs);
     if (!isDone(exchange)) throw new Error(JSON.stringify(exchange));
     return exchange.outcome;
   };

@@ -3,9 +3,6 @@ import { maxKeyBytes, maxPageChars, maxValueBytes } from '../../../src/replicati
 import type { StateReadOp, Result, WriteOp } from '../../../src/replication/requests/request.ts';
 import { contents, digestOf, get, put, turn, write, type MakeSubject } from './kit.ts';
 
-/** Tens of megabytes are hashed and written, on a machine that may be busy. */
-const bigMs = 30_000;
-
 /** A value at its bound, or five bytes below it, in the fewest characters. */
 const biggest = '\u0001'.repeat(Math.floor((maxValueBytes - 1) / 6));
 
@@ -149,7 +146,7 @@ export function stateCases(make: MakeSubject): void {
     expect(refused([], { kind: 'cas', key, expected: null, value })).toBe('too-large');
   });
 
-  test('a key and a value at their bounds are taken, overwritten and deleted', { timeout: bigMs }, () => {
+  test('a key and a value at their bounds are taken, overwritten and deleted', () => {
     const { store } = make();
     const [key, value] = ['k'.repeat(maxKeyBytes), `v${biggest}`];
     turn(store, () => {
@@ -163,7 +160,7 @@ export function stateCases(make: MakeSubject): void {
     expect(store.state.size()).toBe(0);
   });
 
-  test('a del whose entry would exceed the bound is too-large', { timeout: bigMs }, () => {
+  test('a del whose entry would exceed the bound is too-large', () => {
     const keys = ['a', 'b', 'c', 'd', 'e'];
     const value = biggest;
     expect(

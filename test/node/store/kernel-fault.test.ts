@@ -40,5 +40,4 @@ test.runIf(hasLimits)(
     expect(bad).toContain('unknown turn-failed');
     expect(bad.filter((outcome) => !outcome.endsWith(' turn-failed'))).toEqual([]);
   },
-  30_000,
 );

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { openResp } from '../../../../src/cluster/servers/drivers/resp-connection.ts';
+import { longLimitMs } from '../../../support/limits.ts';
 
 test('a command that is given up before the connection is open does not reach the server later', async () => {
   let received = '';
@@ -17,7 +18,7 @@ test('a command that is given up before the connection is open does not reach th
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
 
   const first = openResp(address);
-  const givenUp = first.ask(['SET', 'x', 'given up'], 10_000);
+  const givenUp = first.ask(['SET', 'x', 'given up'], longLimitMs);
   first.close();
   // This tells the user that the write did not happen.
   expect(await givenUp).toMatchObject({ type: 'unreachable' });
@@ -26,6 +27,6 @@ test('a command that is given up before the connection is open does not reach th
   const second = openResp(address);
   onTestFinished(() => second.close());
   for (const word of ['one', 'two'])
-    expect(await second.ask(['ECHO', word], 10_000)).toMatchObject({ type: 'reply' });
+    expect(await second.ask(['ECHO', word], longLimitMs)).toMatchObject({ type: 'reply' });
   expect(received).not.toContain('given up');
 });

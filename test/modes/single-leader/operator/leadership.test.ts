@@ -73,7 +73,7 @@ describe('leadership and settings', () => {
     const load = new Writers(clusterDir(live.root, 'c1'), 8, 0);
     for (let i = 0; i < 6; i += 1) {
       const enough = load.acknowledged.size + 50;
-      await until('clients write', () => load.acknowledged.size >= enough, { deadlineMs: 30_000 });
+      await until('clients write', () => load.acknowledged.size >= enough);
       const from = await live.leader();
       const node = (await live.followers())[i % 2]!;
       expect(await client.request('promote', { node, force: false })).toMatchObject({ changed: true, from });

@@ -4,6 +4,7 @@ import { openFolderStore } from '../../../../src/modes/single-leader/sink/folder
 import { loadSinkRule } from '../../../../src/modes/single-leader/sink/rule.ts';
 import type { Hash48 } from '../../../../src/lib/hash.ts';
 import { formatEpoch, parsePosition } from '../../../../src/replication/log/position.ts';
+import { longLimitMs } from '../../../support/limits.ts';
 import { tempDir } from '../../../support/until.ts';
 
 /** Each pair is the position of a transaction, and the end of the log that it is read from. */
@@ -22,7 +23,7 @@ async function* logOf(pairs: readonly (readonly [string, string])[]) {
 test('the token is the epoch of the source, and a refusal leaves no gap', async () => {
   const sink = {
     store: openFolderStore(tempDir(), {
-      withinMs: 10_000,
+      withinMs: longLimitMs,
       creates: true,
       ownFolder: () => Promise.resolve(''),
     }),

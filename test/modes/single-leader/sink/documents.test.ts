@@ -4,10 +4,11 @@ import { changedDocuments } from '../../../../src/modes/single-leader/sink/docum
 import { openFolderStore } from '../../../../src/modes/single-leader/sink/folder-store.ts';
 import { loadSinkRule } from '../../../../src/modes/single-leader/sink/rule.ts';
 import { StoreTransaction } from '../../../../src/modes/single-leader/sink/store-transaction.ts';
+import { longLimitMs } from '../../../support/limits.ts';
 import { tempDir } from '../../../support/until.ts';
 
 function begin(signal?: AbortSignal): StoreTransaction {
-  const opening = { withinMs: 10_000, creates: true, ownFolder: () => Promise.resolve(tempDir()) };
+  const opening = { withinMs: longLimitMs, creates: true, ownFolder: () => Promise.resolve(tempDir()) };
   return new StoreTransaction(openFolderStore(tempDir(), opening), signal);
 }
 

@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type SinkStore } from '../../../../src/modes/single-leader/sink/store.ts';
 import { openSinkStore } from '../../../../src/modes/single-leader/sink/stores.ts';
+import { longLimitMs } from '../../../support/limits.ts';
 import { atEnd, tempDir } from '../../../support/until.ts';
 import { hasPostgres, hasRedis, startPostgres, startRedis } from './servers.ts';
 import { hidePassword } from '../../../../src/lib/url-password.ts';
 
 async function open(target: string, creates = true): Promise<SinkStore> {
   const store = await openSinkStore(target, {
-    withinMs: 10_000,
+    withinMs: longLimitMs,
     creates,
     ownFolder: () => Promise.resolve(tempDir()),
   });

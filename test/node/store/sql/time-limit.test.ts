@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { findCostlyNames, mayRunLong } from '../../../../src/replication/sql/cost.ts';
 import { SqlNode } from './sql-node.ts';
+import { longLimitMs } from '../../../support/limits.ts';
 
 const fill = `insert into t values ${Array.from({ length: 100 }, (_, i) => `(${i})`).join()}`;
 const runaway = 'select count(*) from t a, t b, t c, t d, t e, t f';
@@ -89,7 +90,7 @@ describe('the time limit of SQL', () => {
   it.each(['logical', 'statement', 'wal', 'trigger'])(
     'lets a join write once under a %s log, and does not apply to a follower',
     (log) => {
-      const [leader, follower] = [new SqlNode('n1', { log }, 60_000), new SqlNode('n2', { log }, 0)];
+      const [leader, follower] = [new SqlNode('n1', { log }, longLimitMs), new SqlNode('n2', { log }, 0)];
       leader.run(`create table t (a); ${fill}; create table sums (n)`);
       leader.run('insert into sums select count(*) from t a, t b, t c');
       leader.store.begin();

@@ -2,6 +2,7 @@ import { runInNewContext } from 'node:vm';
 import type { SimReport } from '../../../../src/verify/sim/report.ts';
 import type { LoadWithBug } from './plant.ts';
 import { requestOf, type Planted } from './planted.ts';
+import { testLimitMs } from '../../../support/limits.ts';
 
 /** A seed, and how many turns it took to break a rule. */
 export interface Find {
@@ -25,7 +26,7 @@ export function hunt(
     if (one.caughtBy.every((rule) => broken.has(rule))) break;
     const run = (): SimReport => runSeed(requestOf(mode, one, seed), seed);
     // A bug may loop for ever, and the time limit of a test cannot stop that.
-    const { failure } = runInNewContext('run()', { run }, { timeout: 120_000 }) as SimReport;
+    const { failure } = runInNewContext('run()', { run }, { timeout: testLimitMs }) as SimReport;
     if (failure === null) continue;
     const { invariant, step: steps } = failure;
     if (steps < (broken.get(invariant)?.steps ?? Infinity)) broken.set(invariant, { seed, steps });
