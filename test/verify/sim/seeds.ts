@@ -4,6 +4,7 @@ import type { ModeName } from '../../../src/replication/modes.ts';
 import { chaosKinds } from '../../../src/verify/sim/chaos-kinds.ts';
 import type { SimReport } from '../../../src/verify/sim/report.ts';
 import { runSim, runSimOn } from './run-sim.ts';
+import { testLimitMs } from '../../support/limits.ts';
 
 /** REPLAB_SEEDS is how many, REPLAB_SEED the first; package.json lets `test:long` begin after these. */
 export const seeds = Number(process.env['REPLAB_SEEDS'] ?? 120);
@@ -28,11 +29,13 @@ export function testSeeds(mode: ModeName, { marks, never, actions, share = 1 }: 
   const own = Math.ceil(seeds * share);
   let report: SimReport;
 
+  // The seeds of a long run need longer than the config allows a hook.
+  const limitMs = Math.max(testLimitMs, own * perSeedMs);
   beforeAll(async () => {
     // Each thread compiles the simulator anew, which pays only in a long run.
     const jobs = own > 200 ? availableParallelism() : 1;
     report = await runSimOn(jobs, { mode, seed: first, seeds: own });
-  }, own * perSeedMs);
+  }, limitMs);
 
   test(`${own} seeds: every rule holds after every step, and the cluster becomes whole after the heal`, () => {
     const { failure, replay } = report;

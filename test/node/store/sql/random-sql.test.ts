@@ -5,6 +5,7 @@ import type { ModeOptions } from '../../../../src/replication/protocol.ts';
 import { turn } from '../kit.ts';
 import { drawWrite } from './random-sql.ts';
 import { createPair, type SqlNode } from './sql-node.ts';
+import { testLimitMs } from '../../../support/limits.ts';
 
 const seeds = Number(process.env['REPLAB_SQL_SEEDS'] ?? 1);
 
@@ -42,7 +43,8 @@ test.each<ModeOptions>([
     }
     expect(rows).toBeGreaterThan(seeds * 100);
   },
-  seeds * 30_000,
+  // With many seeds, the test needs longer than the config allows.
+  Math.max(testLimitMs, seeds * 30_000),
 );
 
 function takeStep(rng: Rng, writer: SqlNode, reader: SqlNode): void {
