@@ -14,6 +14,7 @@ import { processesOf } from '../../../src/cluster/state/leftovers.ts';
 import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster, type Launched } from '../../../src/cluster/supervisor/start/launch.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 /** A cluster of real processes that is ended with its test (or its describe) whatever becomes of it. */
@@ -49,7 +50,7 @@ export function identitiesIn(record: ClusterRecord): readonly ProcessIdentity[] 
 export async function freshSnapshot({ client }: Pick<Launched, 'client'>): Promise<SingleLeaderSnapshot> {
   const snapshot = await pollUntil(() => client.request('snapshot', { fresh: true }), {
     pauseMs: 1,
-    withinMs: 10_000,
+    withinMs: longLimitMs,
     isDone: ({ nodes }) => nodes.every(({ state, busyMs }) => state !== 'running' || busyMs === 0),
   });
   return withLeaders(snapshot, 'leader');

@@ -9,15 +9,19 @@ import { specOf } from '../specs.ts';
 describe('reset', () => {
   const live = useCluster(specOf('c1', 3, { sync: '1' }));
 
+  /** Unlike `freshSnapshot`, this does not wait for the answer of a busy node. */
+  const snapshotNow = () => live.cluster.client.request('snapshot', { fresh: true });
+
   /** For longer than a reset waits for it. */
   const n3WaitsForItsDisk = async (): Promise<void> => {
     for (const slowMs of [9000, 9500, 10_000]) {
       const fault = { kind: 'disk', node: 'n3', trouble: 'slow', slowMs } as const;
       await live.cluster.client.request('fault', { fault, add: true });
     }
-    expect((await freshSnapshot(live.cluster)).faults).toHaveLength(3);
+    expect((await snapshotNow()).faults).toHaveLength(3);
     expect(await ask(live.cluster, 'n1', 'SET k v')).toBe('+OK');
-    await until('it waits', async () => (await freshNode(live.cluster, 'n3')).role === null);
+    // One missed probe could also come from a busy machine, before n3 has begun to commit.
+    await until('it waits', async () => (await snapshotNow()).nodes[2]!.busyMs >= 5000);
   };
 
   test('a node that does not halt in time is killed, and goes on in a new process with the others', async () => {
@@ -52,7 +56,7 @@ describe('reset', () => {
     await live.settle();
     const { client } = live.cluster;
     await n3WaitsForItsDisk();
-    const { events } = await freshSnapshot(live.cluster);
+    const { events } = await snapshotNow();
     const reset = Promise.allSettled([client.request('reset', {})]);
     await until('the record says so', async () =>
       (await eventsAfter(live.cluster, events)).some(({ name }) => name === 'reset'),
