@@ -173,6 +173,8 @@ describe('Cluster', () => {
     const [laptop, phone] = [open({ as: 'alice' }), open({ as: 'phone', read: 'n3' })];
     await cluster.cut('n1:n3');
     await laptop.put('x', 'mine');
+    // The read moves on to n2, where it must not have to wait again.
+    await cluster.run(['wait', 'caught-up', 'n2', '--timeout', longLimit]);
     expect(await laptop.get('x', { read: 'n3' })).toMatchObject({
       value: 'mine',
       moved: [{ node: 'n3', why: 'not-seen-yet' }],

@@ -1,6 +1,8 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { identify } from '../../../src/cluster/os/process-identity.ts';
+import { stopTree } from '../../../src/cluster/os/process-tree.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import type { Position } from '../../../src/replication/log/position.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../../src/node/store/disk-files.ts';
@@ -138,7 +140,7 @@ describe('copies', () => {
     const dir = join(tempDir(), 'disk');
     const child = start(script, [dir, 'normal']);
     await child.said(30);
-    process.kill(child.pid, 'SIGSTOP');
+    await stopTree(identify(child.pid)!);
     const to = join(tempDir(), 'to');
     const bytes = await copyDisk(dir, to, null);
     process.kill(child.pid, 'SIGCONT');
