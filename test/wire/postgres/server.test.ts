@@ -1,16 +1,17 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hasPostgres, startPostgres } from '../../modes/single-leader/sink/servers.ts';
 import { fc } from '../../support/property.ts';
 import { cases, put, schema, type Step } from './cases.ts';
 import { batch, flush, join, listMessages, query, startup, sync, Talk, unsynced } from './talk.ts';
 
-const url = hasPostgres ? new URL(await startPostgres(['max_prepared_transactions=1'])) : null;
+let url: URL;
+let admin: Awaited<ReturnType<typeof open>>;
 
 /** A session at the real server, through a conversation or directly. */
 async function open(talk?: Talk, first = startup()) {
-  const socket = connect(`${url!.searchParams.get('host')}/.s.PGSQL.5432`);
+  const socket = connect(`${url.searchParams.get('host')}/.s.PGSQL.5432`);
   const closed = once(socket, 'close');
   const received = talk?.received ?? [];
   const inputs: ['fromClient' | 'fromServer', Uint8Array][] = [];
@@ -38,11 +39,8 @@ async function open(talk?: Talk, first = startup()) {
   return { say, inputs, close: () => (socket.end(), closed) };
 }
 
-const admin = hasPostgres ? await open() : null;
-await admin?.say(schema);
-
 async function takeRows(): Promise<number[]> {
-  const replies = await admin!.say('select a from t order by a; delete from t; delete from later');
+  const replies = await admin.say('select a from t order by a; delete from t; delete from later');
   return replies.filter((one) => one[0] === 'D').map((one) => Number(one.slice(7)));
 }
 
@@ -61,6 +59,14 @@ const listCommits = ({ commits }: Talk) =>
   commits.map(({ isOpaque, tables, statement }) => `${isOpaque ? '?' : tables.join()}: ${statement}`);
 
 describe.skipIf(!hasPostgres)('a conversation with a real server', () => {
+  const cleanUps = new AsyncDisposableStack();
+  beforeAll(async () => {
+    url = new URL(await startPostgres(['max_prepared_transactions=1'], (clean) => cleanUps.defer(clean)));
+    admin = await open();
+    await admin.say(schema);
+  });
+  afterAll(() => cleanUps.disposeAsync());
+
   test.each(cases)('%s', async (_, steps, commits) => {
     const direct = await play(steps);
     const [armed, unarmed] = [new Talk(), new Talk()];
@@ -191,13 +197,13 @@ describe.skipIf(!hasPostgres)('a conversation with a real server', () => {
   });
 
   test('a question that fails is an error of the commit, and the session goes on', async () => {
-    await admin!.say('revoke execute on function pg_current_xact_id_if_assigned from public');
+    await admin.say('revoke execute on function pg_current_xact_id_if_assigned from public');
     const talk = new Talk();
     const { seen } = await play(
       ['set role app', put(1), batch(put(2)), `begin; ${put(3)}; commit`, 'reset role', put(4)],
       talk,
     );
-    await admin!.say('grant execute on function pg_current_xact_id_if_assigned to public');
+    await admin.say('grant execute on function pg_current_xact_id_if_assigned to public');
     expect(seen.rows).toEqual([4]);
     expect(seen.replies.filter((one) => one[0] === 'E')).toHaveLength(3);
     expect(talk.unread).toHaveLength(3);

@@ -44,5 +44,7 @@ test('a hub gets a port that the kernel gives to no other program, and none that
   const port = await reserveHubPort(undefined);
   expect(port).toBeLessThan(32_768);
   expect(await reserveHubPort(port)).not.toBe(port);
-  expect(await reserveHubPort(41_443)).toBe(41_443);
+  // Above the ports of hubs, like one that the kernel chose for a release, but where no other test can listen.
+  const [former] = await reservePorts(1, holder().signal, { first: 32_700, count: 68 });
+  expect(await reserveHubPort(former)).toBe(former);
 });

@@ -1,8 +1,10 @@
 import { execFileSync, spawn, spawnSync, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, existsSync, readdirSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
+import { chownSync, existsSync, mkdtempSync, readdirSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { reservePorts } from '../../../../src/cluster/servers/process/reserve-ports.ts';
 import { installed } from '../../../support/installed.ts';
 import { atEnd, tempDir, until } from '../../../support/until.ts';
 
@@ -18,24 +20,22 @@ export const hasPostgres = installed(
   'on Debian: apt-get install postgresql',
 );
 
+/** Registers a clean-up. The last one runs first. */
+type Defer = (clean: () => Promise<void>) => void;
+
 /** Starts a server that ends with the test, and returns its URL. */
 export async function startRedis(): Promise<string> {
   const dir = tempDir();
-  // Redis cannot let the kernel choose a port, and another process may take a free one first.
-  for (let tries = 0; tries < 5; tries += 1) {
-    const probe = createServer().listen(0, '127.0.0.1');
-    await once(probe, 'listening');
-    const { port } = probe.address() as AddressInfo;
-    await once(probe.close(), 'close');
-    const words = ['--bind', '127.0.0.1', '--port', String(port), '--save', '', '--dir', dir];
-    if (await serve('redis-server', [...words, '--requirepass', 's@cret'], {}))
-      return `redis://:s%40cret@127.0.0.1:${port}/2`;
-  }
-  throw new Error('redis-server does not start');
+  const [port] = await reservePorts(1);
+  const words = ['--bind', '127.0.0.1', '--port', String(port), '--save', '', '--dir', dir];
+  await serve('redis-server', [...words, '--requirepass', 's@cret'], {}, atEnd);
+  return `redis://:s%40cret@127.0.0.1:${port}/2`;
 }
 
-export async function startPostgres(settings: readonly string[] = []): Promise<string> {
-  const dir = tempDir();
+/** As `startRedis`. `atEnd` does not work in a hook, so a hook passes a `defer` of its own. */
+export async function startPostgres(settings: readonly string[] = [], defer: Defer = atEnd): Promise<string> {
+  const dir = mkdtempSync(join(tmpdir(), 'rl-'));
+  defer(() => rm(dir, { recursive: true, force: true }));
   // PostgreSQL refuses to run as root.
   const nobody = 65_534;
   const isRoot = process.getuid?.() === 0;
@@ -51,17 +51,23 @@ export async function startPostgres(settings: readonly string[] = []): Promise<s
     serverProgram('postgres'),
     ['-D', data, '-k', dir, '-h', '', '-F', ...settings.map((one) => `--${one}`)],
     options,
+    defer,
   );
   const url = `postgres:///postgres?host=${dir}&user=lab`;
   await until('PostgreSQL to answer', () => spawnSync('psql', ['-Xc', '', url]).status === 0);
   return url;
 }
 
-/** False if the server ends before it is ready. */
-async function serve(program: string, words: readonly string[], options: SpawnOptions): Promise<boolean> {
+/** Throws if the server ends before it is ready. */
+async function serve(
+  program: string,
+  words: readonly string[],
+  options: SpawnOptions,
+  defer: Defer,
+): Promise<void> {
   const child = spawn(program, words, options);
   const closed = once(child, 'close');
-  atEnd(async () => {
+  defer(async () => {
     child.kill('SIGINT');
     await closed;
   });
@@ -69,5 +75,5 @@ async function serve(program: string, words: readonly string[], options: SpawnOp
   for (const output of [child.stdout!, child.stderr!])
     output.on('data', (data: Buffer) => (said += data.toString()));
   await until(program, () => child.exitCode !== null || /ready to accept/i.test(said), { show: () => said });
-  return child.exitCode === null;
+  if (child.exitCode !== null) throw new Error(`${program} does not start: ${said}`);
 }
