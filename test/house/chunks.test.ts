@@ -3,6 +3,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   statSync,
   utimesSync,
   writeFileSync,
@@ -69,7 +70,8 @@ test.for([
 describe('the build of a program with a lazy import', () => {
   /** The entry and a lazy module both import the package `shared`. Answers the chunks. */
   function split(shared: string, lazy = 'export const one = 1;') {
-    const dir = tempDir();
+    // esbuild names files by their real paths, and the temporary directory of macOS is behind a link.
+    const dir = realpathSync(tempDir());
     mkdirSync(join(dir, 'node_modules/shared'), { recursive: true });
     writeFileSync(join(dir, 'node_modules/shared/index.js'), shared);
     const use = `import { n, raise } from 'shared'; export const use = () => [raise(), n];`;

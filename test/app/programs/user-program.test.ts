@@ -1,37 +1,38 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { ProgramScope } from '../../../src/app/programs/processes/program-tree.ts';
 import { startUserProgram } from '../../../src/app/programs/user-program.ts';
 import { identify, killIdentity } from '../../../src/cluster/os/process-identity.ts';
-import { longLimitMs } from '../../support/limits.ts';
+import { defineSetsid } from '../../support/setsid.ts';
+import { longLimitMs, testLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 
-/** A worker notes its pid once it has its final group and environment. */
-const worker = `sh -c 'echo $$ >> "$0"; exec sleep 60' "$0"`;
-const listRunning = (pids: readonly number[]) => pids.filter((pid) => identify(pid) !== null);
+/** The processes that carry a mark are Node.js, because macOS hides the environment of its own programs, such as `sleep`. */
+const runInNode = (code: string) => `'${process.execPath}' -e '${code}'`;
 
-/** During `exec`, a process shows no environment, and so no mark. */
-function haveFinishedExec(pids: readonly number[]): boolean {
-  const { stdout, error } = spawnSync('ps', ['-o', 'stat=,command=', '-p', pids.join()], {
-    encoding: 'utf8',
-  });
-  if (error !== undefined) throw error;
-  return stdout.split('\n').every((line) => /^$|^Z|^S\S* +sleep 60/.test(line));
-}
+/** A worker notes its pid once it has its final group and environment. */
+const notePid = 'fs.appendFileSync(process.argv[1], process.pid + os.EOL)';
+const worker = `${runInNode(`${notePid}; setTimeout(() => {}, ${testLimitMs})`)} "$0"`;
+
+/** `supervise COMMAND...` leads a new process group in the same session, and waits for the command, as `timeout` does. */
+const parent = runInNode('child_process.spawnSync(process.argv[1], process.argv.slice(2))');
+const defineSupervise = `supervise() { exec perl -e 'setpgrp; exec @ARGV' ${parent} -- "$@"; }`;
+
+const listRunning = (pids: readonly number[]) => pids.filter((pid) => identify(pid) !== null);
 
 function prepare(script: string) {
   const file = join(tempDir(), 'pids');
   writeFileSync(file, '');
   const read = () => readFileSync(file, 'utf8').split('\n').filter(Boolean).map(Number);
   const workers = async (count: number) => {
-    await until('the workers', () => read().length >= count && haveFinishedExec(read()));
+    await until('the workers', () => read().length >= count);
     for (const one of read().flatMap((pid) => identify(pid) ?? []))
       onTestFinished(() => void killIdentity(one, 'SIGKILL'));
     return read();
   };
-  return { words: ['sh', '-c', script, file], workers };
+  return { words: ['sh', '-c', `${defineSetsid}; ${defineSupervise}; ${script}`, file], workers };
 }
 
 function start(scope: ProgramScope, script: string) {
@@ -41,7 +42,10 @@ function start(scope: ProgramScope, script: string) {
   return { program, workers };
 }
 
-describe.for(['linux', 'darwin'] as const)('on %s', (platform) => {
+/** Linux can stand in for macOS, because it has `ps` too. macOS has no /proc. */
+const platforms: readonly NodeJS.Platform[] = process.platform === 'linux' ? ['linux', 'darwin'] : ['darwin'];
+
+describe.for(platforms)('on %s', (platform) => {
   const simulate = () => {
     const spy = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
     onTestFinished(() => spy.mockRestore());
@@ -50,8 +54,8 @@ describe.for(['linux', 'darwin'] as const)('on %s', (platform) => {
   test.for([
     ['group', '', '', 0],
     ['group', 'env -i', 'wait', 0],
-    ['group', 'timeout 60', '', 1],
-    ['session', 'timeout 60 env -i', '', 0],
+    ['group', 'supervise', '', 1],
+    ['session', 'supervise env -i', '', 0],
     ['session', 'setsid', 'wait', 1],
     ['own-group', 'env -i', '', 0],
     ['own-group', 'setsid', '', 0],

@@ -14,7 +14,6 @@ import {
 } from '../../../src/cluster/os/process-identity.ts';
 import { longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
-import { readProcWords } from '../../../src/cluster/os/proc.ts';
 import { withProcesses } from '../../../src/cluster/os/process-view.ts';
 
 async function sleeper(env: Readonly<Record<string, string>> = {}): Promise<ChildProcess & { pid: number }> {
@@ -78,7 +77,9 @@ describe('identity of a process', () => {
     onTestFinished(() => void parent.kill('SIGKILL'));
     const [line] = (await once(parent.stdout, 'data')) as [Buffer];
     // The shell would reap a child that ends before the exec.
-    await until('the exec', () => readProcWords(parent.pid!, 'cmdline')[0] === 'sleep');
+    const readCommand = () =>
+      spawnSync('ps', ['-o', 'command=', '-p', String(parent.pid)], { encoding: 'utf8' });
+    await until('the exec', () => readCommand().stdout.startsWith('sleep'));
     process.kill(Number(line), 'SIGKILL');
     await until('the child of `sleep` ended', () => identify(Number(line)) === null);
     // Its entry in the process table is still there.

@@ -10,11 +10,14 @@ import {
   processStateOf,
 } from '../../../src/cluster/os/process-identity.ts';
 import { continueTree, stopTree } from '../../../src/cluster/os/process-tree.ts';
+import { withProcesses } from '../../../src/cluster/os/process-view.ts';
 import { installed } from '../../support/installed.ts';
+import { defineSetsid } from '../../support/setsid.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 /** A shell with a child that keeps starting others, and a grandchild in a session of its own. */
 const script = `
+  ${defineSetsid}
   setsid sh -c 'sleep 600 & wait' &
   (while :; do sleep 0.01; done) &
   sleep 600 & wait`;
@@ -32,7 +35,9 @@ function startTree(command: string, ...args: string[]) {
 
 test('a node is stopped with all that it started, and goes on with all of it', async () => {
   const root = startTree('sh', '-c', script);
-  await until('all of them to run', () => descendantsOf(root).length >= 5);
+  // Without /proc, a `ps` for each process would miss those that live for only 10 ms.
+  const listAtOnce = () => withProcesses(() => descendantsOf(root));
+  await until('all of them to run', async () => (await listAtOnce()).length >= 5);
 
   await stopTree(root);
   const tree = [root, ...descendantsOf(root)];
@@ -45,7 +50,9 @@ test('a node is stopped with all that it started, and goes on with all of it', a
   await until('all of them to go on', () =>
     [root, ...descendantsOf(root)].every((one) => processStateOf(one) !== 'paused'),
   );
-  await until('one more to be started', () => descendantsOf(root).some(({ pid }) => !pids.includes(pid)));
+  await until('one more to be started', async () =>
+    (await listAtOnce()).some(({ pid }) => !pids.includes(pid)),
+  );
 });
 
 test.skipIf(process.platform !== 'linux' || !installed(['python3'], 'apt install python3'))(

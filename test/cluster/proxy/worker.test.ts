@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { linkName, linksOf } from '../../../src/model/link-endpoint.ts';
 import { startProxy } from '../../../src/cluster/proxy/host.ts';
 import { until } from '../../support/until.ts';
-import { builtWorker, dial, faultsOf, listen, type Net, startNet } from './support.ts';
+import { builtWorker, dial, faultsOf, listen, type End, type Net, startNet } from './support.ts';
 
 const fixture = (name: string): URL => new URL(`../../fixtures/${name}`, import.meta.url);
 const names = (count: number): string[] => Array.from({ length: count }, (_, at) => `n${at + 1}`);
@@ -97,8 +97,13 @@ describe('380 links', () => {
     expect(Object.keys(ports)).toHaveLength(380);
     expect(new Set(Object.values(ports)).size).toBe(380);
 
-    const dialled = await Promise.all(links.map((link) => dial(ports[linkName(link)]!)));
-    await until('every connection', () => target.accepted.length === 380);
+    const dialled: End[] = [];
+    // All links lead to one listener, and macOS limits its backlog to 128 connections.
+    for (const node of nodes) {
+      const own = links.filter(({ from }) => from === node);
+      dialled.push(...(await Promise.all(own.map((link) => dial(ports[linkName(link)]!)))));
+      await until('its connections', () => target.accepted.length === dialled.length);
+    }
     const half = nodes.slice(0, 10).join(',');
     const cutStart = performance.now();
     const cut = await proxy.setFaults(faultsOf(nodes, `partition ${half}`));

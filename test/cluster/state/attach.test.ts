@@ -29,7 +29,6 @@ import { clusterDir, makePrivateDir } from '../../../src/cluster/state/state-dir
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
-import { readProcWords } from '../../../src/cluster/os/proc.ts';
 
 const self = identify(process.pid)!;
 const dead: ProcessIdentity = { pid: process.pid, startTime: 'another-boot:1' };
@@ -63,13 +62,14 @@ function makeCluster(root: string, name: string, fields: Partial<ClusterRecord> 
   return record;
 }
 
+/** It is Node.js, because macOS hides the environment of its own programs, such as `sleep`. */
 async function sleeper(env: Readonly<Record<string, string>> = {}): Promise<ProcessIdentity> {
-  const child = spawn('sleep', ['600'], { stdio: 'ignore', env: { ...process.env, ...env } });
+  const child = spawn(process.execPath, ['-e', 'console.log(); process.stdin.resume()'], {
+    env: { ...process.env, ...env },
+  });
   onTestFinished(() => void child.kill('SIGKILL'));
-  await once(child, 'spawn');
-  // The event comes in the middle of the exec, while Linux still shows an empty environment.
-  if (process.platform === 'linux')
-    await until('its environment', () => readProcWords(child.pid!, 'environ')[0]);
+  // The event `spawn` comes in the middle of the exec, while Linux still shows an empty environment.
+  await once(child.stdout, 'data');
   return identify(child.pid!)!;
 }
 
@@ -115,9 +115,8 @@ describe('attaching to a cluster by name', () => {
     const stranger = await sleeper();
     const nodes = [node('n1', recorded), node('n2', { ...stranger, startTime: 'earlier:1' })];
     makeCluster(root, 'c1', { token, supervisor: dead, nodes });
-    const reaped = process.platform === 'linux' ? 2 : 1;
-    await expect(attach(root, 'c1')).rejects.toMatchObject({ code: 'supervisor-gone', facts: { reaped } });
-    expect([marked, recorded, stranger].map(isAlive)).toEqual([process.platform !== 'linux', false, true]);
+    await expect(attach(root, 'c1')).rejects.toMatchObject({ code: 'supervisor-gone', facts: { reaped: 2 } });
+    expect([marked, recorded, stranger].map(isAlive)).toEqual([false, false, true]);
     await expect(attach(root, 'c1')).rejects.toMatchObject({ code: 'supervisor-gone', facts: { reaped: 0 } });
   });
 });

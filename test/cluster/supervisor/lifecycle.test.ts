@@ -5,7 +5,7 @@ import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { withLeaders } from '../../../src/modes/single-leader/client/view.ts';
 import { attach, summarizeClusters } from '../../../src/cluster/state/attach.ts';
 import {
-  identify,
+  descendantsByDepth,
   isAlive,
   killIdentity,
   processStateOf,
@@ -247,10 +247,7 @@ describe('no orphans', () => {
     const root = tempDir();
     await launch(root, specOf('c1', 1));
     const { supervisor } = recordIn(root, 'c1');
-    const children = readFileSync(`/proc/${supervisor.pid}/task/${supervisor.pid}/children`, 'utf8')
-      .trim()
-      .split(' ');
-    const identities = children.map((pid) => identify(Number(pid))!);
+    const identities = descendantsByDepth(supervisor)[0]!;
     expect(identities).toHaveLength(2);
     await takeDownCluster(root, 'c1', { keep: false });
     expect(await waitGone(identities, longLimitMs)).toEqual([]);
