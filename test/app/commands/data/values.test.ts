@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { checkWord, valueOfBytes } from '../../../../src/app/commands/data/values.ts';
 import { maxKeyBytes, maxValueBytes } from '../../../../src/replication/requests/limits.ts';
 
-describe('(e) 7: values are text', () => {
+describe('values are text', () => {
   test('bytes of a file or standard input, as they are', () => {
     expect(valueOfBytes(Buffer.from('é\n'), 'f')).toBe('é\n');
     expect(valueOfBytes(Buffer.from(''), 'f')).toBe('');
