@@ -14,7 +14,7 @@ const runInNode = (code: string) => `'${process.execPath}' -e '${code}'`;
 
 /** A worker notes its pid once it has its final group and environment. */
 const notePid = 'fs.appendFileSync(process.argv[1], process.pid + os.EOL)';
-const worker = `${runInNode(`${notePid}; setTimeout(() => {}, ${testLimitMs})`)} "$0"`;
+const worker = `${runInNode(`${notePid}; setInterval(process.exit, ${testLimitMs})`)} "$0"`;
 
 /** `supervise COMMAND...` leads a new process group in the same session, and waits for the command, as `timeout` does. */
 const parent = runInNode('child_process.spawnSync(process.argv[1], process.argv.slice(2))');

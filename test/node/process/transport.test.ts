@@ -245,7 +245,8 @@ describe('connections that end', () => {
     link.hold();
     n1.transport.send('n2', 'log', numbered('append', 1, 'x'.repeat(32 << 20)), 0);
     n1.transport.send('n2', 'ctl', numbered('ack', 1), 0);
-    await until('the kernel to take what it takes', () => n1.transport.queued()['n2']! < 31 << 20);
+    // The first frame is written before the second lane connects. How much of it the kernel takes depends on the system.
+    await until('the second lane', () => link.connections() === 2);
     link.cut();
     link.release();
     await until('the cut to be seen', () => n1.counters.all()['cut-message'] === 1);
