@@ -59,13 +59,15 @@ const listCommits = ({ commits }: Talk) =>
   commits.map(({ isOpaque, tables, statement }) => `${isOpaque ? '?' : tables.join()}: ${statement}`);
 
 describe.skipIf(!hasPostgres)('a conversation with a real server', () => {
-  const cleanUps = new AsyncDisposableStack();
+  const cleanUps: (() => Promise<void>)[] = [];
   beforeAll(async () => {
-    url = new URL(await startPostgres(['max_prepared_transactions=1'], (clean) => cleanUps.defer(clean)));
+    url = new URL(await startPostgres(['max_prepared_transactions=1'], (clean) => cleanUps.unshift(clean)));
     admin = await open();
     await admin.say(schema);
   });
-  afterAll(() => cleanUps.disposeAsync());
+  afterAll(async () => {
+    for (const clean of cleanUps) await clean();
+  });
 
   test.each(cases)('%s', async (_, steps, commits) => {
     const direct = await play(steps);
