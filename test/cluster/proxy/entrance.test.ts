@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';
-import { longLimitMs } from '../../support/limits.ts';
+import { testLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { dial, startNet, type End } from './support.ts';
 
-async function startEntrance(waitMs = longLimitMs, mostClients = 100) {
+/** The default `waitMs` outlasts `until`, which would otherwise take its expiry for the expected close. */
+async function startEntrance(waitMs = testLimitMs, mostClients = 100) {
   const net = await startNet(['n1', 'n2'], { mostClients });
   const [port] = await net.proxy.openEntrances([{ from: clientEndpoint }], waitMs);
   const textAt = (node: string): string => net.nodes.get(node)!.client.text();
@@ -60,7 +61,7 @@ test('after the longest wait a connection is refused, and no node ever gets its 
 });
 
 test('waiting connections count for the limit on clients, and end with the proxy', async () => {
-  const { proxy, send } = await startEntrance(longLimitMs, 1);
+  const { proxy, send } = await startEntrance(testLimitMs, 1);
   const [first, second] = [await send('a'), await send('b')];
   await until('the first to give way', () => first.closed);
   expect(second.closed).toBe(false);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createRng } from '../../../src/lib/rng.ts';
 import { until } from '../../support/until.ts';
-import { append, decoded, pair, through } from './streams.ts';
+import { append, beforeDelayEnds, decoded, pair, through } from './streams.ts';
 import { frame } from './support.ts';
 
 describe('frames under a shape', () => {
@@ -87,7 +87,7 @@ describe('frames under a shape', () => {
     await until('all of it to be under way', async () => (await net.hit('f1')).payload === 40);
     const { counts } = await net.hit('f1');
     await net.faults();
-    await until('the end', () => to.ended);
+    await until('the end', () => to.ended, beforeDelayEnds);
     const numbers = decoded(to.received());
     expect(new Set(numbers).size).toBe(40);
     expect(numbers).toHaveLength(40 + counts['duplicated']!);

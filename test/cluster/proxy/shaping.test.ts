@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createRng } from '../../../src/lib/rng.ts';
 import { until } from '../../support/until.ts';
-import { append, pair } from './streams.ts';
+import { append, beforeDelayEnds, pair } from './streams.ts';
 import { frame } from './support.ts';
 
 describe('delay', () => {
@@ -52,7 +52,7 @@ describe('delay', () => {
     from.socket.write('late');
     await until('it to be under way', async () => (await net.link('n1->n2')).held.forward === 4);
     await net.faults();
-    await until('it', () => to.received().toString() === 'late');
+    await until('it', () => to.received().toString() === 'late', beforeDelayEnds);
   });
 
   test('FIN comes behind the bytes, a reset late and without them', async () => {
@@ -71,7 +71,7 @@ describe('delay', () => {
     await until('it to be dropped', async () => (await net.link('n1->n2')).held.forward === 0);
     expect(other.closed).toBe(false);
     await net.faults();
-    await until('the reset', () => other.closed);
+    await until('the reset', () => other.closed, beforeDelayEnds);
     expect([other.error, other.received().length]).toEqual(['ECONNRESET', 0]);
   });
 
@@ -85,7 +85,7 @@ describe('delay', () => {
       async () => (await net.link('n1->n2')).held.forward === sent.length,
     );
     await net.faults();
-    await until('all of it', () => to.socket.bytesRead === sent.length);
+    await until('all of it', () => to.socket.bytesRead === sent.length, beforeDelayEnds);
     expect(to.received().equals(sent)).toBe(true);
   });
 });

@@ -3,6 +3,9 @@ import type { Message } from '../../../src/replication/protocol.ts';
 import { until } from '../../support/until.ts';
 import { type End, type Net, startNet } from './support.ts';
 
+/** For a wait that a heal must end. A link's delay is at most 60 s, and the usual limit would outlast it. */
+export const beforeDelayEnds = { deadlineMs: 30_000 };
+
 interface Numbered extends Message {
   readonly n: number;
 }
