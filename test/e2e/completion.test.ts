@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { installed } from '../support/installed.ts';
 import { tempDir, until } from '../support/until.ts';
 import { bin, cluster, shell, type Shell } from './replab.ts';
 
@@ -22,10 +23,6 @@ function withReplab(env: Shell['env']): NodeJS.ProcessEnv {
     XDG_CONFIG_HOME: join(home, '.config'),
     TERM: 'xterm',
   };
-}
-
-function isInstalled(name: string): boolean {
-  return spawnSync(name, ['-c', 'true']).status === 0;
 }
 
 /** The script, made once. Only the test at a terminal gets it from a process. */
@@ -97,7 +94,7 @@ const interactive = [
 ] as const;
 
 test.for(interactive)('$name at a terminal, with the tab key', async ({ name, start, load }, { skip }) => {
-  if (!isInstalled(name)) skip(`${name} is not installed`);
+  skip(!installed([name], `apt install ${name}`));
   const { env, ok, json } = await cluster('--nodes', '2');
   await ok('isolate', 'n2');
   const { type, shows } = terminal(start, withReplab(env));

@@ -1,12 +1,13 @@
 /** The ways in which a real failover differs from a clean one: lost packets, lost writes, and a cold new leader. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { quoteLiterally } from '../../src/lib/shell-words.ts';
 import { longLimit } from '../support/limits.ts';
+import { has, isLinux } from '../support/missing.ts';
 import { enterTempDir } from '../support/until.ts';
 import { drillIn } from './drilled.ts';
+import { works } from './engines/foreign-program.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 import { hasClients, redisCli, serveLine } from './served.ts';
@@ -14,8 +15,12 @@ import { hasClients, redisCli, serveLine } from './served.ts';
 const drill = drillIn(shell());
 const increment = `${redisCli} incr n`;
 const fixture = (name: string) => join(import.meta.dirname, 'fixtures', name);
-const hasPsycopg = !(await execa('/usr/bin/python3', ['-c', 'import psycopg'], { reject: false })).failed;
-const canLosePackets = process.platform === 'linux' && hasClients && hasPsycopg;
+const hasPsycopg = has(
+  'psycopg',
+  await works('/usr/bin/python3', '-c', 'import psycopg'),
+  'apt install python3-psycopg',
+);
+const canLosePackets = isLinux() && hasClients() && hasPsycopg;
 
 describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))('TCP settings on PostgreSQL', () => {
   const keepalive = 'keepalives_idle=1 keepalives_interval=1 keepalives_count=2';
@@ -36,7 +41,7 @@ describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))('TCP set
   });
 });
 
-describe.runIf(hasClients && (await isEngineInstalled('redis')))('on Redis', () => {
+describe.runIf(hasClients() && (await isEngineInstalled('redis')))('on Redis', () => {
   test('a script of an earlier scenario is not cached at the next leader', async () => {
     const load = `export SHA=$(${redisCli} script load "return redis.call('incr', 'n')")`;
     const serve = `${load}; ${serveLine(`${redisCli} evalsha $SHA 0`)}`;
@@ -70,7 +75,7 @@ describe.runIf(hasClients && (await isEngineInstalled('redis')))('on Redis', () 
   });
 });
 
-describe.runIf(hasClients)('a drill', () => {
+describe.runIf(hasClients())('a drill', () => {
   test('counts the lost writes, and --verify finds the reused ids', async () => {
     enterTempDir();
     const verify = `${redisCli} get n >kept; cp ids issued; ! sort ids | uniq -d | head -n 1 | sed 's/^/twice: /' | grep .`;

@@ -17,7 +17,7 @@ const own = shell();
 const writer = serveLine(`${redisCli} incr n`);
 const drill = drillIn(own);
 
-describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
+describe.skipIf(!hasClients() || !(await isEngineInstalled('postgres')))(
   'a server on PostgreSQL with switchable bugs',
   () => {
     const drillOrders = (env: Record<string, string>, ...flags: string[]) =>
@@ -63,7 +63,7 @@ describe.skipIf(!hasClients || !(await isEngineInstalled('postgres')))(
   },
 );
 
-describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', () => {
+describe.skipIf(!hasClients())('a probe that proves nothing gives exit 2', () => {
   test.concurrent.for([
     ['does not write', 'crash', serveLine(`${redisCli} get n`), sendRequest],
     ['before the fault', 'crash', serveLine(`[ "$(${redisCli} incr n)" = 1 ] || kill -9 $PPID`), sendRequest],
@@ -91,7 +91,7 @@ describe.skipIf(!hasClients)('a probe that proves nothing gives exit 2', () => {
   });
 });
 
-describe.skipIf(!hasClients)('a drill', () => {
+describe.skipIf(!hasClients())('a drill', () => {
   test.concurrent.for([
     [
       'redis',

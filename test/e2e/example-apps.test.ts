@@ -6,19 +6,26 @@ import { codeBlocksOf } from '../house/markdown.ts';
 import { sourcesIn } from '../house/sources.ts';
 import { missingLines } from '../house/transcripts.ts';
 import { longLimit } from '../support/limits.ts';
+import { has } from '../support/missing.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
+import { works } from './engines/foreign-program.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 
 /** Debian's packages are only for this one. */
 const python = '/usr/bin/python3';
-const hasPython = !(await execa(python, ['-c', 'import psycopg2, pytest'], { reject: false })).failed;
-if (!hasPython) console.warn('the Python example is skipped (apt install python3-psycopg2 python3-pytest)');
+const hasPython = has(
+  'pytest',
+  await works(python, '-c', 'import psycopg2, pytest'),
+  'apt install python3-psycopg2 python3-pytest',
+);
 
-const hasPgBouncer = !(await execa('sh', ['-c', 'PATH=$PATH:/usr/sbin pgbouncer -V'], { reject: false }))
-  .failed;
-if (!hasPgBouncer) console.warn('the PgBouncer example is skipped (apt install pgbouncer)');
+const hasPgBouncer = has(
+  'pgbouncer',
+  await works('sh', '-c', 'PATH=$PATH:/usr/sbin pgbouncer -V'),
+  'apt install pgbouncer',
+);
 
 const vitest = ['npx', 'vitest', 'run'];
 

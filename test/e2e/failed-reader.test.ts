@@ -13,7 +13,7 @@ async function run(words: string, script: string, ...more: string[]) {
   return { exit: ran.exit, said: ran.stdout + ran.stderr };
 }
 
-describe.skipIf(!hasClients)('after a failure of a reader', () => {
+describe.skipIf(!hasClients())('after a failure of a reader', () => {
   test('the proxy goes on and logs the stack, and neither `wait trapped` nor `run` is decided', async () => {
     const steps = [
       'replab trap lose-reply',

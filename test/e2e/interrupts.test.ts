@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { listMarked } from '../../src/cluster/os/process-identity.ts';
 import { markOf, readRecord } from '../../src/cluster/state/cluster-record.ts';
+import { installed } from '../support/installed.ts';
 import { longLimit } from '../support/limits.ts';
+import { isLinux } from '../support/missing.ts';
 import { tempDir, until } from '../support/until.ts';
 import { folderOf, kept, labOf, labsDir } from './labs.ts';
 import { bin, cluster, reusedCluster, shell, type Shell, type Started } from './replab.ts';
@@ -171,9 +173,7 @@ describe('up --foreground: the cluster ends with the command, however that ends'
   });
 });
 
-const hasScript = spawnSync('script', ['--version']).status === 0;
-if (!hasScript)
-  console.warn('script (util-linux) is not installed: nothing is run in a terminal that closes');
+const hasScript = isLinux() && installed(['script'], 'apt install bsdutils');
 
 describe.runIf(hasScript)('the terminal is closed', () => {
   /** A command in a terminal of its own. Killing `script` closes it: what runs there is sent SIGHUP. */

@@ -10,6 +10,7 @@ import { commandNames, commands, type CommandName } from '../../src/app/commands
 import { plain, type Style } from '../../src/lib/style.ts';
 import { killIdentity } from '../../src/cluster/os/process-identity.ts';
 import { longLimitMs } from '../support/limits.ts';
+import { isLinux } from '../support/missing.ts';
 import { enterTempDir, tempDir } from '../support/until.ts';
 import { createChoiceRng } from '../../src/lib/choice-rng.ts';
 import { changing } from '../app/commands/changing.ts';
@@ -132,32 +133,29 @@ describe('whatever the command', () => {
   });
 });
 
-test.runIf(process.platform === 'linux')(
-  'what cannot be written is no success: exit 70, and why',
-  async () => {
-    const { env, ok } = await cluster('--nodes', '1');
-    await ok('put', 'x', '1');
-    const replab = `'${process.execPath}' '${bin}'`;
-    const file = join(tempDir(), 'out');
-    for (const line of [
-      `${replab} --help > /dev/full`,
-      `${replab} status > /dev/full`,
-      `${replab} get x --json > /dev/full`,
-      `${replab} events --follow > /dev/full`,
-      `${replab} watch --plain > /dev/full`,
-      `echo ls | ${replab} shell > /dev/full`,
-      `${replab} check manual --export /dev/full`,
-      // The note that says which node answered.
-      `${replab} get x 2> /dev/full`,
-      // The first bytes fit.
-      `ulimit -f 1; ${replab} --help > '${file}'`,
-    ]) {
-      const { status, stderr } = spawnSync('bash', ['-c', line], { env, encoding: 'utf8' });
-      expect({ line, status }).toEqual({ line, status: 70 });
-      if (!line.includes('2>')) expect(stderr).toMatch(/could not be written\.\n {2}why: (ENOSPC|EFBIG)/);
-    }
-  },
-);
+test.runIf(isLinux())('what cannot be written is no success: exit 70, and why', async () => {
+  const { env, ok } = await cluster('--nodes', '1');
+  await ok('put', 'x', '1');
+  const replab = `'${process.execPath}' '${bin}'`;
+  const file = join(tempDir(), 'out');
+  for (const line of [
+    `${replab} --help > /dev/full`,
+    `${replab} status > /dev/full`,
+    `${replab} get x --json > /dev/full`,
+    `${replab} events --follow > /dev/full`,
+    `${replab} watch --plain > /dev/full`,
+    `echo ls | ${replab} shell > /dev/full`,
+    `${replab} check manual --export /dev/full`,
+    // The note that says which node answered.
+    `${replab} get x 2> /dev/full`,
+    // The first bytes fit.
+    `ulimit -f 1; ${replab} --help > '${file}'`,
+  ]) {
+    const { status, stderr } = spawnSync('bash', ['-c', line], { env, encoding: 'utf8' });
+    expect({ line, status }).toEqual({ line, status: 70 });
+    if (!line.includes('2>')) expect(stderr).toMatch(/could not be written\.\n {2}why: (ENOSPC|EFBIG)/);
+  }
+});
 
 /** Commands that print a screen, or the output of other command lines. */
 const withoutText: readonly string[] = ['watch', 'lab', 'shell', 'expect-exit'];

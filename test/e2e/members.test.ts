@@ -21,7 +21,7 @@ const quorum = ['--failover', 'quorum', '--election-timeout', longLimit];
 /** Begins to remove n3 while n2 cannot confirm it, and returns when the leader has the change in its log. */
 async function beginStuckRemoval(own: Shell) {
   await own.ok('wait', 'caught-up', 'n2', 'n3');
-  await own.ok('link', 'n2:n1', '--delay', '30s');
+  await own.ok('link', 'n2:n1', '--delay', '1m');
   const removing = own.start(['node', 'rm', 'n3']);
   await until('the removal to be in the log', async () =>
     (await own.ok('events', '--json')).includes('"change":"removed"'),

@@ -9,18 +9,18 @@ import { missingLines, readmeTranscript } from '../house/transcripts.ts';
 import { installTools } from '../install/node-tools.ts';
 import { createUser, expectWorking, type, ways } from '../install/ways.ts';
 import { longLimitMs } from '../support/limits.ts';
+import { has } from '../support/missing.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 import { hasClients } from './served.ts';
 
-const hasRegistry = await execa('npm', ['view', 'pg', 'name', '--prefer-online', '--fetch-retries=0'], {
+const asked = await execa('npm', ['view', 'pg', 'name', '--prefer-online', '--fetch-retries=0'], {
   timeout: longLimitMs,
   reject: false,
-}).then(({ failed }) => !failed);
-if (!hasRegistry)
-  console.warn('tests that install the package are skipped, because the npm registry does not answer');
+});
+const hasRegistry = has('npm-registry', !asked.failed, 'it does not answer `npm view pg`');
 
 /** The package as `npm publish` would publish it. */
 const installed = { tarball: '', files: [] as readonly string[] };
@@ -102,7 +102,7 @@ describe.runIf(hasRegistry)('the installed package', () => {
   test('runs the first line of the README, whose drill on PostgreSQL fails as shown and passes with the fix', async ({
     skip,
   }) => {
-    if (!(await isEngineInstalled('postgres')) || !hasClients) skip();
+    if (!(await isEngineInstalled('postgres')) || !hasClients()) skip();
     const env = { ...shell().env, PATH: `${home}/node_modules/replab/bin:${PATH}` };
     const inShell = execa({ cwd: tempDir(), env, extendEnv: false, shell: true, all: true, reject: false });
     const [failure, recovery] = codeBlocksOf('docs/drills.md', 'text');

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { reservePorts } from '../../src/cluster/servers/process/reserve-ports.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { isLinux } from '../support/missing.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
@@ -61,7 +62,7 @@ async function startProcess(file: string, args: string[], env: NodeJS.ProcessEnv
   return child;
 }
 
-describe.runIf(process.platform === 'linux')('on a simulated macOS', () => {
+describe.runIf(isLinux())('on a simulated macOS', () => {
   test('a cluster shows the right states after each signal', async () => {
     const { ok, nodes, states } = macShell();
     await ok('up --sync all');
@@ -96,7 +97,7 @@ describe.runIf(process.platform === 'linux')('on a simulated macOS', () => {
     expect(await ok('challenge echo --time-limit 3 -- node -e', echoNode)).toMatch(/pass/i);
   });
 
-  test.skipIf(!hasClients)('run, sweep and drill judge a program', async () => {
+  test.skipIf(!hasClients())('run, sweep and drill judge a program', async () => {
     const { ok, run } = macShell();
     const increment = `${redisCli} incr n`;
     expect(await ok('run --nodes 1 -- sh -c', increment)).toBe('1\n');
@@ -107,14 +108,17 @@ describe.runIf(process.platform === 'linux')('on a simulated macOS', () => {
     );
   });
 
-  test.skipIf(!hasClients)('a drill says that it drops no packets, and a blackhole is refused', async () => {
-    const { ok, run } = macShell();
-    const serve = serveLine(`timeout 3 ${redisCli} incr n`);
-    expect(await ok('drill --only vanish --serve', serve, '--', 'sh', '-c', sendRequest)).toMatch(
-      /no effect in vanish, because replab can drop packets only on Linux[^]*1 recovered/,
-    );
-    expect((await run('up --address blackhole')).stderr).toMatch(/only on Linux[^]*`silent`/);
-  });
+  test.skipIf(!hasClients())(
+    'a drill says that it drops no packets, and a blackhole is refused',
+    async () => {
+      const { ok, run } = macShell();
+      const serve = serveLine(`timeout 3 ${redisCli} incr n`);
+      expect(await ok('drill --only vanish --serve', serve, '--', 'sh', '-c', sendRequest)).toMatch(
+        /no effect in vanish, because replab can drop packets only on Linux[^]*1 recovered/,
+      );
+      expect((await run('up --address blackhole')).stderr).toMatch(/only on Linux[^]*`silent`/);
+    },
+  );
 
   test('doctor ends stray processes, and spares the children of a healthy node', async () => {
     const { own, ok, states } = macShell();
@@ -184,21 +188,24 @@ test.for(loopbacks)(
   },
 );
 
-test.skipIf(!hasClients)('where a closed port hangs, doctor says so and a drill is not decided', async () => {
-  const own = shell();
-  const options = { nodeArgs: ['--require', fixture('as-mirrored-wsl.cjs')], cwd: copyProjects() };
-  const reason = expect.stringContaining('a closed port does not refuse');
-  expect((await own.run(['doctor', '--json'], options)).stdout).toEqual(reason);
-  const flags = '--json --only crash --junit drill.xml --report drill.html -- sh probe.sh'.split(' ');
-  const { exit, stdout } = await own.run(['drill', '--serve', 'node server.mjs', ...flags], options);
-  expect(JSON.parse(stdout)).toMatchObject({
-    runs: [{ verdict: 'not-decided', summary: reason }],
-    warnings: expect.arrayContaining([reason]),
-  });
-  for (const name of ['drill.xml', 'drill.html'])
-    expect(readFileSync(join(options.cwd, name), 'utf8')).toEqual(reason);
-  expect(exit).toBe(2);
-});
+test.skipIf(!hasClients())(
+  'where a closed port hangs, doctor says so and a drill is not decided',
+  async () => {
+    const own = shell();
+    const options = { nodeArgs: ['--require', fixture('as-mirrored-wsl.cjs')], cwd: copyProjects() };
+    const reason = expect.stringContaining('a closed port does not refuse');
+    expect((await own.run(['doctor', '--json'], options)).stdout).toEqual(reason);
+    const flags = '--json --only crash --junit drill.xml --report drill.html -- sh probe.sh'.split(' ');
+    const { exit, stdout } = await own.run(['drill', '--serve', 'node server.mjs', ...flags], options);
+    expect(JSON.parse(stdout)).toMatchObject({
+      runs: [{ verdict: 'not-decided', summary: reason }],
+      warnings: expect.arrayContaining([reason]),
+    });
+    for (const name of ['drill.xml', 'drill.html'])
+      expect(readFileSync(join(options.cwd, name), 'utf8')).toEqual(reason);
+    expect(exit).toBe(2);
+  },
+);
 
 test('on Arm, no hint offers a download of CouchDB', async () => {
   const own = shell();

@@ -21,7 +21,7 @@ const serve = (command: string, server: string, ...flags: string[]) => [
   sendRequest,
 ];
 
-describe.skipIf(!hasClients)('--serve', () => {
+describe.skipIf(!hasClients())('--serve', () => {
   test('run waits for the port, shows the output after a failure, and ends the whole tree', async () => {
     enterTempDir();
     const ran = await own.run(

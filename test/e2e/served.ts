@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { quoteLiterally } from '../../src/lib/shell-words.ts';
 import { installed } from '../support/installed.ts';
 
-export const hasClients = installed(['redis-cli', 'curl'], 'apt install redis-tools curl');
+export const hasClients = () => installed(['redis-cli', 'curl'], 'apt install redis-tools curl');
 export const redisCli = 'redis-cli -e --no-auth-warning -u "${REDIS_URL:?}"';
 export const sendRequest = 'curl -fsS 127.0.0.1:${PORT:?}';
 

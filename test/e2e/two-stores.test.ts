@@ -13,7 +13,7 @@ import { hasClients, redisCli } from './served.ts';
 const isInstalled =
   (await isEngineInstalled('postgres')) &&
   (await isEngineInstalled('redis')) &&
-  hasClients &&
+  hasClients() &&
   installed(['psql'], 'apt install postgresql-client');
 const pair = ['--engine', 'postgres', '--with', 'redis'];
 const clients = `r() { ${redisCli} "$@"; }; q() { psql -XAtq "\${DATABASE_URL:?}" -c "$1"; }; retry() { "$@" || "$@"; };`;

@@ -16,6 +16,7 @@ import { splitIntoChunks } from '../../.config/chunks/build.ts';
 import { keptFiles, openBytecodeCache } from '../../.config/chunks/bytecode-cache.ts';
 import { toFunction } from '../../.config/chunks/to-function.ts';
 import { withCommonCore } from '../../.config/common-core.ts';
+import { isRoot } from '../support/missing.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 
@@ -179,7 +180,7 @@ describe('the cache of bytecode', () => {
     }
   });
 
-  test.runIf(process.geteuid?.() === 0)('ignores the file of another user', () => {
+  test.runIf(isRoot())('ignores the file of another user', () => {
     const { dir, file } = fill();
     chownSync(file, 65_534, 65_534);
     expect(run(dir, [1])).toEqual([false]);

@@ -1,9 +1,10 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hasProc, readProcWords } from '../../../src/cluster/os/proc.ts';
+import { readProcWords } from '../../../src/cluster/os/proc.ts';
+import { isLinux } from '../../support/missing.ts';
 
-test.runIf(hasProc())('the environment of a process in `exec` is read once it is there', () => {
+test.runIf(isLinux())('the environment of a process in `exec` is read once it is there', () => {
   const expected = readProcWords(process.pid, 'environ');
   const { readFileSync } = fs;
   let emptyReads = 5;

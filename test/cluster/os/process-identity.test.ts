@@ -13,6 +13,7 @@ import {
   whenIdentified,
 } from '../../../src/cluster/os/process-identity.ts';
 import { longLimitMs } from '../../support/limits.ts';
+import { isLinux } from '../../support/missing.ts';
 import { until } from '../../support/until.ts';
 import { withProcesses } from '../../../src/cluster/os/process-view.ts';
 
@@ -127,7 +128,7 @@ describe('identity of a process', () => {
   });
 });
 
-describe.runIf(process.platform === 'linux')('processes found by their mark', () => {
+describe.runIf(isLinux())('processes found by their mark', () => {
   test('those that carry it in their environment, children of theirs too, and no others', async () => {
     const mark = `mark-${process.pid}-${performance.now()}`;
     const marked = await sleeper({ [markVariable]: mark });

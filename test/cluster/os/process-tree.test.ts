@@ -12,6 +12,7 @@ import {
 import { continueTree, stopTree } from '../../../src/cluster/os/process-tree.ts';
 import { withProcesses } from '../../../src/cluster/os/process-view.ts';
 import { installed } from '../../support/installed.ts';
+import { isLinux } from '../../support/missing.ts';
 import { defineSetsid } from '../../support/setsid.ts';
 import { tempDir, until } from '../../support/until.ts';
 
@@ -55,7 +56,7 @@ test('a node is stopped with all that it started, and goes on with all of it', a
   );
 });
 
-test.skipIf(process.platform !== 'linux' || !installed(['python3'], 'apt install python3'))(
+test.skipIf(!isLinux() || !installed(['python3'], 'apt install python3'))(
   'a parent in vfork is stopped, although it waits for its child to call exec',
   async () => {
     const fifo = join(tempDir(), 'fifo');

@@ -3,6 +3,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasSourceAddresses, sourceAddressOf } from '../../../src/cluster/os/source-address.ts';
 import { KeptPort } from '../../../src/cluster/proxy/kept-port.ts';
+import { has } from '../../support/missing.ts';
 import { until } from '../../support/until.ts';
 import { dial, listen, startNet } from './support.ts';
 
@@ -58,7 +59,7 @@ test('the kernel gives a port that refuses to no other listener', async () => {
   }
 });
 
-test.skipIf(!hasSourceAddresses)(
+test.runIf(has('linux', hasSourceAddresses, 'run the tests on Linux'))(
   'a hub knows a node by its source address, and all others as clients',
   async () => {
     const { proxy, faults, link } = await startNet(['n1', 'n300'], { isStream: true });

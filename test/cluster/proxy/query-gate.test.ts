@@ -4,6 +4,7 @@ import { Blackhole } from '../../../src/cluster/proxy/blackhole.ts';
 import { QueryGate } from '../../../src/cluster/proxy/query-gate.ts';
 import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';
 import type { GateRule } from '../../../src/model/query-gate.ts';
+import { isLinux } from '../../support/missing.ts';
 import { until } from '../../support/until.ts';
 import { startNet } from './support.ts';
 
@@ -86,27 +87,24 @@ test('a login counts although a second request arrives before the gate knows the
   expect(await gate.view()).toMatchObject({ held: 1, logins: 1 });
 });
 
-test.runIf(process.platform === 'linux')(
-  'with packet loss, the gate sees both moments, and both ways to give up',
-  async () => {
-    const { proxy, server, arm, connect, awaitWaiting } = await startGate();
-    const [before, after] = [await connect(), await connect()];
-    await before.ask('the first login');
-    await after.ask('the second login');
-    await arm({ except: [], nth: 1 }, true);
-    before.socket.setKeepAlive(true, 600_000).write('an early query');
-    await until('the held query', async () => (await proxy.viewGate()).held === 1);
-    await arm('all', true);
-    after.socket.write('a late query');
-    await awaitWaiting(2);
-    expect((await proxy.viewGate()).waiting).toMatchObject([
-      { loss: { isAcknowledged: true, keepaliveMs: expect.closeTo(600_000, -5) } },
-      { loss: { isAcknowledged: false } },
-    ]);
-    before.socket.resetAndDestroy();
-    await awaitWaiting(1);
-    after.socket.end();
-    await awaitWaiting(0);
-    expect(server.text()).not.toContain('query');
-  },
-);
+test.runIf(isLinux())('with packet loss, the gate sees both moments, and both ways to give up', async () => {
+  const { proxy, server, arm, connect, awaitWaiting } = await startGate();
+  const [before, after] = [await connect(), await connect()];
+  await before.ask('the first login');
+  await after.ask('the second login');
+  await arm({ except: [], nth: 1 }, true);
+  before.socket.setKeepAlive(true, 600_000).write('an early query');
+  await until('the held query', async () => (await proxy.viewGate()).held === 1);
+  await arm('all', true);
+  after.socket.write('a late query');
+  await awaitWaiting(2);
+  expect((await proxy.viewGate()).waiting).toMatchObject([
+    { loss: { isAcknowledged: true, keepaliveMs: expect.closeTo(600_000, -5) } },
+    { loss: { isAcknowledged: false } },
+  ]);
+  before.socket.resetAndDestroy();
+  await awaitWaiting(1);
+  after.socket.end();
+  await awaitWaiting(0);
+  expect(server.text()).not.toContain('query');
+});

@@ -4,11 +4,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { supervisedDirs } from '../../../src/cluster/state/stray-processes.ts';
+import { isLinux } from '../../support/missing.ts';
 import { root } from '../../support/root.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 // Otherwise `doctor --fix` would end the nodes of a healthy cluster.
-test.runIf(process.platform === 'linux')('a supervisor that runs from the source is recognised', async () => {
+test.runIf(isLinux())('a supervisor that runs from the source is recognised', async () => {
   const [entry, state] = [join(root, 'src/app/processes/supervisor.ts'), tempDir()];
   expect(existsSync(entry)).toBe(true);
   const child = spawn(process.execPath, ['-e', 'process.stdin.resume()', entry, join(state, 'c1')]);

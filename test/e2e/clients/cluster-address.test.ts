@@ -3,6 +3,7 @@ import { createClient } from 'redis';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { dial, type End } from '../../cluster/proxy/support.ts';
+import { isLinux } from '../../support/missing.ts';
 import { until } from '../../support/until.ts';
 import { cluster } from '../replab.ts';
 
@@ -114,7 +115,7 @@ test('readers stay at a promoted follower or hear nothing from a dead one, until
   expect(await json('set')).toMatchObject({ settings: { 'replica-address': 'stale' } });
 });
 
-test.runIf(process.platform === 'linux')('TCP keepalive ends the connections to a blackhole', async () => {
+test.runIf(isLinux())('TCP keepalive ends the connections to a blackhole', async () => {
   const { ok, json } = await cluster(
     '--nodes',
     '2',

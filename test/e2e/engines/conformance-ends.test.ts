@@ -10,16 +10,20 @@ import { isInDownload, listDownloads } from '../../../src/cluster/installations/
 import { databases, engines } from '../../../src/engines/engines.ts';
 import { copyPackage } from '../../support/copy-package.ts';
 import { longLimitMs } from '../../support/limits.ts';
+import { has, isLinux } from '../../support/missing.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
-import { noteFootprint, showsFootprints } from './footprint.ts';
+import { noteFootprint } from './footprint.ts';
 import { isEngineInstalled } from './installed.ts';
 import type { Engine } from '../../../src/cluster/servers/kind.ts';
 
 const asUser =
   process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : ['env'];
-const hasUser = spawnSync(asUser[0]!, [...asUser.slice(1), process.execPath, '--version']).status === 0;
-if (!hasUser) console.warn('tests without root are skipped, because the user nobody cannot run this Node.js');
+const hasUser = has(
+  'other-user',
+  spawnSync(asUser[0]!, [...asUser.slice(1), process.execPath, '--version']).status === 0,
+  'the user nobody cannot run this Node.js',
+);
 
 function findRecord(stateHome: string): ClusterRecord {
   const read = readRecord(join(stateHome, 'replab', 'c1'));
@@ -87,7 +91,7 @@ async function expectCleanInterrupt(engine: Engine): Promise<void> {
   });
 }
 
-test.skipIf(!(showsFootprints && (await isEngineInstalled('postgres'))))(
+test.skipIf(!(isLinux() && (await isEngineInstalled('postgres'))))(
   'down frees the shared memory of PostgreSQL if the reaper has died with the supervisor',
   async () => {
     const stateHome = tempDir();
@@ -122,7 +126,7 @@ for (const engine of databases) {
 }
 
 for (const engine of engines) {
-  describe.skipIf(!(showsFootprints && (await isEngineInstalled(engine.name))))(`on ${engine.name}`, () => {
+  describe.skipIf(!(isLinux() && (await isEngineInstalled(engine.name))))(`on ${engine.name}`, () => {
     test.skipIf(!hasUser)(
       'it runs without root, and SIGKILL of the supervisor leaves nothing, even of a paused node',
       () => expectCleanDeath(engine),

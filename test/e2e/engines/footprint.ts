@@ -6,9 +6,6 @@ import {
   type ProcessIdentity,
 } from '../../../src/cluster/os/process-identity.ts';
 
-/** Only Linux shows the sockets and the shared memory of a process. */
-export const showsFootprints = process.platform === 'linux';
-
 /** A process and its descendants. */
 export function listProcessTree(pid: number): readonly ProcessIdentity[] {
   const root = identify(pid);

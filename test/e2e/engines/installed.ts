@@ -4,17 +4,16 @@ import { compareVersions } from '../../../src/cluster/servers/server-choice.ts';
 import { readMajorVersion } from '../../../src/engines/postgres/find-postgres.ts';
 import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
 import { findEngine } from '../../../src/engines/engines.ts';
+import { has } from '../../support/missing.ts';
 
-/** For `describe.skipIf(!(await isEngineInstalled('redis')))`. If the engine is missing, it prints why tests are skipped. */
+/** For `describe.skipIf(!(await isEngineInstalled('redis')))`. An engine that is not there counts as missing. */
 export async function isEngineInstalled(name: string): Promise<boolean> {
   const engine = findEngine(name);
   if (engine === null) throw new Error(`the table of engines has no row ${name}`);
   const { database } = engine;
   if (database === null || (await database.find(process.env)) !== null) return true;
   const { conda, debian } = database.packages;
-  const advice = conda === undefined ? `apt install ${debian}` : `replab engines install ${name}`;
-  console.warn(`tests are skipped because ${engine.title} is missing (${advice})`);
-  return false;
+  return has(name, false, conda === undefined ? `apt install ${debian}` : `replab engines install ${name}`);
 }
 
 interface PostgresVersion {

@@ -2,9 +2,10 @@ import mysql from 'mysql2/promise';
 import { describe, expect, test } from 'vitest';
 import type { LostReport } from '../../../src/model/lost-report.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { isLinux } from '../../support/missing.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
-import { listListeningAddresses, showsFootprints } from './footprint.ts';
+import { listListeningAddresses } from './footprint.ts';
 import { isEngineInstalled } from './installed.ts';
 
 /** A driver with its defaults, which fetches no RSA key. */
@@ -52,7 +53,7 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
     await ok('wait', 'caught-up');
 
     // The X plugin would listen on all addresses.
-    if (showsFootprints)
+    if (isLinux())
       for (const { pid } of (await shell.json<Snapshot>('status')).nodes)
         expect(listListeningAddresses(pid!)).toEqual(['0100007F']);
 

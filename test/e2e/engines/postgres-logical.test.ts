@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { longLimit } from '../../support/limits.ts';
+import { has } from '../../support/missing.ts';
 import { until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
 import { isEngineInstalled, listPostgresVersions } from './installed.ts';
@@ -9,10 +10,7 @@ import { connectAsApp } from './postgres-access.ts';
 const versions = (await isEngineInstalled('postgres')) ? await listPostgresVersions() : [];
 const version = versions[0]?.major ?? 0;
 const newest = versions.findLast(({ major }) => major >= 16);
-if (version > 0 && newest === undefined)
-  console.warn(
-    'tests of the mesh are skipped because they need PostgreSQL 16 (replab engines install postgres)',
-  );
+const hasMesh = version > 0 && has('postgres@16', newest !== undefined, 'replab engines install postgres');
 
 const mesh = ['--mode', 'multi-leader', '--nodes', '2'];
 const createTable = 'create table t (id int primary key, v text)';
@@ -136,7 +134,7 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
     expect([exit, stderr]).toEqual([8, expect.stringContaining('version 16 or newer')]);
   });
 
-  test.skipIf(newest === undefined)('in a mesh, updates diverge in silence, and inserts halt', async () => {
+  test.runIf(hasMesh)('in a mesh, updates diverge in silence, and inserts halt', async () => {
     const replab = await cluster('--engine', newest!.word, ...mesh);
     const { ok } = replab;
     const nodes = ['n1', 'n2'];

@@ -77,7 +77,7 @@ async function keepRows(replab: Shell): Promise<() => Promise<'rows' | 'disks'>>
   return async () => ((await open.request('reset', { usesRows: true })).inPlace ? 'rows' : 'disks');
 }
 
-describeEngines('the reset of a sweep on', (engine) => {
+await describeEngines('the reset of a sweep on', (engine) => {
   test('restores the rows, counters and triggers of each node without a restart', async () => {
     const log = engine === 'mysql' ? 'row' : 'statement';
     const replab = await cluster('--engine', engine, '--nodes', '2', '--sync', '1', '--log', log);

@@ -16,6 +16,7 @@ import { redisEngine } from '../../../src/engines/redis/redis.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { installed } from '../../support/installed.ts';
 import { longLimitMs } from '../../support/limits.ts';
+import { has, isRoot } from '../../support/missing.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { shell, type Ran } from '../replab.ts';
 import { isEngineInstalled, listPostgresVersions } from './installed.ts';
@@ -215,8 +216,13 @@ test.skipIf(!(await isEngineInstalled('redis')))(
 );
 
 const newest = (await listPostgresVersions()).at(-1);
+const hasDownload = has(
+  'postgres-download',
+  newest?.isDownloaded === true,
+  'replab engines install postgres',
+);
 
-test.skipIf(process.getuid?.() !== 0 || newest?.isDownloaded !== true)(
+test.runIf(isRoot() && hasDownload)(
   'without user namespaces, root runs PostgreSQL from its private cache',
   async () => {
     const dir = tempDir();

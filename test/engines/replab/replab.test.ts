@@ -11,6 +11,7 @@ import { normalConditions } from '../../../src/faults/conditions.ts';
 import type { NodeInit } from '../../../src/node/process/ipc.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { longLimitMs } from '../../support/limits.ts';
+import { isLinux } from '../../support/missing.ts';
 import { tempDir, until } from '../../support/until.ts';
 
 interface Started {
@@ -128,14 +129,14 @@ describe('a built-in node', () => {
     await expect(boot).rejects.toThrow('SIGKILL');
   });
 
-  test.runIf(process.platform === 'linux')('runs under its own pid, whatever started it', async () => {
+  test.runIf(isLinux())('runs under its own pid, whatever started it', async () => {
     const { node, init } = start();
     await node.boot(init);
     const command = readFileSync(`/proc/${node.identity!.pid}/cmdline`, 'utf8').split('\0');
     expect([command[0], command.at(-2)]).toEqual([process.execPath, entryFile('node')]);
   });
 
-  test.runIf(process.platform === 'linux')('listens on 127.0.0.1 alone', async () => {
+  test.runIf(isLinux())('listens on 127.0.0.1 alone', async () => {
     const { node, init } = start();
     const { clientPort, replicationPort } = await node.boot(init);
     for (const port of [clientPort, replicationPort]) {

@@ -1,5 +1,6 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { installed } from '../../support/installed.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { bundle, start, type Child } from './child.ts';
 import { disk } from './kit.ts';
@@ -16,7 +17,7 @@ function reportsOf(child: Child, from = 0): readonly TurnReport[] {
 }
 
 const isOk = ({ outcomes }: TurnReport): boolean => outcomes.every((outcome) => outcome.startsWith('ok'));
-const hasLimits = spawnSync('prlimit', ['--version']).status === 0;
+const hasLimits = installed(['prlimit'], 'apt install util-linux');
 
 test.runIf(hasLimits)(
   'a commit that the kernel fails is unknown, never half done, and the store goes on after it',

@@ -58,7 +58,7 @@ async function play(steps: readonly Step[], talk?: Talk, isArmed = (_step: numbe
 const listCommits = ({ commits }: Talk) =>
   commits.map(({ isOpaque, tables, statement }) => `${isOpaque ? '?' : tables.join()}: ${statement}`);
 
-describe.skipIf(!hasPostgres)('a conversation with a real server', () => {
+describe.skipIf(!hasPostgres())('a conversation with a real server', () => {
   const cleanUps: (() => Promise<void>)[] = [];
   beforeAll(async () => {
     url = new URL(await startPostgres(['max_prepared_transactions=1'], (clean) => cleanUps.unshift(clean)));

@@ -4,6 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { databases } from '../../../../src/engines/engines.ts';
 import { findProgram } from '../../../../src/cluster/servers/process/find-program.ts';
 import { buildSupervisorEnv } from '../../../../src/cluster/supervisor/start/supervisor-env.ts';
+import { has } from '../../../support/missing.ts';
 import { atEnd, tempDir } from '../../../support/until.ts';
 
 test('the supervisor gets no variable of a database client, and no relative path', () => {
@@ -30,7 +31,7 @@ test('REPLAB_ENGINE_PATH may be relative', () => {
 
 test.for(databases)("the user's settings do not hide $title", async (engine, { skip }) => {
   const found = await engine.find(process.env);
-  if (found === null) skip(`${engine.title} is not installed`);
+  skip(!has(engine.name, found !== null, `replab engines ${engine.name}`));
   const home = tempDir();
   writeFileSync(join(home, '.my.cnf'), 'an option without a group\n');
   atEnd(() => void vi.unstubAllEnvs());

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { tryOr } from '../../../../src/lib/try-or.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
+import { isLinux } from '../../../support/missing.ts';
 import { atEnd, tempDir } from '../../../support/until.ts';
 import { cluster, shell, type Shell } from '../../replab.ts';
-import { listListeningAddresses, listProcessTree, showsFootprints } from '../footprint.ts';
+import { listListeningAddresses, listProcessTree } from '../footprint.ts';
 import { isEngineInstalled } from '../installed.ts';
 import { listDifferences, readCopies, settle } from '../replicas.ts';
 import { listShardPaths, openHttp } from './http.ts';
@@ -281,28 +282,25 @@ describe.skipIf(!hasCouch)('a cluster of CouchDB', () => {
   });
 
   // These come last, so that they also cover the restarts and the repairs above.
-  test.skipIf(!showsFootprints)(
-    'it listens only on 127.0.0.1, and no command line has a secret',
-    async () => {
-      const supervisor = await findSupervisor(own);
-      expect(new Set(listListeningAddresses(supervisor))).toEqual(new Set(['0100007F']));
-      const { pid } = (await json<Snapshot>('status')).nodes[0]!;
-      // These are the ports of HTTP and of Erlang.
-      expect(listListeningAddresses(pid!)).toHaveLength(2);
-      const home = /(?:^|\0)HOME=([^\0]+)/.exec(readProc(pid!, 'environ'))![1]!;
-      const secrets = [new URL(await ok('url')).password, readFileSync(join(home, '.erlang.cookie'), 'utf8')];
-      const lines = listProcessTree(supervisor).map((one) => readProc(one.pid, 'cmdline'));
-      expect(lines.filter((line) => line.includes('beam.smp'))).toHaveLength(3);
-      for (const secret of secrets) {
-        expect(secret).toMatch(/^\w{24,}$/);
-        expect(lines.filter((line) => line.includes(secret))).toEqual([]);
-      }
-      const { origin } = new URL(await ok('url'));
-      expect((await fetch(`${origin}/${database}`)).status).toBe(401);
-    },
-  );
+  test.runIf(isLinux())('it listens only on 127.0.0.1, and no command line has a secret', async () => {
+    const supervisor = await findSupervisor(own);
+    expect(new Set(listListeningAddresses(supervisor))).toEqual(new Set(['0100007F']));
+    const { pid } = (await json<Snapshot>('status')).nodes[0]!;
+    // These are the ports of HTTP and of Erlang.
+    expect(listListeningAddresses(pid!)).toHaveLength(2);
+    const home = /(?:^|\0)HOME=([^\0]+)/.exec(readProc(pid!, 'environ'))![1]!;
+    const secrets = [new URL(await ok('url')).password, readFileSync(join(home, '.erlang.cookie'), 'utf8')];
+    const lines = listProcessTree(supervisor).map((one) => readProc(one.pid, 'cmdline'));
+    expect(lines.filter((line) => line.includes('beam.smp'))).toHaveLength(3);
+    for (const secret of secrets) {
+      expect(secret).toMatch(/^\w{24,}$/);
+      expect(lines.filter((line) => line.includes(secret))).toEqual([]);
+    }
+    const { origin } = new URL(await ok('url'));
+    expect((await fetch(`${origin}/${database}`)).status).toBe(401);
+  });
 
-  test.skipIf(!showsFootprints)('it neither starts an epmd nor asks that of the user', () => {
+  test.runIf(isLinux())('it neither starts an epmd nor asks that of the user', () => {
     // An epmd leaves the tree of its parent, but keeps its environment.
     const isOwnEpmd = (pid: string): boolean =>
       readProc(pid, 'comm') === 'epmd\n' && readProc(pid, 'environ').includes(stateHome);

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
+import { has } from '../../../support/missing.ts';
 import { until } from '../../../support/until.ts';
 import { shell } from '../../replab.ts';
 import { startForeignProgram, works, type Ask } from '../foreign-program.ts';
@@ -15,8 +16,7 @@ import { describeEngines, mysqlEngines } from './engines.ts';
 interface Driver {
   readonly name: string;
   readonly ask: Ask;
-  /** What to install, if the driver is missing. */
-  readonly missing?: string | false;
+  readonly isMissing?: boolean;
   readonly format?: 'jdbc' | 'go';
   readonly scheme?: string;
   /** Stands at the end of the URL. */
@@ -34,23 +34,31 @@ const go = ['GO111MODULE=off', 'GOPATH=/usr/share/gocode', 'go'];
 
 const mariaJdbc = {
   ask: start('java', '-XX:TieredStopAtLevel=1', '-cp', jar, 'Client.java'),
-  missing:
-    !(existsSync(jar) && (await works('javac', '-version'))) &&
+  isMissing: !has(
+    'jdbc',
+    existsSync(jar) && (await works('javac', '-version')),
     'apt install default-jdk-headless libmariadb-java',
+  ),
   format: 'jdbc',
   scheme: 'jdbc:mariadb',
 } as const;
 const mysqlJdbc = {
   ask: start('java', '-XX:TieredStopAtLevel=1', 'Client.java'),
-  missing: !(await works('javap', 'com.mysql.cj.jdbc.Driver')) && 'put its jar into CLASSPATH',
+  isMissing: !has(
+    'mysql-connector-j',
+    await works('javap', 'com.mysql.cj.jdbc.Driver'),
+    'put its jar into CLASSPATH',
+  ),
   format: 'jdbc',
   scheme: 'jdbc:mysql',
 } as const;
 const rails = {
   ask: start('ruby', 'client.rb'),
-  missing:
-    !(await works('ruby', '-e', 'gem "activerecord"; gem "mysql2"')) &&
+  isMissing: !has(
+    'activerecord',
+    await works('ruby', '-e', 'gem "activerecord"; gem "mysql2"'),
     'apt install ruby-activerecord ruby-mysql2',
+  ),
   scheme: 'mysql2',
   joinsBatchOn: mysqlEngines,
 };
@@ -60,7 +68,7 @@ const drivers: readonly Driver[] = [
   {
     name: 'PyMySQL',
     ask: start(python, '-X', 'utf8', 'client.py'),
-    missing: !(await works(python, '-c', 'import pymysql')) && 'apt install python3-pymysql',
+    isMissing: !has('pymysql', await works(python, '-c', 'import pymysql'), 'apt install python3-pymysql'),
     joinsBatchOn: mysqlEngines,
   },
   { name: 'MariaDB Connector/J', ...mariaJdbc },
@@ -75,17 +83,17 @@ const drivers: readonly Driver[] = [
   {
     name: 'go-sql-driver',
     ask: start('env', ...go, 'run', 'client.go'),
-    missing:
-      !(await works('env', ...go, 'list', 'github.com/go-sql-driver/mysql')) &&
+    isMissing: !has(
+      'go-sql-driver',
+      await works('env', ...go, 'list', 'github.com/go-sql-driver/mysql'),
       'apt install golang-go golang-github-go-sql-driver-mysql-dev',
+    ),
     format: 'go',
     options: '?multiStatements=true',
   },
   { name: 'ActiveRecord', ...rails },
   { name: 'ActiveRecord, prepared at the server', ...rails, options: '?prepared_statements=true' },
 ];
-for (const { name, missing } of drivers)
-  if (missing) console.warn(`tests with ${name} are skipped (${missing})`);
 
 const schema = `create table orders (id int auto_increment primary key, n int not null unique, note varchar(5))
   character set utf8mb4`;
@@ -114,7 +122,7 @@ const listCommits = (joinsBatch: boolean) => [
   ...(joinsBatch ? [[6, 7]] : [[6], [7]]).map((rows) => ({ step: 'batch', rows })),
 ];
 
-describeEngines('drivers on', (engine) => {
+await describeEngines('drivers on', (engine) => {
   const replab = shell();
   let admin: mysql.Connection;
   const findUrl = async (...words: string[]) => (await replab.ok('url', ...words)).trim();
@@ -140,14 +148,14 @@ describeEngines('drivers on', (engine) => {
     return { seen, rows: rows.map(({ n }) => n as number) };
   }
 
-  describe.for(drivers)('$name', ({ ask, missing, format = 'url', scheme, options = '', joinsBatchOn }) => {
+  describe.for(drivers)('$name', ({ ask, isMissing, format = 'url', scheme, options = '', joinsBatchOn }) => {
     const commits = listCommits(joinsBatchOn?.includes(engine) ?? false);
     const listRows = (count: number) => commits.slice(0, count).flatMap(({ rows }) => rows);
     const findOwnUrl = async (...words: string[]) =>
       (await findUrl('--format', format, ...words)).replace(/^.*(?=:\/\/)/, (usual) => scheme ?? usual) +
       options;
 
-    test.skipIf(missing)('without a hit, it sees the same as on a direct connection', async () => {
+    test.skipIf(isMissing)('without a hit, it sees the same as on a direct connection', async () => {
       const direct = await play(ask, await findOwnUrl('n1', '--direct'));
       expect(direct.seen).toEqual(outline.map((line): unknown => expect.stringMatching(line)));
       expect(direct.rows).toEqual(listRows(commits.length));
@@ -162,7 +170,7 @@ describeEngines('drivers on', (engine) => {
         }
     });
 
-    test.skipIf(missing)('a trap hits each commit that it is set for, and no other', async () => {
+    test.skipIf(isMissing)('a trap hits each commit that it is set for, and no other', async () => {
       const url = await findOwnUrl();
       for (const [before, { step }] of commits.entries())
         for (const [kept, effect] of ['lose-request', 'lose-reply'].entries()) {

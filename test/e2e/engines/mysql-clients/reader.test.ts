@@ -43,7 +43,7 @@ const listCommits = ({ commits }: Talk) =>
     return `${isOpaque ? '?' : ''}${names.join()}: ${statement}`;
   });
 
-describeEngines('a conversation with a real server of', (engine) => {
+await describeEngines('a conversation with a real server of', (engine) => {
   const replab = shell();
   let admin: mysql.Connection;
   let port: number;

@@ -109,7 +109,7 @@ const describeGroups = (lists: Record<string, readonly ReadGroup[]>) =>
     )
     .toSorted();
 
-describeEngines('run --check stale-reads on', (engine) => {
+await describeEngines('run --check stale-reads on', (engine) => {
   test('names the wrong reads and no right one, also after a reset and a new leader', async () => {
     const { own, urls, end } = await startCheckedRun(engine, schema);
     const [leaderUrl, replicaUrl] = urls as [string, string];

@@ -11,7 +11,7 @@ import { describeEngines } from './engines.ts';
 const locate = (name: string) => fileURLToPath(new URL(`fixtures/${name}`, import.meta.url));
 const write = 'insert into `payments` (amount) values (?)';
 
-describeEngines('on', (engine) => {
+await describeEngines('on', (engine) => {
   const flags = ['--engine', engine, '--nodes', '1', '--init', locate('payments.sql')];
 
   test('each trap hits the second write of a connection that is older than the trap', async () => {

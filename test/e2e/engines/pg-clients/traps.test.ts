@@ -3,6 +3,7 @@ import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { trapEffects } from '../../../../src/model/commit.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
+import { has } from '../../../support/missing.ts';
 import { until } from '../../../support/until.ts';
 import { shell } from '../../replab.ts';
 import { works } from '../foreign-program.ts';
@@ -20,19 +21,23 @@ const clients = [
   {
     name: 'psycopg',
     send: startForeignClient(python, 'client.py'),
-    missing: !(await works(python, '-c', 'import psycopg, psycopg2')) && 'python3-psycopg python3-psycopg2',
+    isMissing: !has(
+      'psycopg',
+      await works(python, '-c', 'import psycopg, psycopg2'),
+      'apt install python3-psycopg python3-psycopg2',
+    ),
   },
   {
     name: 'JDBC',
     send: startForeignClient('java', '-XX:TieredStopAtLevel=1', '-cp', jar, 'Client.java'),
-    missing:
-      !(existsSync(jar) && (await works('javac', '-version'))) &&
-      'default-jdk-headless libpostgresql-jdbc-java',
+    isMissing: !has(
+      'jdbc',
+      existsSync(jar) && (await works('javac', '-version')),
+      'apt install default-jdk-headless libpostgresql-jdbc-java',
+    ),
     format: 'jdbc',
   },
 ];
-for (const { name, missing } of clients)
-  if (missing) console.warn(`tests with ${name} are skipped (apt install ${missing})`);
 
 const cases = clients
   .flatMap((client) => (['simple', 'extended'] as const).map((protocol) => ({ ...client, protocol })))
@@ -80,8 +85,8 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('traps on PostgreSQL', (
   });
   afterAll(() => direct.end());
 
-  describe.for(cases)('$name, $protocol protocol, $style', ({ send, missing, format = 'url', ...way }) => {
-    test.skipIf(missing)('each trap hits the second write that commits', async () => {
+  describe.for(cases)('$name, $protocol protocol, $style', ({ send, isMissing, format = 'url', ...way }) => {
+    test.skipIf(isMissing)('each trap hits the second write that commits', async () => {
       const url = await findUrl('--format', format);
       for (const effect of trapEffects) {
         await replab.ok('trap', effect, '--nth', '2');
@@ -102,7 +107,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('traps on PostgreSQL', (
       }
     });
 
-    test.skipIf(missing)(
+    test.skipIf(isMissing)(
       'without a hit, rows, tags and errors are those of a direct connection',
       async () => {
         // psycopg 3.1 crashes at an error that answers the Sync of a pipeline, also on a direct connection.

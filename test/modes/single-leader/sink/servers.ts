@@ -14,11 +14,9 @@ const version = existsSync(debian) ? readdirSync(debian).at(-1) : undefined;
 const serverProgram = (name: string): string =>
   version === undefined ? name : join(debian, version, 'bin', name);
 
-export const hasRedis = installed(['redis-server'], 'on Debian: apt-get install redis-server');
-export const hasPostgres = installed(
-  ['psql', serverProgram('initdb')],
-  'on Debian: apt-get install postgresql',
-);
+export const hasRedis = () => installed(['redis-server'], 'on Debian: apt-get install redis-server');
+export const hasPostgres = () =>
+  installed(['psql', serverProgram('initdb')], 'on Debian: apt-get install postgresql');
 
 /** Registers a clean-up. The last one runs first. */
 type Defer = (clean: () => Promise<void>) => void;

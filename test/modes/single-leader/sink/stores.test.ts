@@ -28,8 +28,8 @@ test.for([
 
 const kinds = [
   { name: 'a folder', isThere: true, start: () => Promise.resolve(tempDir()) },
-  { name: 'Redis', isThere: hasRedis, start: startRedis },
-  { name: 'PostgreSQL', isThere: hasPostgres, start: startPostgres },
+  { name: 'Redis', isThere: hasRedis(), start: startRedis },
+  { name: 'PostgreSQL', isThere: hasPostgres(), start: startPostgres },
 ];
 
 test.for(kinds)('$name keeps the contract of a store', async ({ name, isThere, start }, { skip }) => {
