@@ -21,5 +21,8 @@ if [ ! -e node_modules/esbuild ]; then
   exec npm ci --include=dev --include=optional >&2
 fi
 
+node .config/install-node.mjs
+# The shell must look for `node` again, to find the one just installed.
+hash -r
 node .config/build.ts
 node .config/declarations.ts

@@ -22,7 +22,7 @@ export async function findRuntime({ mayFetch }) {
       `Unset REPLAB_NODE, or set it to the path of Node.js ${oldest} or newer.`,
     );
 
-  const ofClone = join(root, 'node_modules/node/bin/node');
+  const ofClone = join(root, 'node_modules/.node/bin/node');
   if (whyUnusable(ofClone) === null) return ofClone;
 
   const pin = readPin();
@@ -42,7 +42,7 @@ export async function findRuntime({ mayFetch }) {
 }
 
 /** @returns {import('./fetch-runtime.mjs').Pin} */
-function readPin() {
+export function readPin() {
   const here = `${type()} ${machine()}`;
   const rows = readFileSync(new URL('runtimes.txt', import.meta.url), 'utf8').split('\n');
   const [, , spec, integrity] = rows.find((row) => row.startsWith(`${here} `))?.split(' ') ?? [];

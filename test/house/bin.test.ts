@@ -97,7 +97,7 @@ describe('bin/replab', () => {
 
   test('prefers the Node.js of a clone, and REPLAB_NODE to that; so does a link to bin/replab.js', async () => {
     const { home, dir, run } = setUp();
-    writeNode(join(dir, 'node_modules/node/bin'), '24.20.0');
+    writeNode(join(dir, 'node_modules/.node/bin'), '24.20.0');
     const more = { REPLAB_NODE: writeNode(join(home, 'mine'), '26.0.0') };
     const bin = join(home, 'replab');
     symlinkSync(join(dir, 'bin/replab.js'), bin);
@@ -253,4 +253,39 @@ describe('import "replab"', () => {
       /^Error: replab is not built. Install replab again/m,
     );
   });
+});
+
+describe('the Node.js of a clone', () => {
+  function setUpClone(version: string) {
+    const clone = setUp({ version });
+    mkdirSync(join(clone.dir, 'node_modules/.bin'), { recursive: true });
+    const script = join(clone.dir, '.config/install-node.mjs');
+    cpSync(join(root, '.config/install-node.mjs'), script);
+    const install = () => clone.run([script], { bin: join(clone.home, 'path/node') });
+    return { ...clone, install, link: join(clone.dir, 'node_modules/.bin/node') };
+  }
+
+  test('is the pinned one, for scripts and for replab, and is fetched once', async () => {
+    const { install, link, run, setNpm } = setUpClone('20.1.0');
+    expect(await install()).toMatchObject({ exitCode: 0, stderr: '' });
+    setNpm('exit 1');
+    expect(await install()).toMatchObject({ exitCode: 0, stderr: '' });
+    expect((await run(['--version'], { bin: link })).stdout).toBe('v24.50.0');
+    expect(startsOf(await run([]))).toBe('24.50.0');
+  });
+
+  test.for([
+    ['no pin', '24.10.0', 0, /none for this platform[^]*uses Node.js 24.10.0 from the PATH/],
+    ['no package', '24.10.0', 0, /npm says "no such version"[^]*uses Node.js 24.10.0 from the PATH/],
+    ['no package', '22.1.0', 1, /Node.js 22.1.0 is too old. Install 24.10 or newer/],
+  ] as const)(
+    'with %s and Node.js %s, the installation exits with %i',
+    async ([lack, version, exit, text]) => {
+      const { dir, install, link, setNpm } = setUpClone(version);
+      if (lack === 'no pin') writeFileSync(join(dir, 'bin/runtimes.txt'), '');
+      else setNpm('echo no such version >&2; exit 1');
+      expect(await install()).toMatchObject({ exitCode: exit, stderr: expect.stringMatching(text) });
+      expect(existsSync(link)).toBe(false);
+    },
+  );
 });
