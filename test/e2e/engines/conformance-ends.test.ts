@@ -21,8 +21,8 @@ const asUser =
   process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : ['env'];
 const hasUser = has(
   'other-user',
-  spawnSync(asUser[0]!, [...asUser.slice(1), process.execPath, '--version']).status === 0,
-  'the user nobody cannot run this Node.js',
+  spawnSync(asUser[0]!, [...asUser.slice(1), 'true']).status === 0,
+  'root needs setpriv, to become the user nobody',
 );
 
 function findRecord(stateHome: string): ClusterRecord {
@@ -36,6 +36,7 @@ function openUserShell(server: string | undefined) {
   const home = tempDir();
   chmodSync(home, 0o777);
   copyPackage(home);
+  cpSync(process.execPath, join(home, 'node'));
   // Neither can that user enter the cache of this one.
   const download = listDownloads(null, process.env).find((one) => isInDownload(server ?? '', one));
   if (download !== undefined)
@@ -49,7 +50,7 @@ function openUserShell(server: string | undefined) {
     NODE_COMPILE_CACHE: undefined,
   };
   const run = (...args: string[]) =>
-    execa(asUser[0]!, [...asUser.slice(1), process.execPath, join(home, 'bin/replab.js'), ...args], {
+    execa(asUser[0]!, [...asUser.slice(1), join(home, 'node'), join(home, 'bin/replab.js'), ...args], {
       env,
       cwd: home,
     });
