@@ -1,9 +1,10 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { connect, createServer, type AddressInfo } from 'node:net';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { reservePorts } from '../../src/cluster/servers/process/reserve-ports.ts';
 import { until } from '../support/until.ts';
 import { load } from './load.ts';
 
@@ -97,7 +98,7 @@ listen hop\n  bind 127.0.0.1:${port}\n  server upstream 127.0.0.1:${upstream}\n`
 
 async function start(commandOf: (port: number, dir: string) => readonly string[]): Promise<Peer> {
   const dir = mkdtempSync(join(tmpdir(), 'rl-peer-'));
-  const port = await freePort();
+  const port = (await reservePorts(1))[0]!;
   const [program, ...args] = commandOf(port, dir);
   const child = spawn(program!, args, { stdio: ['ignore', 'ignore', 'pipe'] });
   let stderr = '';
@@ -122,16 +123,6 @@ export async function end(child: ChildProcess): Promise<void> {
   const exit = once(child, 'exit');
   child.kill('SIGKILL');
   await exit;
-}
-
-/** One the kernel has just given out: nobody else gets it soon. */
-async function freePort(): Promise<number> {
-  const server = createServer().listen({ host: '127.0.0.1', port: 0 });
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 async function answers(port: number): Promise<boolean> {
