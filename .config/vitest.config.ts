@@ -1,19 +1,25 @@
-import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { longLimitMs, testLimitMs } from '../test/support/limits.ts';
-import { longestFirst, longFiles, testFiles } from './test/suites.ts';
+import { createAdmittingPool } from './test/admission.ts';
+import { longestFirst, testFiles } from './test/suites.ts';
+import { cores, maxFilesAtOnce, needsIdleMachine, weigh } from './test/weights.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** A long file that starts last would run alone at the end, and leave a core idle. */
+/**
+ * A file that runs alone comes first, when it need not wait for others to end. The longest follow, because a long file
+ * that starts last would leave a core idle. Then files of one weight go together, as those fill the cores best.
+ */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification): number => {
-      const place = longestFirst.indexOf(relative(root, moduleId));
-      return place === -1 ? longestFirst.length : place;
+      const file = relative(root, moduleId);
+      if (needsIdleMachine(file)) return -1;
+      if (longestFirst.includes(file)) return longestFirst.indexOf(file);
+      return longestFirst.length + 1 / weigh(file);
     };
     // oxlint-disable-next-line unicorn/no-array-sort -- This is the method of vitest, and not that of an array.
     return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
@@ -28,9 +34,12 @@ export default defineConfig({
     testTimeout: testLimitMs,
     hookTimeout: testLimitMs,
     expect: { poll: { timeout: longLimitMs } },
-    // Tests with clusters often wait, so one file for each core would leave cores idle. With more files than these, the
-    // processes queue for a core until timeouts fire.
-    maxWorkers: Math.min(Math.ceil(1.5 * availableParallelism()), 12),
+    pool: createAdmittingPool(cores, weigh),
+    maxWorkers: maxFilesAtOnce,
+    tags: [
+      { name: 'full', description: 'Only the full run and the areas take this test.' },
+      { name: 'commit', description: 'Each commit takes this test, although it inherits the tag full.' },
+    ],
     sequence: { sequencer: LongestFirst },
     // To start a process and load its modules costs more than most files do.
     isolate: false,
@@ -41,12 +50,6 @@ export default defineConfig({
       { extends: true, test: { name: 'unit', ...testFiles.unit } },
       { extends: true, test: { name: 'seeds', ...testFiles.seeds } },
       { extends: true, test: { name: 'e2e', ...testFiles.e2e, maxConcurrency: 2 } },
-      {
-        extends: true,
-        test: { name: 'serial', ...testFiles.serial, maxWorkers: 1, sequence: { groupOrder: 1 } },
-      },
-      // After the seeds of a long run, which take all cores.
-      { extends: true, test: { name: 'long', include: longFiles, sequence: { groupOrder: 2 } } },
     ],
   },
 });

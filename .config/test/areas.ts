@@ -1,12 +1,12 @@
 /** The areas of `npm run test:area`. A test can be in several areas, and `core` also has all that are in no other. */
 import { matchesGlob } from 'node:path';
+import { weighedGlobs } from './weights.ts';
 
 interface Area {
   /** Globs of test files, without `test/` and `.test.ts`. */
   readonly files: readonly string[];
   /** The area has the name of an engine, and also runs that engine's tests in `mixedFiles`. */
   readonly isEngine?: true;
-  readonly maxWorkers?: number;
 }
 
 export const areas: Readonly<Record<string, Area>> = {
@@ -16,7 +16,7 @@ export const areas: Readonly<Record<string, Area>> = {
       'app/tui/{lab,task}',
       'e2e/own-labs/*',
       'e2e/engines/labs',
-      'e2e/{lab*,course,exercises,site,task-screen}',
+      'e2e/{lab*,course,exercises,paced-labs,site,task-screen}',
       'releases/interface',
     ],
   },
@@ -53,8 +53,7 @@ export const areas: Readonly<Record<string, Area>> = {
   },
   mysql: { isEngine: true, files: ['engines/mysql/*', 'wire/mysql/*', 'e2e/engines/mysql*'] },
   etcd: { isEngine: true, files: ['e2e/engines/{etcd*,direct}'] },
-  // Two CouchDB clusters at once starve each other on two cores.
-  couchdb: { isEngine: true, files: ['e2e/engines/{couchdb*,couchdb/*}'], maxWorkers: 1 },
+  couchdb: { isEngine: true, files: ['e2e/engines/{couchdb*,couchdb/*}'] },
   core: { files: ['e2e/package', 'releases/interface'] },
 };
 
@@ -98,13 +97,12 @@ export function isSelected({ files, names }: Selection, test: { file: string; fu
   return files.includes(test.file) && (names?.test(test.fullName) ?? true);
 }
 
-/** Throws if a glob, or one of its alternatives in braces, matches none of `paths`. */
+/** Throws if a glob of an area or a weight, or one of its alternatives in braces, matches none of `paths`. */
 export function checkAreas(paths: readonly string[]): void {
-  const unused = [...Object.values(areas).flatMap(({ files }) => files), ...mixedFiles]
+  const unused = [...Object.values(areas).flatMap(({ files }) => files), ...mixedFiles, ...weighedGlobs]
     .flatMap(expandBraces)
     .filter((glob) => !paths.some((path) => matches(path, [glob])));
-  if (unused.length > 0)
-    throw new Error(`.config/test/areas.ts has globs that match no test: ${unused.join(', ')}`);
+  if (unused.length > 0) throw new Error(`.config/test/ has globs that match no test: ${unused.join(', ')}`);
 }
 
 function expandBraces(glob: string): readonly string[] {

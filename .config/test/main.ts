@@ -1,107 +1,46 @@
 /**
- * Runs a suite: `npm test` the quick one, `npm run test:rest` all other tests, and `npm run test:area` some areas, one
- * after the other. It builds, and then runs the checks of the code beside the tests, so that no core is idle. A part
- * that fails does not stop the others.
- *
- * It ends with the failures once more, the tests that were skipped, and `N passed, N failed`. A check counts as one
- * test. Exit 1 if a part failed.
+ * Runs a suite of `choose-suite.ts`: it builds, checks the code, and runs vitest once for each part. A part that fails
+ * does not stop the others. The last line is `N passed, N failed`, where a check counts as one test.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { areaNames, areas, checkAreas, engineAreas, selectArea, type Selection } from './areas.ts';
-import { splitTestFiles } from './suites.ts';
-import {
-  failedPart,
-  formatAreaTimes,
-  passedPart,
-  readVitestReport,
-  summarize,
-  type Outcome,
-} from './report.ts';
+import { root } from '../../test/support/root.ts';
+import { chooseSuite, UsageError, type Part, type Suite } from './choose-suite.ts';
+import { countResults, failedPart, passedPart, summarize, type Outcome } from './report.ts';
+import type { FileResult, TestResult } from './reporter.ts';
+import { findUnexcusedSkips, parseDeclared } from './skips.ts';
+import { withOverload } from './stress.ts';
+import { perCommitTags, runsPerCommit } from './suites.ts';
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
-const files = splitTestFiles(root);
-const allFiles = [...files.quick, ...files.rest];
-checkAreas(allFiles);
-
-/** One run of vitest. */
-interface Part extends Selection {
-  readonly part: string;
-  readonly maxWorkers?: number | undefined;
+try {
+  const suite = chooseSuite(process.argv.slice(2));
+  const began = performance.now();
+  const outcomes = await runSuite(suite);
+  console.log(summarize(outcomes, { leftOut: suite.leftOut, ms: performance.now() - began }));
+  process.exitCode = outcomes.some(({ failures }) => failures.length > 0) ? 1 : 0;
+} catch (error) {
+  if (!(error instanceof UsageError)) throw error;
+  console.error(error.message);
+  process.exitCode = 3;
 }
 
-interface Suite {
-  /** Scripts of package.json. */
-  readonly checks: readonly string[];
-  readonly parts: readonly Part[];
-  readonly leftOut: string | null;
+async function runSuite({ checks, parts, failsOnSkips }: Suite): Promise<readonly Outcome[]> {
+  const build = await runScript('build');
+  if (build.failures.length > 0) return [build];
+
+  // The checks keep all cores busy, so no test runs beside them.
+  const outcomes = [build, ...(await Promise.all(checks.map(runScript)))];
+  for (const part of parts)
+    outcomes.push(await (part.isOverloaded ? withOverload(() => runTests(part)) : runTests(part)));
+
+  const skips = failsOnSkips ? outcomes.flatMap((outcome) => outcome.skips) : [];
+  const unexcused = findUnexcusedSkips(skips, parseDeclared(process.env['REPLAB_TEST_MISSING']));
+  return unexcused.length === 0 ? outcomes : [...outcomes, failedPart('skips', unexcused)];
 }
 
-const checks: readonly string[] = ['types', 'lint', 'unused'];
-const words = process.argv.slice(2);
-const isByArea = words[0] === 'area';
-const suite = isByArea
-  ? await chooseAreas([...new Set(words.slice(1))])
-  : chooseSuite(words.join(' ') || 'quick');
-const began = performance.now();
-
-const outcomes = [await runScript('build')];
-if (outcomes[0]!.failed === 0) {
-  const ran = await Promise.all([runInTurn(suite.checks, runScript), runInTurn(suite.parts, runTests)]);
-  outcomes.push(...ran.flat());
-  if (!isByArea) console.log(formatAreaTimes(outcomes));
-}
-console.log(summarize(outcomes, { leftOut: suite.leftOut, ms: performance.now() - began }));
-process.exitCode = outcomes.some(({ failed }) => failed > 0) ? 1 : 0;
-
-function chooseSuite(name: string): Suite {
-  if (name === 'rest') return { checks: [], parts: [{ part: 'tests', files: files.rest }], leftOut: null };
-  if (name !== 'quick') refuse(`There is no suite "${name}". test/README.md says how to run single files.`);
-  return {
-    checks,
-    parts: [{ part: 'tests', files: files.quick }],
-    leftOut: `${files.rest.length} test files are left to \`npm run test:rest\`: all labs, the real engines, the browser, the package, the planted bugs, the slowest unit tests, and the other seeds and end-to-end tests.`,
-  };
-}
-
-async function chooseAreas(names: readonly string[]): Promise<Suite> {
-  const usage = `Usage: npm run test:area -- NAME...\nThe areas are: ${areaNames.join(', ')}\ndocs/contributing.md says which to run after a change, and how to run a single test.`;
-  if (names.length === 0 || names.some((name) => name.startsWith('-'))) refuse(usage);
-  const unknown = names.find((name) => !areaNames.includes(name));
-  if (unknown !== undefined) refuse(`There is no area "${unknown}".\n${usage}`);
-  for (const name of engineAreas.filter((engine) => names.includes(engine))) {
-    const { isEngineInstalled } = await import('../../test/e2e/engines/installed.ts');
-    if (!(await isEngineInstalled(name)))
-      refuse(`The area ${name} needs its server. \`bin/replab engines ${name}\` says how to install it.`);
-  }
-  const parts = names.flatMap((name) =>
-    selectArea(name, allFiles).map((selection) => ({
-      ...selection,
-      part: selection.names === undefined ? name : `${name} in mixed files`,
-      maxWorkers: areas[name]!.maxWorkers,
-    })),
-  );
-  return { checks: names.includes('core') ? checks : [], parts, leftOut: null };
-}
-
-function refuse(message: string): never {
-  console.error(message);
-  process.exit(3);
-}
-
-async function runInTurn<T>(
-  parts: readonly T[],
-  run: (part: T) => Promise<Outcome>,
-): Promise<readonly Outcome[]> {
-  const ran: Outcome[] = [];
-  for (const part of parts) ran.push(await run(part));
-  return ran;
-}
-
-/** Prints the output in one piece, because the tests print at the same time. */
+/** Prints the output in one piece, because the other checks print at the same time. */
 async function runScript(name: string): Promise<Outcome> {
   const { failed, all } = await execa('npm', ['run', '--silent', name], {
     cwd: root,
@@ -110,30 +49,33 @@ async function runScript(name: string): Promise<Outcome> {
     reject: false,
   });
   console.log(failed ? `== ${name} failed\n${all}` : `== ${name} passed`);
-  return failed ? failedPart(name, all) : passedPart(name);
+  return failed ? failedPart(name, [`${name}\n${all}`]) : passedPart(name);
 }
 
-async function runTests({ part, files: paths, names, maxWorkers }: Part): Promise<Outcome> {
+async function runTests({ part, files, names, isPerCommit }: Part): Promise<Outcome> {
   const scratch = mkdtempSync(join(tmpdir(), 'rl-test-'));
   const report = join(scratch, 'report.json');
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
   const options = [
-    ...(names === undefined ? [] : [`--testNamePattern=${names.source}`, '--hideSkippedTests']),
-    ...(maxWorkers === undefined ? [] : [`--maxWorkers=${maxWorkers}`]),
+    '--config=.config/vitest.config.ts',
+    '--reporter=default',
+    `--reporter=${join(import.meta.dirname, 'reporter.ts')}`,
+    '--hideSkippedTests=true',
+    ...(names === undefined ? [] : [`--testNamePattern=${names.source}`]),
+    ...(isPerCommit ? [`--tagsFilter=${perCommitTags}`] : []),
   ];
+  const isSelected = ({ name, tags }: TestResult): boolean =>
+    (names?.test(name) ?? true) && (!isPerCommit || runsPerCommit(tags));
   try {
-    const { failed } = await execa(
-      'vitest',
-      ['run', '--config', '.config/vitest.config.ts', ...reporters, ...options, ...paths],
-      {
-        cwd: root,
-        env: { REPLAB_TEST_BUILT: '1' },
-        preferLocal: true,
-        stdio: ['ignore', 'inherit', 'inherit'],
-        reject: false,
-      },
-    );
-    return readVitestReport(report, { part, root, names, hasFailed: failed });
+    const { failed } = await execa('vitest', ['run', ...options, ...files], {
+      cwd: root,
+      env: { REPLAB_TEST_BUILT: '1', REPLAB_TEST_REPORT: report },
+      preferLocal: true,
+      stdio: ['ignore', 'inherit', 'inherit'],
+      reject: false,
+    });
+    if (!existsSync(report)) return failedPart(part, ['vitest wrote no report: see above.']);
+    const results = JSON.parse(readFileSync(report, 'utf8')) as readonly FileResult[];
+    return countResults(results, { part, isSelected, hasFailed: failed });
   } finally {
     rmSync(scratch, { recursive: true });
   }

@@ -1,121 +1,96 @@
 /** The results of the parts of a run of the tests, and the text that ends the run. */
-import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
-import { areaNames, isSelected, selectArea } from './areas.ts';
+import type { FileResult, TestResult } from './reporter.ts';
+import type { Skip } from './skips.ts';
+import { cores, weigh } from './weights.ts';
 
 export interface Outcome {
   readonly part: string;
   readonly passed: number;
-  readonly failed: number;
   /** A text for each failure. */
   readonly failures: readonly string[];
-  /** The file and the name of each test that was skipped. */
-  readonly skipped: readonly string[];
-  readonly times?: readonly { readonly file: string; readonly fullName: string; readonly ms: number }[];
-}
-
-/** The result of one file, from the JSON reporter of vitest. It has a `message` if the file itself failed. */
-interface FileResult {
-  readonly name: string;
-  readonly status: string;
-  readonly message: string;
-  readonly assertionResults: readonly {
-    readonly fullName: string;
-    readonly status: string;
-    readonly duration?: number;
-    readonly failureMessages: readonly string[];
-  }[];
+  readonly skips: readonly Skip[];
+  readonly times: readonly Pick<FileResult, 'file' | 'ms'>[];
 }
 
 export function passedPart(part: string): Outcome {
-  return { part, passed: 1, failed: 0, failures: [], skipped: [] };
+  return { part, passed: 1, failures: [], skips: [], times: [] };
 }
 
-export function failedPart(part: string, why: string): Outcome {
-  return { part, passed: 0, failed: 1, failures: [`${part}\n${why}`], skipped: [] };
+export function failedPart(part: string, failures: readonly string[]): Outcome {
+  return { part, passed: 0, failures, skips: [], times: [] };
 }
 
-/** `hasFailed`: the exit code of vitest says so. It reports the tests outside of `names` as skipped: they do not count. */
-export function readVitestReport(
-  path: string,
-  run: { part: string; root: string; names: RegExp | undefined; hasFailed: boolean },
-): Outcome {
-  const { part } = run;
-  let files: readonly FileResult[];
-  try {
-    files = (JSON.parse(readFileSync(path, 'utf8')) as { testResults: readonly FileResult[] }).testResults;
-  } catch {
-    return failedPart(part, 'vitest wrote no report.');
+interface VitestRun {
+  readonly part: string;
+  /** Vitest reports the tests that a filter has left out as skipped. They do not count. */
+  readonly isSelected: (test: TestResult) => boolean;
+  /** By its exit code. */
+  readonly hasFailed: boolean;
+}
+
+export function countResults(files: readonly FileResult[], run: VitestRun): Outcome {
+  let passed = 0;
+  const failures: string[] = [];
+  const skips: Skip[] = [];
+  for (const { file, errors, missing, tests } of files) {
+    if (errors.length > 0) failures.push([file, ...errors].join('\n'));
+    for (const test of tests.filter(run.isSelected)) {
+      const title = `${file} > ${test.name}`;
+      if (test.state === 'passed') passed += 1;
+      else if (test.state === 'failed') failures.push([title, ...test.errors].join('\n'));
+      else if (test.state === 'pending') failures.push(`${title}\nThe test did not end.`);
+      // A failed `beforeAll` skips its tests, and is the cause to report.
+      else if (errors.length === 0) skips.push({ title, missing });
+    }
   }
-  const tests = files.flatMap(({ name, assertionResults }) =>
-    assertionResults
-      .filter(({ fullName }) => run.names?.test(fullName) ?? true)
-      .map((test) => {
-        const file = relative(run.root, name);
-        return { ...test, file, title: `${file} > ${test.fullName}` };
-      }),
-  );
-  const passed = tests.filter(({ status }) => status === 'passed').length;
-  const failures = [
-    ...files.filter(hasFailedAsFile).map(({ name, message }) => `${relative(run.root, name)}\n${message}`),
-    ...tests
-      .filter(({ status }) => status === 'failed')
-      .map(({ title, failureMessages }) => `${title}\n${failureMessages.map(ownLines).join('\n')}`),
-  ];
+
   // An error outside of all tests, such as a process that is left, shows only in the exit code.
   if (failures.length === 0 && run.hasFailed) failures.push('vitest failed outside of the tests: see above.');
-  if (failures.length === 0 && passed === 0) failures.push('No test has run.');
-  const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed');
-  const times = tests.map(({ file, fullName, duration }) => ({ file, fullName, ms: duration ?? 0 }));
-  return {
-    part,
-    times,
-    passed,
-    failed: failures.length,
-    failures,
-    skipped: skipped.map(({ title }) => title),
-  };
-}
-
-function hasFailedAsFile({ status, assertionResults }: FileResult): boolean {
-  return status === 'failed' && assertionResults.every((test) => test.status !== 'failed');
-}
-
-/** Without the lines of the stack that are vitest's. */
-function ownLines(message: string): string {
-  return message.replaceAll(/\n\s+at [^\n]*(?:node_modules|Promise \(<anonymous>\))[^\n]*/g, '');
-}
-
-/** .ci/run adds up these lines of both suites. */
-export function formatAreaTimes(outcomes: readonly Outcome[]): string {
-  const tests = outcomes.flatMap(({ times }) => times ?? []);
-  const paths = [...new Set(tests.map(({ file }) => file))];
-  const lines = areaNames.map((name) => {
-    const ms = selectArea(name, paths)
-      .flatMap((selection) => tests.filter((test) => isSelected(selection, test)))
-      .reduce((total, test) => total + test.ms, 0);
-    return `area ${name.padEnd(10)} ${String(Math.round(ms / 1000)).padStart(5)} s`;
-  });
-  return `== summed time of each area's tests in this suite\n${lines.join('\n')}`;
+  if (failures.length + passed + skips.length === 0) failures.push(`No test has run in ${run.part}.`);
+  return { part: run.part, passed, failures, skips, times: files };
 }
 
 /** The failures come again, because the reader of a long log reads its end. The last line is the count. */
 export function summarize(outcomes: readonly Outcome[], run: { leftOut: string | null; ms: number }): string {
-  const failures = outcomes.flatMap((one) => one.failures);
-  const skipped = outcomes.flatMap((one) => one.skipped);
-  const sum = (count: 'passed' | 'failed'): number => outcomes.reduce((total, one) => total + one[count], 0);
-  const seconds = Math.round(run.ms / 1000);
+  const dearest = formatDearestFiles(outcomes);
+  const failures = outcomes.flatMap((outcome) => outcome.failures);
+  const skipped = outcomes.flatMap(({ skips }) => skips.map(({ title }) => title));
   const width = Math.max(8, ...outcomes.map(({ part }) => part.length + 1));
+  const seconds = Math.round(run.ms / 1000);
   const paragraphs = [
-    ...(failures.length === 0 ? [] : ['== failed', ...failures]),
+    ...(dearest.length === 0 ? [] : [`== dearest files (seconds × weight)\n${dearest.join('\n')}`]),
     ...(skipped.length === 0 ? [] : [`== skipped\n${skipped.join('\n')}`]),
     ...(run.leftOut === null ? [] : [`== not run\n${run.leftOut}`]),
-    outcomes.map((one) => `${one.part.padEnd(width)} ${formatCount(one)}`).join('\n'),
-    `${Math.floor(seconds / 60)} min ${seconds % 60} s\n${formatCount({ passed: sum('passed'), failed: sum('failed'), skipped })}`,
+    ...(failures.length === 0 ? [] : ['== failed', ...failures]),
+    outcomes.map((outcome) => `${outcome.part.padEnd(width)} ${formatCount([outcome])}`).join('\n'),
+    `${Math.floor(seconds / 60)} min ${seconds % 60} s\n${formatCount(outcomes)}`,
   ];
   return `\n${paragraphs.join('\n\n')}`;
 }
 
-function formatCount({ passed, failed, skipped }: Pick<Outcome, 'passed' | 'failed' | 'skipped'>): string {
-  return `${passed} passed, ${failed} failed${skipped.length === 0 ? '' : `, ${skipped.length} skipped`}`;
+/** The ten files that have held the cores longest. .ci/run merges these lines of its two suites. */
+function formatDearestFiles(outcomes: readonly Outcome[]): readonly string[] {
+  const timesByFile = Map.groupBy(
+    outcomes.flatMap(({ times }) => times),
+    ({ file }) => file,
+  );
+  const costs = [...timesByFile].map(([file, times]) => {
+    const seconds = times.reduce((sum, { ms }) => sum + ms, 0) / 1000;
+    const weight = Math.min(weigh(file), cores);
+    return { file, seconds, weight, cost: seconds * weight };
+  });
+  return costs
+    .toSorted((a, b) => b.cost - a.cost)
+    .slice(0, 10)
+    .map(({ file, seconds, weight, cost }) => {
+      const factors = `${seconds.toFixed(0)} s × ${weight}`;
+      return `${cost.toFixed(0).padStart(4)} core-s  ${factors.padEnd(13)} ${file}`;
+    });
+}
+
+function formatCount(outcomes: readonly Outcome[]): string {
+  const passed = outcomes.reduce((sum, outcome) => sum + outcome.passed, 0);
+  const failed = outcomes.flatMap(({ failures }) => failures).length;
+  const skipped = outcomes.flatMap(({ skips }) => skips).length;
+  return `${passed} passed, ${failed} failed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
 }

@@ -1,7 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parse } from 'yaml';
 import { areaNames, checkAreas, isSelected, selectArea } from '../../.config/test/areas.ts';
 import { splitTestFiles } from '../../.config/test/suites.ts';
 import { root } from '../support/root.ts';
@@ -29,11 +26,6 @@ test.for([
 test('a glob that matches no file is an error', () => {
   expect(() => checkAreas(paths)).not.toThrow();
   expect(() => checkAreas(paths.filter((path) => path !== 'test/e2e/drill.test.ts'))).toThrow('e2e/drill');
-});
-
-test('the workflow runs each area', () => {
-  const workflow: unknown = parse(readFileSync(join(root, '.github/workflows/test.yml'), 'utf8'));
-  expect(workflow).toHaveProperty('jobs.linux.strategy.matrix.area', areaNames);
 });
 
 test('the released interface is tested in each area that can break it', () => {
