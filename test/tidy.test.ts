@@ -223,6 +223,29 @@ describe('files', () => {
     expect(sleepers.map(([path]) => path)).toEqual([]);
   });
 
+  /** The files of the suite in which `pattern` occurs. The programs that tests start, and the benchmarks, have their own rules. */
+  const findTestsWith = (pattern: RegExp): string[] =>
+    [...tests]
+      .filter(([path]) => !/\/(fixtures|soak|bench|corpus|example)\/|^test\/tidy/.test(path))
+      .flatMap(([path, text]) => (pattern.test(text) ? [path] : []))
+      .toSorted();
+
+  test('of tests take a limit of seconds from support/limits.ts', () => {
+    const option = String.raw`\b(?:timeout|testTimeout|hookTimeout|deadlineMs): \d[\d_]{3,}`;
+    const lastArgument = String.raw`^ *\}, \d[\d_]{4,}\);`;
+    // These two wait less than a timer that would make their condition true in spite of a bug.
+    expect(findTestsWith(new RegExp(`${option}|${lastArgument}`, 'm'))).toEqual([
+      'test/cluster/proxy/streams.ts',
+      'test/cluster/supervisor/interrupted.test.ts',
+    ]);
+  });
+
+  test('of tests take a free port from `reservePorts`: any process may get one that a test has closed', () => {
+    const closesAtOnce = /\.address\(\) as AddressInfo\)?(?:\.port)?;\s+(?:await [^;]*)?\b\w+\.close\(/;
+    // This one tests which ports the kernel hands out.
+    expect(findTestsWith(closesAtOnce)).toEqual(['test/cluster/proxy/ports.test.ts']);
+  });
+
   test('name no machine, and no registry', () => {
     const tracked = execFileSync('git', ['ls-files', '-z'], { cwd: root, encoding: 'utf8' })
       .split('\0')
