@@ -1,3 +1,4 @@
+// @module-tag full
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../../src/model/snapshot.ts';

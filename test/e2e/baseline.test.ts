@@ -1,3 +1,4 @@
+// @module-tag full
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -72,7 +73,7 @@ describe('the baseline', () => {
     }
   });
 
-  test('a start that fails leaves no cluster', async () => {
+  test('a start that fails leaves no cluster', { tags: 'commit' }, async () => {
     const { run, json } = shell();
     for (const [flag, value, cause] of [
       ['--init', 'missing.sql', 'missing.sql'],

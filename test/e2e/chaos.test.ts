@@ -1,3 +1,4 @@
+// @module-tag full
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -45,7 +46,7 @@ test('a counter that changes without a recorded operation breaks a promise', asy
   });
 });
 
-test('an interruption leaves no fault, no dead node and no load', async () => {
+test('an interruption leaves no fault, no dead node and no load', { tags: 'commit' }, async () => {
   const { ok, json, start } = await cluster('--mode', 'leaderless');
   const chaos = start(['chaos', '--seed', '1', '--profile', 'rough', '--for', '5m']);
   await untilFirstStep(chaos);

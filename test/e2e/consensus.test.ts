@@ -1,3 +1,4 @@
+// @module-tag full
 import { describe, expect, test } from 'vitest';
 import type { CheckReport } from '../../src/verify/checkers/check-report.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';

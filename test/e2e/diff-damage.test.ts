@@ -1,3 +1,4 @@
+// @module-tag full
 /** Holds `diff` against a slow comparison of all rows. REPLAB_SEED chooses other rows, and other keys for the tables. */
 import { join } from 'node:path';
 import mysql from 'mysql2/promise';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { describe, expect, test } from 'vitest';
 import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
 import { longLimit } from '../support/limits.ts';

@@ -22,27 +22,39 @@ const hasPsycopg = has(
 );
 const canLosePackets = isLinux() && hasClients() && hasPsycopg;
 
-describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))('TCP settings on PostgreSQL', () => {
-  const keepalive = 'keepalives_idle=1 keepalives_interval=1 keepalives_count=2';
-  const both = `${keepalive} tcp_user_timeout=2000`;
+describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))(
+  'TCP settings on PostgreSQL',
+  { tags: 'full' },
+  () => {
+    const keepalive = 'keepalives_idle=1 keepalives_interval=1 keepalives_count=2';
+    const both = `${keepalive} tcp_user_timeout=2000`;
 
-  test.for([
-    [`vanish --within ${longLimit}`, both, { verdict: 'recovered' }],
-    [
-      'vanish --within 6s',
-      keepalive,
-      { verdict: 'hangs', fix: expect.stringMatching(/or set tcp_user_timeout$/) },
-    ],
-    ['freeze --within 6s', both, { verdict: 'hangs', fix: expect.stringMatching(/closes its connection$/) }],
-  ] as const)('%s with %s', async ([only, settings, run]) => {
-    const serve = `/usr/bin/python3 ${quoteLiterally(fixture('tcp-timeouts.py'))} ${settings}`;
-    const flags = ['--init', fixture('orders/schema.sql'), ...`--engine postgres --only ${only}`.split(' ')];
-    expect((await drill(serve, flags)).runs).toMatchObject([run]);
-  });
-});
+    test.for([
+      [`vanish --within ${longLimit}`, both, { verdict: 'recovered' }],
+      [
+        'vanish --within 6s',
+        keepalive,
+        { verdict: 'hangs', fix: expect.stringMatching(/or set tcp_user_timeout$/) },
+      ],
+      [
+        'freeze --within 6s',
+        both,
+        { verdict: 'hangs', fix: expect.stringMatching(/closes its connection$/) },
+      ],
+    ] as const)('%s with %s', async ([only, settings, run]) => {
+      const serve = `/usr/bin/python3 ${quoteLiterally(fixture('tcp-timeouts.py'))} ${settings}`;
+      const flags = [
+        '--init',
+        fixture('orders/schema.sql'),
+        ...`--engine postgres --only ${only}`.split(' '),
+      ];
+      expect((await drill(serve, flags)).runs).toMatchObject([run]);
+    });
+  },
+);
 
 describe.runIf(hasClients() && (await isEngineInstalled('redis')))('on Redis', () => {
-  test('a script of an earlier scenario is not cached at the next leader', async () => {
+  test('a script of an earlier scenario is not cached at the next leader', { tags: 'full' }, async () => {
     const load = `export SHA=$(${redisCli} script load "return redis.call('incr', 'n')")`;
     const serve = `${load}; ${serveLine(`${redisCli} evalsha $SHA 0`)}`;
     const { runs } = await drill(serve, '--engine redis --only stale-dns --only switchover --within 3s');
@@ -92,14 +104,14 @@ describe.runIf(hasClients())('a drill', () => {
   test.for([
     ['--only lost-writes --sync 1 --within 2s', /^does not apply: no probe passed/],
     ['--only switchover --verify false', /^not decided: before the fault, --verify ended with exit 1/],
-  ] as const)('is not green with %s', async ([flags, summary]) => {
+  ] as const)('is not green with %s', { tags: 'full' }, async ([flags, summary]) => {
     expect(await drill(serveLine(increment), flags)).toMatchObject({
       exit: 2,
       runs: [{ summary: expect.stringMatching(summary) }],
     });
   });
 
-  test('blames lasting damage on the fault', async () => {
+  test('blames lasting damage on the fault', { tags: 'full' }, async () => {
     enterTempDir();
     const poison = `if rm failed; then ${redisCli} set n poison || touch failed; fi 2>&-`;
     const serve = `rm -f failed; ${serveLine(`${poison}; reply=$(${increment} 2>&1) || { echo $reply | grep -q READONLY && touch failed; false; }`)}`;
@@ -108,14 +120,18 @@ describe.runIf(hasClients())('a drill', () => {
     expect(exit).toBe(1);
   });
 
-  test('keeps up an --outage in spite of an election, and ignores the `verify` of a sweep', async () => {
-    enterTempDir();
-    writeFileSync('replab.yaml', 'all: true\noutage: 6s\nverify: exit 1\n');
-    const { exit, runs } = await drill(serveLine(increment), '--preset consensus --only crash');
-    const { steps, probes } = runs[0]!.course!;
-    const killedMs = steps[0]!.atMs;
-    const first = probes.find((probe) => probe.fromMs > killedMs && probe.exit === 0)!;
-    expect(first.toMs! - killedMs).toBeGreaterThanOrEqual(6000);
-    expect([exit, runs.length]).toEqual([0, 1]);
-  });
+  test(
+    'keeps up an --outage in spite of an election, and ignores the `verify` of a sweep',
+    { tags: 'full' },
+    async () => {
+      enterTempDir();
+      writeFileSync('replab.yaml', 'all: true\noutage: 6s\nverify: exit 1\n');
+      const { exit, runs } = await drill(serveLine(increment), '--preset consensus --only crash');
+      const { steps, probes } = runs[0]!.course!;
+      const killedMs = steps[0]!.atMs;
+      const first = probes.find((probe) => probe.fromMs > killedMs && probe.exit === 0)!;
+      expect(first.toMs! - killedMs).toBeGreaterThanOrEqual(6000);
+      expect([exit, runs.length]).toEqual([0, 1]);
+    },
+  );
 });

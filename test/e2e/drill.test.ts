@@ -41,9 +41,19 @@ describe.skipIf(!hasClients() || !(await isEngineInstalled('postgres')))(
       expect(exit).toBe(0);
     });
 
-    // Five drills at once can stall a query beyond the server's timeout, before any fault.
+    test('recovers from a frozen leader by its timeouts', async () => {
+      const { exit, stdout } = await drillOrders({ TIMEOUT_MS: '3000' }, '--only', 'freeze');
+      expect(stdout).toMatch(/; 1 recovered\n$/);
+      expect(exit).toBe(0);
+    });
+
+    // Several drills at once can stall a query beyond the server's timeout, before any fault.
     test.for([
       ['crashes', 'restart', /crashed: the server ended with exit 1\n +\| .*terminat/],
+      ['crashes', 'switchover', /crashed: the server ended with exit 1/],
+      ['crashes', 'follower-promoted', /crashed: the server ended with exit 1/],
+      ['crashes', 'follower-dies', /crashed: the server ended with exit 1/],
+      ['hangs', 'freeze', /\d+ requests? still hangs? after 6s/],
       ['never-reconnects', 'crash', /never recovered: probes still fail after 6s\n +\| .*not queryable/],
       [
         'stays-at-old-leader',
@@ -54,7 +64,8 @@ describe.skipIf(!hasClients() || !(await isEngineInstalled('postgres')))(
       ['hangs-at-login', 'vanish', /\d+ requests? still hangs? after 6s; later ones pass/],
     ] as const)('fails with the bug %s in %s', async ([BUG, only, sentence]) => {
       // In `vanish`, the server's timeouts have to expire several times within the 6 s.
-      const env = { BUG, TIMEOUT_MS: only === 'vanish' ? '1000' : '3000' };
+      const TIMEOUT_MS = only === 'vanish' ? '1000' : '3000';
+      const env = { BUG, TIMEOUT_MS, READERS: only.startsWith('follower') ? '1' : '' };
       const { exit, stdout } = await drillOrders(env, '--only', only, '--within', '6s');
       expect(stdout).toMatch(sentence);
       expect(stdout).toContain(`drill --only ${only} `);
@@ -63,7 +74,7 @@ describe.skipIf(!hasClients() || !(await isEngineInstalled('postgres')))(
   },
 );
 
-describe.skipIf(!hasClients())('a probe that proves nothing gives exit 2', () => {
+describe.skipIf(!hasClients())('a probe that proves nothing gives exit 2', { tags: 'full' }, () => {
   test.concurrent.for([
     ['does not write', 'crash', serveLine(`${redisCli} get n`), sendRequest],
     ['before the fault', 'crash', serveLine(`[ "$(${redisCli} incr n)" = 1 ] || kill -9 $PPID`), sendRequest],
@@ -104,7 +115,7 @@ describe.skipIf(!hasClients())('a drill', () => {
       'mariadb -P "${MYSQL_TCP_PORT:?}" -e "create table if not exists t (n int); insert into t values (1)"',
     ],
     ['etcd', '--only crash', 'replab put n 1'],
-  ] as const)('works on %s', async ([engine, flags, line], { skip }) => {
+  ] as const)('works on %s', { tags: 'full' }, async ([engine, flags, line], { skip }) => {
     skip(!(await isEngineInstalled(engine)));
     expect(await drill(serveLine(line), `--engine ${engine} ${flags}`)).toMatchObject({
       exit: 0,
@@ -112,7 +123,7 @@ describe.skipIf(!hasClients())('a drill', () => {
     });
   });
 
-  test('finds a crash under a wrapper, and accepts it for this server alone', async () => {
+  test('finds a crash under a wrapper, and accepts it for this server alone', { tags: 'full' }, async () => {
     enterTempDir();
     writeFileSync('replab.yaml', 'within: 1s\nonly: [crash, 1:lose-reply]\naddress: silent\n');
     const serve = `echo "amqp://me:secret@queue"; ${serveLine(`${redisCli} incr n || { [ -e fixed ] || kill $PPID; false; }`)}; sleep 600`;
@@ -147,54 +158,66 @@ describe.skipIf(!hasClients())('a drill', () => {
     await own.ok('down', '-c', 'left');
   });
 
-  test('passes a worker whose probe has a time limit, and shows why a worker does not start', async () => {
-    enterTempDir();
-    // With no job, $job is the pattern itself. Unquoted, it would match a job that has arrived since, and `rm` would drop that.
-    const worker = `while sleep 0.05; do for job in *.job; do [ -e "$job" ] && ${redisCli} incr n && touch "$job.done"; rm -f "$job"; done; done`;
-    const probe =
-      'touch $REPLAB_PROBE.job; timeout 5 sh -c "until [ -e $REPLAB_PROBE.job.done ]; do sleep 0.05; done"';
-    const { exit, runs } = await drill(worker, '--ready true --only crash', probe);
-    expect(runs[0]!.summary).toMatch(/^recovered/);
-    expect(runs[0]!.course!.probes.map((one) => one.exit)).toContain(124);
-    expect(exit).toBe(0);
-    const broken = 'sleep 0.3; echo no such module; exit 3';
-    const ran = await own.run(['drill', '--serve', broken, '--ready', 'true', '--', 'sleep', '600']);
-    expect(ran.stderr).toMatch(/^\| no such module[^]*ended with exit 3 before/m);
-    expect(ran.exit).toBe(8);
-  });
+  test(
+    'passes a worker whose probe has a time limit, and shows why a worker does not start',
+    { tags: 'full' },
+    async () => {
+      enterTempDir();
+      // With no job, $job is the pattern itself. Unquoted, it would match a job that has arrived since, and `rm` would drop that.
+      const worker = `while sleep 0.05; do for job in *.job; do [ -e "$job" ] && ${redisCli} incr n && touch "$job.done"; rm -f "$job"; done; done`;
+      const probe =
+        'touch $REPLAB_PROBE.job; timeout 5 sh -c "until [ -e $REPLAB_PROBE.job.done ]; do sleep 0.05; done"';
+      const { exit, runs } = await drill(worker, '--ready true --only crash', probe);
+      expect(runs[0]!.summary).toMatch(/^recovered/);
+      expect(runs[0]!.course!.probes.map((one) => one.exit)).toContain(124);
+      expect(exit).toBe(0);
+      const broken = 'sleep 0.3; echo no such module; exit 3';
+      const ran = await own.run(['drill', '--serve', broken, '--ready', 'true', '--', 'sleep', '600']);
+      expect(ran.stderr).toMatch(/^\| no such module[^]*ended with exit 3 before/m);
+      expect(ran.exit).toBe(8);
+    },
+  );
 
-  test('finds the hang of a worker at its poll, although the probe uses the database too', async () => {
-    enterTempDir();
-    const worker = `while sleep 0.1; do timeout 1 ${redisCli} get a && ${redisCli} get b && touch polled; done`;
-    const job = `${redisCli} incr n && touch $REPLAB_PROBE && until [ polled -nt $REPLAB_PROBE ]; do sleep 0.1; done`;
-    // 0.3.0 has recorded this result under another name.
-    writeFileSync(
-      'replab.accepted.yaml',
-      'version: 1\ndrill:\n  - { scenario: vanish, engine: replab, result: never recovered }\n',
-    );
-    const { exit, runs, acceptance } = await drill(
-      worker,
-      '--ready true --only vanish --within 6s',
-      `timeout 5 sh -c '${job}'`,
-    );
-    expect([exit, acceptance.gone]).toEqual([0, []]);
-    expect(runs[0]!.summary).toMatch(/^the server still hangs/);
-  });
+  test(
+    'finds the hang of a worker at its poll, although the probe uses the database too',
+    { tags: 'full' },
+    async () => {
+      enterTempDir();
+      const worker = `while sleep 0.1; do timeout 1 ${redisCli} get a && ${redisCli} get b && touch polled; done`;
+      const job = `${redisCli} incr n && touch $REPLAB_PROBE && until [ polled -nt $REPLAB_PROBE ]; do sleep 0.1; done`;
+      // 0.3.0 has recorded this result under another name.
+      writeFileSync(
+        'replab.accepted.yaml',
+        'version: 1\ndrill:\n  - { scenario: vanish, engine: replab, result: never recovered }\n',
+      );
+      const { exit, runs, acceptance } = await drill(
+        worker,
+        '--ready true --only vanish --within 6s',
+        `timeout 5 sh -c '${job}'`,
+      );
+      expect([exit, acceptance.gone]).toEqual([0, []]);
+      expect(runs[0]!.summary).toMatch(/^the server still hangs/);
+    },
+  );
 
-  test('finds the hang of a worker inside a job, although its poll and the probe use the database too', async () => {
-    enterTempDir();
-    const work = `${redisCli} get job && mv "$job" "$job.done"`;
-    const worker = `while sleep 0.1; do timeout 1 ${redisCli} get poll && for job in *.job; do [ -e "$job" ] && ${work}; done; done`;
-    const job = `${redisCli} incr n && touch $REPLAB_PROBE.job && until [ -e $REPLAB_PROBE.job.done ]; do sleep 0.1; done`;
-    const { runs } = await drill(
-      worker,
-      '--ready true --only vanish --within 5s',
-      `timeout 3 sh -c '${job}'`,
-    );
-    expect(runs[0]!.summary).toMatch(/^the server still hangs/);
-  });
+  test(
+    'finds the hang of a worker inside a job, although its poll and the probe use the database too',
+    { tags: 'full' },
+    async () => {
+      enterTempDir();
+      const work = `${redisCli} get job && mv "$job" "$job.done"`;
+      const worker = `while sleep 0.1; do timeout 1 ${redisCli} get poll && for job in *.job; do [ -e "$job" ] && ${work}; done; done`;
+      const job = `${redisCli} incr n && touch $REPLAB_PROBE.job && until [ -e $REPLAB_PROBE.job.done ]; do sleep 0.1; done`;
+      const { runs } = await drill(
+        worker,
+        '--ready true --only vanish --within 5s',
+        `timeout 3 sh -c '${job}'`,
+      );
+      expect(runs[0]!.summary).toMatch(/^the server still hangs/);
+    },
+  );
 
-  test('is not green if the server opens no connection until the failover', async () => {
+  test('is not green if the server opens no connection until the failover', { tags: 'full' }, async () => {
     enterTempDir();
     const watchdog = 'replab wait leader n2 && replab put moved 1 && kill $(cat pid)';
     const line = `trap 'rmdir lock' EXIT; until mkdir lock; do sleep 0.05; done 2>&-; ${redisCli} incr n & echo $! >pid; wait $!`;
@@ -202,31 +225,35 @@ describe.skipIf(!hasClients())('a drill', () => {
     expect(runs[0]!.summary).toMatch(/^not decided: the server opened no connection during 8s/);
   });
 
-  test('finds a query that still hangs although its request has timed out', async () => {
+  test('finds a query that still hangs although its request has timed out', { tags: 'full' }, async () => {
     const serve = serveLine(`(${redisCli} incr n &) | timeout 1 grep -q .`);
     const { exit, runs } = await drill(serve, '--only vanish --within 8s');
     expect(runs[0]!.summary).toMatch(/still keeps \d+ connections? with an unanswered query/);
     expect(exit).toBe(1);
   });
 
-  test('finds a MariaDB query without a timeout behind a login, a check and a cache', async ({ skip }) => {
-    skip(!(await isEngineInstalled('mariadb')));
-    enterTempDir();
-    const ask = (port: string, sql: string) => `mariadb --connect-timeout=3 -P "\${${port}:?}" -e "${sql}"`;
-    const steps = [
-      `{ rmdir cached || { ${ask('REPLICA_PORT', 'select 1')} && mkdir -p cached; }; }`,
-      `timeout 3 ${ask('MYSQL_TCP_PORT', 'select 1')}`,
-      ask('MYSQL_TCP_PORT', 'insert into t values (1)'),
-    ];
-    writeFileSync('t.sql', 'create table t (n int);');
-    const { runs } = await drill(
-      serveLine(steps.join(' && ')),
-      '--engine mariadb --init t.sql --only vanish --only follower-dies --within 6s',
-    );
-    expect(runs.map(({ verdict }) => verdict)).toEqual(['hangs', 'hangs']);
-  });
+  test(
+    'finds a MariaDB query without a timeout behind a login, a check and a cache',
+    { tags: 'full' },
+    async ({ skip }) => {
+      skip(!(await isEngineInstalled('mariadb')));
+      enterTempDir();
+      const ask = (port: string, sql: string) => `mariadb --connect-timeout=3 -P "\${${port}:?}" -e "${sql}"`;
+      const steps = [
+        `{ rmdir cached || { ${ask('REPLICA_PORT', 'select 1')} && mkdir -p cached; }; }`,
+        `timeout 3 ${ask('MYSQL_TCP_PORT', 'select 1')}`,
+        ask('MYSQL_TCP_PORT', 'insert into t values (1)'),
+      ];
+      writeFileSync('t.sql', 'create table t (n int);');
+      const { runs } = await drill(
+        serveLine(steps.join(' && ')),
+        '--engine mariadb --init t.sql --only vanish --only follower-dies --within 6s',
+      );
+      expect(runs.map(({ verdict }) => verdict)).toEqual(['hangs', 'hangs']);
+    },
+  );
 
-  test.concurrent('breaks the connections of readers during a restart', async () => {
+  test.concurrent('breaks the connections of readers during a restart', { tags: 'full' }, async () => {
     const { runs } = await drill(
       `${writer} & redis-cli -u "\${REPLICA_URL:?}" -r -1 -i 0.1 ping`,
       '--only restart',
@@ -234,25 +261,40 @@ describe.skipIf(!hasClients())('a drill', () => {
     expect(runs[0]!.verdict).toBe('crashed');
   });
 
-  test.concurrent('skips stale-dns if only the start of the server uses the cluster address', async () => {
-    const serve = `${redisCli} ping; ${serveLine('redis-cli -e -u "${A:?}" incr n || redis-cli -e -u "${B:?}" incr n')}`;
-    const { runs } = await drill(serve, '--nodes 2 --env A=n1 --env B=n2 --only stale-dns --within 1s');
-    expect(runs[0]!.verdict).toBe('does-not-apply');
-  });
+  test.concurrent(
+    'skips stale-dns if only the start of the server uses the cluster address',
+    { tags: 'full' },
+    async () => {
+      const serve = `${redisCli} ping; ${serveLine('redis-cli -e -u "${A:?}" incr n || redis-cli -e -u "${B:?}" incr n')}`;
+      const { runs } = await drill(serve, '--nodes 2 --env A=n1 --env B=n2 --only stale-dns --within 1s');
+      expect(runs[0]!.verdict).toBe('does-not-apply');
+    },
+  );
 
-  test.concurrent('repairs a leader that may not rejoin, and counts from the first write of the next', async () => {
-    const { exit, runs } = await drill(writer, '--rejoin refuse --lag 500ms --only crash --only switchover');
-    const { steps, ownWrites } = runs[1]!.course!;
-    const first = ownWrites.find(({ node }) => node !== null && node !== ownWrites[0]!.node)!;
-    expect(steps.at(-1)).toEqual({ atMs: first.toMs, text: 'the clock starts' });
-    expect(exit).toBe(0);
-  });
+  test.concurrent(
+    'repairs a leader that may not rejoin, and counts from the first write of the next',
+    { tags: 'full' },
+    async () => {
+      const { exit, runs } = await drill(
+        writer,
+        '--rejoin refuse --lag 500ms --only crash --only switchover',
+      );
+      const { steps, ownWrites } = runs[1]!.course!;
+      const first = ownWrites.find(({ node }) => node !== null && node !== ownWrites[0]!.node)!;
+      expect(steps.at(-1)).toEqual({ atMs: first.toMs, text: 'the clock starts' });
+      expect(exit).toBe(0);
+    },
+  );
 
-  test('of the library is not green for a follower that only the start of the server uses', async () => {
-    const serve = `redis-cli -u "\${REPLICA_URL:?}" ping; ${writer}`;
-    const ran = await Cluster.drill(['sh', '-c', sendRequest], { serve, only: 'follower-dies' });
-    expect(ran).toMatchObject({ exit: 2, document: { runs: [{ verdict: 'does-not-apply' }] } });
-  });
+  test(
+    'of the library is not green for a follower that only the start of the server uses',
+    { tags: 'full' },
+    async () => {
+      const serve = `redis-cli -u "\${REPLICA_URL:?}" ping; ${writer}`;
+      const ran = await Cluster.drill(['sh', '-c', sendRequest], { serve, only: 'follower-dies' });
+      expect(ran).toMatchObject({ exit: 2, document: { runs: [{ verdict: 'does-not-apply' }] } });
+    },
+  );
 
   test('repeats a scenario after a standstill, and leaves no server after a signal', async () => {
     enterTempDir();

@@ -1,3 +1,4 @@
+// @module-tag full
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -183,7 +184,7 @@ describe('lab grade', () => {
     expect(exit).toBe(2);
   });
 
-  test('Ctrl-C leaves no process and no folder', async () => {
+  test('Ctrl-C leaves no process and no folder', { tags: 'commit' }, async () => {
     const own = shell();
     const dir = folderOf({ one: taskLab("expect '1 = 1'") });
     const file = forge(['put x 1', 'wait no-leader --timeout 1h'], { lab: 'one' });

@@ -1,3 +1,4 @@
+// @module-tag full
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -147,18 +148,22 @@ describe('lab run, in a terminal', () => {
     ['Ctrl-C', null, 130],
     // replab sends itself SIGTERM then, so this is a test of both.
     ['SIGHUP', 'SIGHUP', 143],
-  ] as const)('%s: the terminal is given back, and nothing is left', async ([, signal, code]) => {
-    const own = shell();
-    const watching = go(own, folderOf({ one: labOf({ weak: 'wait no-leader --timeout 10m' }) }));
-    const { terminal } = watching;
-    await reachQuestion(watching);
-    terminal.type('s');
-    await terminal.shows('› wait no-leader');
-    if (signal === null) terminal.type('\u0003');
-    else process.kill(watching.pid(), signal);
-    await expectEnd(watching, code, signal === null ? /lab run \S+\s+shell again/ : 'replab: ');
-    expect(kept(own)).toEqual([]);
-  });
+  ] as const)(
+    '%s: the terminal is given back, and nothing is left',
+    { tags: 'commit' },
+    async ([, signal, code]) => {
+      const own = shell();
+      const watching = go(own, folderOf({ one: labOf({ weak: 'wait no-leader --timeout 10m' }) }));
+      const { terminal } = watching;
+      await reachQuestion(watching);
+      terminal.type('s');
+      await terminal.shows('› wait no-leader');
+      if (signal === null) terminal.type('\u0003');
+      else process.kill(watching.pid(), signal);
+      await expectEnd(watching, code, signal === null ? /lab run \S+\s+shell again/ : 'replab: ');
+      expect(kept(own)).toEqual([]);
+    },
+  );
 
   test('what does not hold is told with what was seen; exit 1, and it is kept', async () => {
     const own = shell();

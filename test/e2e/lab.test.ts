@@ -1,3 +1,4 @@
+// @module-tag full
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,26 +8,30 @@ import { bitten, folderOf, kept, labOf, runJson } from './labs.ts';
 import { shell } from './replab.ts';
 
 describe('lab run', () => {
-  test('a lab that holds: 0, its explanation filled from the run, and nothing is left', async () => {
-    const own = shell();
-    const weak = [
-      bitten,
-      'get x --read n2',
-      // `last` is the result of the line before, failures too.
-      'put y 1',
-      "expect 'last.at.index = w.at.index + 2'",
-      '! put z 1 --at n2',
-      `expect 'last.exit = 8 and last.error.code = "not-leader"'`,
-    ].join('\n');
-    const dir = folderOf({ one: labOf({ weak }) });
-    const { exit, verdict, labs } = await runJson(own, 'one', '--dir', dir, '--seed', '7');
-    expect(labs).toMatchObject([{ name: 'one', verdict: 'passed', dir: null, explained: ['1@n1/3'] }]);
-    expect({ exit, verdict }).toEqual({ exit: 0, verdict: 'passed' });
-    // The value, and then the node that answered, as a shell shows it.
-    expect(labs[0]!.steps.find(({ line }) => line === 25)!.said).toMatch(/^1\nn2 at 1@n1/);
-    expect(kept(own)).toEqual([]);
-    expect(await own.json('ls')).toMatchObject({ clusters: [] });
-  });
+  test(
+    'a lab that holds: 0, its explanation filled from the run, and nothing is left',
+    { tags: 'commit' },
+    async () => {
+      const own = shell();
+      const weak = [
+        bitten,
+        'get x --read n2',
+        // `last` is the result of the line before, failures too.
+        'put y 1',
+        "expect 'last.at.index = w.at.index + 2'",
+        '! put z 1 --at n2',
+        `expect 'last.exit = 8 and last.error.code = "not-leader"'`,
+      ].join('\n');
+      const dir = folderOf({ one: labOf({ weak }) });
+      const { exit, verdict, labs } = await runJson(own, 'one', '--dir', dir, '--seed', '7');
+      expect(labs).toMatchObject([{ name: 'one', verdict: 'passed', dir: null, explained: ['1@n1/3'] }]);
+      expect({ exit, verdict }).toEqual({ exit: 0, verdict: 'passed' });
+      // The value, and then the node that answered, as a shell shows it.
+      expect(labs[0]!.steps.find(({ line }) => line === 25)!.said).toMatch(/^1\nn2 at 1@n1/);
+      expect(kept(own)).toEqual([]);
+      expect(await own.json('ls')).toMatchObject({ clusters: [] });
+    },
+  );
 
   test('a second cluster has its own data and results, ends with the lab, and takes no faults', async () => {
     const own = shell();

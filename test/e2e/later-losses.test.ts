@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import { killIdentity, waitGone } from '../../src/cluster/os/process-identity.ts';
 import { readObserverMemory } from '../../src/cluster/supervisor/status/observer-file.ts';
@@ -87,6 +88,7 @@ test.skipIf(!(await isEngineInstalled('postgres'))).for([
   ['off', 2],
 ] as const)(
   'PostgreSQL: after the death of the supervisor under synchronous_commit = %s, check exits with %s',
+  { tags: 'commit' },
   async ([value, exit]) => {
     const { env, ok, say } = await cluster('--engine', 'postgres', '--nodes', '1');
     await ok('sql', `alter database postgres set synchronous_commit = ${value}`);

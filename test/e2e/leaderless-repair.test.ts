@@ -1,25 +1,30 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import { longLimit } from '../support/limits.ts';
 import { startInMode } from './typing.ts';
 
 const startLeaderless = (flags: string) => startInMode('leaderless', flags);
 
-test('hints and settings outlive their node and the supervisor, and a reset ends both', async () => {
-  const { type, ok, json } = await startLeaderless('--nodes 4 --read-repair off');
-  await type('set sloppy=on', 'kill n3', 'wait suspects');
-  expect(await ok('put', 'basket', 'milk', '--w', 'all')).toContain('(n1 and n2) and n4 in place of n3');
-  await type('kill n4', 'start n4');
-  expect(await json('hints', '--keys')).toMatchObject({
-    held: 1,
-    silent: ['n3'],
-    keys: [{ node: 'n4', home: 'n3', values: ['milk'] }],
-  });
-  await type('down --keep', 'up', 'wait handed-off');
-  expect(await ok('get', 'basket', '--replicas', 'n3')).toBe('milk\n');
-  expect(await json('set')).toMatchObject({ settings: { sloppy: 'on' } });
-  await type('reset');
-  expect(await json('set')).toMatchObject({ settings: { sloppy: 'off' } });
-});
+test(
+  'hints and settings outlive their node and the supervisor, and a reset ends both',
+  { tags: 'commit' },
+  async () => {
+    const { type, ok, json } = await startLeaderless('--nodes 4 --read-repair off');
+    await type('set sloppy=on', 'kill n3', 'wait suspects');
+    expect(await ok('put', 'basket', 'milk', '--w', 'all')).toContain('(n1 and n2) and n4 in place of n3');
+    await type('kill n4', 'start n4');
+    expect(await json('hints', '--keys')).toMatchObject({
+      held: 1,
+      silent: ['n3'],
+      keys: [{ node: 'n4', home: 'n3', values: ['milk'] }],
+    });
+    await type('down --keep', 'up', 'wait handed-off');
+    expect(await ok('get', 'basket', '--replicas', 'n3')).toBe('milk\n');
+    expect(await json('set')).toMatchObject({ settings: { sloppy: 'on' } });
+    await type('reset');
+    expect(await json('set')).toMatchObject({ settings: { sloppy: 'off' } });
+  },
+);
 
 test('kept data get a new hint-ttl before a node looks at its hints', async () => {
   const { type, json } = await startLeaderless('--nodes 4 --sloppy on');

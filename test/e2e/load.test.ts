@@ -1,3 +1,4 @@
+// @module-tag full
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -121,40 +122,48 @@ describe('load', () => {
     expect(await own.say(nowhere)).toMatchObject({ exit: 4, stderr: expect.stringContaining('mars') });
   });
 
-  test('a load that is killed leaves a history and an event, and its id is not given again', async () => {
-    const own = await cluster('--nodes', '1');
-    const started = own.start(['load', 'register', '--for', '10m', '--keys', '1']);
-    const file = historyOf(own, 'l1');
-    await until('enough is recorded', () => readFileSync(file, 'utf8').split('"type":"ok"').length > 50);
-    started.child.kill('SIGKILL');
-    await started.ended;
-    await until('the end is known', async () =>
-      (await own.ok('events', '--name', 'load-stopped')).includes('id=l1  lost=true'),
-    );
-    expect(await own.json('check', 'l1', '--as', 'linearizable')).toMatchObject({ verdict: 'valid' });
-    expect(await load(own, 'register', '--ops', '30', '--rate', 'max')).toMatchObject({ id: 'l2' });
-    expect(await own.say(['check'])).toMatchObject({ exit: 3, stderr: expect.stringContaining('l1, l2') });
-    expect(await own.say(['check', 'l9'])).toMatchObject({
-      exit: 4,
-      stderr: expect.stringContaining('l1, l2'),
-    });
-  });
+  test(
+    'a load that is killed leaves a history and an event, and its id is not given again',
+    { tags: 'commit' },
+    async () => {
+      const own = await cluster('--nodes', '1');
+      const started = own.start(['load', 'register', '--for', '10m', '--keys', '1']);
+      const file = historyOf(own, 'l1');
+      await until('enough is recorded', () => readFileSync(file, 'utf8').split('"type":"ok"').length > 50);
+      started.child.kill('SIGKILL');
+      await started.ended;
+      await until('the end is known', async () =>
+        (await own.ok('events', '--name', 'load-stopped')).includes('id=l1  lost=true'),
+      );
+      expect(await own.json('check', 'l1', '--as', 'linearizable')).toMatchObject({ verdict: 'valid' });
+      expect(await load(own, 'register', '--ops', '30', '--rate', 'max')).toMatchObject({ id: 'l2' });
+      expect(await own.say(['check'])).toMatchObject({ exit: 3, stderr: expect.stringContaining('l1, l2') });
+      expect(await own.say(['check', 'l9'])).toMatchObject({
+        exit: 4,
+        stderr: expect.stringContaining('l1, l2'),
+      });
+    },
+  );
 
-  test('one that is interrupted, or whose history is full, ends in good order', async () => {
-    const own = await cluster('--nodes', '2');
-    const started = own.start(['load', 'register', '--for', '10m']);
-    await until('it goes on', () => readFileSync(historyOf(own, 'l1'), 'utf8').includes('"type":"ok"'));
-    started.child.kill('SIGINT');
-    expect(await started.ended).toMatchObject({ exit: 130 });
-    expect(await own.ok('events', '--name', 'load-stopped')).toMatch(/id=l1 {2}ops=\d+ /);
-    expect(await own.json('check', 'l1', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
+  test(
+    'one that is interrupted, or whose history is full, ends in good order',
+    { tags: 'commit' },
+    async () => {
+      const own = await cluster('--nodes', '2');
+      const started = own.start(['load', 'register', '--for', '10m']);
+      await until('it goes on', () => readFileSync(historyOf(own, 'l1'), 'utf8').includes('"type":"ok"'));
+      started.child.kill('SIGINT');
+      expect(await started.ended).toMatchObject({ exit: 130 });
+      expect(await own.ok('events', '--name', 'load-stopped')).toMatch(/id=l1 {2}ops=\d+ /);
+      expect(await own.json('check', 'l1', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
 
-    await own.ok('load', 'register', '--background', '--max-history', '20KB', '--settle', longLimit);
-    await until('it ends', async () => (await own.ok('load', 'ls')).includes('ended (limit of history)'));
-    expect(await own.ok('load', 'stop')).toContain('its history reached the size of --max-history');
-    expect(readFileSync(historyOf(own, 'l2')).length).toBeLessThan(40_000);
-    expect(await own.json('check', 'l2', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
-  });
+      await own.ok('load', 'register', '--background', '--max-history', '20KB', '--settle', longLimit);
+      await until('it ends', async () => (await own.ok('load', 'ls')).includes('ended (limit of history)'));
+      expect(await own.ok('load', 'stop')).toContain('its history reached the size of --max-history');
+      expect(readFileSync(historyOf(own, 'l2')).length).toBeLessThan(40_000);
+      expect(await own.json('check', 'l2', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
+    },
+  );
 
   test('ids go on over down and up; too little done is thin', async () => {
     const own = await cluster('--nodes', '1');

@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/servers/drivers/resp-connection.ts';
 import type { LostReport } from '../../src/model/lost-report.ts';

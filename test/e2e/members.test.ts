@@ -1,3 +1,4 @@
+// @module-tag full
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -108,7 +109,7 @@ describe('node add and node rm', () => {
     expect(await own.ok('node', 'rm', 'n1')).toContain('1 acknowledged write');
   });
 
-  test('a removal that is interrupted is taken back', async () => {
+  test('a removal that is interrupted is taken back', { tags: 'commit' }, async () => {
     const own = await cluster('--sync', '1', ...quorum);
     const { child, ended } = await beginStuckRemoval(own);
     child.kill('SIGINT');
@@ -120,21 +121,25 @@ describe('node add and node rm', () => {
     expect(await membersOf(own)).toEqual(['n1 full', 'n2 full', 'n3 full', 'n4 full']);
   });
 
-  test('after the death of the supervisor, an addition is completed and a removal is taken back', async () => {
-    const own = await cluster('--sync', '1', ...quorum);
-    await own.ok('put', 'x', 'v'.repeat(200_000));
-    await own.ok('node', 'add', '--background', '--bandwidth', '1KB/s');
-    const { ended } = await beginStuckRemoval(own);
-    const read = readRecord(dirOf(own));
-    if (read.type !== 'record') throw new Error(`the record is ${read.type}`);
-    process.kill(read.record.supervisor.pid, 'SIGKILL');
-    await ended;
-    // A killed process closes its sockets before it counts as gone.
-    expect(await waitGone([read.record.supervisor], longLimitMs)).toEqual([]);
-    await own.ok('up', '-c', 'c1');
-    expect(await membersOf(own)).toEqual(['n1 full', 'n2 full', 'n3 full', 'n4 full']);
-    await own.ok('diff');
-  });
+  test(
+    'after the death of the supervisor, an addition is completed and a removal is taken back',
+    { tags: 'commit' },
+    async () => {
+      const own = await cluster('--sync', '1', ...quorum);
+      await own.ok('put', 'x', 'v'.repeat(200_000));
+      await own.ok('node', 'add', '--background', '--bandwidth', '1KB/s');
+      const { ended } = await beginStuckRemoval(own);
+      const read = readRecord(dirOf(own));
+      if (read.type !== 'record') throw new Error(`the record is ${read.type}`);
+      process.kill(read.record.supervisor.pid, 'SIGKILL');
+      await ended;
+      // A killed process closes its sockets before it counts as gone.
+      expect(await waitGone([read.record.supervisor], longLimitMs)).toEqual([]);
+      await own.ok('up', '-c', 'c1');
+      expect(await membersOf(own)).toEqual(['n1 full', 'n2 full', 'n3 full', 'n4 full']);
+      await own.ok('diff');
+    },
+  );
 });
 
 describe('snapshots and trimmed logs', () => {

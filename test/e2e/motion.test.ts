@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCluster } from '../../src/app/commands/shared/with-cluster.ts';
 import { Film } from '../../src/app/observe/motion/film.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -18,7 +19,7 @@ test.for([
   ['--regions none,us', 'a region cannot have this name'],
   ['--loop-guard off', 'needs topology=circular'],
   ['--shards 2', 'has no shards'],
-])('up refuses %s, and leaves nothing', async ([flags, reason]) => {
+])('up refuses %s, and leaves nothing', { tags: 'commit' }, async ([flags, reason]) => {
   const { say, json } = shell();
   expect(await say(wordsOf(`up --mode multi-leader ${flags}`))).toMatchObject({
     exit: 3,
@@ -140,21 +141,25 @@ test('a drain waits for the writes of a replaced leader', async () => {
   expect(await say(wordsOf('get a/x --at n3'))).toMatchObject({ stdout: '1\n' });
 });
 
-test('settings from concurrent commands all count, and outlive the supervisor until a reset', async () => {
-  const { type, run, json } = await start('--nodes 3');
-  await Promise.all(
-    ['offline n2', 'offline n3', 'home a n2', 'home b n3', 'topology circular'].map((line) => type(line)),
-  );
-  await type('put x 1 --at n3', 'down --keep', 'up');
-  expect(await json('set')).toMatchObject({
-    settings: { topology: 'circular', homes: 'a:n2,b:n3', offline: expect.stringMatching(/^n\d,n\d$/) },
-  });
-  expect(await json('online', 'n3')).toMatchObject({ changed: true, backlog: { toSend: 1, toReceive: 0 } });
-  await type('online n2', 'wait converged');
-  expect((await run(wordsOf('watch --once --view map'))).stdout.match(/[◄►]/g)).toEqual(['►', '►', '◄']);
-  await type('reset');
-  expect(await json('topology')).toMatchObject({ topology: 'all-to-all', pairs: { connected: 6, of: 6 } });
-});
+test(
+  'settings from concurrent commands all count, and outlive the supervisor until a reset',
+  { tags: 'commit' },
+  async () => {
+    const { type, run, json } = await start('--nodes 3');
+    await Promise.all(
+      ['offline n2', 'offline n3', 'home a n2', 'home b n3', 'topology circular'].map((line) => type(line)),
+    );
+    await type('put x 1 --at n3', 'down --keep', 'up');
+    expect(await json('set')).toMatchObject({
+      settings: { topology: 'circular', homes: 'a:n2,b:n3', offline: expect.stringMatching(/^n\d,n\d$/) },
+    });
+    expect(await json('online', 'n3')).toMatchObject({ changed: true, backlog: { toSend: 1, toReceive: 0 } });
+    await type('online n2', 'wait converged');
+    expect((await run(wordsOf('watch --once --view map'))).stdout.match(/[◄►]/g)).toEqual(['►', '►', '◄']);
+    await type('reset');
+    expect(await json('topology')).toMatchObject({ topology: 'all-to-all', pairs: { connected: 6, of: 6 } });
+  },
+);
 
 test('a drain ends only its own mark, also when its terminal closes', async () => {
   const { type, json, start: begin } = await start('--nodes 3 --avoid home --homes a/:n1 --offline n1,n3');

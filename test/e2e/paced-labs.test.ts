@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import { runJson } from './labs.ts';
 import { shell } from './replab.ts';

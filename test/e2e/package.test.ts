@@ -82,7 +82,7 @@ describe.runIf(hasRegistry)('the installed package', () => {
   });
 
   // `npm run test:install` tries all ways with each Node.js.
-  test('with Node.js 20, a global install fetches its runtime and works', async () => {
+  test('with Node.js 20, a global install fetches its runtime and works', { tags: 'full' }, async () => {
     const tools = await installTools(join(root, '.tmp/install/20'), { node: '20', npm: '10' });
     const user = createUser(tempDir(), tools);
     const replab = await ways['global-file'](user, { repository: '', tarball: installed.tarball });
@@ -120,20 +120,24 @@ describe.runIf(hasRegistry)('the installed package', () => {
   test.for([
     { engine: 'postgres', file: 'orders', tests: 5 },
     { engine: 'redis', file: 'wallet', tests: 4 },
-  ])('tests an app on $engine: the example $file', async ({ engine, file, tests }, { skip }) => {
-    if (!(await isEngineInstalled(engine))) skip();
-    const dir = join(tempDir(), 'library');
-    await execa(join(home, 'node_modules/.bin/replab'), ['init', '--example', 'library'], {
-      cwd: dirname(dir),
-      env: { PATH },
-    });
-    // To save time, the project gets the packages that are already installed.
-    mkdirSync(join(dir, 'node_modules'));
-    symlinkSync(join(home, 'node_modules/replab'), join(dir, 'node_modules/replab'));
-    for (const name of ['pg', 'ioredis', 'vitest', '.bin'])
-      symlinkSync(join(root, 'node_modules', name), join(dir, 'node_modules', name));
-    const env = { ...shell().env, PATH, NO_COLOR: '1' };
-    const { stdout } = await execa('npm', ['test', '--', file], { cwd: dir, env, extendEnv: false });
-    expect(stdout).toContain(`${tests} passed (${tests})`);
-  });
+  ])(
+    'tests an app on $engine: the example $file',
+    { tags: 'full' },
+    async ({ engine, file, tests }, { skip }) => {
+      if (!(await isEngineInstalled(engine))) skip();
+      const dir = join(tempDir(), 'library');
+      await execa(join(home, 'node_modules/.bin/replab'), ['init', '--example', 'library'], {
+        cwd: dirname(dir),
+        env: { PATH },
+      });
+      // To save time, the project gets the packages that are already installed.
+      mkdirSync(join(dir, 'node_modules'));
+      symlinkSync(join(home, 'node_modules/replab'), join(dir, 'node_modules/replab'));
+      for (const name of ['pg', 'ioredis', 'vitest', '.bin'])
+        symlinkSync(join(root, 'node_modules', name), join(dir, 'node_modules', name));
+      const env = { ...shell().env, PATH, NO_COLOR: '1' };
+      const { stdout } = await execa('npm', ['test', '--', file], { cwd: dir, env, extendEnv: false });
+      expect(stdout).toContain(`${tests} passed (${tests})`);
+    },
+  );
 });

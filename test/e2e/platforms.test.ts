@@ -1,3 +1,4 @@
+// @module-tag full
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -63,7 +64,7 @@ async function startProcess(file: string, args: string[], env: NodeJS.ProcessEnv
 }
 
 describe.runIf(isLinux())('on a simulated macOS', () => {
-  test('a cluster shows the right states after each signal', async () => {
+  test('a cluster shows the right states after each signal', { tags: 'commit' }, async () => {
     const { ok, nodes, states } = macShell();
     await ok('up --sync all');
     await ok('put x 1');

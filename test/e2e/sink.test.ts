@@ -1,3 +1,4 @@
+// @module-tag full
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -178,32 +179,36 @@ test('a store holds nothing that its rule leaves out, and its documents outlast 
   expect(await contents(own, dir)).toEqual({ 'customers/@2': { number: 2, fullName: 'Bob' } });
 });
 
-test('sinks that are killed, or run at the same time, apply each change once', async () => {
-  const own = await cluster('--nodes', '1', '--log', 'trigger', '--publish', 'visits');
-  const dir = join(tempDir(), 'store');
-  // Under --publish, a row without a key would be there twice if its transaction were applied twice.
-  await write(
-    own,
-    'create table visits (n)',
-    ...Array.from({ length: 150 }, (_, n) => `insert into visits values (${n})`),
-  );
-  for (let round = 0; round < 2; round += 1) {
-    const sinks = [own.start(['sink', dir, '--follow']), own.start(['sink', dir, '--follow'])];
+test(
+  'sinks that are killed, or run at the same time, apply each change once',
+  { tags: 'commit' },
+  async () => {
+    const own = await cluster('--nodes', '1', '--log', 'trigger', '--publish', 'visits');
+    const dir = join(tempDir(), 'store');
+    // Under --publish, a row without a key would be there twice if its transaction were applied twice.
+    await write(
+      own,
+      'create table visits (n)',
+      ...Array.from({ length: 150 }, (_, n) => `insert into visits values (${n})`),
+    );
+    for (let round = 0; round < 2; round += 1) {
+      const sinks = [own.start(['sink', dir, '--follow']), own.start(['sink', dir, '--follow'])];
+      await write(own, 'insert into visits values (-1)');
+      await until('a sink to work', () => sinks.some(({ seen }) => seen.stdout.includes('1 change applied')));
+      for (const { child } of sinks) child.kill('SIGKILL');
+      await Promise.all(sinks.map(({ ended }) => ended));
+    }
     await write(own, 'insert into visits values (-1)');
-    await until('a sink to work', () => sinks.some(({ seen }) => seen.stdout.includes('1 change applied')));
-    for (const { child } of sinks) child.kill('SIGKILL');
-    await Promise.all(sinks.map(({ ended }) => ended));
-  }
-  await write(own, 'insert into visits values (-1)');
-  const ends = await Promise.all([own.run(['sink', dir]), own.run(['sink', dir])]);
-  expect(ends).toMatchObject([{ exit: 0 }, { exit: 0 }]);
-  expect(readdirSync(join(dir, 'visits'))).toHaveLength(153);
+    const ends = await Promise.all([own.run(['sink', dir]), own.run(['sink', dir])]);
+    expect(ends).toMatchObject([{ exit: 0 }, { exit: 0 }]);
+    expect(readdirSync(join(dir, 'visits'))).toHaveLength(153);
 
-  await own.ok('reset');
-  expect((await own.say(['sink', dir, '--json'])).document).toMatchObject({
-    error: { code: 'sink-foreign' },
-  });
-});
+    await own.ok('reset');
+    expect((await own.say(['sink', dir, '--json'])).document).toMatchObject({
+      error: { code: 'sink-foreign' },
+    });
+  },
+);
 
 test('a server that is not there is explained, without the password', async () => {
   const [port] = await reservePorts(1);

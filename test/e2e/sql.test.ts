@@ -1,3 +1,4 @@
+// @module-tag full
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../src/app/library/index.ts';
 import { longLimit } from '../support/limits.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { describe, expect, test } from 'vitest';
 import { listPairs, loadPair, type Variant, variants } from '../corpus/pair.ts';
 import { readSweep, type Result, summarize, sweepProgram } from '../corpus/score.ts';
@@ -15,7 +16,9 @@ const slice = {
 };
 
 for (const [engine, names] of Object.entries(slice)) {
-  describe.skipIf(!(await isEngineInstalled(engine)))(`on ${engine}`, () => {
+  // sweep.test.ts has a red and a green run for the other two protocols.
+  const tags = engine === 'mysql' ? ['commit'] : [];
+  describe.skipIf(!(await isEngineInstalled(engine)))(`on ${engine}`, { tags }, () => {
     test.for(names)('%s passes only with its fix', async (name, { skip }) => {
       const pair = await loadPair(`${engine}/${name}`);
       if (pair.with && !(await isEngineInstalled(pair.with))) skip();
@@ -28,7 +31,7 @@ for (const [engine, names] of Object.entries(slice)) {
   });
 }
 
-describe('the score', () => {
+describe('the score', { tags: 'commit' }, () => {
   test('loads every pair', async () => {
     const pairs = await Promise.all(listPairs().map(loadPair));
     expect(pairs.length).toBeGreaterThanOrEqual(40);

@@ -1,3 +1,4 @@
+// @module-tag full
 /** Each row needs a rule of the sweep that no pair of the corpus needs. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -28,7 +29,7 @@ test.for([
   ['run --engine postgres --with redis --env B=celery', 'Use B=redis'],
   ['sweep --only redis:1', 'neither --engine nor --with starts it'],
   ['sweep --engine redis --engine etcd', 'Only the last --engine counts: etcd'],
-])('`%s` is refused', async ([line, message]) => {
+])('`%s` is refused', { tags: 'commit' }, async ([line, message]) => {
   expect(await shell().run([...line!.split(' '), '--', 'true'])).toMatchObject({
     exit: 3,
     stderr: expect.stringContaining(message!),
@@ -67,7 +68,7 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
     );
   });
 
-  test('a failed start and SIGKILL end both clusters', async () => {
+  test('a failed start and SIGKILL end both clusters', { tags: 'commit' }, async () => {
     const own = shell();
     const run = (...words: string[]) => own.run(['run', ...pair, '--nodes', '1', ...words, '--', 'true']);
     expect([(await run('--with', 'redis@1')).exit, await listClusters(own)]).toEqual([7, []]);

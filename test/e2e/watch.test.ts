@@ -1,3 +1,4 @@
+// @module-tag full
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { openTerminal } from '../support/terminal.ts';
@@ -173,7 +174,7 @@ describe('watch, in a terminal', () => {
     await expectEnd(watching, 0, /The cluster c1 goes on/);
   });
 
-  test('Ctrl-Z gives the terminal back and stops, fg comes back', async () => {
+  test('Ctrl-Z gives the terminal back and stops, fg comes back', { tags: 'commit' }, async () => {
     const own = await reused('--nodes', '1');
     const terminal = openTerminal(
       ['set -m', `'${process.execPath}' '${bin}' watch`, 'echo stopped $?; read line; fg; echo over $?'].join(
@@ -198,7 +199,7 @@ describe('watch, in a terminal', () => {
   });
 });
 
-describe('watch ends with the terminal as it was, and says why', () => {
+describe('watch ends with the terminal as it was, and says why', { tags: 'commit' }, () => {
   test('its supervisor is silent: that is told, and taken back when it answers again', async () => {
     const own = await reused('--nodes', '1');
     const watching = watch(own);

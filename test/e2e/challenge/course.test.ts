@@ -1,3 +1,4 @@
+// @module-tag full
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -92,7 +93,7 @@ const states = tempDir();
 // A run sleeps most of the time, but more than three would starve each other on two cores.
 vi.setConfig({ maxConcurrency: 3 });
 
-test('each challenge has a solution', () => {
+test('each challenge has a solution', { tags: 'commit' }, () => {
   expect(new Set(solutions.map(({ name }) => name))).toEqual(
     new Set(courseChallenges.map(({ name }) => name)),
   );

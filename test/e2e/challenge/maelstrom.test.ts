@@ -1,3 +1,4 @@
+// @module-tag full
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -179,7 +180,7 @@ test.for(['--latency-dist exponential', '--key-count=2', '-n n1', '--rate 0'])(
   },
 );
 
-test('Ctrl-C leaves no process, also of a paused node', async () => {
+test('Ctrl-C leaves no process, also of a paused node', { tags: 'commit' }, async () => {
   const { env, start } = shell();
   const flags = '--node-count 2 --time-limit 600 --nemesis pause --nemesis-interval 1'.split(' ');
   const { child, ended } = start(['challenge', 'echo', ...flags, '--', ...node, 'echo']);

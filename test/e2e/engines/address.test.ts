@@ -1,3 +1,4 @@
+// @module-tag full
 import { Redis } from 'ioredis';
 import { createPool } from 'mysql2/promise';
 import { Pool } from 'pg';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { describe, expect, test } from 'vitest';
 import type { ChangedSetting } from '../../../src/app/commands/about/server-settings.ts';
 import { openPostgresDriver } from '../../../src/engines/postgres/driver.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import { cluster } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';

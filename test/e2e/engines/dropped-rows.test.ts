@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import type { Endpoint } from '../../../src/cluster/state/attachment.ts';
 import { MysqlConnection } from '../../../src/engines/mysql-family/connection.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -80,7 +81,7 @@ async function expectMeasures(lab: string, engine: string, values: Expected[stri
 for (const [engine, labs] of Object.entries(expected)) {
   const isMissing = !(await isEngineInstalled(engine));
 
-  test(`every lab for ${engine} has a test`, async () => {
+  test(`every lab for ${engine} has a test`, { tags: 'commit' }, async () => {
     const listed = await shell().json<{ labs: readonly { name: string }[] }>(
       'lab',
       'list',
@@ -112,7 +113,7 @@ describe.for(Object.entries(withoutLeader(false)))('%s, as the column beside Cou
 
 const hasRedis = await isEngineInstalled('redis');
 
-describe('lab run --engine', () => {
+describe('lab run --engine', { tags: 'commit' }, () => {
   const mine = labOf({
     weak: bitten.replace('lag.entries = 1', 'behind > 0'),
     after: 'wait caught-up',

@@ -1,3 +1,4 @@
+// @module-tag full
 import mysql from 'mysql2/promise';
 import { describe, expect, test } from 'vitest';
 import type { LostReport } from '../../../src/model/lost-report.ts';

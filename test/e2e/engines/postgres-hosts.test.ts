@@ -1,3 +1,4 @@
+// @module-tag full
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { Client } from 'pg';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { describe, expect, test } from 'vitest';
 import { readScalar, listItems, RedisConnection } from '../../../src/engines/redis/connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';

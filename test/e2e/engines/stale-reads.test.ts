@@ -1,3 +1,4 @@
+// @module-tag full
 import pg from 'pg';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { ReadGroup } from '../../../src/model/read-report.ts';

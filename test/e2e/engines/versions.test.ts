@@ -1,3 +1,4 @@
+// @module-tag full
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -111,21 +112,25 @@ describe.skipIf(!installed(['micromamba', 'bzip2'], 'see docs/databases.md'))('e
     expect(listBuilds()).toHaveLength(1);
   });
 
-  test.for(['SIGINT', 'SIGKILL'] as const)('%s leaves no process and no half of a server', async (signal) => {
-    const { env, start, engines, listBuilds, listDownloaded } = openUserWithMirror();
-    const HOLD = join(tempDir(), 'pid');
-    const installing = start(['engines', 'install', 'etcd'], { env: { ...env, HOLD } });
-    const readHeld = () => existsSync(HOLD) && identify(Number.parseInt(readFileSync(HOLD, 'utf8'), 10));
-    await until('the script of the package', readHeld, { show: () => installing.seen });
-    const held = readHeld() || null;
-    installing.child.kill(signal);
-    await installing.ended;
-    expect(await waitGone([held!], longLimitMs)).toEqual([]);
-    expect(await listDownloaded()).toEqual([]);
-    if (signal === 'SIGINT') expect(listBuilds()).toEqual([]);
-    expect(await engines('install', 'etcd')).toMatchObject({ exit: 0 });
-    expect(listBuilds()).toHaveLength(1);
-  });
+  test.for(['SIGINT', 'SIGKILL'] as const)(
+    '%s leaves no process and no half of a server',
+    { tags: 'commit' },
+    async (signal) => {
+      const { env, start, engines, listBuilds, listDownloaded } = openUserWithMirror();
+      const HOLD = join(tempDir(), 'pid');
+      const installing = start(['engines', 'install', 'etcd'], { env: { ...env, HOLD } });
+      const readHeld = () => existsSync(HOLD) && identify(Number.parseInt(readFileSync(HOLD, 'utf8'), 10));
+      await until('the script of the package', readHeld, { show: () => installing.seen });
+      const held = readHeld() || null;
+      installing.child.kill(signal);
+      await installing.ended;
+      expect(await waitGone([held!], longLimitMs)).toEqual([]);
+      expect(await listDownloaded()).toEqual([]);
+      if (signal === 'SIGINT') expect(listBuilds()).toEqual([]);
+      expect(await engines('install', 'etcd')).toMatchObject({ exit: 0 });
+      expect(listBuilds()).toHaveLength(1);
+    },
+  );
 });
 
 test('without an installer it exits 7, and a lab cannot install or remove', async () => {

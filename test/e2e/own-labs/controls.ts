@@ -101,7 +101,11 @@ export function testControls(names: readonly string[]): void {
 
   // A lab that is only a task has no fix. Its run proves that an empty answer is wrong.
   const experiments = names.filter((name) => blocksOf(openLab(ownLabs(), name)).length > 0);
-  test.for(experiments)('%s does not hold without its fix', (name) => expectFailureWithoutFix(name));
+  // This tests the lab's text, and not the product. `npm test` proves `--without-fix` itself, with its few labs.
+  const tags = names === firstLabs ? [] : ['full'];
+  test.for(experiments)('%s does not hold without its fix', { tags }, (name) =>
+    expectFailureWithoutFix(name),
+  );
 }
 
 export async function expectFailureWithoutFix(name: string, ...flags: readonly string[]): Promise<void> {

@@ -1,3 +1,4 @@
+// @module-tag full
 /**
  * Each client in fixtures/ plays the same scenario with its driver. It connects to the URL on a line, and plays
  * at the next line. It then prints `STEP: what it saw` for each step, up to the first one whose connection is `broken`.

@@ -1,3 +1,4 @@
+// @module-tag full
 import mysql from 'mysql2/promise';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { fc } from '../../../support/property.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import mysql from 'mysql2/promise';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ReadGroup } from '../../../../src/model/read-report.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import mysql from 'mysql2/promise';

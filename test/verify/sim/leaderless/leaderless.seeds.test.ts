@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import { isBundle } from '../../../../src/replication/leaderless/bundles.ts';
 import { LeaderlessReplica } from '../../../../src/replication/leaderless/replica.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import type { RefusedCode } from '../../../../src/replication/requests/request.ts';
 import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.ts';

@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import { mayLoseWrites } from '../../../../src/replication/single-leader/loss-promise.ts';
 import { readSettings } from '../../../../src/replication/single-leader/settings.ts';

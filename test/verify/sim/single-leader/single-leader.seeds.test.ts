@@ -1,3 +1,4 @@
+// @module-tag full
 import { expect, test } from 'vitest';
 import { runSeed } from '../../../../src/verify/sim/run.ts';
 import { operatorActions } from '../../../../src/verify/sim/single-leader/operator.ts';
