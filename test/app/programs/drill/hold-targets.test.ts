@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { listOtherTargets, listStableTargets } from '../../../src/app/programs/drill/hold-targets.ts';
+import { listOtherTargets, listStableTargets } from '../../../../src/app/programs/drill/hold-targets.ts';
 
 const sample = (idle: string, ...probes: string[]) => ({
   idle: idle.split(''),

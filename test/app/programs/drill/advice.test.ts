@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { describeServerOutcome } from '../../../src/app/programs/drill/outcome-text.ts';
-import { drillScenarios } from '../../../src/app/programs/drill/scenarios.ts';
+import { describeServerOutcome } from '../../../../src/app/programs/drill/outcome-text.ts';
+import { drillScenarios } from '../../../../src/app/programs/drill/scenarios.ts';
 
 type Facts = Parameters<typeof describeServerOutcome>[1];
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judgeRecovery, type ProbeRun } from '../../../src/app/programs/drill/recovery.ts';
+import { judgeRecovery, type ProbeRun } from '../../../../src/app/programs/drill/recovery.ts';
 
 type Server = (atMs: number, placeInBurst: number, number: number) => readonly [exit: number, tookMs: number];
 
