@@ -1,33 +1,10 @@
 import { expect, test } from 'vitest';
 import { describeServerOutcome } from '../../../../src/app/programs/drill/outcome-text.ts';
-import { drillScenarios } from '../../../../src/app/programs/drill/scenarios.ts';
+import { fails, hangs, noEvidence, query, stale, vanished } from './evidence.ts';
 
-type Facts = Parameters<typeof describeServerOutcome>[1];
-
-const noEvidence: Facts = {
-  scenario: drillScenarios.switchover,
-  withinMs: 10_000,
-  error: null,
-  output: '',
-  connections: { atOldLeader: 0 },
-  hasStoppedConnecting: false,
-  waiting: [],
-  failed: 1,
-  dropsPackets: true,
-  isVerified: false,
-  lostWrites: undefined,
-  caveats: [],
-};
-const fails = { verdict: 'never-recovered', stillFails: true } as const;
-const hangs = { verdict: 'hangs', hanging: 1, othersPass: false } as const;
 const crashed = { verdict: 'crashed', how: 'exit 1' } as const;
-const stale = { scenario: drillScenarios['stale-dns'], connections: { atOldLeader: 1 } };
-const vanished = { ...stale, scenario: drillScenarios.vanish };
-const query = (isAcknowledged: boolean, keepaliveMs: number | null = null) => ({
-  forMs: 20_000,
-  isLogin: false,
-  loss: { isAcknowledged, keepaliveMs },
-});
+const young = { ...query(false), forMs: 10_000 };
+const login = { ...query(true), isLogin: true };
 
 test.for([
   ['an error of another kind', fails, { ...stale, error: 'Could not find first log file name' }, /^$/],
@@ -49,12 +26,49 @@ test.for([
     { error: 'Connection timed out', waiting: [query(false)] },
     /tcp_user_timeout$/,
   ],
+  ['a login', hangs, { waiting: [login] }, /^set a timeout that covers the login/],
   [
-    'a login',
+    'a query and a login',
     hangs,
-    { waiting: [{ ...query(true), isLogin: true }] },
-    /^set a timeout that covers the login/,
+    { waiting: [query(true), login] },
+    /keepalive; set a timeout that covers the login/,
   ],
+  [
+    'a frozen node',
+    hangs,
+    { waiting: [{ ...query(true), loss: null }] },
+    /^give each query .* closes its connection$/,
+  ],
+  ['a hang with a young query', hangs, { waiting: [young] }, /, or set tcp_user_timeout$/],
+  ['a failure with a young query', fails, { ...vanished, waiting: [young] }, /^$/],
+  [
+    'a read-only error',
+    hangs,
+    { error: 'READONLY', waiting: [query(true)] },
+    /^close a connection that gets a read-only/,
+  ],
+  ['a hang beside a connection at the old leader', hangs, stale, /^$/],
+  ['a hang beside a dead connection', hangs, vanished, /while it only listens/],
+  [
+    'a broken connection beside a dead one',
+    fails,
+    { ...vanished, error: 'ECONNRESET' },
+    /while it only listens/,
+  ],
+  [
+    'no new connection beside a dead one',
+    fails,
+    { ...vanished, hasStoppedConnecting: true },
+    /while it only listens/,
+  ],
+  [
+    'an error of curl beside a dead connection',
+    fails,
+    { ...vanished, error: 'curl: (22) 500' },
+    /while it only listens/,
+  ],
+  ['LOADING', { verdict: 'request-failed' }, { error: 'LOADING Redis is loading' }, /^retry a command/],
+  ['a crash at NOSCRIPT', crashed, { error: 'NOSCRIPT' }, /^load the script/],
 ] as const)('the advice for %s', ([, outcome, facts, fix]) => {
   expect(describeServerOutcome(outcome, { ...noEvidence, ...facts }).fix).toMatch(fix);
 });
@@ -66,5 +80,6 @@ test('only queries that still time out one after the other suggest a longer --wi
         .notes,
     );
   expect(describeWait(1000)).toContain('longer --within');
+  expect(describeWait(10_000)).toContain('longer --within');
   expect(describeWait(20_000)).not.toContain('longer --within');
 });

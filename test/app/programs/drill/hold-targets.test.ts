@@ -10,6 +10,7 @@ test.for([
   ['each request of a kind that two probes send', sample('', 'abbx', 'ay', 'ab'), 'a1 b1 b2'],
   ['a loop that no probe has met', sample('ppq', 'a', 'a'), 'a1 p1'],
   ['only a few turns of a loop', sample('ppppppp', 'pppppp', 'p'), 'p1 p2 p3'],
+  ['only a few of as many turns as a probe has', sample('ppppp', 'ppppp', 'p'), 'p1 p2 p3'],
   ['all requests of a probe that look like a loop', sample('pp', 'ppppp', 'ppppp'), 'p1 p2 p3 p4 p5'],
   ['only the first of many equal requests', sample('', 'a'.repeat(99), 'a'), 'a1 a2 a3 a4 a5 a6 a7 a8'],
 ] as const)('the stable targets are %s', ([, samples, expected]) => {

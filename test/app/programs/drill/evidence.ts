@@ -1,0 +1,28 @@
+import type { describeServerOutcome } from '../../../../src/app/programs/drill/outcome-text.ts';
+import { drillScenarios } from '../../../../src/app/programs/drill/scenarios.ts';
+
+export const noEvidence: Parameters<typeof describeServerOutcome>[1] = {
+  scenario: drillScenarios.switchover,
+  withinMs: 10_000,
+  error: null,
+  output: '',
+  connections: { atOldLeader: 0 },
+  hasStoppedConnecting: false,
+  waiting: [],
+  failed: 1,
+  dropsPackets: true,
+  isSecondStore: false,
+  isVerified: false,
+  lostWrites: undefined,
+  caveats: [],
+};
+
+export const fails = { verdict: 'never-recovered', stillFails: true } as const;
+export const hangs = { verdict: 'hangs', hanging: 1, othersPass: false } as const;
+export const stale = { scenario: drillScenarios['stale-dns'], connections: { atOldLeader: 1 } };
+export const vanished = { ...stale, scenario: drillScenarios.vanish };
+
+/** It has waited for longer than `--within`. */
+export function query(isAcknowledged: boolean, keepaliveMs: number | null = null) {
+  return { forMs: 20_000, isLogin: false, loss: { isAcknowledged, keepaliveMs } };
+}
