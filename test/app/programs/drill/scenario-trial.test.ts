@@ -1,0 +1,430 @@
+import { describe, expect, test } from 'vitest';
+import { ScenarioTrial } from '../../../../src/app/programs/drill/scenario-trial.ts';
+import { PossibleDamage, ScenarioStop } from '../../../../src/app/programs/drill/verdicts.ts';
+import { hang, onStage, request, type Probe, type Stage, type StageOptions } from './stage.ts';
+import { after, elapse, nowMs } from './virtual-time.ts';
+
+interface TrialOptions extends StageOptions {
+  /** The exit codes of `--verify`, in turn. */
+  readonly verify?: readonly (number | null)[];
+  /** Runs with the first step of the fault. The default, a switchover, then takes 500 ms. */
+  readonly atFault?: (stage: Stage) => unknown;
+}
+
+/** Gives the judgement of a whole trial, also if a stop has ended it. `--within` is 4 s. */
+function judge({ verify, atFault, ...options }: TrialOptions = {}) {
+  return onStage(options, async (stage) => {
+    const exits = [...(verify ?? [])];
+    const runVerify = async () => ({ exit: exits.shift(), tookMs: 60_000, output: 'a\nb\n \nc\r\nd\n' });
+    const progress = (line: string) => {
+      if (['switchover', 'the nodes answer LOADING'].includes(line)) atFault?.(stage);
+    };
+    const trial = new ScenarioTrial({ ...stage, progress, verify: verify ? runVerify : null });
+    const run = async () => {
+      await trial.warmUp(false);
+      return await trial.run();
+    };
+    const ended = await run().catch((error: unknown) => {
+      if (error instanceof ScenarioStop) return error;
+      throw error;
+    });
+    const judgement = ended instanceof ScenarioStop ? ended.toJudgement() : ended;
+    return { ...judgement, ...trial.record, ended, stage, starts: stage.server.starts, endMs: nowMs() };
+  });
+}
+
+/** The server does this from the failover until its restart. */
+const afterFailover =
+  (probe: Probe): Probe =>
+  (stage, run) =>
+    stage.cluster.position.epoch === '2@n2' && stage.server.starts === 1 ? probe(stage, run) : request(stage);
+const fails = afterFailover(() => 1);
+const hangs = afterFailover(hang);
+const failsAndLogs = (line: string) => afterFailover(({ server }) => (server.log(line), 1));
+const retriesLoading: Probe = async (stage) => {
+  for (;;) if ((await request(stage)) === 0 || !stage.cluster.isLoading) return await request(stage);
+};
+const crashAfter = (ms: number) => (stage: Stage) => after(ms, () => (stage.server.exit = 1));
+const waitingFor = (forMs: number) => ({ waiting: [{ forMs, isLogin: false, loss: null }] });
+const worker = { mayBeWorker: true };
+
+const recovered = 'recovered at once; 2 probes failed';
+const stillFails = 'never recovered: probes still fail after 4s';
+const leaks = 'the server still keeps 1 connection with an unanswered query after 4s; probes pass on others';
+
+describe('the verdict', () => {
+  test.for<[string, TrialOptions, unknown]>([
+    ['a sound server', {}, recovered],
+    ['an exit', { atFault: crashAfter(1000) }, 'crashed: the server ended with exit 1'],
+    ['failing probes', { probe: fails }, stillFails],
+    ['open probes', { probe: hangs }, expect.stringMatching(/^\d requests still hang after 4s$/)],
+    [
+      'a pool whose bad connection only a burst uses',
+      { probe: afterFailover((stage, { burst, number }) => (burst === number ? 1 : request(stage))) },
+      stillFails,
+    ],
+    [
+      'a closed port under a wrapper',
+      { probe: afterFailover(({ server }) => ((server.listens = false), 1)) },
+      'crashed: the server no longer listens at its port',
+    ],
+    ['a query that waits while probes pass', { gate: waitingFor(100) }, leaks],
+    ['an overdue query of a server', { probe: fails, gate: waitingFor(4001) }, stillFails],
+    ['a young query of a worker', { probe: fails, gate: waitingFor(4000), server: worker }, stillFails],
+    [
+      'an overdue query of a worker',
+      { probe: fails, gate: waitingFor(4001), server: worker },
+      'the server still hangs after 4s, with an unanswered query on 1 connection',
+    ],
+    [
+      'open probes of a worker',
+      { probe: hangs, gate: waitingFor(4001), server: worker },
+      expect.stringMatching(/^\d requests still hang after 4s$/),
+    ],
+    [
+      'a server that hides the error that the fault has left',
+      { probe: afterFailover(({ cluster }) => Number(cluster.isCut)) },
+      'not decided: the probe does not write: it passed, but the database took no write',
+    ],
+    [
+      'a probe that hides each error',
+      { probe: (stage) => request(stage).then(() => 0) },
+      expect.stringMatching(/^not decided: the probe hides errors .* out of reach$/),
+    ],
+    [
+      'a recovery from a fault that has missed the server',
+      { scenario: 'crash', closedPortsRefuse: false },
+      'not decided: a closed port does not refuse connections on this system',
+    ],
+    [
+      'a failure after such a fault',
+      { scenario: 'crash', closedPortsRefuse: false, probe: fails },
+      stillFails,
+    ],
+    [
+      'a failed request in `loading`',
+      { scenario: 'loading' },
+      '2 requests failed during this brief fault; later ones pass',
+    ],
+    [
+      'a retried request in `loading`',
+      { scenario: 'loading', probe: retriesLoading },
+      'recovered at once; no probe failed',
+    ],
+    [
+      'a probe whose own request may have failed in `loading`',
+      { scenario: 'loading', gate: { fromProbes: 1 } },
+      'not decided: a probe failed, perhaps at its own request to the database',
+    ],
+  ])('on %s', async ([, options, summary]) => {
+    expect(await judge(options)).toMatchObject({ summary });
+  });
+
+  test('waits for a probe that is still open, without new ones', async () => {
+    const probe = afterFailover(async (stage, { number }) => {
+      if (number === 15) await elapse(6000);
+      return await request(stage);
+    });
+    const [quick, late] = [await judge(), await judge({ probe, withinMs: 10_000 })];
+    expect(late.summary).toBe('recovered 6.0s after the switchover; 2 probes failed');
+    // While it is open, the streak needs another probe in its place.
+    expect(late.course!.probes).toHaveLength(quick.course!.probes.length + 1);
+  });
+
+  test('gives a waiting query until the deadline, with traffic', async () => {
+    const closeAfter = (ms: number) => (stage: Stage) => after(ms, () => (stage.cluster.gate.waiting = []));
+    const options = { gate: waitingFor(100), withinMs: 8000 };
+    expect(await judge({ ...options, atFault: closeAfter(8000) })).toMatchObject({ verdict: 'recovered' });
+    expect(await judge({ ...options, atFault: closeAfter(9000) })).toMatchObject({ verdict: 'hangs' });
+  });
+
+  test('needs a new streak after a failure among the last probes', async () => {
+    const { length } = (await judge()).course!.probes;
+    const probe: Probe = (stage, { number }) => (number === length ? 1 : request(stage));
+    const { summary, course } = await judge({ probe, withinMs: 10_000 });
+    expect(summary).toMatch(/^recovered 3\.\ds after the switchover; 3 probes failed$/);
+    expect(course!.probes).toHaveLength(length + 10 + 2 * 8 + 3);
+  });
+
+  test('does not count the probes that the proxy has made fail before a freeze', async () => {
+    const probe: Probe = (stage) => {
+      const { gate } = stage.cluster;
+      return gate.holds instanceof Object && gate.holdsBack('write') ? 1 : request(stage);
+    };
+    const { summary, course } = await judge({ scenario: 'freeze', probe });
+    const pausedMs = course!.steps.find(({ text }) => text === 'pause n1')!.atMs;
+    const failed = course!.probes.filter(({ exit }) => exit !== 0);
+    expect(summary).toContain(`; ${failed.filter(({ toMs }) => toMs! >= pausedMs).length} probes failed`);
+    expect(failed[0]!.toMs).toBeLessThan(pausedMs);
+  });
+});
+
+describe('the course', () => {
+  test.for<[string, TrialOptions, string[]]>([
+    ['a recovery', {}, []],
+    ['a crash', { atFault: crashAfter(1000) }, ['replab finds the server down']],
+  ])('of %s has the steps of the fault', async ([, options, last]) => {
+    const { course, endMs } = await judge(options);
+    expect(course!.steps.map(({ text }) => text)).toEqual(['switchover', 'the clock starts', ...last]);
+    expect(endMs - course!.steps[0]!.atMs).toBeLessThan(last.length > 0 ? 1300 : 4000);
+  });
+
+  test('ends before the checks that break the server on purpose', async () => {
+    const { course, stage } = await judge();
+    expect([course!.probes.at(-1)!.exit, stage.prober.probes.at(-1)!.exit]).toEqual([0, 1]);
+  });
+
+  test.for([
+    ['switchover', 1],
+    ['loading', 2],
+  ] as const)(
+    "of %s begins with a settled cluster, also after replab's own write if the traffic counts",
+    async ([scenario, settles]) => {
+      const { calls } = (await judge({ scenario })).stage.cluster;
+      expect(calls.filter((call) => call === 'settle')).toHaveLength(settles + 1);
+    },
+  );
+});
+
+describe('before the fault', () => {
+  test('a server that ends just after its probe has failed gets the blame, and there is no course', async () => {
+    const probe: Probe = (stage) => (crashAfter(100)(stage), stage.server.log('Error: no config'), 1);
+    expect(await judge({ probe })).toMatchObject({
+      summary: 'not decided: the server ended with exit 1 before the fault',
+      errors: ['Error: no config'],
+      course: null,
+      endMs: 100,
+    });
+  });
+
+  test('a server that goes on leaves the blame with the probe', async () => {
+    expect(await judge({ probe: () => 1 })).toMatchObject({ ended: { kind: 'bad-probe' } });
+  });
+
+  test('an error of replab is not blamed on the server', async () => {
+    const readPosition = () => Promise.reject(new Error('no supervisor'));
+    await expect(judge({ cluster: { readPosition }, server: { exit: 1 } })).rejects.toThrow('no supervisor');
+  });
+});
+
+describe('a failure quotes', () => {
+  const logsInOutage = ({ server }: Stage) => server.log('Error: in the outage');
+
+  test.for<[string, TrialOptions, string[]]>([
+    [
+      "the server's error since the database is back",
+      { probe: failsAndLogs('Error: later') },
+      ['Error: later'],
+    ],
+    [
+      "the probe's error rather than one of the outage",
+      { probe: fails, atFault: logsInOutage },
+      ['Error: status 500'],
+    ],
+    ['no error of an earlier probe for a hang', { probe: hangs, atFault: logsInOutage }, []],
+    [
+      'an error of the outage for a crash',
+      { atFault: (stage) => (logsInOutage(stage), crashAfter(100)(stage)) },
+      ['Error: in the outage'],
+    ],
+    [
+      'an error of the outage for a failed request',
+      { scenario: 'loading', atFault: logsInOutage },
+      ['Error: in the outage'],
+    ],
+  ])('%s', async ([, options, errors]) => {
+    expect(await judge(options)).toMatchObject({ errors });
+  });
+});
+
+test.for([
+  ['has no connection, and opens none', false, 0, 1, /^drop a broken connection/],
+  ['keeps a connection', false, 1, 1, /^$/],
+  ['still opens connections', false, 0, 2, /^$/],
+  ['uses the addresses of nodes', true, 0, 1, /^$/],
+] as const)(
+  'the advice to reconnect needs evidence: the server %s',
+  async ([, nodes, connections, opened, fix]) => {
+    const atFault = ({ cluster }: Stage) =>
+      after(2000, () => (cluster.connections = { opened, atOldLeader: 0 }));
+    const probe = afterFailover(({ server }) => (server.log('timed out'), 1));
+    expect((await judge({ probe, atFault, cluster: { use: { nodes, connections } } })).fix).toMatch(fix);
+  },
+);
+
+describe('a second outage', () => {
+  const again = 'not decided: the database failed again after the fault';
+  const later = (change: (stage: Stage) => unknown) => (stage: Stage) => after(2000, () => change(stage));
+  const refusesOwnWrites = later(({ cluster }) => (cluster.write = async () => null));
+  const silent = async () => null;
+
+  test.for<[string, TrialOptions, unknown]>([
+    ['without writes excuses a failure', { probe: fails, atFault: refusesOwnWrites }, again],
+    [
+      'with a new leader excuses a failure',
+      { probe: hangs, atFault: later(({ cluster }) => (cluster.position.epoch = '3@n3')) },
+      again,
+    ],
+    [
+      'of the other store excuses a failure',
+      { probe: fails, store: 'main', atFault: later(({ otherStore }) => (otherStore!.writer = null)) },
+      'not decided: the other store failed too',
+    ],
+    [
+      'is not shown by an epoch that is unknown at the end',
+      { probe: fails, atFault: later(({ cluster }) => (cluster.readPosition = silent)) },
+      stillFails,
+    ],
+    [
+      'is not shown by an epoch that was unknown at the return',
+      {
+        probe: fails,
+        cluster: { readPosition: silent },
+        atFault: later(({ cluster }) => (cluster.readPosition = async () => cluster.position)),
+      },
+      stillFails,
+    ],
+    ['does not take back a recovery', { atFault: refusesOwnWrites }, recovered],
+    ['does not excuse a leak', { gate: waitingFor(100), atFault: refusesOwnWrites }, leaks],
+    [
+      'does not excuse a crash',
+      { atFault: (stage) => (refusesOwnWrites(stage), crashAfter(2500)(stage)) },
+      'crashed: the server ended with exit 1',
+    ],
+  ])('%s', async ([, options, summary]) => {
+    expect(await judge(options)).toMatchObject({ summary });
+  });
+});
+
+describe('a new server', () => {
+  test.for<[string, TrialOptions, number]>([
+    ['checks the probe after a failure', { probe: fails }, 2],
+    ['checks it after the hang of a worker', { probe: fails, gate: waitingFor(4001), server: worker }, 2],
+    ['is needless after a read-only error', { probe: failsAndLogs('Error: READONLY') }, 1],
+    ['is needless after a hang', { probe: hangs }, 1],
+  ])('%s', async ([, options, starts]) => {
+    expect(await judge(options)).toMatchObject({ starts });
+  });
+
+  test('that fails too is a sign of lasting damage', async () => {
+    const { ended } = await judge({ probe: (stage) => (stage.cluster.writer === 'n2' ? 1 : request(stage)) });
+    expect(ended).toBeInstanceOf(PossibleDamage);
+    expect(ended).toMatchObject({ kind: 'bad-probe', judgement: { verdict: 'lasting-damage' } });
+  });
+});
+
+test.for([
+  [undefined, 'not-decided'],
+  [20_000, 'recovered'],
+] as const)(
+  'a probe that passes after 16 s can hide an error, unless it has waited for --outage %s',
+  async ([outageMs, verdict]) => {
+    const probe: Probe = async (stage, { number }) =>
+      number === 12 || stage.cluster.isCut ? elapse(16_000).then(() => 0) : request(stage);
+    expect(await judge({ probe, outageMs, withinMs: 20_000 })).toMatchObject({ verdict });
+  },
+);
+
+test.for<[(number | null)[], TrialOptions, object]>([
+  [[0, 0], {}, { summary: `${recovered}; --verify passed` }],
+  [
+    [0, 3],
+    {},
+    { verdict: 'rejected', summary: expect.stringContaining('with exit 3'), errors: ['b', 'c', 'd'] },
+  ],
+  [[0, 3], { probe: fails }, { summary: stillFails }],
+  [
+    [3],
+    {},
+    {
+      summary: 'not decided: before the fault, --verify ended with exit 3',
+      fix: expect.stringMatching(/^correct/),
+      course: null,
+    },
+  ],
+  [
+    [0, null],
+    {},
+    {
+      summary: 'not decided: after the recovery, --verify was still running after 1m',
+      fix: 'give it more time with --timeout',
+    },
+  ],
+])(
+  '--verify runs before the fault, and again only after a recovery: exits %j with %o',
+  async ([verify, options, expected]) => {
+    expect(await judge({ ...options, verify })).toMatchObject(expected);
+  },
+);
+
+describe('a server that goes on without its second store', () => {
+  /** It swallows the errors of its cache, and avoids the cache for this time after the failover. */
+  function cached(pauseMs: number): TrialOptions {
+    let resumeMs = 0;
+    return {
+      store: 'second',
+      withinMs: 8000,
+      atFault: () => (resumeMs = nowMs() + 500 + pauseMs),
+      async probe(stage) {
+        if (nowMs() >= resumeMs) await stage.cluster.commit();
+        return await request({ ...stage, cluster: stage.otherStore! });
+      },
+    };
+  }
+
+  test.for([
+    [0, /^recovered at once; no probe failed$/],
+    [6000, /^recovered 6\.\ds after the switchover; no probe failed$/],
+    [
+      Infinity,
+      /^never recovered: probes pass, but after 8s this still fails or is not sent: a write at the leader$/,
+    ],
+  ] as const)('has recovered only when it uses it again, after %d ms', async ([pauseMs, summary]) => {
+    expect((await judge(cached(pauseMs))).summary).toMatch(summary);
+  });
+
+  test('has recovered if the check that finds its use begins after the deadline', async () => {
+    expect(await judge({ ...cached(0), withinMs: 1000 })).toMatchObject({ verdict: 'recovered' });
+  });
+
+  test('is not decided while it keeps a connection that got READONLY', async () => {
+    expect((await judge({ ...cached(0), gate: { readOnly: 1 } })).summary).toMatch(
+      /^not decided: .* got READONLY$/,
+    );
+  });
+});
+
+describe('a replay without the fault', () => {
+  const original = [
+    { number: 5, burst: null, fromMs: 100 },
+    { number: 6, burst: 6, fromMs: 1000 },
+    { number: 7, burst: 6, fromMs: 1000 },
+    { number: 8, burst: null, fromMs: 2000 },
+  ];
+  const replay = (options: StageOptions) =>
+    onStage(options, async (stage) => ({
+      hasPassed: await new ScenarioTrial({ ...stage, verify: null }).replay(original),
+      starts: stage.prober.probes.map(({ fromMs }) => fromMs),
+      calls: stage.cluster.calls,
+    }));
+  const at =
+    (only: number, probe: Probe): Probe =>
+    (stage, run) =>
+      run.number === only ? probe(stage, run) : request(stage);
+
+  test('starts the probes and bursts at their times, and one more with a new server when all have ended', async () => {
+    expect(await replay({ probe: at(4, () => elapse(500).then(() => 0)) })).toEqual({
+      hasPassed: true,
+      starts: [100, 1000, 1000, 2000, 2500],
+      calls: ['hold clients'],
+    });
+  });
+
+  test.for<[string, StageOptions, number]>([
+    ['an early probe fails', { probe: at(1, () => 1) }, 1],
+    ['the probe of the new server fails', { probe: at(5, () => 1) }, 5],
+    ['the new server does not start', { server: { unready: 'ended with exit 1' } }, 4],
+  ])('fails if %s', async ([, options, length]) => {
+    expect(await replay(options)).toMatchObject({ hasPassed: false, starts: { length } });
+  });
+});
