@@ -12,7 +12,7 @@ import { TurnHost } from '../../../src/replication/turn.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { runnableModes } from '../../../src/replication/replicas.ts';
 
-type Untimed<T> = T extends unknown ? Omit<T, 'now' | 'wall'> : never;
+export type Untimed<T> = T extends unknown ? Omit<T, 'now' | 'wall'> : never;
 
 interface Due {
   readonly at: number;
@@ -34,6 +34,7 @@ export class Pump {
   /** How far the wall clock of a node is ahead. */
   readonly ahead = new Map<NodeId, number>();
   readonly sent: Sent[] = [];
+  readonly events: object[] = [];
   /** How often a message arrives. */
   copies: (sent: Sent) => number = () => 1;
   #options: ModeOptions;
@@ -94,8 +95,8 @@ export class Pump {
   }
 
   /** Lets this node pull from all others. */
-  repair(node: NodeId): RepairRound {
-    const command = { kind: 'repair', id: `r${this.#ids}`, from: this.members, collect: true } as const;
+  repair(node: NodeId, collect = true): RepairRound {
+    const command = { kind: 'repair', id: `r${this.#ids}`, from: this.members, collect } as const;
     this.#turn(node, { type: 'operator', id: (this.#ids += 1), command });
     while (this.status(node).round!.running) this.#next();
     return this.status(node).round!;
@@ -152,7 +153,12 @@ export class Pump {
   #carryOut(node: NodeId, effects: readonly Effect[]): void {
     for (const effect of effects) {
       if (effect.type === 'reply') this.#outcomes.set(effect.id, effect.outcome);
-      else if (effect.type === 'send') {
+      else if (effect.type === 'trace') {
+        const { name, fields } = effect.event;
+        // The host would hide the error by creating the replica again.
+        if (name === 'recovered') throw new Error(`a turn of ${node} failed: ${JSON.stringify(fields)}`);
+        this.events.push({ name, ...fields });
+      } else if (effect.type === 'send') {
         // As on the wire: nodes share no objects.
         const message = JSON.parse(JSON.stringify(effect.message)) as LeaderlessMessage;
         this.#send({ from: node, to: effect.to, message });
