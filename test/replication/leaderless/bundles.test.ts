@@ -57,6 +57,7 @@ test.for<readonly [string, LeaderlessMessage]>([
   ['a read repair', { ...stores[0]!, for: 'read-repair' }],
   ['a question to a stand-in', { ...fetches[0]!, hints: true }],
   ['a large value', storeOf(5000)],
+  ['a message of exactly 4096 characters', storeOf(4096 - 64 - 2)],
 ])('%s travels alone', ([, message]) => {
   expect(send([...all, message]).slice(4)).toEqual([message]);
 });
@@ -64,6 +65,33 @@ test.for<readonly [string, LeaderlessMessage]>([
 test('a bundle has one receiver, more than four messages, and a limited size', () => {
   expect(sizesOf(send([...fetches, ...fetches.slice(1)], 2))).toEqual([5, 1, 1, 1, 1]);
   expect(sizesOf(send(Array.from({ length: 14 }, () => storeOf(2000))))).toEqual([8, 6]);
+});
+
+test.for<readonly [string, LeaderlessMessage]>([
+  ['read repairs', { ...stores[0]!, for: 'read-repair' }],
+  ['questions to a stand-in', { ...fetches[0]!, hints: true }],
+  ['hints', { ...stores[0]!, class: 'hint', for: life, home: 'n3' }],
+])('%s are not bundled with each other', ([, message]) => {
+  const five = shapes.map(() => message);
+  expect(send(five)).toEqual(five);
+});
+
+test('a bundle is full at 16 KiB, with 64 characters for the id and clock of each message', () => {
+  expect(sizesOf(send(Array.from({ length: 14 }, () => storeOf(2048 - 64 - 2))))).toEqual([8, 6]);
+});
+
+test('a bundle has only the fields of its class, and a plain version has no field names', () => {
+  const ids = fetches.map(({ id }) => id);
+  const versions = [
+    [plain.clock, 1, 7, 1.5, 'v'],
+    shapes[1],
+    [plain.clock, 1, 7, 1.5, null],
+    ...shapes.slice(3),
+  ];
+  expect(send([...fetches, ...answers])).toEqual([
+    { class: 'fetch', for: null, ids, keys: fetches.map(({ key }) => key), versions: [] },
+    { class: 'fetched', for: null, ids, keys: [], versions },
+  ]);
 });
 
 test.for([
