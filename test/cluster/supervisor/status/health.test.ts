@@ -4,8 +4,11 @@ import {
   type NodeObservation,
   type Observations,
 } from '../../../../src/cluster/supervisor/status/snapshot.ts';
+import { judgeHealth } from '../../../../src/cluster/supervisor/status/health.ts';
+import { encodeAdvice } from '../../../../src/lib/advice.ts';
 import type { FaultView, HealthView } from '../../../../src/model/snapshot.ts';
 import type { SingleLeaderStatus } from '../../../../src/replication/single-leader/status.ts';
+import type { ShardReport } from '../../../../src/replication/status/observer.ts';
 import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
 import { observations, observed } from '../observed.ts';
 
@@ -19,6 +22,8 @@ function fault(text: string, id = 'f1'): FaultView {
   const hit = { byClass: {}, payload: 0, bytes: 0, connections: 0, counts: {} };
   return { id, kind: text.split(' ')[0]!, text, sinceMs: 3000, untilMs: null, hit };
 }
+
+const faultsOf = (...texts: readonly string[]) => texts.map((text, i) => fault(text, `f${i + 1}`));
 
 function healthOf(nodes: readonly NodeObservation[], over: Partial<Observations> = {}): HealthView {
   return buildSnapshot(observations(nodes, over)).health;
@@ -114,6 +119,35 @@ test.for<
     { faults: [fault('cut n2:n3'), fault('cut n3:n2', 'f2')] },
   ],
   ['caution', 'n1 leads epoch 1@n1; n3 hears nothing from n1', inStep, { faults: [fault('cut n1:n3')] }],
+  [
+    'caution',
+    'n1 leads epoch 1@n1; n3 hears nothing from n1, and 1 more link is cut in one direction',
+    five,
+    { faults: faultsOf('cut n1:n3', 'cut n2:n4') },
+  ],
+  [
+    'caution',
+    'n1 leads epoch 1@n1; n3 hears nothing from n1, and 2 more links are cut in one direction',
+    five,
+    { faults: faultsOf('cut n1:n3', 'cut n2:n4', 'cut n2:n5') },
+  ],
+  [
+    'caution',
+    'n1 leads epoch 1@n1; n3 is cut off from n1',
+    inStep,
+    { faults: faultsOf('cut n1:n3', 'cut n3:n1') },
+  ],
+  [
+    'caution',
+    'n1 leads epoch 1@n1; n2 and n3 are cut off from each other, and 1 more pair',
+    five,
+    { faults: faultsOf('cut n2:n3', 'cut n3:n2', 'cut n4:n5', 'cut n5:n4') },
+  ],
+  [
+    'caution',
+    'n1 leads epoch 1@n1; n3 was shut down (fenced by n1)',
+    withN3(null, { state: 'killed', endedBy: 'fenced by n1' }),
+  ],
   ['caution', 'starting', inStep, { phase: 'starting' }],
 ])('%s: %s', ([level, summary, nodes, over]) => {
   expect(healthOf(nodes, over)).toMatchObject({ level, summary });
@@ -152,6 +186,45 @@ describe('findings', () => {
       'n3 is paused',
     ]);
   });
+});
+
+/** The health of these nodes, if the mode reports this about their shard. */
+function judge(shard: Partial<ShardReport>, faults: readonly FaultView[], nodes = inStep): HealthView {
+  const seen = observations(nodes);
+  const shards = [{ ...seen.report.shards[0]!, summary: 'all is well', findings: [], ...shard }];
+  const around = { engine: 'replab', phase: 'ready', nodes: buildSnapshot(seen).nodes, faults } as const;
+  return judgeHealth({ ...seen.report, shards }, around);
+}
+
+test.for([
+  [['n1', 'n2'], ['disk n1 full'], 'all is well'],
+  [['n1', 'n2'], ['disk n1 full', 'disk n2 full'], 'writes are refused: f1 (disk n1 full) is in force'],
+  [[], ['disk n1 full'], 'all is well'],
+  [['n3'], ['cut n1:n3', 'cut n3:n1'], 'n1 is cut off from n3'],
+  [['n1', 'n3'], ['cut n1:n3', 'cut n3:n1'], 'n1 and n3 are cut off from each other'],
+] as const)('with the writers %j and %j: %s', ([writers, faults, summary]) => {
+  expect(judge({ writers }, faultsOf(...faults)).summary).toBe(summary);
+});
+
+test.for([
+  ['n3', 'behind', 'n3 lags (lag 2s)'],
+  ['n2', 'behind', 'n2 lags'],
+  ['n3', 'writes-at-risk', 'n3 lags'],
+] as const)('a lag of n3 is named only beside its backlog: %s, %s', ([node, topic, summary]) => {
+  const lag = { ...fault('lag n3 2s'), lag: { by: 'apply', nodes: ['n3'] } } as const;
+  const findings = [{ level: 'caution', node, topic, text: 'lags', next: null }] as const;
+  expect(judge({ findings }, [lag]).summary).toBe(summary);
+});
+
+test.for([
+  ['running', { text: 'n3 halted', next: 'skip n3', manualFix: 'drop the table' }],
+  ['paused', { text: 'n3 is paused', next: null }],
+] as const)('the remedy for a halt is named only while the node runs: %s', ([state, expected]) => {
+  const about = { level: 'caution', node: 'n3' } as const;
+  const halt = { ...about, text: 'halted', next: encodeAdvice('skip', ['n3']), manualFix: 'drop the table' };
+  const nodes = withN3(followerWith({ stopped: 'halted' }), { state });
+  const { shards } = judge({ findings: [{ ...halt, isHalt: true }] }, [], nodes);
+  expect(shards[0]!.findings).toStrictEqual([{ ...about, kind: null, ...expected }]);
 });
 
 describe('several shards', () => {

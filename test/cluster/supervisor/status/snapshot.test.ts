@@ -116,3 +116,55 @@ describe('what is not known is null, never 0', () => {
     expect(shot.nodes[1]?.received?.index).toBe(9);
   });
 });
+
+test.for([
+  [1, '127.0.0.1:2'],
+  [2, null],
+] as const)(
+  'a cluster of %i shards has the address %s, which is for clients without a region',
+  ([shards, address]) => {
+    const seen = observations([
+      observed(
+        'n1',
+        Array.from({ length: shards }, () => leader),
+      ),
+    ]);
+    const addresses = [
+      { shard: 0, region: 'eu', address: '127.0.0.1:1' },
+      { shard: 0, region: null, address: '127.0.0.1:2' },
+    ];
+    expect(buildSnapshot({ ...seen, entrances: { ...seen.entrances, addresses } }).address).toBe(address);
+  },
+);
+
+test.for([
+  [{}, { direct: '127.0.0.1:41000' }],
+  [{ directHost: '::1' }, { direct: '[::1]:41000' }],
+  [{ sentinelPort: 41002 }, { direct: '127.0.0.1:41000', sentinel: '127.0.0.1:41002' }],
+] as const)('the addresses of a node with %j', ([over, addresses]) => {
+  const [node] = buildSnapshot(observations([observed('n1', leader, over)])).nodes;
+  expect(node!.address).toEqual({ client: '127.0.0.1:41001', clientAt: {}, ...addresses });
+});
+
+test.for([
+  ['runs and does not answer', null, 'running', 'LOADING', 300],
+  ['is paused', null, 'paused', null, 300],
+  ['has answered since', follower, 'running', null, 0],
+] as const)(
+  'the error of a probe and the time of silence, for a node that %s',
+  ([, replica, state, probeError, busyMs]) => {
+    const node = observed('n2', replica, { state, probeError: 'LOADING', silentSince: 700 });
+    expect(snapshotOf([observed('n1', leader), node]).nodes[1]).toMatchObject({ probeError, busyMs });
+  },
+);
+
+test('the waiting requests of a node are known only from its answer', () => {
+  const n1 = observed('n1', leader);
+  const busy = { ...n1, report: { ...n1.report!, waiting: { requests: 2, oldestMs: 7.6 } } };
+  expect(
+    snapshotOf([busy, observed('n2', null, { state: 'killed' })]).nodes.map(({ waiting }) => waiting),
+  ).toEqual([
+    { requests: 2, oldestMs: 8 },
+    { requests: null, oldestMs: null },
+  ]);
+});
