@@ -57,3 +57,19 @@ export function tell(clean: CleanRuns, ...run: Parameters<CleanRuns['compare']>)
 }
 
 export const balance = (amount: number): Dataset => data(table('users', 'id balance', [1, amount], [2, 80]));
+
+export const expiring = (key: DataKey, seconds: number): DataKey => ({
+  ...key,
+  expiresAtMs: nowMs + seconds * 1000,
+});
+
+export const stamp = (seconds: number): string => new Date(nowMs + seconds * 1000).toISOString();
+
+/** Runs with a trap, for clean runs with the commits `a b`. If the commits tell nothing, the trap's effect counts. */
+export const trapped = {
+  repeated: ['lose-reply', commits('a a b')],
+  lacking: ['lose-request', commits('b')],
+  usual: ['lose-reply', commits('a b')],
+  'lose-reply': ['lose-reply'],
+  'lose-request': ['lose-request'],
+} as const;

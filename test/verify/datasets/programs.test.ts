@@ -4,7 +4,20 @@ import type { CommitList, TrapEffect } from '../../../src/model/commit.ts';
 import type { Dataset } from '../../../src/model/dataset.ts';
 import type { ColumnValue } from '../../../src/replication/log/entry.ts';
 import { CleanRuns } from '../../../src/verify/datasets/clean-runs.ts';
-import { balance, commits, data, hash, learn, list, nowMs, table, tell, text, uuid } from './builders.ts';
+import {
+  balance,
+  commits,
+  data,
+  hash,
+  learn,
+  list,
+  nowMs,
+  stamp,
+  table,
+  tell,
+  text,
+  uuid,
+} from './builders.ts';
 
 interface Options {
   readonly start?: Dataset;
@@ -15,7 +28,6 @@ interface Options {
   readonly effect?: TrapEffect;
 }
 
-const stamp = (seconds: number) => new Date(nowMs + seconds * 1000).toISOString();
 const readAt = (seconds: number, ...parts: Parameters<typeof data>) => ({
   ...data(...parts),
   readAtMs: nowMs + seconds * 1000,

@@ -19,12 +19,12 @@ const effects: Record<string, (old: string[], value: string) => string[]> = {
   FLUSHDB: () => [],
 };
 
-function readCommand(line: string) {
+export function readCommand(line: string) {
   const [name = '', ...args] = line.replace(/[!?]$/, '').split(' ');
   const isBlocking = name === 'BZPOPMIN';
-  const command = { name, args, argCount: args.length, isOpaque: false, isBlocking };
+  const command = { name, args, argCount: args.length, isOpaque: name === 'EVAL', isBlocking };
   const { statement, pattern } = describeWrite(command, new ScriptNames(String));
-  const sent = traceCommand(command, pattern, name === 'GET' ? 'read' : undefined);
+  const sent = traceCommand(command, pattern, ['GET', 'KEYS'].includes(name) ? 'read' : undefined);
   const commit = {
     statement,
     pattern,

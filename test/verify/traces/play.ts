@@ -7,7 +7,7 @@ import { SnapshotPlan } from '../../../src/verify/traces/snapshot-plan.ts';
 import { locateTrap, type TracedRun } from '../../../src/verify/traces/traced-run.ts';
 
 /** Each verb has the SQL for a table, and its effect on the rows. */
-const verbs: Record<string, readonly [string, (rows: string[], value: string) => string[]]> = {
+export const verbs: Record<string, readonly [string, (rows: string[], value: string) => string[]]> = {
   add: ['insert into T values (*)', (rows, value) => [...rows, value]],
   put: [
     'insert into T values (*) on conflict do update set v = *',
