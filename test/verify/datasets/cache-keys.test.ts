@@ -24,7 +24,6 @@ test.for([
     'a',
     'absent',
   ],
-  ['a partial list under another id', [list('c:1', 'x')], [list('c:2', 'y')], 'a', 'absent'],
   ['a key under another id', [price], [text('c:2', 12)], 'a b b', 'differs'],
   ['an added member', [list('c:1', 'x')], [list('c:1', 'x', 'x')], 'a b b', 'twice'],
   ['a value that the retry has raised', [price], [text('c:1', 24)], 'a b b', 'twice'],
@@ -84,3 +83,19 @@ test('a cache key of the start is compared, although it expires soon', () => {
   const runs = new CleanRuns({ start, ends: [end, end], ignore: [], cache: ['c*'] });
   expect(runs.compare(start, 'lose-request').verdict).toBe('absent');
 });
+
+test.for([
+  ['a key', price, text('c:2', 5), 1],
+  ['a list', list('c:1', 'x'), list('c:2', 'y'), 2],
+] as const)(
+  'beside a cache key with another id, a key may be absent, but no member of a list: %s',
+  ([, clean, found, count]) => {
+    const runs = new CleanRuns({
+      start: data(),
+      ends: [data(clean), data(clean)],
+      ignore: [],
+      cache: ['c*'],
+    });
+    expect(runs.compare(data(found), 'lose-request').count).toBe(count);
+  },
+);

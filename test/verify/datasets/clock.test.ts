@@ -22,6 +22,7 @@ test.for([
   ['a later one', '2146895940', '2146896000', false],
   ['a Unix time in the past', '1700000040', '1700000050', false],
   ['the next window of 100 s', '18000000', '18000001', true],
+  ['the next window of 70 s', '25714285', '25714286', true],
   ['a window that has not begun', '18000000', '18000002', false],
   ['a window that ended before the sweep', '17999999', '18000000', false],
 ] as const)('whether the clock explains %s: %s becomes %s', ([, clean, found, expected]) => {

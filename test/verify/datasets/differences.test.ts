@@ -39,6 +39,7 @@ test.for<[clean: Part[], found: Part[], ...sentences: string[]]>([
   ],
   [[hash('h', { m: '1', n: '2' })], [hash('h', { m: '1' })], 'h: n is not set; the clean run left 2'],
   [[hash('h', { m: '1' })], [hash('h', { m: '1', n: '2' })], 'h: n is 2; the clean run left none'],
+  [[table('t', 'doc', ['{"a":1}'])], [table('t', 'doc', ['{"a":2}'])], 't: doc.a is 2; the clean run left 1'],
   [[table('t', 'v', [1])], [table('t', 'v', [null])], 't: v is null; the clean run left 1'],
   [
     [table('t', 'v a b c', [1, null, 3, 4])],
@@ -91,6 +92,13 @@ test('a row with a new UUID as its key is named by its first other column that i
   const clean = learn(row(1, 'paid'), { second: row(2, 'paid') });
   expect(clean.compare(row(3, 'new'), 'lose-request').differences).toEqual([
     "t name='ann': state is 'new'; the clean run left 'paid'",
+  ]);
+});
+
+test('a row with a new UUID in another column is named by its key', () => {
+  const row = (n: number, v: number) => data(table('t', 'id token name v', [1, uuid(n), 'ann', v]));
+  expect(learn(row(1, 1), { second: row(2, 1) }).compare(row(3, 2), 'lose-reply').differences).toEqual([
+    't id=1: v is 2; the clean run left 1',
   ]);
 });
 

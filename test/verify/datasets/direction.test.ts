@@ -50,6 +50,7 @@ test.for([
   [null, 'ab', 'abab', 'lose-reply', 'twice'],
   [null, 'ab', 'abc', 'lose-reply', 'differs'],
   [null, 'ab', 'ab,', 'lose-reply', 'differs'],
+  [null, 'ab', 'acb', 'lose-reply', 'differs'],
   [null, 'ab', 'aac', 'lose-reply', 'differs'],
   [null, 'abab', 'bab', 'lose-reply', 'differs'],
   [null, '["a","b"]', '["a","b","b"]', 'lose-reply', 'twice'],

@@ -26,6 +26,8 @@ test.for<[clean: string, found: string, remaining: string[], options?: { isErase
   ['state=x attempts=1 total=1', 'state=x attempts=2 total=2', ['total']],
   ['to=x attempts=1', 'to=x attempts=2', ['attempts']],
   ['to=x attempts=1', 'to=x attempts=2', [], { isErased: true }],
+  ['to=x', 'to=x attempts=0', ['attempts']],
+  ['state=x attempts=1 worker=a', 'state=x attempts=1', ['worker']],
   ['state=x worker=a', 'state=x worker=b', []],
   ['state=x', 'state=x worker=b', ['worker']],
   ['attempts=1', 'attempts=2 error=lost', []],

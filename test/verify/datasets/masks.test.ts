@@ -182,3 +182,12 @@ test('a clean run is blind only if it changes nothing visible, and no doubt expl
   const unread = { ...data(), unread: [{ name: 'b', reason: 'it is locked' }] };
   expect([data(), data(a), unread].map((end) => learn(end).isBlind)).toEqual([true, false, false]);
 });
+
+test('a key may be absent if all its fields are ignored', () => {
+  expect(tell(learn(data(hash('h', { n: '1' })), { ignore: ['h.n'] }), data(), 'lose-request')).toBe('equal');
+});
+
+test('a key that a slow run may have outlived still counts if it is there', () => {
+  const lock = (owner: string) => data(expiring(text('lock', owner), 15));
+  expect(learn(lock('a')).compare(lock('b'), 'lose-reply', undefined, 16_000).verdict).toBe('differs');
+});

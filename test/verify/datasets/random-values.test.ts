@@ -74,7 +74,15 @@ test('a column with random values may also hold an id that has shifted', () => {
 test('the random fields are those that vary or expire, and some are numbers', () => {
   const run = (n: number) =>
     data(
-      hash('h', { n: `${n}`, money: `$${n}.00`, salt: salts[n]!, word: 'ab'[n]!, token: uuid(n), same: '1' }),
+      hash('h', {
+        n: `${n}`,
+        money: `$${n}.00`,
+        salt: salts[n]!,
+        word: 'ab'[n]!,
+        mixed: 'a5'[n]!,
+        token: uuid(n),
+        same: '1',
+      }),
       expiring(text('limit:7', 1), 5),
       expiring(text('ignored', 1), 5),
       text('plain', 1),
@@ -85,6 +93,7 @@ test('the random fields are those that vary or expire, and some are numbers', ()
     'h.money': true,
     'h.salt': false,
     'h.word': false,
+    'h.mixed': true,
     'h.token': false,
     'limit:*': false,
   });

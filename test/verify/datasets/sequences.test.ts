@@ -31,6 +31,7 @@ const users = (...ids: number[]) => data(table('users', 'id', ...ids.map((id) =>
 test.for([
   ['the usual ids', users(1), users(1, 2), '2', ''],
   ['a skipped id', users(1), users(1, 3), '3,2', '3,2'],
+  ['another table', users(1), data(table('orders', 'id', [7]), ...users(1, 2).tables), '2', ''],
   ['a dropped table', users(1), data(), '2', ''],
   ['a table with another column', users(1), data(table('users', 'id name', [1, 'x'], [2, 'y'])), '2', ''],
   ['a column before the id', data(table('users', 'n id', [2, 1])), users(1, 2), '2', ''],

@@ -53,6 +53,7 @@ test.for<Row>([
   ['add t a, wipe t', 'add t a?, wipe t', 'erased less unseen', blind],
   ['add t a, wipe t', 'add t a?, wipe t', 'partial? compared', failed],
   ['put t a, wipe t', 'put t a!, put t b, wipe t', 'erased? compared', failed],
+  ['SET c x, FLUSHDB', 'SET c x?, FLUSHDB', '', { ...blind, play: playRedis, cache: ['c'] }],
   ['once t a, wipe t', 'once t a!, put t b, wipe t', 'erased? compared'],
   ['add t a, add t b, del t, wipe t', 'add t a, add t b, del t!, del t, wipe t', '', blind],
 ])('the data before an erasure: instead of `%s`, `%s` gives "%s"', (row) => {
@@ -119,6 +120,14 @@ test.for<Row>([
   ['add u a, drop u a, wipe u', 'add u a, wipe u', 'erased? hidden less', blind],
   ['add u a', 'add u a, add x a, del x', ''],
   ['add u 1, drop u 1, add u 2, drop u 2', 'add u 2, add u 3, drop u 2, drop u 3', ''],
+  ['put u 1, set u 3, wipe u', 'put u 2, set u 3, wipe u', ''],
+  [
+    'add u a, wipe u, wipe u',
+    'wipe u, add u a, wipe u',
+    'erased? writes hidden, erased? writes hidden',
+    blind,
+  ],
+  ['add u a, clear u, clear u, wipe w', 'clear u, add u a, clear u, wipe w', 'equal, erased? rows'],
   ['add u a, clear u, clear u', 'clear u, add u a, clear u', 'erased? rows'],
 ])('another way after the trap: instead of `%s`, `%s` gives "%s"', ([clean, trapped, expected, options]) => {
   expect(judgePlayed([`once w a, ${clean}`, `once w a!, ${trapped}`, expected, options])).toBe(expected);
@@ -138,6 +147,45 @@ test('a snapshot that could not be read is no evidence', () => {
   expect(judgeUnread('add t a', 'add t a!; add t a')).toBe('erased more unseen unread');
   expect(judgeUnread('once w a; add t a', 'once w a!; add t b')).toBe('erased? hidden values');
   expect(judgeUnread('once w a; add t a', 'once w a!; add t a')).toBe('');
+});
+
+const rows = (...values: string[]) => data(table('t', 'v', ...values.map((value) => [value])));
+
+test.for([
+  ['add t a?; add t b; @drop t b', 'erased less unseen'],
+  ['add t a?; add t b; @drop t b; drop t a', 'equal'],
+  ['add t a?; add t b; @drop t b; drop t a; drop t c', 'equal'],
+  ['add t a!; add t b; @drop t b', 'equal, erased? hidden less'],
+] as const)(
+  'equal data prove nothing if a write lacks together with its delete: `%s` gives "%s"',
+  ([script, expected]) => {
+    const site = siteOf(
+      traceOf('add t a; add t b; @drop t a; drop t b', rows('b')),
+      traceOf(script, rows('b')),
+    );
+    expect(judge(site, { ...succeeded, start: data() })).toBe(expected);
+  },
+);
+
+test('a duplicate row without a repeated commit is no finding', () => {
+  const site = siteOf(traceOf('add t a; @wipe t', rows('a')), traceOf('add t a!; @wipe t', rows('a', 'a')));
+  expect(judge(site, { ...succeeded, start: data() })).toBe('erased? compared');
+});
+
+test.for([
+  ['set t 1', 'set t 1!', true, 'differs? compared'],
+  ['set t 1', 'set t 1!', false, 'partial? compared'],
+  ['once w a; set t 1', 'once w a!; set t 2', true, 'differs? compared'],
+] as const)('a wrong counter among random values before an erasure: `%s`, `%s`, success %s, "%s"', (row) => {
+  const [clean, trapped, hasSucceeded, expected] = row;
+  const play = (script: string, salt: string, credits: number) =>
+    traceOf(`${script}; @wipe t`, data(table('t', 'name v', ['salt', salt], ['credits', credits])));
+  const site = siteOf(
+    play(clean, 'a1b2c3d4e', 99),
+    play(trapped, 'c3d4e5f6a', 98),
+    play(clean, 'b2c3d4e5f', 99),
+  );
+  expect(judge(site, { ...succeeded, hasSucceeded, start: data() })).toBe(expected);
 });
 
 test('a write to a random field is a doubt', () => {

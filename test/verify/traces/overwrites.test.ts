@@ -19,6 +19,7 @@ test.for([
   ['lost', attempt, 'set jobs 0', true],
   ['lost', 'add t a', 'set t 0', false],
   ['lost', 'add t a', 'delete from t limit 1 returning v', true],
+  ['repeated', 'add t a', 'delete from t limit 1 returning v', true],
   ['lost', 'add t a …', 'set t 0', true],
   ['lost', 'once t a', 'set t 0', true],
   ['lost', 'insert into t values (1) on conflict do update set v = t.v + 1', 'set t 0', true],

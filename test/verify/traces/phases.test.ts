@@ -14,7 +14,7 @@ test.for<[clean: string, trapped: string, expected: string, second?: string]>([
   ['add t a; wipe t', 'add t a; @wipe t', 't seen'],
   ['add t a; call t', 'add t a; @call t', 't seen'],
   ['add t a; drop table t', 'add t a; @drop table t', 't seen'],
-  ['add t a; wipe t; add t b; wipe t', 'add t a; wipe t; add t b; @wipe t', 't seen'],
+  ['wipe t; add t b; wipe t', 'wipe t; add t b; @wipe t', 't seen'],
   ['add t a; add u a; wipe t', 'add t a; add u a; @wipe t', 't seen'],
   ['add t a; set t b', 'add t a; @set t b', ''],
   ['add t a; wipe u', 'add t a; @wipe u', ''],

@@ -17,7 +17,7 @@ test.for<[name: string, clean: string, trapped: string, found: Record<string, st
     },
   ],
   ['shifted numbers', 'add t 1; add t 2', 'add t 2; add t 3', { 'add t 2': 'maybe-id' }],
-  ['shifted numbers and an extra use', 'add t 1; add t 2', 'add t 2; add t 3; add t 4', {}],
+  ['shifted numbers and an extra use', 'add t 1; add t 2', 'add t 2; add t 5; add t 6', {}],
   ['another value and an extra use', 'set t 1', 'set t 2; set t 3', { 'set t 3': 'value' }],
   ['another value and fewer uses', 'set t 1; set t 2', 'set t 3', {}],
   ['a statement whose count varies', 'set t 1', 'set t 2', {}, 'set t 1; set t 1'],
@@ -28,6 +28,14 @@ test.for<[name: string, clean: string, trapped: string, found: Record<string, st
     'set t 3; set t 3; set t 3',
     {},
     'set t 1; set t 1; set t 2',
+  ],
+  ['random words that look alike without their digits', 'put t 1f', 'put t e3', {}, 'put t 2c'],
+  [
+    'another value in a random row',
+    "update t set v = 1 where sku = 'x1'",
+    "update t set v = 2 where sku = 'x3'",
+    { "update t set v = 2 where sku = 'x3'": 'value' },
+    "update t set v = 1 where sku = 'x2'",
   ],
   ['a new statement', 'add t a', 'add t a; add u a', { 'add u a': 'count' }],
   ['a new statement beside random names', 'add x a', 'add z a; set u 1', { 'set u 1': 'count' }, 'add y a'],
@@ -53,6 +61,11 @@ test.for<[name: string, clean: string, trapped: string, found: Record<string, st
 
 test.for(['set t 2', 'set t 1; add u a'])('nothing before the trap deviates: %s', (earlier) => {
   expect(listDeviations(siteOf('set t 1; once w a', `${earlier}; once w a!`), succeeded)).toEqual([]);
+});
+
+test('a shift of numbers that began before the trap still deviates after it', () => {
+  const site = siteOf('add t 1; once w a; add t 2', 'add t 2; once w a!; add t 3');
+  expect(listDeviations(site, succeeded).map(({ change }) => change)).toEqual(['maybe-id']);
 });
 
 test('a trace that has no room for its values compares their hashes', () => {

@@ -9,7 +9,12 @@ import {
 import { commitOf, siteOf, spell, traceOf } from './script.ts';
 
 test.for([
-  ['the same use of its statement', 'add t a; add u b; add t c; add t d', 'add t a; add t c!', 'add t c'],
+  [
+    'the same use of its statement',
+    'add t a; add u b; add t c; add t d',
+    'add t a; put w a; put w b; add t c!',
+    'add t c',
+  ],
   ['that use on the tables of another worker', 'add u a; add t b -> w1.t', 'add t b -> w2.t!', 'add t b'],
   [
     'the commit at its place, if its name is random',
