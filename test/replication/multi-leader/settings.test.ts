@@ -77,6 +77,7 @@ test('M10: the longest prefix decides the home, and other keys have the home of 
   const settings = settingsOf({ homes: 'a:n1,ab:n2,abc:-7' });
   expect(['ax', 'abx', 'abcx'].map((key) => findHome(settings, key))).toEqual(['n1', 'n2', '-']);
   expect(settings.homes.get('abc')).toBe('-');
+  expect(nodes).toContain(findHome(settings, 'bob'));
   expect(findHome(settings, 'bob/cart')).toBe(findHome(settings, 'bob'));
   expect(['abx', 'bob/', 'bob'].map((prefix) => listHomesUnder(settings, prefix))).toEqual([
     ['n2'],

@@ -94,6 +94,24 @@ test.for<readonly [string, ModeOptions, readonly Change[], shown: readonly strin
     ],
     ['["f"]'],
   ],
+  [
+    'an increment replaces no put',
+    {},
+    [changeOf({ ...a, value: '5' }), changeOf(sum('n2/1', '1'), 'n1/1')],
+    ['6'],
+  ],
+  [
+    'an edit that stays the winner is no plain value',
+    { conflict: 'lww-wall' },
+    [changeOf({ ...element('n1/1', 'e'), wall: 9 }), changeOf(element('n2/1', 'e', null), 'n1/1')],
+    [],
+  ],
+  [
+    'an early change outlasts other changes',
+    { conflict: 'record' },
+    [changeOf(b, 'n1/1'), changeOf(c), changeOf(a)],
+    ['b', 'c'],
+  ],
   ['an early put replaces all types', {}, [changeOf(b, 'n1/1'), changeOf(element('n1/1', 'e'))], ['b']],
   [
     'the collection with the newest edit shows',

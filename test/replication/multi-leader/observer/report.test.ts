@@ -111,7 +111,11 @@ test.for<readonly [contents: string, difference: string, Differences, ModeOption
   ['unknown', 'n3 has yet to check its data', { n3: { isAudited: false } }],
   ['unknown', '', { n2: null }],
 ])('the contents are %s: %s', ([contents, difference, differences, options]) => {
-  expect(judge(differences, options)).toMatchObject({ contents, difference });
+  expect(judge(differences, options)).toMatchObject({
+    contents,
+    difference,
+    summary: expect.stringContaining(difference),
+  });
 });
 
 test.for<readonly [findings: readonly string[], Differences, ModeOptions?]>([

@@ -42,7 +42,7 @@ test('at most ten conflicts are reported in a second', () => {
     n1.tickAt(ms);
     clash(
       n1,
-      [...'abcdefghijk'].map((key) => key + round),
+      Array.from({ length: 11 }, (_, i) => `k${round}.${i}`),
       11 * round + 1,
     );
     return n1.takeEvents('conflict').length;

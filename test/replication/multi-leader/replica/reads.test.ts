@@ -24,6 +24,7 @@ test('a scan leaves out a deleted key whose row stays, and a scan of versions sh
   const n1 = new ScriptedReplica({ conflict: 'lww-wall' });
   for (const key of 'abc') n1.put(key);
   n1.ask({ kind: 'del', keys: ['b'] });
+  expect(n1.ask({ kind: 'size' })).toMatchObject({ result: { count: 2 } });
   const scan = (after: string | null) => n1.ask({ kind: 'scan', after, limit: 10 });
   expect(scan(null)).toMatchObject({
     result: {

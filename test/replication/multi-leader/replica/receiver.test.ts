@@ -48,6 +48,12 @@ test('M2: a leader answers changes of a stream with one `have`, and a known `hav
   expect(n1.takeSent('have')).toMatchObject([{ to: 'n2', have: clockOf('n2/1 n3/1') }]);
 });
 
+test('M2: a change after a gap in its origin is not applied, even with causal=off', () => {
+  const n1 = new ScriptedReplica({ causal: 'off' });
+  n1.deliver(changeOf(versionOf('n2/2', 'v'), 'n2/1'));
+  expect(n1.status).toMatchObject({ keys: 0, held: 0 });
+});
+
 test('M3: a change is applied once', () => {
   const n1 = hearBoth();
   n1.stream('n2', first, first);

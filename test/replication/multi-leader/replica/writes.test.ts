@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { formatContext, parseContext } from '../../../../src/replication/causality/context.ts';
 import { zeroPosition } from '../../../../src/replication/log/position.ts';
+import { readAfter } from '../../../../src/replication/multi-leader/data/rows.ts';
+import { yjsText } from '../../../../src/replication/multi-leader/data/yjs-text.ts';
 import { parseEdit } from '../../../../src/replication/requests/edit.ts';
 import { maxKeyBytes, maxSiblings, maxVersionBytes } from '../../../../src/replication/requests/limits.ts';
 import type { Op, Outcome, Request } from '../../../../src/replication/requests/request.ts';
@@ -14,6 +16,9 @@ const edit = (text: string): Op => ({ kind: 'edit', key: 'x', edit: parseEdit(te
 const contextOf = (seen: string, clusterId = '', key = 'x') =>
   formatContext(key, { clusterId, seen: clockOf(seen), hidden: [] });
 const okOf = (outcome: Outcome | null) => outcome as Extract<Outcome, { type: 'ok' }>;
+
+const listIdentified = (n1: ScriptedReplica) =>
+  readAfter(n1.store.log, 0, Infinity).flatMap(({ writes }) => writes ?? []);
 
 /** The key `x` has the concurrent values 1 of n2, and 2 of n3. */
 function withSiblings(conflict = 'record'): ScriptedReplica {
@@ -64,6 +69,10 @@ test('M5: only a deletion of one key that leaves values answers with a context, 
     hidden: clockOf('n1/1 n2/1 n3/1'),
   });
   expect(withSiblings().ask(del)).not.toHaveProperty('context');
+
+  const n1 = new ScriptedReplica({ conflict: 'lww-wall' });
+  n1.deliver(changeOf(versionOf('n2/1', 'ahead', { wall: 100 })));
+  expect(n1.ask({ kind: 'del', keys: ['x', 'y'] })).not.toHaveProperty('context');
 });
 
 test('M5: a put is refused if it would leave too many siblings, and a deletion is not', () => {
@@ -100,7 +109,7 @@ test.for([
   ([parts, value]) => {
     const n1 = new ScriptedReplica();
     n1.askAtOnce({ op: incr, ...parts }, { op: incr, ...parts });
-    expect(n1.read()).toEqual([value]);
+    expect([n1.read(), listIdentified(n1).length]).toEqual([[value], value === '1' ? 1 : 0]);
   },
 );
 
@@ -109,7 +118,7 @@ test('a deletion counts each key that has a value once, and gives the same answe
   for (const key of ['a', 'b']) n1.put(key, 'v'.repeat(40_000));
   const ask = () => n1.ask({ kind: 'del', keys: ['a', 'missing', 'b', 'a'] }, { client: 'ann', seq: 1 });
   expect(ask()).toMatchObject({ at: { index: 4 }, result: { count: 2 } });
-  expect(n1.store.log.newest('rows')!.writes).toHaveLength(1);
+  expect(listIdentified(n1)).toHaveLength(1);
   expect(ask()).toMatchObject({ at: zeroPosition, result: { count: 2 } });
 });
 
@@ -152,6 +161,15 @@ test.for([
   expect(new ScriptedReplica().ask({ ...op, key: 'k'.repeat(maxKeyBytes + 1) } as Op)).toMatchObject({
     code: 'too-large',
   });
+});
+
+test('a text that is too large takes an erasure, and no insertion', () => {
+  const n1 = new ScriptedReplica();
+  const key = 'k'.repeat(maxKeyBytes + 1);
+  const document = yjsText.edit([], { verb: 'insert', at: 0, text: 'ab' }, 1);
+  n1.deliver(changeOf(versionOf('n2/1', document, { type: 'text', field: '' }), '', { key }));
+  const outcomes = ['insert 0 c', 'erase 0 1'].map((text) => n1.ask({ ...edit(text), key } as Op));
+  expect(outcomes).toMatchObject([{ code: 'too-large' }, { result: { value: 'b' } }]);
 });
 
 test('M6: under lww-wall, a put that loses at once answers with the value that stays', () => {
@@ -215,8 +233,8 @@ test('M7: a key with siblings takes no increment and no edit', () => {
 test('M7: a leader adds to its own sum, which a deletion resets', () => {
   const n1 = new ScriptedReplica();
   n1.deliver(changeOf(versionOf('n2/1', '10', { type: 'counter', field: '1@n2' })));
-  const readAfter = (op: Op) => n1.ask(op) && n1.read().join();
-  expect([incr, incr, del, incr].map(readAfter)).toEqual(['11', '12', '', '1']);
+  const valueAfter = (op: Op) => n1.ask(op) && n1.read().join();
+  expect([incr, incr, del, incr].map(valueAfter)).toEqual(['11', '12', '', '1']);
   n1.deliver(changeOf(versionOf('n2/2', '15', { type: 'counter', field: '1@n2' }), 'n2/1'));
   expect(n1.read()).toEqual(['6']);
 });

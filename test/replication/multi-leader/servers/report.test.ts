@@ -160,3 +160,11 @@ test('servers move while their contents differ from those of the round before', 
   };
   expect(['a', 'a', 'b'].map(movesAt)).toEqual([true, false, true]);
 });
+
+test('a server with revisions is behind by keys, and not by positions', () => {
+  const keys = new Map([['x', { revs: ['1-a'], replaces: [] }]]);
+  const ahead = { held: { database: 'main', unreplicated: [], keys } };
+  const n3 = { held: { ...ahead.held, keys: new Map() }, digest: 'other' };
+  const { summary } = report({ n1: ahead, n2: ahead, n3 }, {}, { unit: 'key', keepsRevisions: true });
+  expect(summary).toBe('3 leaders; n3 lacks 1 key');
+});
