@@ -115,7 +115,7 @@ test.for([
 
 test('a deletion counts each key that has a value once, and gives the same answer when it is repeated', () => {
   const n1 = new ScriptedReplica();
-  for (const key of ['a', 'b']) n1.put(key, 'v'.repeat(40_000));
+  for (const key of ['a', 'b']) n1.put(key, 'v'.repeat(70_000));
   const ask = () => n1.ask({ kind: 'del', keys: ['a', 'missing', 'b', 'a'] }, { client: 'ann', seq: 1 });
   expect(ask()).toMatchObject({ at: { index: 4 }, result: { count: 2 } });
   expect(listIdentified(n1)).toHaveLength(1);
