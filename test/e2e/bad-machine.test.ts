@@ -15,12 +15,13 @@ import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { isAlive, killIdentity, waitGone } from '../../src/cluster/os/process-identity.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { raw } from './raw.ts';
 import type { Said } from './here.ts';
 import { cluster, shell, type Shell } from './replab.ts';
-import { identitiesIn, recordIn } from './remains.ts';
+import { clusterDirIn, identitiesIn, recordIn } from './remains.ts';
 
 const runs = (command: string, ...args: readonly string[]): boolean => spawnSync(command, args).status === 0;
 const hasPrlimit = runs('prlimit', '--version');
@@ -50,6 +51,24 @@ async function fill({ say }: Shell, acknowledged: string[]): Promise<Said> {
   throw new Error('nothing was ever full');
 }
 
+/** Waits until a write is acknowledged. A failure shows the last answers, the state of the cluster, its files and logs. */
+async function untilWritable({ env, say }: Shell): Promise<void> {
+  const answers: string[] = [];
+  try {
+    await until('writes to go on', async () => {
+      const { exit, stderr } = await say(['put', 'x', '1']);
+      answers.push(`put: exit ${exit}: ${stderr}`);
+      return exit === 0;
+    });
+  } catch (cause) {
+    const status = await say(['status']);
+    const script = 'df -k .; du -ak .; tail -n 20 events.ndjson logs/*';
+    const files = spawnSync('sh', ['-c', script], { cwd: clusterDirIn(env, 'c1'), encoding: 'utf8' });
+    const seen = [...answers.slice(-3), status.stdout, status.stderr, files.stdout];
+    throw new Error(`no write was acknowledged; ${answers.length} answers\n${seen.join('\n')}`, { cause });
+  }
+}
+
 describe.runIf(canMount)('the disk is full', () => {
   test('writes are refused or unknown, commands say so, down works; with room again all goes on', async () => {
     const disk = smallDisk()!;
@@ -77,7 +96,7 @@ describe.runIf(canMount)('the disk is full', () => {
     rmSync(join(disk, 'more'));
     truncateSync(ballast, 0);
     expect(await say(['start', 'n2'])).toMatchObject({ exit: 0 });
-    await until('writes to go on', async () => (await say(['put', 'x', '1'])).exit === 0);
+    await untilWritable(own);
     expect(await say(['wait', 'caught-up'])).toMatchObject({ exit: 0 });
     for (const key of acknowledged) {
       expect((await say(['get', key, '--read', 'n2'])).stdout).toHaveLength(200_001);
@@ -177,7 +196,7 @@ test.runIf(hasPrlimit)(
     expect(acknowledged.length).toBeGreaterThan(0);
     for (const { pid } of identitiesIn(recordIn(own.env, 'c1')))
       execFileSync('prlimit', ['--pid', `${pid}`, '--fsize=unlimited']);
-    await until('writes to go on', async () => (await own.say(['put', 'x', '1'])).exit === 0);
+    await untilWritable(own);
     await own.ok('wait', 'converged');
     for (const key of acknowledged) expect(await own.ok('get', key)).toHaveLength(200_001);
   },
@@ -265,7 +284,7 @@ test('ports that were its own are others’ when it comes back: it takes new one
   const before = await addresses();
   const record = recordIn(env, 'c1');
   killIdentity(record.supervisor, 'SIGKILL');
-  await waitGone(identitiesIn(record), 5000);
+  await waitGone(identitiesIn(record), longLimitMs);
   let strangersHeard = 0;
   const strangers: Server[] = [];
   // A process may be seen to have ended before the last of its threads has let its ports go.
