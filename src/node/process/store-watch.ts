@@ -2,8 +2,8 @@ import { StoreError } from '../store/store-error.ts';
 
 /** A store whose files other programs can write to. */
 export interface Auditable {
-  /** This number changes when another connection writes to the file. */
-  fileVersion(): number;
+  /** This number changes when another connection writes to the file. It is null while the file is closed. */
+  fileVersion(): number | null;
   /** Compares the file with what the node wrote, a few rows a step. Returns the first difference, or null. */
   audit(): Generator<void, string | null>;
 }
@@ -17,7 +17,7 @@ const [workMs, restMs] = [5, 5];
  */
 export class StoreWatch {
   readonly #stores: readonly Auditable[];
-  readonly #versions: number[];
+  readonly #versions: (number | null)[];
   readonly #audits = new Map<number, Generator<void, string | null>>();
   #timer: NodeJS.Timeout | null = null;
 
@@ -49,6 +49,8 @@ export class StoreWatch {
     this.#timer = null;
     const end = performance.now() + forMs;
     for (const [shard, audit] of this.#audits) {
+      // A store stays closed if its recovery fails, as on a full disk. The audit could not open the file either.
+      if (this.#stores[shard]!.fileVersion() === null) continue;
       let step = audit.next();
       while (step.done !== true && performance.now() < end) step = audit.next();
       if (step.done !== true) {

@@ -12,8 +12,8 @@ import { DiskFiles, type DiskOptions } from './disk.ts';
 export interface SqliteStore extends HostStore {
   /** Limits data.db to this many pages, or to the space on the disk if null. The limit stays after `recover`. */
   limitPages(pages: number | null): void;
-  /** This number changes when another connection writes to data.db. It is 0 while the file is closed. */
-  fileVersion(): number;
+  /** This number changes when another connection writes to data.db. It is null while the file is closed. */
+  fileVersion(): number | null;
   /** Runs `auditData` on the file of this store. */
   audit(): Generator<void, string | null>;
 }
@@ -131,8 +131,8 @@ class ShardStore implements SqliteStore {
     this.#data?.limitPages(pages);
   }
 
-  fileVersion(): number {
-    return this.#data?.fileVersion() ?? 0;
+  fileVersion(): number | null {
+    return this.#data?.fileVersion() ?? null;
   }
 
   audit(): Generator<void, string | null> {
