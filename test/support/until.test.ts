@@ -32,6 +32,14 @@ describe('until', () => {
     await expect(failure).rejects.toThrow(/for a port; at the end it failed with: refused/);
   });
 
+  test('names the last answer, although the deadline has cut off a later attempt', async () => {
+    let attempts = 0;
+    const failure = until('a write', () => (attempts++ === 0 ? 0 : new Promise(() => {})), {
+      deadlineMs: 20,
+    });
+    await expect(failure).rejects.toThrow(/for a write; at the end it was 0/);
+  });
+
   test('gives up at the deadline on a condition that never settles', async () => {
     const failure = until('an answer', () => new Promise(() => {}), { deadlineMs: 20 });
     await expect(failure).rejects.toThrow(/did not answer before the deadline/);

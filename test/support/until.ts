@@ -13,6 +13,8 @@ export interface UntilOptions {
   readonly show?: () => unknown;
 }
 
+const timeUpError = new Error('it did not answer before the deadline');
+
 type Truthy<T> = Exclude<T, false | null | undefined | 0 | ''>;
 
 /**
@@ -26,13 +28,14 @@ export async function until<T>(
   { deadlineMs = longLimitMs, show }: UntilOptions = {},
 ): Promise<Truthy<T>> {
   const end = performance.now() + deadlineMs;
-  let last: unknown;
+  let last: unknown = timeUpError;
   for (let pauseMs = 2; ; pauseMs = Math.min(pauseMs * 1.5, 100)) {
     try {
       last = await beforeEnd(condition(), end);
       if (last) return last as Truthy<T>;
     } catch (error) {
-      last = error;
+      // The deadline cuts off the last attempt of any slow condition. The answer before it says more.
+      if (error !== timeUpError) last = error;
     }
     if (performance.now() >= end) break;
     await wait(pauseMs);
@@ -50,7 +53,7 @@ async function beforeEnd<T>(answer: T | Promise<T>, end: number): Promise<T> {
   const over = new AbortController();
   const timeUp = async (): Promise<never> => {
     await wait(Math.max(0, end - performance.now()), undefined, { signal: over.signal });
-    throw new Error('it did not answer before the deadline');
+    throw timeUpError;
   };
   try {
     return await Promise.race([answer, timeUp()]);
