@@ -15,7 +15,9 @@ import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { isAlive, killIdentity, waitGone } from '../../src/cluster/os/process-identity.ts';
+import { installed } from '../support/installed.ts';
 import { longLimitMs } from '../support/limits.ts';
+import { has, isRoot } from '../support/missing.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { raw } from './raw.ts';
@@ -24,8 +26,7 @@ import { cluster, shell, type Shell } from './replab.ts';
 import { clusterDirIn, identitiesIn, recordIn } from './remains.ts';
 
 const runs = (command: string, ...args: readonly string[]): boolean => spawnSync(command, args).status === 0;
-const hasPrlimit = runs('prlimit', '--version');
-if (!hasPrlimit) console.warn('prlimit (util-linux) is not installed: no limits are tried');
+const hasPrlimit = installed(['prlimit'], 'apt install util-linux');
 
 /** A disk of three megabytes; null where none can be mounted. */
 function smallDisk(): string | null {
@@ -36,8 +37,9 @@ function smallDisk(): string | null {
   return dir;
 }
 
-const canMount = process.getuid?.() === 0 && runs('unshare', '--mount', 'mount', '-t', 'tmpfs', 'x', '/mnt');
-if (!canMount) console.warn('no tmpfs can be mounted here: a full disk is only tried by a limit on files');
+const canMount =
+  isRoot() &&
+  has('tmpfs', runs('unshare', '--mount', 'mount', '-t', 'tmpfs', 'x', '/mnt'), 'allow root to mount one');
 
 /** Writes of 200 KB each until one fails; what was acknowledged is added to `acknowledged`. */
 async function fill({ say }: Shell, acknowledged: string[]): Promise<Said> {
@@ -241,8 +243,12 @@ describe.runIf(hasPrlimit)('too few descriptors', () => {
 });
 
 const mayBecomeOther =
-  hasPrlimit && (process.getuid?.() !== 0 || runs('setpriv', '--reuid=65533', '--clear-groups', 'true'));
-if (!mayBecomeOther) console.warn('limits on processes do not hold for the superuser: none is tried');
+  hasPrlimit &&
+  has(
+    'other-user',
+    process.getuid?.() !== 0 || runs('setpriv', '--reuid=65533', '--clear-groups', 'true'),
+    'limits on processes do not hold for root, which needs setpriv to become another user',
+  );
 
 /** Replab where every user can read it: a clone may lie where only its owner can. */
 function readableByAll(): { readonly node: string; readonly bin: string } {

@@ -1,9 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { installed } from '../../support/installed.ts';
 import { until } from '../../support/until.ts';
 import { testCluster } from './node-process.ts';
 
-const hasPrlimit = spawnSync('prlimit', ['--version']).status === 0;
+const hasPrlimit = installed(['prlimit'], 'apt install util-linux');
 
 test.runIf(hasPrlimit)(
   'a leader without room to open its store again answers probes, and takes writes once there is room',
