@@ -63,3 +63,35 @@ export function statusOf(log: LogShape, over: Partial<SingleLeaderStatus> = {}):
     ...over,
   };
 }
+
+/** The status of a node's first disk. A number is a log of that many entries of the epoch 1@n1. */
+export function followerOf(
+  node: NodeId,
+  log: LogShape | number = 9,
+  over: Partial<SingleLeaderStatus> = {},
+): SingleLeaderStatus {
+  const shape: LogShape = typeof log === 'number' ? [[epochOf(1, 'n1'), log]] : log;
+  return statusOf(log === 0 ? [] : shape, { disk: diskOf(node), ...over });
+}
+
+export function leaderOf(
+  node: NodeId,
+  log: LogShape | number = 9,
+  over: Partial<SingleLeaderStatus> = {},
+): SingleLeaderStatus {
+  return followerOf(node, log, { role: 'leader', ...over });
+}
+
+/** The log after `node` took over as epoch 2 with the first `kept` entries of 1@n1. */
+export function takenOver(node: NodeId, kept: number): LogShape {
+  return [
+    [epochOf(1, 'n1'), kept],
+    [epochOf(2, node), kept + 1],
+  ];
+}
+
+/** Members that all vote with their first disks, except those that are joining. */
+export function membersOf(members: readonly NodeId[], joining: readonly NodeId[] = []) {
+  const voters = members.filter((id) => !joining.includes(id)).map((id) => diskOf(id));
+  return { membership: { members, joining, voters } };
+}
