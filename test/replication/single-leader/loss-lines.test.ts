@@ -25,7 +25,7 @@ const none: LostView = {
 
 test.for<readonly [lost: Partial<LostView>, told: readonly string[]]>([
   [{}, []],
-  [{ acknowledged: null, perhaps: null, unseen: ['n1'] }, []],
+  [{ acknowledged: null, perhaps: null, complete: false, unseen: ['n1'] }, []],
   [{ acknowledged: 1 }, ['1 acknowledged write is lost']],
   [
     { acknowledged: 258, perhaps: 1, complete: false, unseen: ['n1'] },
@@ -60,3 +60,39 @@ test.for<readonly [lost: Partial<LostView>, told: readonly string[]]>([
 ])('losses are told as far as they are known: %j', ([lost, told]) => {
   expect(lossLines({ nodes, leaders, lost: { ...none, ...lost } })).toEqual(told);
 });
+
+test.for([
+  ['killed', 1, ['n3 is down, and its disk may still have it']],
+  ['paused', 2, ['n3 is paused, and its disk may still have them']],
+  ['starting', 2, []],
+] as const)('a %s node has all %i lost writes', ([state, count, lines]) => {
+  const unreadable = [{ disk: 'n3', shard: 0, first: '1@n1/3', count, acknowledged: true as const }];
+  const lost = { ...none, acknowledged: count, unreadable };
+  expect(lossLines({ nodes: [{ ...nodes[2]!, state }], leaders, lost }).slice(1)).toEqual(lines);
+});
+
+test.for<readonly [lost: Partial<LostView>, line: string]>([
+  [{ acknowledged: null, perhaps: 1 }, '1 write is lost that may have been acknowledged'],
+  [
+    { unseen: ['n1.2', 'n2.2'] },
+    'the old disks n1.2, n2.2 may have had acknowledged writes that no other disk has',
+  ],
+])('an incomplete count begins with what is known: %j', ([lost, line]) => {
+  expect(lossLines({ nodes, leaders, lost: { ...none, complete: false, ...lost } })[0]).toBe(line);
+});
+
+test.for([
+  ['discard', 'discard it when it follows n2'],
+  ['keep', 'keep it aside when it follows n2'],
+  ['refuse', 'not follow n2 (rejoin is refuse)'],
+] as const)(
+  'under rejoin %s, an entry at risk is compared with the newest leader of its shard',
+  ([rejoin, end]) => {
+    const n1 = leaders[0]!;
+    const all = [n1, { ...n1, shard: 1, newest: false }, { ...n1, id: 'n2', shard: 1 }];
+    const lost = { ...none, atRisk: [{ node: 'n3', shard: 1, entries: 1 }] };
+    expect(lossLines({ nodes, leaders: all, lost, options: { rejoin } })).toEqual([
+      `n3 has 1 entry that n2 lacks, and will ${end}`,
+    ]);
+  },
+);

@@ -159,6 +159,58 @@ describe('writes that the cluster has gone on without', () => {
       { acknowledged: null, perhaps: 2, unseen: ['n1'] },
     ],
     [
+      'a follower that is down may have more than the answering logs',
+      [heard('n1', '8'), heard('n2', '10', {}, false), heard('n3', '8')],
+      { acknowledged: null, perhaps: null, unseen: ['n2'], former: [] },
+    ],
+    [
+      'a log shows the values only of writes that it has not trimmed',
+      [heard('n1', '9', { base: { epoch: one, index: 6 }, ...upTo(9) }), ...wentOn],
+      { acknowledged: 4, unreadable: [{ disk: 'n1', first: '1@n1/6', count: 1, acknowledged: true }] },
+    ],
+    [
+      'discarded writes count although no log shows the start of their epoch',
+      [
+        heard('n1', '5+3', { discarded: [{ epoch: epochOf(1, 'n2'), from: 7, to: 8, acknowledged: true }] }),
+        ...wentOn,
+      ],
+      { acknowledged: 2, complete: true, timedOut: [], upTo: [], atMost: [] },
+    ],
+    [
+      'the first entry of an epoch is no write',
+      [
+        heard('n1', '5+3', { epochs: [{ epoch: two, firstIndex: 1 }] }),
+        heard('n2', '4', upTo(4)),
+        heard('n3', '1'),
+      ],
+      { acknowledged: 2 },
+    ],
+    [
+      'when all nodes answer, writes that none of them has are lost without a later epoch',
+      [
+        heard('n1', '10', { role: 'leader', ...upTo(10) }, false),
+        { ...heard('n1', '6'), disk: diskOf('n1', 2) },
+        heard('n2', '6'),
+        heard('n3', '6'),
+      ],
+      { acknowledged: 4 },
+    ],
+    [
+      'the last acknowledged write counts',
+      [heard('n1', '6', upTo(6), false), ...wentOn],
+      { acknowledged: 1, perhaps: null, complete: false },
+    ],
+    [
+      'a known loss is a lower bound while a disk is unseen',
+      [heard('n1', '5+3', gaveUp(6, 8, true)), heard('n3', '5+3', { role: 'leader' })],
+      { acknowledged: 3, perhaps: null, complete: false, unseen: ['n2'] },
+    ],
+    [
+      'writes that no disk has shown, before discarded ones, may have been acknowledged',
+      [heard('n1', '5+3', gaveUp(9, 9, false)), ...wentOn],
+      { acknowledged: null, perhaps: 3, unreadable: [{ first: '1@n1/6', count: 3, acknowledged: null }] },
+    ],
+    [
       'a node that was never heard',
       [heard('n1', '3'), heard('n2', '3')],
       { acknowledged: null, unseen: ['n3'] },
@@ -174,6 +226,12 @@ describe('writes that the cluster has gone on without', () => {
       { name: 'members', fields: { at: '1@n1/8' } },
     ];
     expect(countLost(logs, ...events).unreadable).toMatchObject([{ first: '1@n1/7', count: 1 }]);
+  });
+
+  test('a write that timed out and was never acknowledged is no loss', () => {
+    const event = { name: 'write-unknown', fields: { at: '1@n1/7', code: 'not-replicated' } };
+    const lost = countLost([heard('n1', '5+3', gaveUp(6, 8, false)), ...wentOn], event);
+    expect(lost).toMatchObject({ perhaps: 0, timedOut: [] });
   });
 
   test('a write that timed out is not known to be acknowledged, although the rule covered it later', () => {
@@ -195,4 +253,55 @@ test('a write that its leader did not acknowledge stays in doubt if a later lead
   expect(judgeAcknowledged(epoch, [leader], [])).toBe(false);
   expect(judgeAcknowledged(epoch, [{ ...leader, needs: 2 }, other], [])).toBeNull();
   expect(judgeAcknowledged(epoch, [{ ...leader, needs: 3 }, other], [])).toBe(false);
+});
+
+test.for([
+  [
+    'a disk knows that it was',
+    [
+      { disk: one.disk, acknowledged: false },
+      { disk: 2, acknowledged: true },
+    ],
+    true,
+  ],
+  ['only its leader had it, and does not know', [{ disk: one.disk, acknowledged: null }], null],
+  ['only a follower says how many copies it needed', [{ disk: diskOf('n2'), needs: 3 }], null],
+] as const)('whether a lost write was acknowledged, if %s', ([, witnesses, judged]) => {
+  expect(judgeAcknowledged(one, witnesses, [])).toBe(judged);
+});
+
+describe('if the settings rule out acknowledgements after an index', () => {
+  const dead = heard('n1', '10', { role: 'leader' }, false);
+  const unconfirmed = heard('n3', '5+3', { role: 'leader', established: false });
+
+  test.for<readonly [what: string, atMost: number, logs: readonly DiskReport[], lost: object]>([
+    [
+      'a later leader with that index makes the old disk needless',
+      5,
+      [dead, ...wentOn],
+      { perhaps: 0, unseen: [] },
+    ],
+    ['a later leader without it does not', 6, [dead, ...wentOn], { perhaps: 1, unseen: ['n1'] }],
+    [
+      'nor does a silent one',
+      5,
+      [dead, wentOn[0]!, { ...wentOn[1]!, answers: false }],
+      { unseen: ['n1', 'n3'] },
+    ],
+    ['nor does one that is not established', 5, [dead, wentOn[0]!, unconfirmed], { unseen: ['n1'] }],
+    [
+      'nor does the leader of the same epoch',
+      5,
+      [heard('n1', '5', { role: 'leader' }), heard('n2', '10', {}, false), heard('n3', '5')],
+      { unseen: ['n2'] },
+    ],
+  ])('%s', ([, atMost, logs, lost]) => {
+    const ledger: EntryLedger = {};
+    for (const { replicas } of logs) enterStatus(ledger, replicas[0]!);
+    ledger['1@n1']!.atMost = atMost;
+    expect(lostOf(logs, { nodes: three, replaced: [], ledgers: [ledger] })).toMatchObject({
+      ...lost,
+      atMost: [`1@n1/${atMost}`],
+    });
+  });
 });

@@ -6,8 +6,18 @@ import {
   type LogReplicaReport,
 } from '../../../src/replication/single-leader/observer/replica-view.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
-import { createObserver, lookAtNodes, note, seen, type Replica } from './rounds.ts';
-import { epochOf, statusOf } from './statuses.ts';
+import {
+  createObserver,
+  lookAtNodes,
+  lookAfter,
+  note,
+  playRound,
+  seen,
+  silent,
+  type Replica,
+  type Round,
+} from './rounds.ts';
+import { epochOf, followerOf, leaderOf, statusOf, takenOver } from './statuses.ts';
 
 const e1 = epochOf(1, 'n1');
 const e2 = epochOf(2, 'n2');
@@ -267,4 +277,57 @@ describe('what earlier rounds showed', () => {
       notes: [],
     });
   });
+});
+
+describe('the former disk of a wiped node', () => {
+  const [n1, n2] = [leaderOf('n1'), followerOf('n2')];
+  const wiped = (entries: Parameters<typeof followerOf>[1]) =>
+    followerOf('n3', entries, { disk: diskOf('n3', 2) });
+  const later = takenOver('n2', 5);
+  const acknowledged = [{ epoch: e1, index: 9 }];
+
+  test.for<readonly [what: string, former: readonly string[], round: Round]>([
+    ['is forgotten once all nodes have what it can have had', [], [n1, n2, wiped(9)]],
+    ['is kept while a node lacks some of that', ['n3'], [n1, n2, wiped(8)]],
+    ['is kept while no node leads', ['n3'], [followerOf('n1'), n2, wiped(9)]],
+    ['is kept while a node is silent', ['n3'], [n1, silent('n2'), wiped(9)]],
+    [
+      'is kept while writes are lost',
+      ['n3'],
+      [followerOf('n1', later, { acknowledged }), leaderOf('n2', later), wiped(later)],
+    ],
+  ])('%s', ([, former, round]) => {
+    expect(lookAfter([n1, n2, followerOf('n3')], round, round).cluster['lost']).toMatchObject({ former });
+  });
+});
+
+test('the facts count lost writes, as a lower bound while more may be lost, and failovers', () => {
+  const observer = createObserver();
+  const successor = leaderOf('n2', takenOver('n2', 5));
+  playRound(observer, [leaderOf('n1', 9, { settings: {}, acknowledged: [{ epoch: e1, index: 7 }] })]);
+  const fields = { from: '1@n1', epoch: '2@n2', by: 'naive', ms: 20 };
+  observer.noteEvent({ tMs: 0, node: 'n2', name: 'failover-chosen', fields });
+  expect(playRound(observer, [silent('n1'), successor]).facts).toEqual({
+    epoch: '2@n2',
+    lost: '2+',
+    'perhaps-lost': '2',
+    failovers: '1',
+  });
+});
+
+test.for([
+  [0, ['1=1@n1/9']],
+  [1, ['1@n1/9']],
+  [undefined, []],
+  [2, ['1@n1/9', '1=1@n1/9']],
+] as const)('a weaker setting in shard %s ends the promise only there', ([shard, atMost]) => {
+  const observer = createObserver(2);
+  const roundOf = (log: Parameters<typeof followerOf>[1]) =>
+    [leaderOf, followerOf, followerOf].map((create, i) => {
+      const status = create(`n${i + 1}`, log, { settings: { sync: 'all' } });
+      return seen(`n${i + 1}`, status, status);
+    });
+  playRound(observer, roundOf(9));
+  observer.noteEvent({ tMs: 0, node: 'n1', name: 'config', fields: { sync: 'none', at: '1@n1/10', shard } });
+  expect(playRound(observer, roundOf(takenOver('n1', 9))).cluster['lost']).toMatchObject({ atMost });
 });

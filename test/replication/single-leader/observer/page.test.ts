@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import type { SeenEvent } from '../../../../src/replication/events/event.ts';
+import type { WriteSituation } from '../../../../src/replication/status/mode-page.ts';
+import { createLeaderPage } from '../../../../src/replication/single-leader/observer/page.ts';
+
+const page = createLeaderPage('entries');
+
+const promoted = (at?: string, after?: string) => ({ name: 'promoted', node: null, fields: { at, after } });
+const discarded = (node: string, at: string) => ({ name: 'discarded', node, fields: { at } });
+const first = promoted('1@n1/1', '0@-/0');
+const second = promoted('2@n2/6', '1@n1/5');
+
+test.for<readonly [what: string, at: string, events: readonly object[], how: string | null]>([
+  ['that the next leader has', '1@n1/5', [first, second], null],
+  ['that the next leader lacks', '1@n1/6', [first, second], 'n2 took over without it'],
+  [
+    'that nodes have discarded',
+    '1@n1/7',
+    [first, second, discarded('n1', '1@n1/7'), discarded('n3', '1@n1/7')],
+    'discarded by n1, n3',
+  ],
+  ['of the newest epoch', '2@n2/9', [first, second], null],
+  ['that a third leader brought back', '1@n1/7', [first, second, promoted('3@n1/9', '1@n1/8')], null],
+  ['of a bypassed epoch', '2@n2/7', [first, second, promoted('3@n1/9', '1@n1/8')], 'n1 took over without it'],
+  ['after a promotion that the recording lacks', '1@n1/6', [second], null],
+  ['with an incomplete event', '1@n1/6', [first, promoted('2@n2/6'), promoted(undefined, '1@n1/5')], null],
+  ['of another shard', '1=1@n1/6', [first, second], null],
+  ['without a position', '', [first, second], null],
+])('the page judges a write %s', ([, at, events, how]) => {
+  const find = page.createLossFinder!({ events: events as SeenEvent[], snapshots: [], writes: [] });
+  expect(find({ f: 'write', at, startMs: 0, endMs: 1 })).toEqual(
+    how === null ? { outcome: 'unknown' } : { outcome: 'lost', how },
+  );
+});
+
+test('a replica leads if its role says so', () => {
+  expect(['leader', 'follower'].map((role) => page.isLeading!({ role }))).toEqual([true, false]);
+});
+
+const missing = { why: 'synchronous follower missing' };
+const minReplicas = { 'min-replicas': '1', 'election-timeout': '3s' };
+
+test.for<
+  readonly [options: WriteSituation['options'], situation: Partial<WriteSituation>, obstacle: object | null]
+>([
+  [{ sync: 'none' }, {}, null],
+  [{ sync: 'none' }, { replica: { lease: false } }, { why: 'leader without lease' }],
+  [{ sync: '1' }, { reached: ['n2'] }, null],
+  [{ sync: '1' }, {}, missing],
+  [{ sync: 'n3' }, { reached: ['n2'] }, missing],
+  [{ sync: 'n1' }, { reached: ['n2'] }, null],
+  [{ sync: 'majority' }, {}, { why: 'no majority' }],
+  [{ sync: '1', 'on-sync-lost': 'degrade', 'sync-timeout': '4s' }, {}, { ...missing, forMs: 4000 }],
+  [minReplicas, { alive: ['n2'], heard: ['n2'] }, null],
+  [minReplicas, { alive: ['n2'] }, { why: 'too few followers', afterMs: 3000 }],
+  [minReplicas, {}, { why: 'too few followers', afterMs: 0 }],
+])('the obstacle to writes at n1 under %j, with %j', ([options, situation, obstacle]) => {
+  const alone = { node: 'n1', members: ['n1', 'n2', 'n3'], alive: [], reached: [], heard: [], replica: {} };
+  expect(page.findWriteObstacle!({ ...alone, options, ...situation })).toEqual(obstacle);
+});
