@@ -1,12 +1,11 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { SeenEvent } from '../../../../src/replication/events/event.ts';
-import { diskOf } from '../../../../src/replication/node-id.ts';
 import { epochView } from '../../../../src/replication/log/position-view.ts';
 import { judgeContainment, type Lineage } from '../../../../src/replication/single-leader/servers/lineage.ts';
-import { ServerObserver } from '../../../../src/replication/single-leader/servers/observer.ts';
-import type { ServerStatus } from '../../../../src/replication/single-leader/servers/status.ts';
 import { fc } from '../../../support/property.ts';
 import { describeEventDetails } from '../../../../src/model/event-sentences/describe-event.ts';
+import { follower, leader, observe, successor, type Probed } from './probes.ts';
+import { hasDoubtfulLeader } from '../../../../src/replication/single-leader/servers/observer.ts';
 
 test('a log contains a place exactly if the records before that place are its first records', () => {
   const forks = fc.array(fc.tuple(fc.nat(), fc.nat(12)), { maxLength: 5 });
@@ -31,48 +30,6 @@ test('a log contains a place exactly if the records before that place are its fi
     { numRuns: 3000 },
   );
 });
-
-const follower: ServerStatus = {
-  leads: false,
-  branch: 'a',
-  ancestors: [],
-  epochNumber: null,
-  received: 100,
-  applied: 100,
-  source: 'n1',
-  hearsSource: true,
-  copy: null,
-  degraded: false,
-  digest: 'x',
-  keys: 1,
-  suspects: [],
-  stopped: null,
-  pending: 0,
-};
-const leader: ServerStatus = { ...follower, leads: true, source: null, hearsSource: false };
-const successor: ServerStatus = { ...leader, branch: 'b', ancestors: [{ branch: 'a', offset: 90 }] };
-
-function observe(electsSafely = false) {
-  const observer = new ServerObserver(
-    { shards: 1, options: {}, replaced: [] },
-    { unit: 'byte', electsSafely },
-  );
-  const look = (...statuses: readonly (ServerStatus | null)[]) => {
-    const nodes = statuses.map((status, i) => ({
-      id: `n${i + 1}`,
-      disk: diskOf(`n${i + 1}`),
-      state: 'running' as const,
-      replicas: status && [status],
-      isAudited: true,
-    }));
-    observer.note(
-      nodes.flatMap(({ replicas, ...node }) => (replicas ? [{ ...node, replicas, atMs: [0] }] : [])),
-    );
-    const { cluster, shards } = observer.report(nodes, 10);
-    return { cluster, ...shards[0]! };
-  };
-  return { observer, look };
-}
 
 test.for([
   ['equal', follower],
@@ -109,11 +66,17 @@ test.for<readonly [boolean, string, number | null]>([
   [true, 'stopped', 0],
   [true, 'killed stopped', null],
   [true, 'exited stopped', null],
+  [true, 'killed started stopped', null],
+  [true, 'killed stopped disk-saved wiped disk-restored', null],
   [true, 'stopped:SIGKILL stopped', null],
   [true, 'killed wiped stopped', 0],
   [true, 'disk-saved stopped', 0],
   [true, 'disk-saved stopped disk-restored', null],
   [true, 'stopped disk-saved disk-restored', 0],
+  [true, 'killed disk-saved wiped disk-restored stopped', null],
+  [true, 'stopped disk-restored', 0],
+  [true, 'resumed stopped disk-restored', 0],
+  [true, 'disk-saved stopped started', 0],
   // The supervisor has died.
   [true, 'paused', null],
   [false, 'killed stopped', 0],
@@ -172,7 +135,7 @@ test('a split brain from before the first look may lose writes', () => {
 });
 
 test('a safe election keeps all writes, unless the winner has never had them', () => {
-  const { look } = observe(true);
+  const { look } = observe({ electsSafely: true });
   look({ ...leader, branch: 'a#2' }, { ...follower, branch: 'a#2' });
   expect(look(null, { ...leader, branch: 'a#3' }).cluster['lost']).toMatchObject({ complete: true });
   const empty = { ...leader, branch: 'a#4', received: 1, applied: 1 };
@@ -189,11 +152,245 @@ test.for([
       [null, follower, successor],
     ],
   ],
+  ['is silent while the leader stays', true, [[leader, null, follower]]],
+  ['is silent while the leader is, and no epoch begins', true, [[null, null, follower], [leader]]],
+  [
+    'has a new branch, but no leader yet',
+    true,
+    [[null, { ...follower, branch: 'b', hearsSource: false }], [leader]],
+  ],
+  [
+    'hears no leader yet, and then votes',
+    false,
+    [
+      [leader, { ...follower, hearsSource: false }],
+      [null, follower, successor],
+    ],
+  ],
+  [
+    'follows a winner that is silent',
+    false,
+    [
+      [null, { ...follower, branch: 'b' }],
+      [null, null, successor],
+    ],
+  ],
+  [
+    'is behind, and then votes',
+    false,
+    [
+      [leader, { ...follower, received: 5, incarnation: 2 }],
+      [null, follower, successor],
+    ],
+  ],
   ['votes', false, [[leader, follower, successor]]],
   ['may vote while it starts', false, [[null, null, successor]]],
 ] as const)('if a restored node %s, an election is known to be safe: %s', ([, complete, rounds]) => {
-  const { observer, look } = observe(true);
+  const { observer, look } = observe({ electsSafely: true });
   look(leader, follower, follower);
   observer.noteEvent({ name: 'disk-restored', node: 'n2', fields: {} } as never);
   expect(rounds.map((round) => look(...round)).at(-1)!.cluster['lost']).toMatchObject({ complete });
 });
+
+test('under consensus, a new node may lead once it has caught up', () => {
+  const { look } = observe({ electsSafely: true });
+  look(leader, follower);
+  look(leader, follower, { ...follower, received: 1 });
+  look(leader, follower, follower);
+  expect(look(null, follower, successor).cluster['lost']).toMatchObject({ complete: true });
+});
+
+test('without consensus, a restored follower casts no doubt on the log', () => {
+  const { observer, look } = observe();
+  look(leader, follower, follower);
+  observer.noteEvent({ name: 'disk-restored', node: 'n2', fields: {} } as never);
+  expect(look(null, follower, successor).cluster['branches']).not.toContainEqual(
+    expect.objectContaining({ isRewritten: true }),
+  );
+});
+
+test('lag in time counts from the round in which the leader was first ahead', () => {
+  const { look } = observe();
+  const lagging = { ...follower, received: 90, applied: 90 };
+  look(lagging, leader);
+  expect(look(lagging, { ...leader, received: 120 }).replicas['n1']).toMatchObject({
+    lag: { receivedMs: 110 },
+  });
+});
+
+test('a restored leader that stays silent has not voted', () => {
+  const { observer, look } = observe({ electsSafely: true });
+  look(leader, follower, follower);
+  observer.noteEvent({ name: 'disk-restored', node: 'n1', fields: {} } as never);
+  observer.noteEvent({ name: 'started', node: 'n2', fields: {} } as never);
+  expect(look(null, follower, successor).cluster['lost']).toMatchObject({ complete: true });
+});
+
+describe('offsets no longer prove that a write is kept', () => {
+  const wiped = { ...leader, incarnation: 2 };
+  const empty = { ...follower, received: 0, applied: 0 };
+
+  test.for<readonly [what: string, isRewritten: boolean, round: readonly Probed[]]>([
+    ['the leader goes on from another disk', true, [wiped, follower]],
+    ['a successor reuses branches', true, [null, { ...leader, reusesBranches: true }]],
+    ['a successor has a doubt', true, [null, { ...successor, doubt: 'it skipped a transaction' }]],
+    ['not if the same leader has one', false, [{ ...leader, doubt: 'it skipped a transaction' }, follower]],
+    ['not after an ordinary failover', false, [null, successor]],
+    ['not if the old leader follows with another disk', false, [{ ...follower, incarnation: 2 }, successor]],
+    ['not if a new node leads, without consensus', false, [null, null, { ...empty, leads: true }]],
+  ])('if %s', ([, isRewritten, round]) => {
+    const { look } = observe();
+    look(leader, follower);
+    const [first] = look(...round).cluster['branches'] as Lineage;
+    expect(first!.isRewritten ?? false).toBe(isRewritten);
+  });
+});
+
+test.for([
+  ['the leader', [{ ...leader, losesAtKill: true }, follower], true],
+  ['a follower', [leader, { ...follower, losesAtKill: true }], false],
+] as const)(
+  'if %s may lose commits at a kill, the next supervisor doubts the leader: %s',
+  ([, round, isDoubted]) => {
+    const { observer, look } = observe();
+    look(...round);
+    expect(hasDoubtfulLeader(observer.memory.dump())).toBe(isDoubted);
+    observer.noteOrderlyEnd('n1');
+    expect(hasDoubtfulLeader(observer.memory.dump())).toBe(false);
+  },
+);
+
+describe('the supervisor numbers the branches', () => {
+  const third = {
+    ...successor,
+    branch: 'c',
+    ancestors: [...successor.ancestors, { branch: 'b', offset: 95 }],
+  };
+  const followsB = { ...successor, leads: false, hearsSource: true };
+
+  test.for<readonly [what: string, rounds: readonly (readonly Probed[])[], branches: readonly string[]]>([
+    [
+      'in order, also those that it never saw led',
+      [[leader], [null, null, third]],
+      ['a 1@n1', 'b 2@- from a', 'c 3@n3 from b'],
+    ],
+    [
+      'by the number of the engine, if it has one',
+      [[{ ...successor, epochNumber: 7 }]],
+      ['a 1@-', 'b 7@n1 from a'],
+    ],
+    ['as soon as a follower hears a leader', [[leader], [null, followsB]], ['a 1@n1', 'b 2@- from a']],
+    [
+      'not for a follower that hears none',
+      [[leader], [null, { ...followsB, hearsSource: false }]],
+      ['a 1@n1'],
+    ],
+    ['not for a server without data', [[leader, { ...follower, branch: null }]], ['a 1@n1']],
+    [
+      'and names each after its first leader',
+      [[null, followsB], [null, null, successor], [successor]],
+      ['a 1@-', 'b 2@n3 from a'],
+    ],
+    [
+      'and adds a parent that a leader names later',
+      [[leader], [null, { ...successor, ancestors: [] }], [null, successor]],
+      ['a 1@n1', 'b 2@n2 from a'],
+    ],
+    [
+      'and keeps a parent that a leader forgets',
+      [
+        [leader, successor],
+        [null, { ...successor, ancestors: [] }],
+      ],
+      ['a 1@n1', 'b 2@n2 from a'],
+    ],
+    [
+      'and takes no parent of a known branch from a follower',
+      [[leader], [{ ...leader, branch: 'b' }, followsB]],
+      ['a 1@n1', 'b 2@n1'],
+    ],
+  ])('%s', ([, rounds, branches]) => {
+    const { look } = observe();
+    const lineage = rounds.map((round) => look(...round)).at(-1)!.cluster['branches'] as Lineage;
+    const lines = lineage.map(
+      ({ branch, epoch, parent }) => `${branch} ${epoch.text}${parent ? ` from ${parent.branch}` : ''}`,
+    );
+    expect(lines).toEqual(branches);
+  });
+});
+
+describe('an epoch that may lack acknowledged writes has a note', () => {
+  const handover = { name: 'promoted', fields: { epoch: '2@n2', handover: true } };
+
+  test.for([
+    ['after a handover', false, handover, null],
+    ['after a promotion', false, { ...handover, fields: { epoch: '2@n2' } }, 'without a handover'],
+    [
+      'after the handover of another epoch',
+      false,
+      { ...handover, fields: { epoch: '3@n3', handover: true } },
+      'without a handover',
+    ],
+    ['after another event', false, { ...handover, name: 'promote' }, 'without a handover'],
+    ['after a handover to a filtered follower', true, handover, 'at a filtered follower'],
+  ] as const)('%s', ([, isFiltered, event, cause]) => {
+    const { observer, look } = observe({ isFiltered });
+    look(leader, follower);
+    look(null, null, { ...successor, leads: false, hearsSource: true });
+    look(null, successor);
+    observer.noteEvent({ tMs: 0, node: 'n2', ...event } as SeenEvent);
+    expect(look(null, successor).notes.map(({ text }) => text)).toEqual(
+      cause === null
+        ? []
+        : [`epoch 2@n2 began ${cause} and may lack acknowledged writes; \`replab lost\` looks for them`],
+    );
+  });
+});
+
+test('the last leader is the last writer, and its disk is unseen, only while no node leads', () => {
+  const { look } = observe();
+  expect(look(null, follower)).toMatchObject({ lastWriter: null, cluster: { lost: { unseen: [] } } });
+  expect(look(leader, follower)).toMatchObject({ lastWriter: null, cluster: { lost: { unseen: [] } } });
+  expect(look(null, follower)).toMatchObject({ lastWriter: 'n1', cluster: { lost: { unseen: ['n1'] } } });
+});
+
+test('the facts count failovers, and only quorum failover needs votes', () => {
+  const { observer, look } = observe({ options: { failover: 'quorum' } });
+  expect(look(leader, follower, follower).facts).toEqual({ epoch: '1@n1' });
+  const fields = { from: '1@n1', epoch: '2@n2', by: 'quorum', ms: 20 };
+  observer.noteEvent({ tMs: 0, node: 'n2', name: 'failover-chosen', fields });
+  expect(look(null, successor, follower)).toMatchObject({
+    facts: { failovers: '1' },
+    cluster: { votesNeeded: 2 },
+  });
+  expect(observe().look(leader).cluster['votesNeeded']).toBe(0);
+});
+
+test.for<readonly [what: string, isMoving: boolean, round: readonly Probed[]]>([
+  ['all have applied the log', false, [leader, follower]],
+  ['the log has grown', true, [{ ...leader, received: 101 }]],
+  ['a follower has applied less', true, [leader, { ...follower, applied: 99 }]],
+  ['a follower does not hear its source', true, [leader, { ...follower, hearsSource: false }]],
+  ['a branch has begun', true, [null, successor]],
+  ['no node leads', true, [null, follower]],
+])('if %s, the next round comes sooner: %s', ([, isMoving, round]) => {
+  const { observer, look } = observe();
+  look(leader, follower);
+  look(...round);
+  expect(observer.isMoving()).toBe(isMoving);
+});
+
+test.for([
+  [70, 310],
+  [80, 110],
+] as const)(
+  'after a failover, a follower at %i has lagged for %i ms: a lost tail does not count',
+  ([at, ms]) => {
+    const { look } = observe();
+    const lagging = { ...follower, received: at, applied: at };
+    look({ ...leader, received: 80 }, null, lagging);
+    look(leader, null, lagging);
+    look(null, successor, lagging);
+    expect(look(null, successor, lagging).replicas['n3']).toMatchObject({ lag: { receivedMs: ms } });
+  },
+);
