@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { coveredIndex, type AckFacts } from '../../../src/replication/single-leader/ack-rule.ts';
+import { usesLease } from '../../../src/replication/single-leader/failover-options.ts';
 import { logOptions } from '../../../src/replication/single-leader/log-options.ts';
 import {
   formatSettings,
@@ -65,6 +66,14 @@ describe('the covered index', () => {
     expect(coveredIndex(settings('n1'), facts(held))).toBe(90);
   });
 
+  test('a count of followers also covers entries of earlier epochs', () => {
+    expect(coveredIndex(settings('1'), facts(held, { epochFirst: 91 }))).toBe(90);
+  });
+
+  test('the leader is not one of its own followers', () => {
+    expect(coveredIndex(settings('1'), facts({ ...held, n1: 100 }))).toBe(90);
+  });
+
   test('all counts dead members', () => {
     expect(coveredIndex(settings('all'), facts({ n2: 9, n3: 9, n4: 9, n5: 5 }))).toBe(5);
     expect(coveredIndex(settings('all'), facts({ n2: 9, n3: 9, n4: 9 }))).toBe(0);
@@ -79,8 +88,41 @@ describe('settings', () => {
     [{ ack: 'written' }, /received, durable, applied/],
     [{ 'write-timeout': '5' }, /duration/],
     [{ 'on-sync-lost': 'handover' }, /sync=NODE/],
+    [{ failover: 'quorum', fencing: 'off' }, /quorum needs fencing=on/],
+    [{ catch: 'older' }, /older needs fencing=off/],
+    [{ ack: 'applied', apply: 'committed' }, /committed needs ack=durable/],
+    [{ 'log-keep': '999B' }, /from 1KB to 1000GB/],
+    [{ 'log-keep': '1001GB' }, /from 1KB to 1000GB/],
+    [{ 'log-keep': 'much' }, /from 1KB to 1000GB/],
   ])('%o is refused', (texts, reason) => {
     expect(parseSettings(texts, members)).toMatch(reason);
+  });
+
+  test.for([
+    [{ sync: '0' }, { sync: { kind: 'none' } }],
+    [{ sync: '4' }, { sync: { kind: 'count', count: 4 } }],
+    [{ sync: 'n2', 'on-sync-lost': 'handover' }, { onSyncLost: 'handover' }],
+    [
+      { failover: 'quorum', apply: 'committed' },
+      { failover: 'quorum', apply: 'committed' },
+    ],
+    [
+      { fencing: 'off', catch: 'older', ack: 'applied' },
+      { catch: 'older', ack: 'applied' },
+    ],
+    [{ 'log-keep': '1KB' }, { logKeepBytes: 1e3 }],
+    [{ 'log-keep': '1000GB' }, { logKeepBytes: 1e12 }],
+  ] as const)('%o is accepted', ([texts, parsed]) => {
+    expect(parseSettings(texts, members)).toMatchObject(parsed);
+  });
+
+  test.for([
+    ['auto', 'quorum', true],
+    ['auto', 'naive', false],
+    ['on', 'manual', true],
+    ['off', 'quorum', false],
+  ] as const)('with lease %s and failover %s, a leader needs a lease: %s', ([lease, failover, isUsed]) => {
+    expect(usesLease({ lease, failover })).toBe(isUsed);
   });
 });
 
