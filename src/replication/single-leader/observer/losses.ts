@@ -145,7 +145,7 @@ function isSuperseded(
   const index = ledger[formatEpoch(epoch)]?.atMost;
   if (index === undefined || leader?.established !== true || compareEpochs(leader.epoch, epoch) <= 0)
     return false;
-  return index === 0 || containsAt(leader.epochs, leader.received, { epoch, index }) === 'yes';
+  return containsAt(leader.epochs, leader.received, { epoch, index }) === 'yes';
 }
 
 /** The entries of a disk that may be lost: those that it has discarded, and its log unless the furthest one has it. */
