@@ -29,9 +29,12 @@ test.for(['received', 'committed'])('apply=%s: each skip leaves out one entry th
   pair.run(200);
   expect(pair.status('n2')).toMatchObject({ stopped: null, halt: null, applied: { index: 5 } });
   expect(pair.request('n2', get)()).toMatchObject({ result: { value: '1' } });
-  expect(pair.traces.filter((name) => /halted|skipped/.test(name)).join()).toBe(
-    'n2 halted,n2 skipped,n2 halted,n2 skipped',
-  );
+  expect(
+    pair
+      .events('halted', 'skipped')
+      .map((event) => /n2 \w+/.exec(event)?.[0])
+      .join(),
+  ).toBe('n2 halted,n2 skipped,n2 halted,n2 skipped');
 });
 
 test('a restart keeps both a halt and a skip', () => {
