@@ -2,8 +2,10 @@ import { expect, test } from 'vitest';
 import { compareOwnCopies } from '../../../src/cluster/client/servers/diff-revisions.ts';
 import { namedVersions } from '../../../src/replication/causality/context.ts';
 import {
+  describeSiblings,
   formatRevisionContext,
   joinRevisions,
+  listLiveIds,
   parseRevisionContext,
   sortRevisions,
   type Revision,
@@ -20,7 +22,19 @@ const leaves = (text: string) => text.split(' ').filter(Boolean).map(revision);
 const ids = (all: readonly Revision[]) => all.map(({ id }) => id).join(' ');
 
 test('a value beats a deletion, then the longer history wins, then the higher hash', () => {
-  expect(ids(sortRevisions(leaves('10-a=x 11-f 9-f=x 10-b=x')))).toBe('11-f 9-f 10-a 10-b');
+  expect(ids(sortRevisions(leaves('10-b=x 11-f 9-f=x 10-a=x')))).toBe('11-f 9-f 10-a 10-b');
+  expect(ids(sortRevisions(leaves('10-a=x 10-b=x')))).toBe('10-a 10-b');
+});
+
+test('only leaves with a value are live', () => {
+  expect(listLiveIds(leaves('2-a=x 2-b 2-c='))).toEqual(['2-a', '2-c']);
+});
+
+test('the note on siblings agrees with their number', () => {
+  expect([1, 2].map(describeSiblings)).toEqual([
+    'at least 1 key has siblings',
+    'at least 2 keys have siblings',
+  ]);
 });
 
 test('a join drops ancestors, and keeps siblings and deletions', () => {
@@ -38,6 +52,7 @@ test('a context keeps any id that a client has chosen, and is no version vector'
     null,
     null,
   ]);
+  expect(parseRevisionContext('ref:1-a')).toBeNull();
 });
 
 function diff(...own: readonly (string | null)[]) {

@@ -1,11 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { diskName, diskOf, nodeOfDisk, parseDisk } from '../../../src/replication/node-id.ts';
+import { epochView } from '../../../src/replication/log/position-view.ts';
 import {
   compareEpochs,
+  comparePositions,
   containsAt,
   forkOf,
   formatPosition,
   parsePosition,
+  samePosition,
   zeroPosition,
   type Epoch,
   type EpochStart,
@@ -42,6 +45,16 @@ describe('positions', () => {
   test('two promotions of one number are two epochs, ordered by disk', () => {
     expect(compareEpochs(two, otherTwo)).toBeLessThan(0);
     expect(compareEpochs(otherTwo, one)).toBeGreaterThan(0);
+  });
+
+  test('positions are ordered by epoch and then by index, and are the same only with both', () => {
+    const others = [at(one, 9), at(two, 4), at(two, 5), at(otherTwo, 5)];
+    expect(others.map((other) => Math.sign(comparePositions(at(two, 5), other)))).toEqual([1, 1, 0, -1]);
+    expect(others.map((other) => samePosition(at(two, 5), other))).toEqual([false, false, true, false]);
+  });
+
+  test('the epoch of an empty log has no node', () => {
+    expect([zeroPosition.epoch, two].map((epoch) => epochView(epoch).node)).toEqual([null, 'n2']);
   });
 
   test('a position of a discarded tail is forked, however large its index or small its epoch', () => {

@@ -71,3 +71,18 @@ test('where epochs begin tells of each entry what reading all logs would, and wh
   );
   expect(Math.min(...Object.values(seen)), JSON.stringify(seen)).toBeGreaterThan(500);
 });
+
+test.for([
+  { logs: ['1 1'], all: false, survival: 'kept' },
+  { logs: ['1 1', '1 2'], all: true, survival: 'undecided' },
+  { logs: ['1'], all: false, survival: 'undecided' },
+  { logs: ['1'], all: true, survival: 'lost' },
+  { logs: ['1 2'], all: false, survival: 'lost' },
+])('the second entry of epoch 1 is $survival in logs with the epochs $logs, all seen: $all', (row) => {
+  const logs = row.logs.map((log) =>
+    log.split(' ').map((number, i) => ({ epoch: { number: Number(number), disk: 1 }, index: i + 1 })),
+  );
+  expect(survivalOf({ epoch: { number: 1, disk: 1 }, index: 2 }, logs.map(historyOf), row.all)).toBe(
+    row.survival,
+  );
+});

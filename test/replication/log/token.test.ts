@@ -6,8 +6,10 @@ import type { Effect, Input } from '../../../src/replication/protocol.ts';
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
 import {
   checkToken,
+  formatShardPosition,
   formatShards,
   furthest,
+  parseShardEpochs,
   parseShards,
   withSeen,
 } from '../../../src/replication/log/token.ts';
@@ -50,6 +52,13 @@ describe('a token and a log', () => {
     );
   });
 
+  test('a position from before the start of its epoch is lost, and one that is not yet applied is not', () => {
+    expect(checkToken(log, [at('3@n2/100')])).toMatchObject({ held: 'lost', forkedAt: at('1@n1/100') });
+    expect(checkToken({ ...log, applied: at('1@n1/50') }, [at('1@n1/51')])).toMatchObject({
+      held: 'not-yet',
+    });
+  });
+
   test('of several positions all must be there, and a loss of any is told', () => {
     expect(checkToken(log, [at('1@n1/100'), at('3@n2/150')])).toEqual({ held: 'yes' });
     expect(checkToken(log, [at('4@n3/150'), at('1@n1/120')])).toMatchObject({
@@ -66,6 +75,7 @@ describe('a token and a log', () => {
     expect(withSeen([], at('1@n1/3'))).toEqual([at('1@n1/3')]);
     expect(withSeen([at('1@n1/9')], at('1@n1/3'))).toEqual([at('1@n1/9')]);
     expect(withSeen([at('1@n1/9')], at('2@n2/3'))).toEqual([at('1@n1/9'), at('2@n2/3')]);
+    expect(withSeen([at('1@n1/3'), at('2@n2/5')], at('1@n1/9'))).toEqual([at('1@n1/9'), at('2@n2/5')]);
     expect(withSeen([], at('0@-/0'))).toEqual([]);
     expect(furthest([at('2@n2/3'), at('1@n1/9')])).toEqual([at('2@n2/3')]);
   });
@@ -82,6 +92,21 @@ describe('positions of shards', () => {
   test.each(['', 'x', '0=', '0=1@n1', 'a=1@n1/3', '=1@n1/3', '0=1@n1/3,'])('%j is none', (text) =>
     expect(parseShards(text)).toBeNull(),
   );
+
+  test('the position of a write names its shard, unless that is the first', () => {
+    expect([0, 1].map((shard) => formatShardPosition(shard, at('1@n1/3')))).toEqual(['1@n1/3', '1=1@n1/3']);
+  });
+
+  test.for([
+    ['4@n2', { 0: { number: 4, disk: 2 } }],
+    ['0=4@n2,1=5@n3', { 0: { number: 4, disk: 2 }, 1: { number: 5, disk: 3 } }],
+    ['0=4@n2,0=5@n3', null],
+    ['4@n2,0=4@n2', null],
+    ['0=4@n2,1=5', null],
+    ['01=4@n2', null],
+  ] as const)('a client names one epoch for each shard: %s', ([text, epochs]) => {
+    expect(parseShardEpochs(text)).toEqual(epochs);
+  });
 });
 
 type Untimed<T> = T extends unknown ? Omit<T, 'now' | 'wall'> : never;

@@ -29,3 +29,15 @@ test('spelling does not count', () => {
     hash('(\n  v int default null check (v > 0)\n)'),
   );
 });
+
+test.for([
+  ['CHECK(t . a<>"Two Words"||"B")', 'check (t.a <> "two words" || b)'],
+  ['TEXT DEFAULT Abc COLLATE NOCASE', 'text default Abc collate nocase'],
+  ['DEFAULT "NULL"', 'default "NULL"'],
+  ['DEFAULT CURRENT_TIME', 'default current_time'],
+  ["CHECK(a IN('A' ,'b'))", "check (a in ('A', 'b'))"],
+])('a column with %s is spelled %s', ([definition, text]) => {
+  expect(listDefinitions({ name: 't', create: `CREATE TABLE t (a ${definition})` })).toEqual([
+    { table: 't', column: 'a', text },
+  ]);
+});
