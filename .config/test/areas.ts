@@ -9,7 +9,7 @@ interface Area {
   readonly isEngine?: true;
 }
 
-export const areas: Readonly<Record<string, Area>> = {
+const areas: Readonly<Record<string, Area>> = {
   course: {
     files: [
       'app/lab/**/*',
@@ -67,7 +67,7 @@ const mixedFiles: readonly string[] = [
 ];
 
 export const areaNames: readonly string[] = Object.keys(areas);
-export const engineAreas: readonly string[] = areaNames.filter((name) => areas[name]!.isEngine);
+const engineAreas: readonly string[] = areaNames.filter((name) => areas[name]!.isEngine);
 
 /** The tests of `files` whose full name matches `names`, or else all of them. */
 export interface Selection {

@@ -7,12 +7,14 @@ import type { Missing } from '../../test/support/missing.ts';
 interface ExpectedSkip {
   /** Matches `FILE > NAME`. */
   readonly title: RegExp;
-  /** The name of the program that `.ci/run` does not install. */
-  readonly missing: string;
+  /** The program that `.ci/run` does not install. Absent if the test does not apply on any machine. */
+  readonly missing?: string;
 }
 
 /** These may be skipped on a machine that has all that `.ci/run` installs. Keep the list short. */
 const expectedSkips: readonly ExpectedSkip[] = [
+  // These engines keep their own epochs, so replab derives none for them.
+  { title: /conformance\.test\.ts > on (replab|etcd) > an old leader that leads again/ },
   // Debian has no package of it.
   { title: /drivers\.test\.ts > .* > MySQL Connector\/J/, missing: 'mysql-connector-j' },
   // Its compiler is a large download for four tests.
@@ -44,6 +46,7 @@ export function findUnexcusedSkips(skips: readonly Skip[], declared: readonly st
 /** Null if the skip is excused. */
 function describeUnexcused({ title, missing }: Skip, declared: readonly string[]): string | null {
   const expected = expectedSkips.find((row) => row.title.test(title));
+  if (expected !== undefined && expected.missing === undefined) return null;
   if (missing.some(({ name }) => name === expected?.missing)) return null;
 
   // An expected program explains only its own tests, and not the others of its file.

@@ -3,7 +3,8 @@ import { areaNames, checkAreas, isSelected, selectArea } from '../../.config/tes
 import { splitTestFiles } from '../../.config/test/suites.ts';
 import { root } from '../support/root.ts';
 
-const paths = Object.values(splitTestFiles(root)).flat();
+const { quick, rest, fullOnly } = splitTestFiles(root);
+const paths = [...quick, ...rest, ...fullOnly];
 const selections = new Map(areaNames.map((name) => [name, selectArea(name, paths)]));
 
 function findAreas(file: string, fullName: string): readonly string[] {

@@ -229,12 +229,12 @@ for (const engine of engines.filter(({ modes }) => 'single-leader' in modes)) {
     test('down --keep keeps the data, and reset removes them', () => expectKeepAndReset(own));
     test('a switchover keeps every write', () => expectSwitchover(own));
     test('a lag acts on the next write, and stays with the role', () => expectLagToFollowRole(own, engine));
-    if (engine.database !== null && sync)
-      test('an old leader that leads again has a new epoch', () =>
-        expectOldLeaderToLeadAgain(
-          own,
-          options.some((option) => option.name === 'rejoin'),
-        ));
+    test.skipIf(engine.database === null || !sync)('an old leader that leads again has a new epoch', () =>
+      expectOldLeaderToLeadAgain(
+        own,
+        options.some((option) => option.name === 'rejoin'),
+      ),
+    );
     test('down leaves no process, port or shared memory', () => expectCleanDown(own));
   });
 }
