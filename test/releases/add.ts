@@ -1,4 +1,4 @@
-/** `npm run release:add -- REV|FOLDER [--only interface|stored|accepted]` records a release: see README.md. */
+/** `npm run release:add -- REV|FOLDER [--only PART]` records a release: see README.md. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,11 +10,14 @@ import { readCommands } from './interface/commands.ts';
 import { readDeclaredJson } from './interface/declared.ts';
 import { keepLabs } from './interface/labs.ts';
 import { findLibraryEntry, readLibraryTypes } from './interface/library.ts';
-import { listProjects, recordPrograms } from './interface/programs.ts';
+import { knowsLine, listProjects, recordPrograms } from './interface/programs.ts';
+import type { InterfaceRecord } from './interface/record.ts';
 import { listReleases } from './releases.ts';
-import { makeAcceptedFile } from './stored/accepted-results.ts';
+import { listAcceptedFiles, makeAcceptedFile } from './stored/accepted-results.ts';
 import { makeStoredData } from './stored/make.ts';
+import { makeOptionsFile } from './stored/options-file.ts';
 
+const parts = ['interface', 'stored', 'accepted', 'options'];
 const scratch = mkdtempSync(join(tmpdir(), 'rl-add-'));
 try {
   await addRelease();
@@ -30,8 +33,8 @@ async function addRelease(): Promise<void> {
     allowPositionals: true,
     options: { only: { type: 'string' } },
   });
-  if (positionals.length !== 1 || ![undefined, 'interface', 'stored', 'accepted'].includes(values.only))
-    throw new Error('Usage: npm run release:add -- REV|FOLDER [--only interface|stored|accepted]');
+  if (positionals.length !== 1 || ![undefined, ...parts].includes(values.only))
+    throw new Error(`Usage: npm run release:add -- REV|FOLDER [--only ${parts.join('|')}]`);
   const given = resolve(process.env['INIT_CWD'] ?? '', positionals[0]!);
   const checkout = existsSync(join(given, 'package.json')) ? given : build(positionals[0]!);
   if (!existsSync(findLibraryEntry(checkout, 'types')))
@@ -44,10 +47,12 @@ async function addRelease(): Promise<void> {
   process.env['XDG_STATE_HOME'] = join(scratch, 'state');
   mkdirSync(folder, { recursive: true });
   const wants = (part: string): boolean => (values.only ?? part) === part;
-  if (wants('interface')) await recordInterface(checkout, join(folder, 'interface'));
+  const commands = await readCommands(checkout);
+  if (wants('interface')) await recordInterface(checkout, commands, join(folder, 'interface'));
   if (wants('stored')) await makeStoredData(checkout, folder);
-  if (wants('accepted') && (await readCommands(checkout)).sections.has('replab drill'))
-    await makeAcceptedFile(checkout, folder, scratch);
+  if (wants('accepted'))
+    for (const file of listAcceptedFiles(commands)) await makeAcceptedFile(checkout, folder, file, scratch);
+  if (wants('options') && knowsLine(commands, 'init')) await makeOptionsFile(checkout, folder, scratch);
   process.stdout.write(`Wrote ${relative(root, folder)}. Commit it.\n`);
 }
 
@@ -64,9 +69,9 @@ function git(cwd: string, ...args: readonly string[]): string {
   return execFileSync('git', args, { cwd, encoding: 'utf8', stdio: 'pipe' }).trim();
 }
 
-async function recordInterface(checkout: string, folder: string): Promise<void> {
+async function recordInterface(checkout: string, commands: InterfaceRecord, folder: string): Promise<void> {
   const records = {
-    commands: await readCommands(checkout),
+    commands,
     declared: readDeclaredJson(checkout),
     library: readLibraryTypes(findLibraryEntry(checkout, 'types')),
     answers: recordAnswers(await collectAnswers(checkout)),
@@ -75,7 +80,7 @@ async function recordInterface(checkout: string, folder: string): Promise<void> 
   for (const [name, record] of Object.entries(records))
     writeFileSync(join(folder, `${name}.txt`), record.format());
   keepLabs(checkout, folder);
-  for (const project of listProjects(records.commands)) {
+  for (const project of listProjects(commands)) {
     const record = await recordPrograms(checkout, project, scratch);
     writeFileSync(join(folder, `programs-${project}.txt`), record.format());
   }

@@ -7,7 +7,20 @@ import { installed } from '../support/installed.ts';
 /** `project` is a folder of `interface/projects/`. */
 export async function canRunProject(project: string): Promise<boolean> {
   if (project === 'drill') return installed(['curl'], 'apt install curl');
-  if (project !== 'postgres') return true;
+  if (project === 'postgres') return await canUsePostgres();
+  if (project === 'two-stores') return await canUseTwoStores();
+  return true;
+}
+
+export async function canUseTwoStores(): Promise<boolean> {
+  return (
+    (await canUsePostgres()) &&
+    (await isEngineInstalled('redis')) &&
+    installed(['redis-cli', 'curl'], 'apt install redis-tools curl')
+  );
+}
+
+async function canUsePostgres(): Promise<boolean> {
   return (await isEngineInstalled('postgres')) && installed(['psql'], 'apt install postgresql-client');
 }
 

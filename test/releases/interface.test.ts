@@ -1,11 +1,11 @@
-import { globSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readLab } from '../../src/app/lab/parse/read-lab.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
-import { canRunProject } from './installed.ts';
+import { canRunProject, canUseTwoStores } from './installed.ts';
 import { accepted } from './interface/accepted.ts';
 import { collectAnswers, recordAnswers, type AnswersByTour } from './interface/answers.ts';
 import { readCommands } from './interface/commands.ts';
@@ -13,9 +13,18 @@ import { findGone, findTypeChanges } from './interface/compare.ts';
 import { readDeclaredJson } from './interface/declared.ts';
 import { readKeptLabs } from './interface/labs.ts';
 import { readLibraryTypes, writeUserConfig } from './interface/library.ts';
-import { listProjects, programLines, recordPrograms } from './interface/programs.ts';
+import {
+  copyProject,
+  knowsLine,
+  listProjects,
+  programLines,
+  recordPrograms,
+  runProgram,
+} from './interface/programs.ts';
 import { InterfaceRecord } from './interface/record.ts';
-import { listReleases } from './releases.ts';
+import { listReleases, listVariants } from './releases.ts';
+import { listAcceptedFiles } from './stored/accepted-results.ts';
+import { optionsName } from './stored/options-file.ts';
 
 const releases = listReleases();
 const folderOf = (release: string): string => join(import.meta.dirname, release, 'interface');
@@ -35,8 +44,21 @@ function findBreaks(name: string, today: InterfaceRecord, compare = findGone): s
 }
 
 test('every released command, option, exit code and error code exists', async () => {
-  expect(releases).toEqual(expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c', 'f1502d59']));
+  expect(releases).toEqual(
+    expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c', 'f1502d59', '53dd1ea8']),
+  );
   expect(findBreaks('commands', await readCommands(root))).toEqual([]);
+});
+
+test.for(releases)('%s has the records and files of exactly the features that it had', (release) => {
+  const commands = readRecord(release, 'commands');
+  const expected = [
+    ...listProjects(commands).map((project) => `interface/programs-${project}.txt`),
+    ...listAcceptedFiles(commands),
+    ...(knowsLine(commands, 'init') ? [optionsName] : []),
+  ];
+  const found = globSync(['interface/programs-*', '*.yaml'], { cwd: join(import.meta.dirname, release) });
+  expect(found.toSorted()).toEqual(expected.toSorted());
 });
 
 test('the source declares every released field of results, errors and events', () => {
@@ -77,17 +99,28 @@ describe('the declarations of the library', () => {
 for (const project of Object.keys(programLines))
   test.runIf(await canRunProject(project))(
     `${project}: the programs of a released project get every released exit code, verdict and field`,
-    { timeout: 180_000 },
     async () => {
       expect(findBreaks(`programs-${project}`, await recordPrograms(root, project, tempDir()))).toEqual([]);
     },
   );
 
+test.runIf(await canUseTwoStores()).for(listVariants(optionsName))(
+  'the replab.yaml from init of %s starts both stores and the server, loads the schema, and runs the tests',
+  async ([, text]) => {
+    const cwd = copyProject('init', tempDir());
+    writeFileSync(join(cwd, optionsName), text);
+    expect(await runProgram(root, cwd, 'run --nodes 1')).toMatchObject({
+      exitCode: 0,
+      printed: { commandExit: 0, second: { store: 'redis' } },
+    });
+  },
+);
+
 describe('on real clusters', () => {
   let answers: AnswersByTour;
   beforeAll(async () => {
     answers = await collectAnswers(root);
-  }, 180_000);
+  });
   const answerTo = (line: string): unknown => answers['single-leader']!.find((one) => one.line === line);
 
   test('answers have every released exit code and field', () => {

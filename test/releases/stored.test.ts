@@ -8,6 +8,7 @@ import packageJson from '../../package.json' with { type: 'json' };
 import { savePass } from '../../src/app/challenges/passes.ts';
 import { takeDownCluster } from '../../src/cluster/state/take-down.ts';
 import { shell, type Shell } from '../e2e/replab.ts';
+import { longLimitMs } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
 import { canOpenDataOf } from './installed.ts';
 import { answersName, documentsOf, readAnswers, wordsOf } from './stored/answers.ts';
@@ -30,22 +31,20 @@ async function expectWhole({ own, dir }: { own: Shell; dir: string }, release: s
 }
 
 test('each release has stored data', () => {
-  expect(releases).toEqual(expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c', 'f1502d59']));
+  expect(releases).toEqual(
+    expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c', 'f1502d59', '53dd1ea8']),
+  );
 });
 
 describe.for(releases)('the data of %s give the answers that this release gave', (release) => {
-  test.for(Object.keys(readAnswers(folderOf(release))))(
-    '%s',
-    { timeout: 180_000 },
-    async (recipe, { skip }) => {
-      const server = findServer(folderOf(release), recipe);
-      skip(server !== undefined && !(await canOpenDataOf(server)), `needs ${server}`);
-      const data = await open(release, recipe);
-      if (recipe === 'leaderless') prolongHints(data.cluster);
-      if (recipe === 'own-node') relocateProgram(data);
-      await expectWhole(data, release, recipe);
-    },
-  );
+  test.for(Object.keys(readAnswers(folderOf(release))))('%s', async (recipe, { skip }) => {
+    const server = findServer(folderOf(release), recipe);
+    skip(server !== undefined && !(await canOpenDataOf(server)), `needs ${server}`);
+    const data = await open(release, recipe);
+    if (recipe === 'leaderless') prolongHints(data.cluster);
+    if (recipe === 'own-node') relocateProgram(data);
+    await expectWhole(data, release, recipe);
+  });
 });
 
 test.for(releases.filter((release) => 'challenges' in readAnswers(folderOf(release))))(
@@ -88,7 +87,7 @@ describe('a migration', () => {
       const children = `/proc/${child.pid}/task/${child.pid}/children`;
       const supervisor = await until('the supervisor', () => Number(readFileSync(children, 'utf8')));
       // Each round hits the files after this one at another moment. `until` is too coarse for that.
-      spinUntil(() => statSync(file).mtimeMs !== mtimeMs, 20_000);
+      spinUntil(() => statSync(file).mtimeMs !== mtimeMs, longLimitMs);
       spinUntil(() => false, round / 5);
       process.kill(supervisor, 'SIGKILL');
       await ended;

@@ -13,8 +13,12 @@ const put = 'replab put x 1 --as-app';
 export const doubleWrite = `sweep --only 1:lose-reply -- sh -c '${incr} || ${incr}'`;
 export const staleReads = 'run -- sh reads.sh';
 export const crashingDrill = `drill --only switchover --serve 'node server.mjs fragile' -- sh probe.sh`;
+export const doubleWriteInBoth = 'sweep --with redis --nodes 1 --only lose-reply';
 
-/** By project. Records name these lines, so a line never changes. */
+/**
+ * By project. Records name these lines, so a line never changes. A release records a project only if it knows all its
+ * lines, so a line with a new command or option needs a new project.
+ */
 export const programLines: Readonly<Record<string, readonly string[]>> = {
   replab: [
     `run -- sh -c 'test "$SHOP_URL"'`,
@@ -42,24 +46,43 @@ export const programLines: Readonly<Record<string, readonly string[]>> = {
     'challenge lin-kv --node-count 1 --time-limit 1 --rate 2 --seed 1 -- node node.mjs',
     'challenge nothing',
   ],
+  // The second line finds the file of the first, and is refused. Its option only gives it a section of its own.
+  init: ['init', 'init --quiet', 'init --example orders', 'init --example nothing'],
+  'two-stores': [
+    'run --with redis --nodes 1 -- sh variables.sh',
+    doubleWriteInBoth,
+    `drill --with redis --only redis:switchover --serve 'node server.mjs'`,
+    'run --with nothing',
+  ],
 };
 
-/** The projects whose commands a release has. */
+/** Whether a release has the command of a line, and each of its options. */
+export function knowsLine({ sections }: InterfaceRecord, line: string): boolean {
+  const [command, ...words] = wordsOf(line.split(' -- ')[0]!);
+  const own = sections.get(`replab ${command}`);
+  if (own === undefined) return false;
+  const options = words.filter((word) => word.startsWith('--'));
+  return options.every((option) => own.has(`.${option}`) || sections.get('every command')!.has(`.${option}`));
+}
+
+/** The projects whose lines a release can run. */
 export function listProjects(commands: InterfaceRecord): string[] {
   return Object.keys(programLines).filter((project) =>
-    programLines[project]!.every((line) => commands.sections.has(`replab ${wordsOf(line)[0]}`)),
+    programLines[project]!.every((line) => knowsLine(commands, line)),
   );
 }
 
 interface Printed {
   readonly commandExit?: number;
   readonly runs?: readonly {
+    readonly store?: string;
     readonly commit?: number;
     readonly trap?: string;
     readonly scenario?: string;
     readonly verdict: string;
   }[];
   readonly promise?: string | null;
+  readonly second?: { readonly store: string };
 }
 
 /** Returns the folder of the copy. */
@@ -102,8 +125,15 @@ export async function recordPrograms(
     record.add(line, '.$?', String(exitCode));
     if (printed.commandExit !== undefined) record.add(line, '.commandExit', String(printed.commandExit));
     if (printed.promise) record.add(line, '.promise', kindOfText(printed.promise));
-    for (const { commit, trap, scenario, verdict } of printed.runs ?? [])
-      record.add(line, `.runs[${scenario ?? `${commit},${trap}`}].verdict`, kindOfText(verdict));
+    if (printed.second) record.add(line, '.second.store', kindOfText(printed.second.store));
+    for (const { store, commit, trap, scenario, verdict } of printed.runs ?? []) {
+      const run = scenario ?? `${commit},${trap}`;
+      record.add(
+        line,
+        `.runs[${store === undefined ? run : `${store},${run}`}].verdict`,
+        kindOfText(verdict),
+      );
+    }
   }
   return record;
 }

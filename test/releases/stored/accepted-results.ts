@@ -1,26 +1,55 @@
-/** The file of accepted results that a release writes, and the commands that share it. */
+/** The files of accepted results that a release writes, and the commands that share each file. */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { copyProject, crashingDrill, doubleWrite, runProgram, staleReads } from '../interface/programs.ts';
+import {
+  copyProject,
+  crashingDrill,
+  doubleWrite,
+  doubleWriteInBoth,
+  knowsLine,
+  runProgram,
+  staleReads,
+} from '../interface/programs.ts';
+import type { InterfaceRecord } from '../interface/record.ts';
 
 export const acceptedName = 'replab.accepted.yaml';
+export const twoStoresName = 'two-stores.accepted.yaml';
 
-/** By the section of the file. Each line exits with 1 without the file. Entries name their command, so a line never changes. */
-export const failingLines = {
-  sweep: { project: 'replab', line: doubleWrite },
-  drill: { project: 'drill', line: crashingDrill },
-  'stale-reads': { project: 'postgres', line: staleReads },
-} as const;
+type FailingLines = Readonly<Record<string, { readonly project: string; readonly line: string }>>;
+
+/**
+ * By the name of the file in a release's folder, and then by its section. Each line exits with 1 without the file.
+ * Entries name their command, so a line never changes.
+ */
+export const failingLines: Readonly<Record<string, FailingLines>> = {
+  [acceptedName]: {
+    sweep: { project: 'replab', line: doubleWrite },
+    drill: { project: 'drill', line: crashingDrill },
+    'stale-reads': { project: 'postgres', line: staleReads },
+  },
+  [twoStoresName]: {
+    sweep: { project: 'two-stores', line: doubleWriteInBoth },
+    drill: { project: 'two-stores', line: `drill --with redis --only switchover --serve 'node server.mjs'` },
+  },
+};
+
+/** The files whose lines a release can run. */
+export function listAcceptedFiles(commands: InterfaceRecord): string[] {
+  return Object.keys(failingLines).filter((name) =>
+    Object.values(failingLines[name]!).every(({ line }) => knowsLine(commands, line)),
+  );
+}
 
 /** Lets a built release accept the results of each line, and then adds reasons and a comment, as a user would. */
 export async function makeAcceptedFile(
   checkout: string,
   releaseFolder: string,
+  name: string,
   scratch: string,
 ): Promise<void> {
   const dir = mkdtempSync(join(scratch, 'a-'));
   const file = join(dir, acceptedName);
-  for (const { project, line } of Object.values(failingLines)) {
+  for (const { project, line } of Object.values(failingLines[name]!)) {
     const flags = ['--accept', '--accepted', file];
     const { exitCode, printed } = await runProgram(checkout, copyProject(project, dir), line, flags);
     if (exitCode !== 0) throw new Error(`${line} exited with ${exitCode}: ${JSON.stringify(printed)}`);
@@ -30,5 +59,5 @@ export async function makeAcceptedFile(
     /reason: (''|"")$/gm,
     () => `reason: known issue ${++count}`,
   );
-  writeFileSync(join(releaseFolder, acceptedName), `# A comment of the user.\n${text}`);
+  writeFileSync(join(releaseFolder, name), `# A comment of the user.\n${text}`);
 }

@@ -1,6 +1,7 @@
 /** The data that a release stores for the test, and the questions that show them whole. See `wordsOf` for `$NAME`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { longLimit } from '../../support/limits.ts';
 
 export interface Recipe {
   /** The name of its cluster. */
@@ -266,7 +267,7 @@ export const recipes: readonly Recipe[] = [
     version: '3.3',
     needs: 'couchdb',
     make: [
-      'up --engine couchdb@3.3 --nodes 2 --anti-entropy off --election-timeout 30s',
+      `up --engine couchdb@3.3 --nodes 2 --anti-entropy off --election-timeout ${longLimit}`,
       'put cart milk --as ann',
       'put gone 1',
       'del gone',
