@@ -12,7 +12,7 @@ export async function collectAnswers(checkout: string): Promise<AnswersByTour> {
 }
 
 /** Programs compare these fields with fixed words. */
-const wordFields = /\.(schema|outcome|code|role|state|kind|verdict|mode|phase)$/;
+const wordFields = /\.(schema|outcome|code|role|state|kind|verdict|mode|phase|store)$/;
 
 /** The contents of these fields depend on timing, or on the other clusters of the user. `declared.txt` has their types. */
 const varying = /\.(byClass|findings|notes|suspects|troubles|clusters|marks|visibleMs|upTo)$/;

@@ -82,7 +82,6 @@ interface Printed {
     readonly verdict: string;
   }[];
   readonly promise?: string | null;
-  readonly second?: { readonly store: string };
 }
 
 /** Returns the folder of the copy. */
@@ -125,7 +124,6 @@ export async function recordPrograms(
     record.add(line, '.$?', String(exitCode));
     if (printed.commandExit !== undefined) record.add(line, '.commandExit', String(printed.commandExit));
     if (printed.promise) record.add(line, '.promise', kindOfText(printed.promise));
-    if (printed.second) record.add(line, '.second.store', kindOfText(printed.second.store));
     for (const { store, commit, trap, scenario, verdict } of printed.runs ?? []) {
       const run = scenario ?? `${commit},${trap}`;
       record.add(
