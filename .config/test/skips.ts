@@ -13,7 +13,7 @@ interface ExpectedSkip {
 
 /** These may be skipped on a machine that has all that `.ci/run` installs. Keep the list short. */
 const expectedSkips: readonly ExpectedSkip[] = [
-  // These engines keep their own epochs, so replab derives none for them.
+  // This test is for database servers with the setting `sync`.
   { title: /conformance\.test\.ts > on (replab|etcd) > an old leader that leads again/ },
   // Debian has no package of it.
   { title: /drivers\.test\.ts > .* > MySQL Connector\/J/, missing: 'mysql-connector-j' },

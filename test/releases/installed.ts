@@ -1,8 +1,9 @@
-/** Whether this machine has the programs that a test needs. If it lacks one, these print why the test is skipped. */
+/** Whether this machine has the programs that a test needs. These record each that it lacks as missing. */
 import { findInstallations } from '../../src/cluster/installations/find.ts';
 import { findEngine } from '../../src/engines/engines.ts';
 import { isEngineInstalled } from '../e2e/engines/installed.ts';
 import { installed } from '../support/installed.ts';
+import { has, isLinux } from '../support/missing.ts';
 
 /** `project` is a folder of `interface/projects/`. */
 export async function canRunProject(project: string): Promise<boolean> {
@@ -28,12 +29,8 @@ async function canUsePostgres(): Promise<boolean> {
 export async function canOpenDataOf(server: string): Promise<boolean> {
   const [name, version] = server.split('@');
   // MySQL refuses data from a file system with another case sensitivity.
-  if (name === 'mysql' && process.platform !== 'linux') {
-    console.warn(`tests are skipped because the stored data of ${server} need Linux`);
-    return false;
-  }
+  if (name === 'mysql' && !isLinux()) return false;
   const all = await findInstallations(findEngine(name!)!.database!, process.env);
-  if (all.some((one) => one.version.startsWith(`${version}.`))) return true;
-  console.warn(`tests are skipped because ${server} is missing (replab engines install ${server})`);
-  return false;
+  const isThere = all.some((one) => one.version.startsWith(`${version}.`));
+  return has(name!, isThere, `replab engines install ${server}`);
 }

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,6 +7,7 @@ import packageJson from '../../package.json' with { type: 'json' };
 import { savePass } from '../../src/app/challenges/passes.ts';
 import { takeDownCluster } from '../../src/cluster/state/take-down.ts';
 import { shell, type Shell } from '../e2e/replab.ts';
+import { installed } from '../support/installed.ts';
 import { longLimitMs } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
 import { canOpenDataOf } from './installed.ts';
@@ -65,7 +65,7 @@ test.for(releases.filter((release) => 'challenges' in readAnswers(folderOf(relea
 
 describe('a migration', () => {
   const rounds = Number(process.env['REPLAB_MIGRATION_KILLS'] ?? 1);
-  const hasPrlimit = spawnSync('prlimit', ['--version']).status === 0;
+  const hasPrlimit = installed(['prlimit'], 'apt install util-linux');
 
   test.runIf(hasPrlimit).for(Array.from({ length: rounds }, (_, round) => round))(
     'loses nothing by writes that fail, and then by SIGKILL (round %i)',
