@@ -37,17 +37,21 @@ async function up(flags: string) {
 const holdEntries = 'link @leader:@followers --class append --delay 1m';
 
 describe('a leader is killed under load', () => {
-  test('--sync 1 --failover quorum promises to lose no write, and loses none', async () => {
-    const { type, loadLeader, check } = await up('--nodes 3 --sync 1 --failover quorum');
-    await loadLeader();
-    await type('kill @leader', 'wait leader', 'load stop l1');
-    expect(await check('l1', 'lost-writes')).toMatchObject({
-      exit: 0,
-      verdict: 'valid',
-      promise: { state: 'promised' },
-      figures: { lost: 0, undecided: 0 },
-    });
-  });
+  test(
+    '--sync 1 --failover quorum promises to lose no write, and loses none',
+    { tags: 'commit' },
+    async () => {
+      const { type, loadLeader, check } = await up('--nodes 3 --sync 1 --failover quorum');
+      await loadLeader();
+      await type('kill @leader', 'wait leader', 'load stop l1');
+      expect(await check('l1', 'lost-writes')).toMatchObject({
+        exit: 0,
+        verdict: 'valid',
+        promise: { state: 'promised' },
+        figures: { lost: 0, undecided: 0 },
+      });
+    },
+  );
 
   test('with --sync none --failover naive, check lists each write that the new leader lacks', async () => {
     const { type, say, loadLeader, check } = await up('--nodes 3 --sync none --failover naive');

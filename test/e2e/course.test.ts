@@ -54,7 +54,7 @@ test('the tour passes over the other labs, and a reader who leaves `lab step` se
   expect(stdout).toContain(`You left ${courseLabs[1]} (lab 2 of ${courseLabs.length}).`);
 });
 
-test('the tour shows the picture of the README', async () => {
+test('the tour shows the picture of the README', { tags: 'commit' }, async () => {
   const { shown } = readmeTranscript('replab lab next --tour')[0]!;
   const watching = inTerminal(shell(), 'lab next --tour', { env: { CI: '' }, columns: 100, rows: 30 });
   const { terminal } = watching;

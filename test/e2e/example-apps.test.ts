@@ -169,7 +169,7 @@ test.for([
   ['sweeps', 'diff'],
   ['traps', '(?:python|diff)'],
   ['stale-reads', 'diff'],
-])('the code in docs/%s.md is that of the examples', ([page, languages]) => {
+])('the code in docs/%s.md is that of the examples', { tags: 'commit' }, ([page, languages]) => {
   const files = [...sourcesIn('docs/examples', /\.(py|js|patch)$/).values()];
   const blocks = codeBlocksOf(`docs/${page}.md`, languages!);
   expect(blocks).not.toEqual([]);

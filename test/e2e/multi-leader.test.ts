@@ -161,7 +161,7 @@ test(
   },
 );
 
-test('a drain ends only its own mark, also when its terminal closes', async () => {
+test('a drain ends only its own mark, also when its terminal closes', { tags: 'commit' }, async () => {
   const { type, json, start: begin } = await start('--nodes 3 --avoid home --homes a/:n1 --offline n1,n3');
   const awaitMoving = () =>
     until('the drain', async () => JSON.stringify(await json('home')).includes('"region":null'));

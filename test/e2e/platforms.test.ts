@@ -121,25 +121,29 @@ describe.runIf(isLinux())('on a simulated macOS', () => {
     },
   );
 
-  test('doctor ends stray processes, and spares the children of a healthy node', async () => {
-    const { own, ok, states } = macShell();
-    await ok('up --nodes 1 --program', 'node node.mjs; exit');
-    const gone = join(own.env['XDG_STATE_HOME']!, 'replab/gone');
-    const supervisor = await startProcess(process.execPath, [
-      '-e',
-      'process.stdin.resume()',
-      '/supervisor.js',
-      gone,
-    ]);
-    const node = await startProcess('sleep', ['600'], { ...own.env, REPLAB_TOKEN: 'lost' });
-    const said = await ok('doctor --fix');
-    expect(said.match(/A \w+ runs/g)).toHaveLength(2);
-    expect(said).toContain('cannot read the limits');
-    await until('their end', () => supervisor.signalCode !== null && node.signalCode !== null);
-    expect(await states()).toBe('running');
-    await ok('kill n0');
-    expect(await states()).toBe('killed');
-  });
+  test(
+    'doctor ends stray processes, and spares the children of a healthy node',
+    { tags: 'commit' },
+    async () => {
+      const { own, ok, states } = macShell();
+      await ok('up --nodes 1 --program', 'node node.mjs; exit');
+      const gone = join(own.env['XDG_STATE_HOME']!, 'replab/gone');
+      const supervisor = await startProcess(process.execPath, [
+        '-e',
+        'process.stdin.resume()',
+        '/supervisor.js',
+        gone,
+      ]);
+      const node = await startProcess('sleep', ['600'], { ...own.env, REPLAB_TOKEN: 'lost' });
+      const said = await ok('doctor --fix');
+      expect(said.match(/A \w+ runs/g)).toHaveLength(2);
+      expect(said).toContain('cannot read the limits');
+      await until('their end', () => supervisor.signalCode !== null && node.signalCode !== null);
+      expect(await states()).toBe('running');
+      await ok('kill n0');
+      expect(await states()).toBe('killed');
+    },
+  );
 
   test('`engines remove` deletes a server only when no process runs it', async () => {
     const cache = join(tempDir(), 'my cache');

@@ -23,15 +23,19 @@ const serve = (command: string, server: string, ...flags: string[]) => [
 ];
 
 describe.skipIf(!hasClients())('--serve', () => {
-  test('run waits for the port, shows the output after a failure, and ends the whole tree', async () => {
-    enterTempDir();
-    const ran = await own.run(
-      serve('run', `(env -i sleep 600 & echo $! >pid); ${serveLine('echo no stock; false')}`),
-    );
-    expect(ran.exit).toBe(22);
-    expect(ran.stderr).toContain('The server printed:\n| no stock');
-    expect(identify(Number(readLines('pid')[0]))).toBeNull();
-  });
+  test(
+    'run waits for the port, shows the output after a failure, and ends the whole tree',
+    { tags: 'commit' },
+    async () => {
+      enterTempDir();
+      const ran = await own.run(
+        serve('run', `(env -i sleep 600 & echo $! >pid); ${serveLine('echo no stock; false')}`),
+      );
+      expect(ran.exit).toBe(22);
+      expect(ran.stderr).toContain('The server printed:\n| no stock');
+      expect(identify(Number(readLines('pid')[0]))).toBeNull();
+    },
+  );
 
   test.for([
     [['echo no such module; exit 3'], /^\| no such module[^]*ended with exit 3 before it was ready/m],

@@ -25,7 +25,8 @@ for (const [engine, names] of Object.entries(slice)) {
       const [bug, fix] = await Promise.all(
         variants.map((variant) => sweepProgram(`${engine}/${name}`, variant, { packageDir: root, env })),
       );
-      expect(bug!.exit, bug!.reason).toBeOneOf([1, 2]);
+      // The run of each commit must be red. Some other bugs are only "not decided".
+      expect(bug!.exit, bug!.reason).toBeOneOf(engine === 'mysql' ? [1] : [1, 2]);
       expect(fix!.exit, fix!.reason).toBe(0);
     });
   });

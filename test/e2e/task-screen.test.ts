@@ -10,37 +10,41 @@ import { expectEnd, inTerminal } from './watching.ts';
 
 const small = { env: { CI: '' }, columns: 80, rows: 24 };
 
-test('a task keeps its goal in view, ticks its parts, and writes the answer that it has judged', async () => {
-  const [own, out] = [shell(), join(tempDir(), 'mine.json')];
-  const labs = join(root, 'test/example-course/labs');
-  const watching = inTerminal(own, `lab solve behind --dir ${labs} --student Cy --out ${out}`, small);
-  const { terminal } = watching;
-  await terminal.shows('Your first answer counts');
-  terminal.type('skip\r');
-  await terminal.shows('Press Enter to see why');
-  terminal.type('\r');
-  await terminal.shows('Press Enter to go on');
-  terminal.type('\r');
-  await terminal.shows('✓ Both nodes run.');
-  terminal.type('isol\t');
-  await terminal.shows('> isolate ');
-  terminal.type('n2\rput a 1\r');
-  await terminal.shows('replab finds 1, not 2.');
-  terminal.type('wait caught-up\r');
-  await terminal.shows('Ctrl-C stop');
-  terminal.type('\u0003');
-  await terminal.shows('You stopped the command.');
-  terminal.type('\u001B[200~put b 2\n\u001B[201~');
-  await terminal.shows('RIGHT.');
-  expect(terminal.lines()[1]).toContain('Make n2 lack exactly two keys');
-  expect(terminal.lines().join('\n')).toMatch(/✓ n2 lacks exactly two keys[^]*client: put b 2/);
-  terminal.type('\r');
-  await expectEnd(watching, 10, 'Hand in');
-  expect(JSON.parse(readFileSync(out, 'utf8'))).toMatchObject({
-    tasks: [{ commands: ['isolate n2', 'put a 1', 'put b 2'], verdict: 'right' }],
-  });
-  expect(kept(own)).toEqual([]);
-});
+test(
+  'a task keeps its goal in view, ticks its parts, and writes the answer that it has judged',
+  { tags: 'commit' },
+  async () => {
+    const [own, out] = [shell(), join(tempDir(), 'mine.json')];
+    const labs = join(root, 'test/example-course/labs');
+    const watching = inTerminal(own, `lab solve behind --dir ${labs} --student Cy --out ${out}`, small);
+    const { terminal } = watching;
+    await terminal.shows('Your first answer counts');
+    terminal.type('skip\r');
+    await terminal.shows('Press Enter to see why');
+    terminal.type('\r');
+    await terminal.shows('Press Enter to go on');
+    terminal.type('\r');
+    await terminal.shows('✓ Both nodes run.');
+    terminal.type('isol\t');
+    await terminal.shows('> isolate ');
+    terminal.type('n2\rput a 1\r');
+    await terminal.shows('replab finds 1, not 2.');
+    terminal.type('wait caught-up\r');
+    await terminal.shows('Ctrl-C stop');
+    terminal.type('\u0003');
+    await terminal.shows('You stopped the command.');
+    terminal.type('\u001B[200~put b 2\n\u001B[201~');
+    await terminal.shows('RIGHT.');
+    expect(terminal.lines()[1]).toContain('Make n2 lack exactly two keys');
+    expect(terminal.lines().join('\n')).toMatch(/✓ n2 lacks exactly two keys[^]*client: put b 2/);
+    terminal.type('\r');
+    await expectEnd(watching, 10, 'Hand in');
+    expect(JSON.parse(readFileSync(out, 'utf8'))).toMatchObject({
+      tasks: [{ commands: ['isolate n2', 'put a 1', 'put b 2'], verdict: 'right' }],
+    });
+    expect(kept(own)).toEqual([]);
+  },
+);
 
 test('without a screen, a lab that is only a task asks it in lines, and says in words what is missing', async () => {
   const own = shell();
