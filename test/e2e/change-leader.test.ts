@@ -141,6 +141,7 @@ test('a replaced leader steps down although its disk is full', async () => {
   const { ok, json } = await reused(...quorum);
   const { event } = await json<{ event: number }>('disk', 'n1', 'full');
   await ok('failover');
-  await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', longLimit);
+  // Less than the election timeout, after which a leader without a majority resigns by itself.
+  await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', '30s');
   expect(await ok('events', '--after', String(event))).not.toContain('recovered');
 });

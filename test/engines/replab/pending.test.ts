@@ -1,12 +1,15 @@
 import { setImmediate as immediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { Pending } from '../../../src/engines/replab/pending.ts';
-import { longLimitMs } from '../../support/limits.ts';
+import { testLimitMs } from '../../support/limits.ts';
+
+/** A wait also ends at its limit, so the limit of the test has to come first. */
+const neverMs = 2 * testLimitMs;
 
 describe('questions to a node', () => {
   test('each gets its own answer, in any order', async () => {
     const pending = new Pending<string>();
-    const [a, b] = [pending.open(longLimitMs), pending.open(longLimitMs)];
+    const [a, b] = [pending.open(neverMs), pending.open(neverMs)];
     pending.settle(b.id, 'b');
     pending.settle(a.id, 'a');
     expect([await a.answer, await b.answer, pending.size]).toEqual(['a', 'b', 0]);
@@ -35,9 +38,9 @@ describe('questions to a node', () => {
 
   test('the oldest is the first that is still open', () => {
     const pending = new Pending<string>();
-    const first = pending.open(longLimitMs);
+    const first = pending.open(neverMs);
     const since = pending.oldest!;
-    pending.open(longLimitMs);
+    pending.open(neverMs);
     expect(pending.oldest).toBe(since);
     pending.settle(first.id, 'x');
     expect(pending.oldest).toBeGreaterThanOrEqual(since);
@@ -46,8 +49,8 @@ describe('questions to a node', () => {
 
   test('who waits for room is woken by an answer, or at the deadline', async () => {
     const pending = new Pending<string>();
-    const { id } = pending.open(longLimitMs);
-    const woken = pending.waitForAnswer(longLimitMs);
+    const { id } = pending.open(neverMs);
+    const woken = pending.waitForAnswer(neverMs);
     pending.settle(id, 'x');
     await woken;
     await pending.waitForAnswer(5);
@@ -56,7 +59,7 @@ describe('questions to a node', () => {
 
   test('abandoned: no answer will come to any', async () => {
     const pending = new Pending<string>();
-    const [a, room] = [pending.open(longLimitMs), pending.waitForAnswer(longLimitMs)];
+    const [a, room] = [pending.open(neverMs), pending.waitForAnswer(neverMs)];
     pending.abandon();
     expect([await a.answer, await room, pending.size]).toEqual([null, undefined, 0]);
   });
