@@ -7,7 +7,7 @@ import { nameTask, type DrillTask } from '../../../../src/app/programs/drill/pla
 import type { DrillReport } from '../../../../src/app/programs/drill/result.ts';
 import { ScenarioStop } from '../../../../src/app/programs/drill/verdicts.ts';
 import { tempDir } from '../../../support/until.ts';
-import { elapse, inVirtualTime, nowMs, replaceAll } from './virtual-time.ts';
+import { elapse, inVirtualTime, nowMs, patchProperties } from './virtual-time.ts';
 
 const dir = tempDir();
 const badProbe = new ScenarioStop('bad-probe', 'bad');
@@ -83,7 +83,7 @@ async function drill(
   const selections = only
     .split(' ')
     .map((word) => ({ scenario: word.split(':').at(-1), store: /(.*):/.exec(word)?.[1] ?? null }));
-  const restore = replaceAll([
+  const restore = patchProperties([
     [DrillJob.prototype, 'run', run],
     [process, 'platform', 'darwin'],
   ]);

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { Prober } from '../../../../src/app/programs/drill/prober.ts';
 import { ProgramTree } from '../../../../src/app/programs/processes/program-tree.ts';
 import { tempDir } from '../../../support/until.ts';
-import { after, elapse, inVirtualTime, replaceAll } from './virtual-time.ts';
+import { after, elapse, inVirtualTime, patchProperties } from './virtual-time.ts';
 
 const dir = tempDir();
 
@@ -32,7 +32,7 @@ async function withProber<T>(
   };
   const setting = { variables: {}, dir, signal: new AbortController().signal };
   let number = 0;
-  const restore = replaceAll([
+  const restore = patchProperties([
     [childProcess, 'spawn', spawn],
     [ProgramTree.prototype, 'end', async () => {}],
   ]);

@@ -4,6 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
 import os from 'node:os';
 import timers from 'node:timers/promises';
+import { longLimitMs } from '../../../support/limits.ts';
 
 /** No test needs this long, so only a drill that never ends reaches it. */
 const endlessMs = 600_000;
@@ -41,7 +42,7 @@ export async function inVirtualTime<T>(
     signal?.throwIfAborted();
     return value;
   };
-  const restore = replaceAll([
+  const restore = patchProperties([
     [timers, 'setTimeout', wait],
     [performance, 'now', nowMs],
     [os, 'availableParallelism', () => 2],
@@ -53,11 +54,13 @@ export async function inVirtualTime<T>(
     const state = { isSettled: false };
     const result = work().finally(() => (state.isSettled = true));
     result.catch(() => {});
+    const realEnd = Date.now() + longLimitMs;
     for (;;) {
       // The next tick comes only when no promise has work left.
       await new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve)));
       if (state.isSettled) return await result;
-      if (clockMs > endlessMs) throw new Error('the work does not end');
+      // In a deadlock no timer is due, and the virtual clock stands still.
+      if (clockMs > endlessMs || Date.now() > realEnd) throw new Error('the work does not end');
       const timer = due.shift();
       if (timer === undefined) await timers.setImmediate();
       else {
@@ -71,7 +74,7 @@ export async function inVirtualTime<T>(
 }
 
 /** Also reaches the named imports of built-in modules. The result undoes that. */
-export function replaceAll(
+export function patchProperties(
   rows: readonly (readonly [owner: object, name: string, value: unknown])[],
 ): () => void {
   const undos = rows.map(([owner, name, value]) => {
