@@ -93,10 +93,6 @@ export function selectArea(name: string, paths: readonly string[]): readonly Sel
   return [{ files: own }, { files: mixed, names: new RegExp(`^(?i:${noEngine}${name})`) }];
 }
 
-export function isSelected({ files, names }: Selection, test: { file: string; fullName: string }): boolean {
-  return files.includes(test.file) && (names?.test(test.fullName) ?? true);
-}
-
 /** Throws if a glob of an area or a weight, or one of its alternatives in braces, matches none of `paths`. */
 export function checkAreas(paths: readonly string[]): void {
   const unused = [...Object.values(areas).flatMap(({ files }) => files), ...mixedFiles, ...weighedGlobs]

@@ -49,6 +49,7 @@ export function chooseSuite([name, ...args]: readonly string[]): Suite {
       failsOnSkips: true,
       leftOut: `${files.fullOnly.length} test files, and the tests with the tag "full", are left to \`.ci/run full\`.`,
     };
+  if (name !== 'quick') throw new UsageError('The suites are: quick, rest, full, area and stress.');
   return {
     checks,
     parts: [{ part: 'tests', files: files.quick, isPerCommit: true }],
@@ -79,7 +80,7 @@ Without --since, the change is all that the upstream branch lacks.`;
 function chooseStress(args: readonly string[]): Suite {
   const { times, paths } = readStressArgs(args);
   const round = selectTouched(paths, allFiles).flatMap(splitByOverload);
-  const helpers = paths.filter((path) => /^test\/.*(?<!\.test|\.md)\.ts$/.test(path));
+  const helpers = paths.filter((path) => /^test\/.*(?<!\.test)\.ts$/.test(path));
   const leftOut =
     helpers.length === 0
       ? null

@@ -27,11 +27,12 @@ try {
 }
 
 async function runSuite({ checks, parts, failsOnSkips }: Suite): Promise<readonly Outcome[]> {
-  const build = await runScript('build');
-  if (build.failures.length > 0) return [build];
+  // .ci/run sets this variable for its second suite.
+  const builds = process.env['REPLAB_TEST_BUILT'] === undefined ? [await runScript('build')] : [];
+  if (builds.some(({ failures }) => failures.length > 0)) return builds;
 
   // The checks keep all cores busy, so no test runs beside them.
-  const outcomes = [build, ...(await Promise.all(checks.map(runScript)))];
+  const outcomes = [...builds, ...(await Promise.all(checks.map(runScript)))];
   for (const part of parts)
     outcomes.push(await (part.isOverloaded ? withOverload(() => runTests(part)) : runTests(part)));
 

@@ -15,6 +15,8 @@ interface ExpectedSkip {
 const expectedSkips: readonly ExpectedSkip[] = [
   // This test is for database servers with the setting `sync`.
   { title: /conformance\.test\.ts > on (replab|etcd) > an old leader that leads again/ },
+  // The first needs a default PostgreSQL of 15 or newer, and the second one older than 16.
+  { title: /postgres-logical\.test\.ts > .* > (a subscriber differs by an index|a mesh is refused if)/ },
   // Debian has no package of it.
   { title: /drivers\.test\.ts > .* > MySQL Connector\/J/, missing: 'mysql-connector-j' },
   // Its compiler is a large download for four tests.
@@ -24,7 +26,7 @@ const expectedSkips: readonly ExpectedSkip[] = [
 export interface Skip {
   /** `FILE > NAME`. */
   readonly title: string;
-  /** What the file of the test has missed. */
+  /** What the file of the test lacks. */
   readonly missing: readonly Missing[];
 }
 

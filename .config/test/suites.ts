@@ -108,5 +108,5 @@ export function splitTestFiles(root: string): TestFiles {
 
 /** Vitest would load such a file only to skip all of it. */
 function isFullOnly(source: string): boolean {
-  return source.includes('@module-tag full') && !source.includes("'commit'");
+  return source.includes('@module-tag full') && !/\btags\b.*\bcommit\b/.test(source);
 }

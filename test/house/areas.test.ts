@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { areaNames, checkAreas, isSelected, selectArea } from '../../.config/test/areas.ts';
+import { areaNames, checkAreas, selectArea } from '../../.config/test/areas.ts';
 import { splitTestFiles } from '../../.config/test/suites.ts';
 import { root } from '../support/root.ts';
 
@@ -8,7 +8,9 @@ const paths = [...quick, ...rest, ...fullOnly];
 const selections = new Map(areaNames.map((name) => [name, selectArea(name, paths)]));
 
 function findAreas(file: string, fullName: string): readonly string[] {
-  return areaNames.filter((name) => selections.get(name)!.some((one) => isSelected(one, { file, fullName })));
+  return areaNames.filter((name) =>
+    selections.get(name)!.some(({ files, names }) => files.includes(file) && (names?.test(fullName) ?? true)),
+  );
 }
 
 test('each test is in an area, whatever its name', () => {

@@ -1,6 +1,6 @@
 /**
  * A test is skipped if the machine lacks something that it needs. `.ci/run` fails on such a skip, unless the user has
- * named that thing in REPLAB_TEST_MISSING. So each test file records what it has missed:
+ * named that thing in REPLAB_TEST_MISSING. So each test file records what it lacks:
  *
  *     test.runIf(has('pgbouncer', existsSync('/usr/sbin/pgbouncer'), 'apt install pgbouncer'))(…)
  *
