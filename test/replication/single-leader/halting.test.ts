@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TwoReplicas } from './two-replicas.ts';
+import { Replicas } from './replica/replicas.ts';
 
 const sql = { op: { kind: 'sql', sql: 'A' } } as const;
 const put = { op: { kind: 'put', key: 'x', value: '1' } } as const;
@@ -11,7 +11,7 @@ function refusal(detail: string): object {
 }
 
 test.for(['received', 'committed'])('apply=%s: each skip leaves out one entry that does not fit', (apply) => {
-  const pair = new TwoReplicas({ log: 'statement', apply });
+  const pair = new Replicas({ log: 'statement', apply }, 2);
   for (const request of [sql, sql, put]) pair.request('n1', request);
   pair.run(200);
   expect(pair.status('n2')).toMatchObject({
@@ -38,7 +38,7 @@ test.for(['received', 'committed'])('apply=%s: each skip leaves out one entry th
 });
 
 test('a restart keeps both a halt and a skip', () => {
-  const pair = new TwoReplicas({ log: 'statement' });
+  const pair = new Replicas({ log: 'statement' }, 2);
   pair.request('n1', sql);
   pair.start('n2');
   expect(pair.command('n2', skip)).toMatchObject({ type: 'ok' });
@@ -47,7 +47,7 @@ test('a restart keeps both a halt and a skip', () => {
 });
 
 test('a node that has not halted skips nothing, and no node skips pages', () => {
-  const pair = new TwoReplicas({ log: 'wal' });
+  const pair = new Replicas({ log: 'wal' }, 2);
   for (const node of ['n1', 'n2']) expect(pair.command(node, skip)).toEqual(refusal('it has not halted'));
   pair.sqlBody = { kind: 'pages', pageSize: 4096, pageCount: 1, keys: 0, pages: [] };
   pair.request('n1', sql);
@@ -56,20 +56,20 @@ test('a node that has not halted skips nothing, and no node skips pages', () => 
 });
 
 test('another page size halts a follower of a wal log before its first entry, and of no other log', () => {
-  const pair = new TwoReplicas({ log: 'wal', 'page-size': 'n2=8192' });
+  const pair = new Replicas({ log: 'wal', 'page-size': 'n2=8192' }, 2);
   expect(pair.status('n2')).toMatchObject({
     stopped: expect.stringMatching(/pages of 4096 bytes, and this node stores pages of 8192 bytes$/),
     received: { index: 0 },
   });
   expect(pair.command('n2', skip)).toEqual(refusal('no single entry is the cause'));
-  const logical = new TwoReplicas({ 'page-size': 'n2=8192' });
+  const logical = new Replicas({ 'page-size': 'n2=8192' }, 2);
   expect(logical.status('n2')).toMatchObject({ stopped: null, applied: { index: 2 } });
 });
 
 test('under publish, only the node that led first can be promoted', () => {
-  const pair = new TwoReplicas({ log: 'trigger', publish: 'users' });
+  const pair = new Replicas({ log: 'trigger', publish: 'users' }, 2);
   expect([pair.status('n1').hasSubset, pair.status('n2').hasSubset]).toEqual([false, true]);
   expect(pair.promote('n2', 2)).toEqual(refusal('only the published tables'));
   expect(pair.promote('n1', 2)).toMatchObject({ type: 'ok' });
-  expect(new TwoReplicas({ log: 'trigger' }).promote('n2', 2)).toMatchObject({ type: 'ok' });
+  expect(new Replicas({ log: 'trigger' }, 2).promote('n2', 2)).toMatchObject({ type: 'ok' });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Request } from '../../../src/replication/requests/request.ts';
-import { TwoReplicas } from './two-replicas.ts';
+import { Replicas } from './replica/replicas.ts';
 
 const put = { op: { kind: 'put', key: 'x', value: '1' } } as const;
 const incr = { op: { kind: 'incr', key: 'x', by: '1' } } as const;
@@ -10,8 +10,8 @@ function hold(sql: string, holdMs: number): Request {
 }
 
 /** The follower can apply these entries, so it can take over. */
-function start(order = 'execution'): TwoReplicas {
-  const pair = new TwoReplicas({ log: 'statement', 'log-order': order });
+function start(order = 'execution'): Replicas {
+  const pair = new Replicas({ log: 'statement', 'log-order': order }, 2);
   pair.sqlBody = { kind: 'operation', op: { kind: 'put', key: 'sql', value: 'A' } };
   return pair;
 }
