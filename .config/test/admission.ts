@@ -70,18 +70,14 @@ class AdmittedWorker extends ForksPoolWorker {
     this.on('message', (message: WorkerResponse) => {
       if (message.type === 'testfileFinished') this.#leave();
     });
+    // A worker can crash in the middle of a file, or be stopped while it waits.
+    this.on('exit', () => this.#leave());
   }
 
   override send(message: WorkerRequest): void {
     if (message.type !== 'run') return super.send(message);
     const files = message.context.files.map(({ filepath }) => filepath);
     this.#leave = this.#enter(files, () => super.send(message));
-  }
-
-  /** Vitest also stops a worker that has crashed in the middle of a file. */
-  override async stop(): Promise<void> {
-    this.#leave();
-    await super.stop();
   }
 }
 

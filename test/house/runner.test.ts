@@ -37,7 +37,7 @@ test('files start in their order, as long as their weights fit the cores', () =>
   expect(started).toEqual(['last']);
 });
 
-test('a real run admits by weight, and reports each failure, each skip and what it has missed', async () => {
+test('a real run admits by weight, survives a crash, and reports each failure and each skip with its cause', async () => {
   const dir = tempDir();
   const [report, log] = [join(dir, 'report.json'), join(dir, 'log')];
   const config = join(import.meta.dirname, 'fixtures/runner-config.ts');
