@@ -22,11 +22,14 @@ export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e', Patterns>> = {
 const slowUnits: readonly string[] = [
   'test/app/page/browser.test.ts',
   'test/app/library/cluster.test.ts',
+  'test/app/tui/frames.test.ts',
   'test/releases/accepted-results.test.ts',
   'test/releases/interface.test.ts',
   'test/releases/stored.test.ts',
+  'test/cluster/proxy/integrity.test.ts',
   'test/cluster/supervisor/lifecycle.test.ts',
   'test/cluster/supervisor/reset/reset.test.ts',
+  'test/engines/dumps.test.ts',
   'test/engines/sql-splitters.test.ts',
   'test/faults/conformance.test.ts',
   'test/house/bin.test.ts',
@@ -39,6 +42,7 @@ const slowUnits: readonly string[] = [
   'test/node/store/sql/sql.test.ts',
   'test/node/store/twins.test.ts',
   'test/replication/multi-leader/types.test.ts',
+  'test/verify/sim/replay.test.ts',
   'test/verify/traces/rules.test.ts',
   'test/wire/postgres/server.test.ts',
 ];
