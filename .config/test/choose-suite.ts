@@ -54,7 +54,7 @@ export function chooseSuite([name, ...args]: readonly string[]): Suite {
     checks,
     parts: [{ part: 'tests', files: files.quick, isPerCommit: true }],
     failsOnSkips,
-    leftOut: `${files.rest.length + files.fullOnly.length} test files are left to \`.ci/run\` and \`.ci/run full\`: the labs, the real engines, the browser, the package, the slowest unit tests, and the other seeds and end-to-end tests.`,
+    leftOut: `${files.rest.length + files.fullOnly.length} test files are left to \`npm run test:rest\` and \`npm run test:full\`: the labs, the real engines, the browser, the package, the slowest unit tests, and the other seeds and end-to-end tests.`,
   };
 }
 
@@ -75,7 +75,7 @@ function chooseAreas(names: readonly string[]): Suite {
 
 const stressUsage: string = `Usage: npm run test:stress -- [--times N] [--since REVISION | FILE...]
 Repeats the test files and labs that have changed, 3 times by default, beside two busy processes for each core.
-Without --since, the change is all that the upstream branch lacks.`;
+Without --since, the change is all that origin/main lacks, committed or not.`;
 
 function chooseStress(args: readonly string[]): Suite {
   const { times, paths } = readStressArgs(args);

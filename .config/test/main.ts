@@ -53,7 +53,8 @@ async function runScript(name: string): Promise<Outcome> {
   return failed ? failedPart(name, [`${name}\n${all}`]) : passedPart(name);
 }
 
-async function runTests({ part, files, names, isPerCommit }: Part): Promise<Outcome> {
+async function runTests({ part, files, names, isPerCommit, isOverloaded }: Part): Promise<Outcome> {
+  if (isOverloaded) console.log(`== ${part}, under overload\n${files.join('\n')}`);
   const scratch = mkdtempSync(join(tmpdir(), 'rl-test-'));
   const report = join(scratch, 'report.json');
   const options = [

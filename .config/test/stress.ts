@@ -8,13 +8,13 @@ import { execaSync } from 'execa';
 import type { Selection } from './areas.ts';
 import { cores } from './weights.ts';
 
-/** The commit at which this branch left its upstream. Without an upstream it is HEAD, so only uncommitted changes count. */
+/** The commit at which this work left the main branch. Not the branch's own upstream, which has all that was pushed. */
 export function findBranchPoint(root: string): string {
-  const { failed, stdout } = execaSync('git', ['merge-base', 'HEAD', '@{upstream}'], {
-    cwd: root,
-    reject: false,
-  });
-  return failed ? 'HEAD' : stdout;
+  for (const main of ['origin/HEAD', 'origin/main', 'main']) {
+    const { failed, stdout } = execaSync('git', ['merge-base', 'HEAD', main], { cwd: root, reject: false });
+    if (!failed) return stdout;
+  }
+  throw new Error('This clone has no main branch to compare with. Give --since.');
 }
 
 /** The files that differ from `revision`, committed or not, and those that git does not track yet. */
