@@ -52,13 +52,13 @@ export function countResults(files: readonly FileResult[], run: VitestRun): Outc
 
 /** The failures come again, because the reader of a long log reads its end. The last line is the count. */
 export function summarize(outcomes: readonly Outcome[], run: { leftOut: string | null; ms: number }): string {
-  const dearest = formatDearestFiles(outcomes);
+  const costliest = formatCostliestFiles(outcomes);
   const failures = outcomes.flatMap((outcome) => outcome.failures);
   const skipped = outcomes.flatMap(({ skips }) => skips.map(({ title }) => title));
   const width = Math.max(8, ...outcomes.map(({ part }) => part.length + 1));
   const seconds = Math.round(run.ms / 1000);
   const paragraphs = [
-    ...(dearest.length === 0 ? [] : [`== dearest files (seconds × weight)\n${dearest.join('\n')}`]),
+    ...(costliest.length === 0 ? [] : [`== costliest files (seconds × weight)\n${costliest.join('\n')}`]),
     ...(skipped.length === 0 ? [] : [`== skipped\n${skipped.join('\n')}`]),
     ...(run.leftOut === null ? [] : [`== not run\n${run.leftOut}`]),
     ...(failures.length === 0 ? [] : ['== failed', ...failures]),
@@ -69,7 +69,7 @@ export function summarize(outcomes: readonly Outcome[], run: { leftOut: string |
 }
 
 /** The ten files that have held the cores longest. .ci/run merges these lines of its two suites. */
-function formatDearestFiles(outcomes: readonly Outcome[]): readonly string[] {
+function formatCostliestFiles(outcomes: readonly Outcome[]): readonly string[] {
   const timesByFile = Map.groupBy(
     outcomes.flatMap(({ times }) => times),
     ({ file }) => file,

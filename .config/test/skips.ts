@@ -7,7 +7,7 @@ import type { Missing } from '../../test/support/missing.ts';
 interface ExpectedSkip {
   /** Matches `FILE > NAME`. */
   readonly title: RegExp;
-  /** The program that `.ci/run` does not install. Absent if the test does not apply on any machine. */
+  /** The program that `.ci/run` does not install. If absent, the test may be skipped for any reason. */
   readonly missing?: string;
 }
 
@@ -15,6 +15,8 @@ interface ExpectedSkip {
 const expectedSkips: readonly ExpectedSkip[] = [
   // This test is for database servers with the setting `sync`.
   { title: /conformance\.test\.ts > on (replab|etcd) > an old leader that leads again/ },
+  // It needs root, and would stop .ci/run after `npm test` for all other users.
+  { title: /chunks\.test\.ts > .*ignores the file of another user/ },
   // The first needs a default PostgreSQL of 15 or newer, and the second one older than 16.
   { title: /postgres-logical\.test\.ts > .* > (a subscriber differs by an index|a mesh is refused if)/ },
   // Debian has no package of it.
@@ -35,32 +37,37 @@ export function parseDeclared(value: string = ''): readonly string[] {
   return value.split(/[\s,]+/).filter((name) => name !== '');
 }
 
-/** A text for each cause of skips that neither the list nor the user's `declared` names excuse. */
+/** The failures for the skips that neither the list nor the user's `declared` names excuse. */
 export function findUnexcusedSkips(skips: readonly Skip[], declared: readonly string[]): readonly string[] {
-  const titlesByCause = new Map<string, string[]>();
-  for (const skip of skips) {
-    const cause = describeUnexcused(skip, declared);
-    if (cause !== null) titlesByCause.set(cause, [...(titlesByCause.get(cause) ?? []), skip.title]);
+  const unexplained: string[] = [];
+  const adviceByName = new Map<string, string>();
+  for (const skip of skips.filter((one) => !isExpected(one))) {
+    // An expected program explains only its own tests, and not the others of its file.
+    const causes = skip.missing.filter(({ name }) => !expectedSkips.some((row) => row.missing === name));
+    if (causes.length === 0) unexplained.push(skip.title);
+    for (const { name, advice } of causes) if (!declared.includes(name)) adviceByName.set(name, advice);
   }
-  return [...titlesByCause].map(([cause, titles]) => `${cause}\nSkipped: ${abridge(titles)}`);
+
+  const failures = unexplained.map(
+    (title) =>
+      `${title}\nThis test was skipped without a cause. Ask for what it needs with \`has\` of test/support/missing.ts, or list it in .config/test/skips.ts.`,
+  );
+  if (adviceByName.size > 0) failures.push(describeMissing(adviceByName, declared));
+  return failures;
 }
 
-/** Null if the skip is excused. */
-function describeUnexcused({ title, missing }: Skip, declared: readonly string[]): string | null {
-  const expected = expectedSkips.find((row) => row.title.test(title));
-  if (expected !== undefined && expected.missing === undefined) return null;
-  if (missing.some(({ name }) => name === expected?.missing)) return null;
-
-  // An expected program explains only its own tests, and not the others of its file.
-  const causes = missing.filter(({ name }) => !expectedSkips.some((row) => row.missing === name));
-  if (causes.length === 0) return 'A test was skipped, and .config/test/skips.ts does not expect that.';
-
-  const undeclared = causes.find(({ name }) => !declared.includes(name));
-  if (undeclared === undefined) return null;
-  const { name, advice } = undeclared;
-  return `${name} is missing (${advice}). To run without it, add ${name} to REPLAB_TEST_MISSING.`;
+function isExpected({ title, missing }: Skip): boolean {
+  const row = expectedSkips.find((expected) => expected.title.test(title));
+  if (row === undefined) return false;
+  return row.missing === undefined || missing.some(({ name }) => name === row.missing);
 }
 
-function abridge([first, ...others]: readonly string[]): string {
-  return others.length === 0 ? first! : `${first}, and ${others.length} more`;
+/** Names all of them at once, because each new try costs a whole run. */
+function describeMissing(adviceByName: ReadonlyMap<string, string>, declared: readonly string[]): string {
+  return [
+    'Tests were skipped, because these are missing:',
+    ...[...adviceByName].map(([name, advice]) => `  ${name} (${advice})`),
+    'To run without them:',
+    `  export REPLAB_TEST_MISSING=${[...declared, ...adviceByName.keys()].join(',')}`,
+  ].join('\n');
 }

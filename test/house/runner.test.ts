@@ -81,13 +81,19 @@ test.for([
 describe('a skip', () => {
   const drivers = 'test/e2e/engines/mysql-clients/drivers.test.ts > drivers on mysql';
   test.for([
-    ['fails if a download has failed', 'a', 'mysql', '', /^mysql is missing \(get it\).*\nSkipped: a$/],
+    ['fails if a download has failed', 'a', 'mysql', '', /\n {2}mysql \(get it\)\n[^]*MISSING=mysql$/],
     ['passes if the user has named the program', 'a', 'mysql', 'couchdb, mysql', null],
-    ['fails if the user has named another', 'a', 'mysql', 'couchdb', /^mysql is missing/],
-    ['fails if the user has named one of two', 'a', 'mysql redis', 'mysql', /^redis is missing/],
-    ['fails without a cause, whatever the user has named', 'a', '', 'mysql', /does not expect/],
+    ['fails if the user has named another', 'a', 'mysql', 'couchdb', /MISSING=couchdb,mysql$/],
+    [
+      'fails if the user has named one of three',
+      'a',
+      'mysql redis etcd',
+      'mysql',
+      /MISSING=mysql,redis,etcd$/,
+    ],
+    ['fails without a cause, whatever the user has named', 'a', '', 'mysql', /without a cause/],
     ['passes if the list expects it', `${drivers} > go-sql-driver > b`, 'go-sql-driver', '', null],
-    ['fails beside one that the list expects', `${drivers} > b`, 'go-sql-driver', '', /does not expect/],
+    ['fails beside one that the list expects', `${drivers} > b`, 'go-sql-driver', '', /without a cause/],
     ['needs no word on what the list expects', `${drivers} > b`, 'go-sql-driver mysql', 'mysql', null],
   ] as const)('%s', ([, title, missed, declared, failure]) => {
     const missing = parseDeclared(missed).map((name) => ({ name, advice: 'get it' }));

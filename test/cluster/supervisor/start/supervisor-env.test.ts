@@ -31,7 +31,7 @@ test('REPLAB_ENGINE_PATH may be relative', () => {
 
 test.for(databases)("the user's settings do not hide $title", async (engine, { skip }) => {
   const found = await engine.find(process.env);
-  skip(!has(engine.name, found !== null, `replab engines ${engine.name}`));
+  skip(!has(engine.name, found !== null, `see replab engines ${engine.name}`));
   const home = tempDir();
   writeFileSync(join(home, '.my.cnf'), 'an option without a group\n');
   atEnd(() => void vi.unstubAllEnvs());
