@@ -55,9 +55,14 @@ const quickOthers: readonly string[] = [
   'test/e2e/own-labs/first.test.ts',
 ];
 
-/** These take longest, so they start first. The others follow by their weight, and then by their last time or size. */
+/**
+ * These take longest, so they start first. Two heavy files do not fit on two cores, so a long light one runs beside them.
+ * The others follow by their weight, and then by their last time or size.
+ */
 export const longestFirst: readonly string[] = [
   'test/e2e/own-labs/single-leader.test.ts',
+  'test/e2e/engines/conformance-leaderless.test.ts',
+  'test/e2e/drill.test.ts',
   'test/e2e/engines/labs.test.ts',
   'test/e2e/sweep-scripts.test.ts',
   'test/e2e/example-apps.test.ts',

@@ -22,12 +22,12 @@ const weights: readonly (readonly [weight: number, globs: readonly string[]])[] 
   [
     1.33,
     [
-      'e2e/{drill,failed-reader,paced-labs,site,sweep-corpus}',
+      'e2e/{failed-reader,paced-labs,site,sweep-corpus}',
       'e2e/engines/{conformance-leaderless,couchdb-mesh,couchdb/*}',
     ],
   ],
-  // These run loads.
-  [1, ['e2e/{chaos,leaderless-repair,load,soak}', 'e2e/own-labs/{leaderless,multi-leader}']],
+  // These run loads, or two drills at once.
+  [1, ['e2e/{chaos,drill,leaderless-repair,load,soak}', 'e2e/own-labs/{leaderless,multi-leader}']],
   [lightest, ['e2e/**/*', 'releases/{accepted-results,interface}']],
 ];
 
