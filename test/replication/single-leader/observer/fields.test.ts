@@ -58,3 +58,12 @@ test('tables have a column for the epoch, two positions and the lag', () => {
   const titles = singleLeaderFields.replica.flatMap(({ title }) => title ?? []);
   expect(titles).toEqual(['EPOCH', 'RECEIVED', 'APPLIED', 'BEHIND']);
 });
+
+test.for([
+  ['epoch', {}, '1@n1'],
+  ['leader', { leader: 'n1' }, 'n1'],
+  ['leader', { leader: null }, '-'],
+  ['digest', { digest: null }, '?'],
+] as const)('the cell of the %s of a follower with %j is %s', ([name, fields, cell]) => {
+  expect(fieldOf(name).cell!(showReplica(fields))).toBe(cell);
+});
