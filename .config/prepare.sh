@@ -26,5 +26,5 @@ node .config/install-node.mjs
 hash -r
 node .config/build.ts
 node .config/declarations.ts
-# setup.sh looks for this file, so that it tries again after a failed download or build.
+# setup.sh looks for this file, so that it installs again if this script has failed.
 touch node_modules/.prepared
