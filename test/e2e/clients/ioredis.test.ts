@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { longLimit, longLimitMs } from '../../support/limits.ts';
+import { longLimit } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { holdAcks, impatient, servedCluster } from './served.ts';
 
@@ -45,7 +45,8 @@ describe('ioredis', () => {
     expect(await leader.del('a', 'none')).toBe(1);
     expect(await leader.dbsize()).toBe(1);
     expect(await leader.select(0)).toBe('OK');
-    expect(await leader.wait(2, longLimitMs)).toBe(2);
+    // 0 is no limit. A WAIT that answers only when its limit expires would give the same count.
+    expect(await leader.wait(2, 0)).toBe(2);
     expect(await leader.info('replication')).toMatch(/^role:master\r$/m);
     expect(await leader.client('SETNAME', 'app')).toBe('OK');
     expect(await leader.client('GETNAME')).toBe('app');

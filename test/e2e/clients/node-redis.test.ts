@@ -1,6 +1,6 @@
 import { createClient } from 'redis';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { longLimit, longLimitMs } from '../../support/limits.ts';
+import { longLimit } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { holdAcks, impatient, servedCluster } from './served.ts';
 
@@ -43,7 +43,8 @@ describe('node-redis', () => {
     expect(await leader.dbSize()).toBe(1);
     await leader.select(0);
     expect(await refusal(leader.select(1))).toBe('ERR DB index is out of range');
-    expect(await leader.wait(2, longLimitMs)).toBe(2);
+    // 0 is no limit. A WAIT that answers only when its limit expires would give the same count.
+    expect(await leader.wait(2, 0)).toBe(2);
     expect(await leader.info('replication')).toMatch(/^role:master\r$/m);
     expect(await leader.configGet('save')).toEqual({ save: '' });
     expect(await leader.clientSetName('app')).toBe('OK');
