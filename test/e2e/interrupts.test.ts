@@ -21,6 +21,9 @@ async function expectGone({ env }: Shell, mark: string): Promise<void> {
   );
 }
 
+/** The signal usually comes while the nodes start. If it is late, the setup keeps `up` from finishing. */
+const endlessUp = ['up', '--nodes', '6', '--setup', 'sleep 600'];
+
 async function begun({ env }: Shell): Promise<string> {
   return markOf(
     await until('the cluster to begin', () => {
@@ -43,7 +46,7 @@ async function twice({ child, ended }: Started): Promise<{ readonly exit: number
 describe('Ctrl-C', () => {
   test('twice while a cluster comes up: the command ends at once, the cluster soon', async () => {
     const own = shell();
-    const up = own.start(['up', '--nodes', '6']);
+    const up = own.start(endlessUp);
     const mark = await begun(own);
     expect(await twice(up)).toMatchObject({ exit: 130 });
     await expectGone(own, mark);
@@ -200,7 +203,7 @@ describe.runIf(hasScript)('the terminal is closed', () => {
 
   test('over `up` that is not done: the cluster goes', async () => {
     const own = shell();
-    const { child } = inTerminal(own, ['up', '--nodes', '6']);
+    const { child } = inTerminal(own, endlessUp);
     const mark = await begun(own);
     child.kill('SIGKILL');
     await expectGone(own, mark);

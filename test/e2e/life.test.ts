@@ -73,7 +73,8 @@ describe('up and down', () => {
 
   test('interrupted, up takes the half-started cluster down', async () => {
     const { start, json } = shell();
-    const { child, ended } = start(['up', '--nodes', '8']);
+    // The setup keeps `up` from finishing before the signal arrives.
+    const { child, ended } = start(['up', '--nodes', '8', '--setup', 'sleep 600']);
     await until(
       'the cluster to begin',
       async () => (await json<{ clusters: unknown[] }>('ls')).clusters.length > 0,
