@@ -100,10 +100,14 @@ describe('lab run', () => {
 
   test('one whose time was up counts by what it had hit', async () => {
     const own = shell();
-    const until = `expect '$count(faults) = 0' --within ${longLimit}`;
+    const until = (condition: string): string => `expect '${condition}' --within ${longLimit}`;
+    // As it begins, the cut hits the write that the isolation holds. So no command has to run within its time.
+    const held = `isolate n2\nput x 2\n${until('faults[0].hit.payload > 0')}`;
     const dir = folderOf({
-      hits: labOf({ weak: `heal\nisolate n2 --for 3s\nput x 2\n${until}\nisolate n2\nput x 3` }),
-      misses: labOf({ weak: `put x 2\nheal\nisolate n2 --for 100ms\n${until}` }),
+      hits: labOf({ weak: `heal\n${held}\ncut n1:n2 --for 100ms\n${until('$count(faults) = 1')}` }),
+      misses: labOf({
+        weak: `put x 2\nheal\nwait caught-up\nisolate n2 --for 100ms\n${until('$count(faults) = 0')}`,
+      }),
     });
     const { labs } = await runJson(own, 'hits', 'misses', '--dir', dir);
     expect(
@@ -113,7 +117,7 @@ describe('lab run', () => {
       ]),
     ).toEqual([
       ['hits', [22]],
-      ['misses', [25]],
+      ['misses', [26]],
     ]);
   });
 
