@@ -104,8 +104,9 @@ describe('failures that are meant', () => {
 
   test('its time is its own, or what the outer one was given', async () => {
     const { say } = await reused();
-    expect((await say(['expect-exit', '5', 'wait', 'no-leader', '--timeout', '200ms'])).exit).toBe(0);
-    expect((await say(['expect-exit', '--timeout', '200ms', '5', 'wait', 'no-leader'])).exit).toBe(0);
+    const never = ['wait', 'leader', '--after', '100000'];
+    expect((await say(['expect-exit', '5', ...never, '--timeout', '200ms'])).exit).toBe(0);
+    expect((await say(['expect-exit', '--timeout', '200ms', '5', ...never])).exit).toBe(0);
   });
 });
 
