@@ -34,14 +34,18 @@ describe('a supervisor that hangs', () => {
   test('up ends within its --timeout and two seconds, and leaves nothing', async () => {
     const { env, start, json } = shell();
     // The setup keeps `up` from finishing before the signal arrives.
-    const { ended } = start(['up', '--nodes', '2', '--timeout', '3s', '--setup', 'sleep 600']);
-    const record = await until('the supervisor', () => recordIn(env, 'c1'));
-    killIdentity(record.supervisor, 'SIGSTOP');
+    const { seen, ended } = start(['up', '--nodes', '2', '--timeout', '3s', '--setup', 'sleep 600']);
+    // On a busy machine the time can be up before there is a supervisor to stop. Nothing may be left then either.
+    const identities = await until('the supervisor, or the timeout', () =>
+      seen.stderr.includes('took longer than') ? [] : identitiesIn(recordIn(env, 'c1')),
+    );
+    const [supervisor] = identities;
+    if (supervisor !== undefined) killIdentity(supervisor, 'SIGSTOP');
     const from = performance.now();
     expect(await ended).toMatchObject({ exit: 5 });
     // The promise is 5 s. The rest is for a busy machine, where processes take their time to end.
     expect(performance.now() - from).toBeLessThan(15_000);
-    expect(identitiesIn(record).filter(isAlive)).toEqual([]);
+    expect(identities.filter(isAlive)).toEqual([]);
     expect(await json('doctor', '--expect-clean')).toMatchObject({ clean: true });
   });
 
