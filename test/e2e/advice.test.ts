@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { errorTable, type ErrorCode } from '../../src/cluster/control/errors/error-table.ts';
 import { describeRow } from '../../src/cluster/control/errors/errors.ts';
+import { longLimit } from '../support/limits.ts';
 import { until } from '../support/until.ts';
 import { advice } from './advice/advice.ts';
 import { newUser, type User, type SaidWithCode } from './advice/user.ts';
@@ -118,6 +119,8 @@ async function failuresOf(
 ): Promise<readonly string[]> {
   const failures: string[] = [];
   const { line, then = [] } = recipe;
+  // The `--timeout` of `line` is meant to expire only before the fix.
+  const patientLine = line.replace(/--timeout \S+/, `--timeout ${longLimit}`);
   for (let i = 0, ways = 1; i < ways; i += 1) {
     // A way that only shows something leaves all as it was.
     const again = i === 0 || recipe.during !== undefined ? null : await user.say(line);
@@ -129,7 +132,7 @@ async function failuresOf(
     ways = offered.length;
     const way = offered[i];
     if (way === undefined) return [`${shown}(nothing in its fix can be run)`];
-    const after = then[i] ?? (way.corrects ? [] : line);
+    const after = then[i] ?? (way.corrects ? [] : patientLine);
     for (const step of [...way.steps, after].flat()) {
       const gone = await user.say(step);
       // A history that proves nothing (2) was checked all the same.
@@ -141,7 +144,8 @@ async function failuresOf(
   return failures;
 }
 
-async function show(user: User, { before = [], line, during }: Recipe): Promise<SaidWithCode> {
+async function show(user: User, recipe: Recipe): Promise<SaidWithCode> {
+  const { before = [], line, during, afterError = [] } = recipe;
   if (typeof before === 'function') await before(user);
   else for (const one of before) await user.ok(one);
   const ended = new AbortController();
@@ -154,5 +158,7 @@ async function show(user: User, { before = [], line, during }: Recipe): Promise<
     if (typeof during === 'string') ended.abort(during);
     else for (const one of during) await user.ok(one);
   }
-  return await saying;
+  const said = await saying;
+  for (const one of afterError) await user.ok(one);
+  return said;
 }

@@ -139,9 +139,8 @@ export const clusterAdvice: Readonly<
       line: 'start n2',
     },
   ],
-  unresponsive: [
-    { up: oneNode, before: toSupervisor('SIGSTOP'), line: 'status --timeout 200ms', then: ['up'] },
-  ],
+  // With less than 100 ms left for the supervisor to answer, the fix is a longer `--timeout`, which does not help here.
+  unresponsive: [{ up: oneNode, before: toSupervisor('SIGSTOP'), line: 'status --timeout 1s', then: ['up'] }],
   'wrong-token': { forPeople: 'who started the cluster' },
   'bad-message': { forPeople: 'which version started the cluster' },
   leftovers: { notMade: 'a process that the kernel does not end' },

@@ -10,7 +10,7 @@ import type { sessionErrors } from '../../../src/cluster/control/errors/session-
 import type { sinkErrors } from '../../../src/cluster/control/errors/sink-errors.ts';
 import { paths } from '../../../src/cluster/state/state-dir.ts';
 import type { versionErrors } from '../../../src/cluster/control/errors/leaderless-errors.ts';
-import { longLimitMs } from '../../support/limits.ts';
+import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { until } from '../../support/until.ts';
 import { clusterDirIn } from '../remains.ts';
 import type { User } from './user.ts';
@@ -85,9 +85,9 @@ async function damageSession(user: User): Promise<void> {
 }
 
 async function keepBusy(user: User): Promise<void> {
-  await user.ok('cut client:n1 --for 3s');
+  await user.ok('cut client:n1');
   const history = join(clusterDirIn(user.shell.env, 'c1'), 'history', 'manual.ndjson');
-  void user.say('put x busy --as alice');
+  void user.say(`put x busy --as alice --timeout ${longLimit}`);
   await until('the write to hold the session', () => readFileSync(history, 'utf8').includes('busy'));
 }
 
@@ -95,7 +95,10 @@ export const sessionAdvice: Readonly<Record<keyof typeof sessionErrors, Advice>>
   'bad-token': { forPeople: 'which token is meant' },
   'no-such-session': [{ line: 'token show alice' }],
   'session-unreadable': [{ before: damageSession, line: 'put x 1 --as alice' }],
-  'identity-busy': [{ before: keepBusy, line: 'get x --as alice --timeout 1s' }],
+  // The cut goes on for longer than the `--timeout` of the line, so the fix has to give it more time.
+  'identity-busy': [
+    { before: keepBusy, line: 'get x --as alice --timeout 1s', afterError: ['cut client:n1 --for 2s'] },
+  ],
   'not-seen-yet': [
     {
       before: ['isolate n1', 'promote n2 --force', 'put x 1 --at n2 --as alice'],

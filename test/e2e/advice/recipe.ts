@@ -14,9 +14,12 @@ export interface Recipe {
   readonly line: string;
   /** As soon as the write of `line` waits at the leader: command lines, or a signal that ends it. */
   readonly during?: readonly string[] | 'interrupted' | 'terminated';
+  /** Command lines between the error and its fix. An end that they give to a fault cannot come too early. */
+  readonly afterError?: readonly string[];
   /**
    * The command, or commands, that work after each way out of the fix, in order: `line` itself where it is left out, and for
-   * a way that only shows something, what a reader types who has seen it.
+   * a way that only shows something, what a reader types who has seen it. A `--timeout` in `line` is then
+   * `longLimit`.
    */
   readonly then?: readonly (string | readonly string[] | undefined)[];
 }
