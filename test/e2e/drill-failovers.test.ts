@@ -6,7 +6,7 @@ import { quoteLiterally } from '../../src/lib/shell-words.ts';
 import { longLimit } from '../support/limits.ts';
 import { has, isLinux } from '../support/missing.ts';
 import { enterTempDir } from '../support/until.ts';
-import { drillIn } from './drilled.ts';
+import { drillIn, lateDeadline } from './drilled.ts';
 import { works } from './engines/foreign-program.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
@@ -32,12 +32,12 @@ describe.runIf(canLosePackets && (await isEngineInstalled('postgres')))(
     test.for([
       [`vanish --within ${longLimit}`, both, { verdict: 'recovered' }],
       [
-        'vanish --within 6s',
+        `vanish --within ${lateDeadline}`,
         keepalive,
         { verdict: 'hangs', fix: expect.stringMatching(/or set tcp_user_timeout$/) },
       ],
       [
-        'freeze --within 6s',
+        `freeze --within ${lateDeadline}`,
         both,
         { verdict: 'hangs', fix: expect.stringMatching(/closes its connection$/) },
       ],

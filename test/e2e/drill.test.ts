@@ -8,7 +8,7 @@ import { longLimit } from '../support/limits.ts';
 import { root } from '../support/root.ts';
 import { enterTempDir, tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
-import { drillIn } from './drilled.ts';
+import { drillIn, lateDeadline } from './drilled.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
@@ -61,12 +61,12 @@ describe.skipIf(!hasClients() || !(await isEngineInstalled('postgres')))(
         /never recovered: \d+ connections? stays? at the old leader\n +\| .*read-only transaction/,
       ],
       ['hangs', 'vanish', /\d+ requests? still hangs? after 6s[^]*TCP keepalive/],
-      ['hangs-at-login', 'vanish', /\d+ requests? still hangs? after 6s; later ones pass/],
+      ['hangs-at-login', 'vanish', /\d+ requests? still hangs? after 10s; later ones pass/],
     ] as const)('fails with the bug %s in %s', async ([BUG, only, sentence]) => {
-      // In `vanish`, the server's timeouts have to expire several times within the 6 s.
-      const TIMEOUT_MS = only === 'vanish' ? '1000' : '3000';
-      const env = { BUG, TIMEOUT_MS, READERS: only.startsWith('follower') ? '1' : '' };
-      const { exit, stdout } = await drillOrders(env, '--only', only, '--within', '6s');
+      // Only with this bug does a probe have to pass before the deadline, after the queries have timed out.
+      const within = BUG === 'hangs-at-login' ? '10s' : '6s';
+      const env = { BUG, TIMEOUT_MS: '3000', READERS: only.startsWith('follower') ? '1' : '' };
+      const { exit, stdout } = await drillOrders(env, '--only', only, '--within', within);
       expect(stdout).toMatch(sentence);
       expect(stdout).toContain(`drill --only ${only} `);
       expect(exit).toBe(1);
@@ -89,7 +89,7 @@ describe.skipIf(!hasClients())('a probe that proves nothing gives exit 2', { tag
     ],
     [
       'even with a new server',
-      'stale-dns --within 3s',
+      `stale-dns --within ${lateDeadline}`,
       `${redisCli} -r -1 -i 600 ping & ${serveLine(`[ "$(${redisCli} incr n 2>&-)" -lt 15 ] 2>&-`)}`,
       sendRequest,
     ],
@@ -219,15 +219,21 @@ describe.skipIf(!hasClients())('a drill', () => {
 
   test('is not green if the server opens no connection until the failover', { tags: 'full' }, async () => {
     enterTempDir();
-    const watchdog = 'replab wait leader n2 && replab put moved 1 && kill $(cat pid)';
+    const watchdog = `replab wait leader n2 --timeout ${longLimit} && replab put moved 1 && kill $(cat pid)`;
     const line = `trap 'rmdir lock' EXIT; until mkdir lock; do sleep 0.05; done 2>&-; ${redisCli} incr n & echo $! >pid; wait $!`;
-    const { runs } = await drill(`(${watchdog}) & ${serveLine(line)}`, '--only freeze --within 8s');
-    expect(runs[0]!.summary).toMatch(/^not decided: the server opened no connection during 8s/);
+    const { runs } = await drill(
+      `(${watchdog}) & ${serveLine(line)}`,
+      `--only freeze --within ${lateDeadline}`,
+    );
+    expect(runs[0]!.summary).toMatch(
+      new RegExp(`^not decided: the server opened no connection during ${lateDeadline}`),
+    );
   });
 
   test('finds a query that still hangs although its request has timed out', { tags: 'full' }, async () => {
-    const serve = serveLine(`(${redisCli} incr n &) | timeout 1 grep -q .`);
-    const { exit, runs } = await drill(serve, '--only vanish --within 8s');
+    const serve = serveLine(`(${redisCli} incr n &) | timeout 3 grep -q .`);
+    // The keepalive of redis-cli ends a hang after 30 s, and the drill may wait twice for this time.
+    const { exit, runs } = await drill(serve, '--only vanish --within 10s');
     expect(runs[0]!.summary).toMatch(/still keeps \d+ connections? with an unanswered query/);
     expect(exit).toBe(1);
   });
@@ -247,7 +253,7 @@ describe.skipIf(!hasClients())('a drill', () => {
       writeFileSync('t.sql', 'create table t (n int);');
       const { runs } = await drill(
         serveLine(steps.join(' && ')),
-        '--engine mariadb --init t.sql --only vanish --only follower-dies --within 6s',
+        `--engine mariadb --init t.sql --only vanish --only follower-dies --within ${lateDeadline}`,
       );
       expect(runs.map(({ verdict }) => verdict)).toEqual(['hangs', 'hangs']);
     },
@@ -266,7 +272,10 @@ describe.skipIf(!hasClients())('a drill', () => {
     { tags: 'full' },
     async () => {
       const serve = `${redisCli} ping; ${serveLine('redis-cli -e -u "${A:?}" incr n || redis-cli -e -u "${B:?}" incr n')}`;
-      const { runs } = await drill(serve, '--nodes 2 --env A=n1 --env B=n2 --only stale-dns --within 1s');
+      const { runs } = await drill(
+        serve,
+        `--nodes 2 --env A=n1 --env B=n2 --only stale-dns --within ${longLimit}`,
+      );
       expect(runs[0]!.verdict).toBe('does-not-apply');
     },
   );

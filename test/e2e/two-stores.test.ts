@@ -6,7 +6,7 @@ import { labelRun, type RunJudgement } from '../../src/app/programs/sweep/result
 import { installed } from '../support/installed.ts';
 import { longLimit } from '../support/limits.ts';
 import { tempDir, until } from '../support/until.ts';
-import { drillIn } from './drilled.ts';
+import { drillIn, lateDeadline } from './drilled.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell, type Shell } from './replab.ts';
 import { hasClients, redisCli } from './served.ts';
@@ -151,7 +151,7 @@ describe.skipIf(!isInstalled)('PostgreSQL with Redis', () => {
   test.for([
     ['none', `crash --within ${longLimit}`, ['postgres: recovered', 'redis: recovered']],
     ['gives-up', 'redis:crash --within 2s', ['redis: never-recovered']],
-    ['worker', 'redis:stale-dns --within 5s', ['redis: not-decided']],
+    ['worker', `redis:stale-dns --within ${lateDeadline}`, ['redis: not-decided']],
     ['stays', 'redis:stale-dns --within 2s', ['redis: never-recovered']],
     ['unused', 'redis:switchover', ['redis: not-decided']],
   ] as const)('a drill of a server that goes on without its cache (bug: %s)', async ([bug, flags, rows]) => {
