@@ -62,7 +62,8 @@ describe('Cluster', () => {
   });
 
   test('with a preset: one client reads at followers and at the leader, and follows a failover', async () => {
-    const cluster = await up({ preset: 'consensus', electionTimeout: '600ms' });
+    // The test waits for this timeout once. A stall of the same length deposes a leader, and leaves its write unknown.
+    const cluster = await up({ preset: 'consensus', electionTimeout: '3s' });
     expect(await cluster.address()).toBe((await cluster.snapshot()).address);
     await expect(cluster.address({ shard: 1 })).rejects.toMatchObject({ code: 'usage' });
     const client = cluster.client({

@@ -72,7 +72,9 @@ describe('a cluster of node processes', () => {
   });
 
   test('a follower that was paused hears what waits for it before it suspects the leader', async () => {
-    const cluster = await testCluster(['n1', 'n2'], { 'election-timeout': '600ms' });
+    // If n1 or this process, which forwards the heartbeats, stalls for this time, n2 is right to suspect n1.
+    const timeoutMs = 2000;
+    const cluster = await testCluster(['n1', 'n2'], { 'election-timeout': `${timeoutMs}ms` });
     for (const id of ['n1', 'n2']) await cluster.start(id);
     await cluster.promote('n1');
     const [n1, n2] = [cluster.node('n1'), cluster.node('n2')];
@@ -81,7 +83,10 @@ describe('a cluster of node processes', () => {
     const pausedAt = performance.now();
     n2.child.kill('SIGSTOP');
     await until('n1 to miss it', async () => (await n1.probe()).replicas[0]!.suspects.includes('n2'));
-    await until('the longest of suspicion timeouts to pass', () => performance.now() - pausedAt > 1100);
+    await until(
+      'the longest of suspicion timeouts to pass',
+      () => performance.now() - pausedAt > 1.5 * timeoutMs + 200,
+    );
     n2.child.kill('SIGCONT');
     await until('n2 to be back', async () => (await n1.probe()).replicas[0]!.suspects.length === 0);
     await n2.probe();
