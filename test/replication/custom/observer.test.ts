@@ -77,7 +77,7 @@ test.for<readonly [contents: string, summary: string, Printed]>([
     [{ digest: 1 }, { digest: 1, isOutdated: true }],
   ],
   ['unknown', 'the nodes that run print the same values', [{ digest: 1 }, null]],
-])('the contents are %s: %s', ([contents, summary, printed]) => {
+])('the contents are %s: %s (%#)', ([contents, summary, printed]) => {
   expect(look(printed)).toMatchObject({ contents, summary });
 });
 

@@ -29,7 +29,7 @@ test.for([
   ['part 1 of 3', { class: 'state', part: 0, parts: 3 }],
   ['sees a conflict', { class: 'prepared', id: 'q', agrees: false }],
   ['has 2@n1/7', { class: 'ack', received: at(7) }],
-] as const)('a recorded message reads "%s"', ([text, message]) => {
+] as const)('a recorded message reads "%s" (%#)', ([text, message]) => {
   expect(explain(message).text).toBe(text);
 });
 

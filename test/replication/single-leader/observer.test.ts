@@ -190,7 +190,7 @@ test.for<readonly [missing: string | null, replicas: readonly Replica[]]>([
   ['waiting for n2, n3 to catch up', [leader, statusOf([[e1, 8]]), statusOf([])]],
   [null, [leader, follower, statusOf([[e1, 10]])]],
   [null, [leader, statusOf([[e1, 8]], { stopped: 'needs snapshot' })]],
-])('a cluster that comes up: %s', ([missing, replicas]) => {
+])('a cluster that comes up: %s (%#)', ([missing, replicas]) => {
   expect(shardOf(...replicas).missing).toBe(missing);
 });
 

@@ -155,7 +155,7 @@ test.for<readonly [findings: readonly string[], Differences, ModeOptions?]>([
     ],
     { n2: { stranded: 1, cut: clockOf('n1/4') } },
   ],
-])('the findings and their remedies are %j', ([findings, differences, options]) => {
+])('the findings and their remedies are %j (%#)', ([findings, differences, options]) => {
   const found = judge(differences, options).findings.map(({ node, text, next }) => [
     node,
     text,
@@ -190,7 +190,7 @@ test.for<readonly [missing: string | null, Differences, ModeOptions?]>([
   ['waiting for n2 to follow n1', { n2: empty }],
   ['waiting for n3 to hear n4', { n3: { linked: ['n1'] } }],
   [null, { n3: { linked: ['n1'] }, n4: { linked: [] } }, { offline: 'ap' }],
-])('a cluster is ready once its nodes work together: %s', ([missing, differences, options]) => {
+])('a cluster is ready once its nodes work together: %s (%#)', ([missing, differences, options]) => {
   expect(judge(differences, options).missing).toBe(missing);
 });
 

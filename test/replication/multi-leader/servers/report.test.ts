@@ -115,7 +115,7 @@ test.for<readonly [missing: string | null, Differences, ModeOptions?]>([
   ['waiting for n2 to hear n3', { n2: { sources: [source('n1')] } }],
   [null, { n2: { sources: [source('n1')] } }, { topology: 'circular' }],
   [null, { n2: { sources: [] } }, { offline: 'n2' }],
-])('servers are ready once each hears its sources: %s', ([missing, differences, options]) => {
+])('servers are ready once each hears its sources: %s (%#)', ([missing, differences, options]) => {
   expect(report(differences, options).shards[0]!.missing).toBe(missing);
 });
 

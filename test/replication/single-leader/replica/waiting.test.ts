@@ -58,16 +58,19 @@ describe('while a transaction is open', () => {
     { request: size, answer: 'waiting' },
     { request: { ...get('x'), local: true } as const, answer: 'ok' },
     { request: copies('1@n1/2', 1), answer: 'ok' },
-  ])('a read waits only behind a write that it could see: $request is $answer', ({ request, answer }) => {
-    const cluster = new Replicas();
-    cluster.request('n1', hold);
-    expect([cluster.ask('n1', request), cluster.status('n1').openTransactions]).toEqual(['ok', 1]);
-    cluster.request('n1', put('x'));
-    expect(cluster.ask('n1', request)).toBe(answer);
-    expect(cluster.events('transaction-open')).toEqual([
-      '0 n1 transaction-open forMs=50 order=execution sql=A',
-    ]);
-  });
+  ])(
+    'a read waits only behind a write that it could see: a $request.op.kind is $answer (%#)',
+    ({ request, answer }) => {
+      const cluster = new Replicas();
+      cluster.request('n1', hold);
+      expect([cluster.ask('n1', request), cluster.status('n1').openTransactions]).toEqual(['ok', 1]);
+      cluster.request('n1', put('x'));
+      expect(cluster.ask('n1', request)).toBe(answer);
+      expect(cluster.events('transaction-open')).toEqual([
+        '0 n1 transaction-open forMs=50 order=execution sql=A',
+      ]);
+    },
+  );
 
   test.for([{ client: 'alice' }, { seq: 1 }, { client: 'alice', seq: 1 }])(
     'with %j, it is not yet in the log',

@@ -37,7 +37,7 @@ test.for([
   ['behind', { ...follower, applied: 99, digest: 'y' }],
   ['unknown', { ...follower, digest: null }],
   ['unknown', null],
-] as const)('the contents are %s', ([contents, other]) => {
+] as const)('the contents are %s (%#)', ([contents, other]) => {
   expect(observe().look(leader, other).contents).toBe(contents);
 });
 

@@ -133,7 +133,7 @@ describe('a server has one finding, and its troubles in single words', () => {
       'n2 follows a server that replab cannot identify',
       [leader, { ...follower, branch: null, source: null }],
     ],
-  ])('%s', ([finding, round, setup, ...troubles]) => {
+  ])('%s (%#)', ([finding, round, setup, ...troubles]) => {
     const { findings, replicas } = look(round, setup);
     expect(findings.filter(({ node }) => node !== null).map(formatFinding)).toEqual(
       finding === null ? [] : [`caution: ${finding}`],
