@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { spawnNode, testCluster } from './node-process.ts';
 import { initOf } from './scripted-node.ts';
@@ -23,7 +22,7 @@ describe('a cluster of node processes', () => {
       `-READONLY n2 is a follower; the leader is n1 at 127.0.0.1:${port}`,
     );
     await n1.ask('INCR', 'y');
-    expect(await n1.ask('WAIT', '2', String(longLimitMs))).toBe(2);
+    expect(await n1.ask('WAIT', '2', '0')).toBe(2);
     const report = await cluster.node('n1').probe();
     expect(report).toMatchObject({ boot: 1, dropped: {}, replicas: [{ role: 'leader' }] });
     expect(report.memory).toBeGreaterThan(1e6);
@@ -49,7 +48,7 @@ describe('a cluster of node processes', () => {
     await cluster.promote('n1');
     const n1 = await cluster.client('n1');
     await n1.ask('SET', 'x', '1');
-    expect(await n1.ask('WAIT', '1', String(longLimitMs))).toBe(1);
+    expect(await n1.ask('WAIT', '1', '0')).toBe(1);
     cluster.node('n2').child.kill('SIGKILL');
     await cluster.node('n2').exit;
     await n1.ask('SET', 'x', '2');
