@@ -19,7 +19,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   ],
   'conflict-avoidance': ['Yes.'],
   'hinted-handoff': ['`apples`.'],
-  'leader-follower': ['n2 refuses it, and says which node is the leader.'],
+  'leader-follower': ['n2 refuses it, so Bob has to send it to the leader.'],
 };
 
 /** A follower takes over after its election timeout of 1.5 s and up to half as much again. */
