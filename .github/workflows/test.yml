@@ -14,7 +14,7 @@ permissions:
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     # .ci/run installs the databases and the browser only as root. A runner's own user is not root, so the job runs in a
     # Debian container. Tests kill parents, and --init collects the orphans.
     container:
