@@ -87,6 +87,11 @@ export interface ShardReport {
   readonly missing: string | null;
   readonly contents: Agreement;
   /**
+   * The newest comparison of each node's data, also if the node lags or is down. A node that was never compared is left
+   * out. Absent in modes that compare no positions, and in older recordings.
+   */
+  readonly compared?: Readonly<Record<NodeId, Comparison>>;
+  /**
    * A difference between the replicas that answer, as a clause that begins with a node. Empty: their contents are
    * equal. Null: it is not known whether they are equal; then `wait converged` does not end.
    */
@@ -110,6 +115,15 @@ export interface ShardReport {
   readonly roles: Readonly<Record<string, readonly NodeId[]>>;
   /** The state of the shard's replica at each node. A node that did not answer is left out. */
   readonly replicas: Readonly<Record<NodeId, ReplicaReport>>;
+}
+
+/** A node's data against those of another node, both at the same position of the log or with the same changes. */
+export interface Comparison {
+  readonly result: 'same' | 'diverged';
+  /** The position as a number: the index of an entry, a byte offset, or a count of changes. Null: it has no number. */
+  readonly at: number | null;
+  /** How long ago the two were compared; 0 if it was in this round of probes. */
+  readonly ageMs: number;
 }
 
 export type NodeDifference = Pick<ShardReport, 'differenceAt'> & { readonly difference: string };
