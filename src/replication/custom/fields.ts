@@ -18,6 +18,7 @@ export const customFields: ModeFields = {
     isLeading: ({ role }) => role === 'leader',
   },
   picture: {
+    lagUnit: 'entry',
     sketch(replica) {
       const { epoch, leader, position } = replica as unknown as CustomReplicaReport;
       return {

@@ -28,8 +28,9 @@ export const leaderlessFields: ModeFields = {
   },
   picture: {
     sketch(replica) {
-      const { hints, repairs, antiEntropy } = reportOf(replica);
+      const { hints, repairs, antiEntropy, written } = reportOf(replica);
       return {
+        ...(written !== undefined && { have: { [String(replica['id'])]: written } }),
         hints: hints.homes,
         expiredHints: hints.expired,
         repairs: { received: repairs, copied: antiEntropy.keysCopied },
@@ -97,6 +98,7 @@ export const leaderlessFields: ModeFields = {
       },
     },
     { name: 'tombstones', shape: scalar('number'), cell: (replica) => String(reportOf(replica).tombstones) },
+    { name: 'written', shape: scalar('number') },
     { name: 'leftover', shape: scalar('number') },
     {
       name: 'antiEntropy',

@@ -23,6 +23,8 @@ export interface LeaderlessReplicaReport
   /** Nodes whose versions of the shared keys differ from those of this node. */
   readonly differsFrom: readonly NodeId[];
   readonly hints: HintsView;
+  /** The number of versions that the node has made since its start. Older recordings lack this field. */
+  readonly written?: number;
 }
 
 export interface HintTotals {
@@ -118,6 +120,7 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
           tombstones,
           leftover,
           antiEntropy,
+          written: status.written,
         };
         const behind =
           differsFrom.length === 0 && !answered.some((one) => id in one.status.hints.held) ? 0 : null;

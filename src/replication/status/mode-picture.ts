@@ -3,6 +3,10 @@ import type { Cell, ClusterReport, ShownReplica } from './observer.ts';
 
 /** The facts about a mode that the picture of a cluster needs. A replica is one that has answered. */
 export interface ModePicture {
+  /** What `behind` counts, in the singular, such as `entry` or `byte`. Absent in a mode without a log. */
+  readonly lagUnit?: string;
+  /** A clause about what a failover loses, if that does not depend on the lag; else null. */
+  describeFailover?(options: ClusterReport['options']): string | null;
   /** With these options, a replica applies an entry only some time after it has stored it. */
   defersApplying?(options: ClusterReport['options']): boolean;
   sketch(replica: ShownReplica, options: ClusterReport['options']): ReplicaSketch;
@@ -18,6 +22,10 @@ export interface ReplicaSketch {
   readonly follows?: NodeId | null;
   /** The applied part of its log. `behind` of the replica has the same unit. */
   readonly log?: { readonly length: number; readonly unit: string; readonly isForked: boolean };
+  /** The part of the leader's log that it has not even received, and that a failover to it would lose. */
+  readonly unreceived?: number | null;
+  /** With several writers: its position in the writes of each origin. Without a log, it knows only its own. */
+  readonly have?: Readonly<Record<string, number>>;
   /** For how long it has been behind. */
   readonly lagMs?: number | null;
   /** The number of writes that it holds for each replica that has missed them. */

@@ -33,6 +33,7 @@ export const multiLeaderFields: ModeFields = {
     isLeading: ({ role }) => role === 'leader',
   },
   picture: {
+    lagUnit: 'change',
     sketch(replica, options) {
       const { have, held, conflicts } = replica as unknown as RegionReplicaReport;
       const length = Object.values(have).reduce((sum, changes) => sum + changes, 0);
@@ -42,6 +43,7 @@ export const multiLeaderFields: ModeFields = {
       const notes = [...noteIf(isOffline, 'offline'), ...noteIf(held > 0, `holds ${held} back`)];
       return {
         log: { length, unit: 'change', isForked: false },
+        have,
         conflicts,
         heldBack: held,
         isOffline,

@@ -3,6 +3,7 @@ import { describeBytes } from '../../../lib/size.ts';
 import { pluralOf, someOf } from '../../../lib/text.ts';
 import type { ModeFields, ReplicaField } from '../../status/observer.ts';
 import { multiLeaderFields } from '../observer/fields.ts';
+import type { MeshReplicaReport } from './observer.ts';
 import type { MeshSource } from './status.ts';
 import { listOfflineNodes } from './topology.ts';
 import { createGauge } from '../../status/mode-page.ts';
@@ -24,7 +25,9 @@ export function listMeshFields(unit: string): ModeFields {
       ],
     },
     picture: {
-      sketch: ({ id, behind, sources }, options) => ({
+      lagUnit: unit,
+      sketch: ({ id, behind, sources, have }, options) => ({
+        have: have as MeshReplicaReport['have'],
         isOffline: listOfflineNodes(options).includes(String(id)),
         notes: [
           ...noteIf(listOfflineNodes(options).includes(String(id)), 'offline'),

@@ -8,6 +8,7 @@ export function createLeaderPicture(unit: string): ModePicture {
   const listSetNotes: NonNullable<ModePicture['listSetNotes']> = (id, options) =>
     (options['sync'] ?? '').split(/\W+/).includes(id) ? ['synchronous'] : [];
   return {
+    lagUnit: unit,
     defersApplying: (options) => options['apply'] === 'committed',
     listSetNotes,
     sketch(replica, options) {
@@ -18,6 +19,7 @@ export function createLeaderPicture(unit: string): ModePicture {
         epoch: report.epoch.number,
         follows: report.leader,
         log: { length: report.applied.index, unit, isForked: lag.forked === true },
+        unreceived: lag.entries ?? lag.bytes,
         lagMs: lag.appliedMs,
         notes: [
           ...(copy?.phase === 'copying' ? noteIf(true, `has ${formatCopied(copy)}`) : []),

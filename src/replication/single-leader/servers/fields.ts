@@ -17,7 +17,11 @@ export function formatDistance(distance: number, unit: string): string {
 }
 
 /** The fields of the built-in nodes, with the lag in the unit of the engine, and with the engine's own options. */
-export function createServerFields(unit: string, options: readonly OptionSpec[]): ModeFields {
+export function createServerFields(
+  unit: string,
+  options: readonly OptionSpec[],
+  electsSafely = false,
+): ModeFields {
   const withUnit = (field: ReplicaField): ReplicaField => {
     const [behind, since] = field.screen!;
     return {
@@ -37,7 +41,13 @@ export function createServerFields(unit: string, options: readonly OptionSpec[])
   return {
     ...singleLeaderFields,
     page: { ...createLeaderPage(pluralOf(unit)), createLossFinder: createServerLossFinder },
-    picture: createLeaderPicture(unit),
+    picture: {
+      ...createLeaderPicture(unit),
+      describeFailover({ log }) {
+        if (log === 'logical') return 'is not possible with a logical log';
+        return electsSafely ? 'loses no acknowledged write: only a node that has them all is elected' : null;
+      },
+    },
     replica: [
       ...singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
       { name: 'errant', shape: scalar('string') },

@@ -33,7 +33,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
     keepsOrder: true,
     hasShards: false,
     leaderPer: 'shard',
-    fields: createServerFields(unit, facts.options),
+    fields: createServerFields(unit, facts.options, electsSafely),
     findOptionsMistake: () => null,
     observe: (cluster) => new ServerObserver(cluster, { unit, electsSafely }),
     chooseReference: (answered) =>
