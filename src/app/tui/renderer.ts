@@ -9,17 +9,18 @@ const tickMs = 500;
 /** The time between frames while a message moves. */
 const movingTickMs = 110;
 /** While a screen changes all the time, frames come less often, until the process takes only this share of a core. */
-const coreShare = 0.07;
+const coreShare = 0.03;
 /** The longest time between two frames for that reason, and the number of frames in a row from which it applies. */
 const slowestMs = 2000;
 const framesInRow = 6;
 const usualEveryMs = 250;
 
 /**
- * Connects the model with Ink. Draws at most once in `everyMs`, but at once after a key or for a moving message, and only if a line has
- * changed. A timer runs only while the screen changes by itself.
+ * Decides when the model is drawn: at most once in `everyMs`, but at once after a key, a fault or a new role, or for a
+ * moving message, and only if a line has changed. A timer runs only while the screen changes by itself.
  */
 export class Renderer extends ScreenSource {
+  override readonly changesOften = true;
   readonly #model: ScreenModel;
   readonly #everyMs: number;
   readonly #onEffect: (effect: KeyEffect | null) => void;
@@ -32,6 +33,7 @@ export class Renderer extends ScreenSource {
   #isTickQuick = false;
   #stopped = false;
 
+  /** `onEffect` gets null if a key or the passing of time may have changed what the screen shows. */
   constructor(model: ScreenModel, everyMs: number, onEffect: (effect: KeyEffect | null) => void) {
     super();
     this.#model = model;
@@ -94,6 +96,7 @@ export class Renderer extends ScreenSource {
         this.#tick = null;
         this.#model.tick(performance.now());
         this.changed(isQuick);
+        this.#onEffect(null);
       },
       isQuick ? movingTickMs : tickMs,
     );

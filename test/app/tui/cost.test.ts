@@ -1,13 +1,11 @@
-import { PassThrough, Writable } from 'node:stream';
-import { render } from 'ink';
-import { createElement } from 'react';
+import { Writable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import xterm, { type Terminal } from '@xterm/headless';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { App } from '../../../src/app/tui/app.ts';
 import type { ScreenModel } from '../../../src/app/tui/model.ts';
 import { painterOf } from '../../../src/app/tui/painter.ts';
 import { Renderer } from '../../../src/app/tui/renderer.ts';
+import { RowWriter } from '../../../src/app/tui/row-writer.ts';
 import type { Size } from '../../../src/app/tui/scene.ts';
 import { behind, healthy, halved, noLeader, told } from './story.ts';
 
@@ -17,10 +15,10 @@ import { behind, healthy, halved, noLeader, told } from './story.ts';
  * holds is a screen that costs more on every cluster.
  */
 interface Drawn {
-  /** Bytes of each frame since the last call; a frame is what Ink writes in one go. */
+  /** Bytes of each frame since the last call. */
   frames(): readonly number[];
   /** Tells the model and lets the frame be drawn. */
-  after(change: () => void): Promise<void>;
+  after(change: () => void): void;
   screen(): Promise<readonly string[]>;
 }
 
@@ -52,42 +50,18 @@ class FakeTty extends Writable {
   }
 }
 
-async function draw(model: ScreenModel, size: Size): Promise<Drawn> {
+function draw(model: ScreenModel, size: Size): Drawn {
   const stdout = new FakeTty(size);
-  const stdin = Object.assign(new PassThrough(), {
-    isTTY: true,
-    setRawMode: () => stdin,
-    ref: () => {},
-    unref: () => {},
-  });
   const stage = new Renderer(model, 250, () => {});
-  const ink = render(createElement(App, { stage }), {
-    stdin: stdin as unknown as NodeJS.ReadStream,
-    stdout: stdout as unknown as NodeJS.WriteStream,
-    exitOnCtrlC: false,
-    patchConsole: false,
-    alternateScreen: true,
-    incrementalRendering: true,
-    interactive: true,
-    maxFps: 1000,
-  });
-  onTestFinished(() => {
-    stage.stop();
-    ink.unmount();
-  });
-  await ink.waitUntilRenderFlush();
-  let seen = stdout.bytes.length;
+  const rows = new RowWriter(stdout);
+  rows.write(stage.lines(), true);
+  stage.subscribe(() => rows.write(stage.lines()));
+  onTestFinished(() => stage.stop());
   return {
-    frames() {
-      const written = stdout.bytes.slice(seen);
-      seen = stdout.bytes.length;
-      // Each frame stands between a begin and an end of synchronized output.
-      return written.filter((bytes) => bytes > 8);
-    },
-    async after(change) {
+    frames: () => stdout.bytes.splice(0),
+    after(change) {
       change();
       stage.changed(true);
-      await ink.waitUntilRenderFlush();
     },
     screen: () => stdout.lines(),
   };
@@ -108,13 +82,13 @@ function busy(nodes: number): readonly Snapshot[] {
   );
 }
 
-test('nothing changed: no frame, not a byte', async () => {
+test('nothing changed: no frame, not a byte', () => {
   const model = told([healthy(5, 10, 1000)], { size: usual, painter: painterOf(true) });
-  const drawn = await draw(model, usual);
+  const drawn = draw(model, usual);
   drawn.frames();
   const snapshot = healthy(5, 10, 1000);
-  for (let seq = 0; seq < 50; seq += 1) await drawn.after(() => model.receive({ ...snapshot, seq }, 1000));
-  await drawn.after(() => model.press('F1'));
+  for (let seq = 0; seq < 50; seq += 1) drawn.after(() => model.receive({ ...snapshot, seq }, 1000));
+  drawn.after(() => model.press('F1'));
   expect(drawn.frames()).toEqual([]);
 });
 
@@ -123,22 +97,22 @@ test.for([
   [50, usual, 6200],
   [5, { columns: 80, rows: 24 }, 900],
   [50, { columns: 200, rows: 60 }, 10_500],
-] as const)('busy, %i nodes: a frame a snapshot, of bounded size', async ([nodes, size, mostBytes]) => {
+] as const)('busy, %i nodes: a frame a snapshot, of bounded size', ([nodes, size, mostBytes]) => {
   const model = told([healthy(nodes, 900, 4000)], { size, painter: painterOf(true) });
-  const drawn = await draw(model, size);
+  const drawn = draw(model, size);
   drawn.frames();
-  for (const snapshot of busy(nodes)) await drawn.after(() => model.receive(snapshot, standsStill));
+  for (const snapshot of busy(nodes)) drawn.after(() => model.receive(snapshot, standsStill));
   const frames = drawn.frames();
   expect(frames).toHaveLength(20);
   const mean = frames.reduce((sum, bytes) => sum + bytes, 0) / frames.length;
   expect(mean).toBeLessThan(mostBytes);
 });
 
-test('a key is one frame', async () => {
+test('a key is one frame', () => {
   const model = told([healthy(5, 900, 4000)], { size: usual, painter: painterOf(true) });
-  const drawn = await draw(model, usual);
+  const drawn = draw(model, usual);
   drawn.frames();
-  await drawn.after(() => model.press('j'));
+  drawn.after(() => model.press('j'));
   const frames = drawn.frames();
   expect(frames).toHaveLength(1);
   expect(frames[0]).toBeLessThan(1200);
@@ -146,12 +120,12 @@ test('a key is one frame', async () => {
 
 test('what is on the screen after many changes is the frame itself', async () => {
   const model = told([healthy(5, 900, 4000)], { size: usual });
-  const drawn = await draw(model, usual);
+  const drawn = draw(model, usual);
   for (const snapshot of [...busy(5), halved(5, 1310, 12_000), noLeader(5, 1310, 13_000)]) {
-    await drawn.after(() => model.receive(snapshot, standsStill));
+    drawn.after(() => model.receive(snapshot, standsStill));
   }
-  for (const key of ['2', 'j', '5', 'enter', 'esc', '1', 'j', '?', 'q']) {
-    await drawn.after(() => model.press(key));
+  for (const key of ['2', 'j', '5', 'enter', 'esc', '1', 'j', 'd', '?', 'q']) {
+    drawn.after(() => model.press(key));
     expect(await drawn.screen()).toEqual(model.frame().map((line) => line.trimEnd()));
   }
 });
