@@ -9,7 +9,7 @@ import type { Observation } from './observation.ts';
 import { ClusterObserver, stampContents } from './observe-cluster.ts';
 
 /** The largest share of a core that looking may take, and the limits of the pause between two polls. */
-const share = 0.1;
+const share = { withValues: 0.1, historiesOnly: 0.005 } as const;
 const pauseMs = { min: 500, max: 2000 } as const;
 /** A command writes two lines to its history. This wait lets one poll see both. */
 const settleMs = 40;
@@ -33,6 +33,8 @@ export class LiveObserver {
   readonly #stopping = new AbortController();
   #snapshot: Snapshot | null = null;
   #isDue = false;
+  #readsValues = true;
+  #isPolling = false;
   /** Not null from a change until the end of the pause after its poll. */
   #timer: NodeJS.Timeout | null = null;
   #watcher: FSWatcher | null = null;
@@ -46,12 +48,20 @@ export class LiveObserver {
     this.#listener = listener;
   }
 
-  /** Takes the newest snapshot of all shards. */
-  follow(snapshot: Snapshot): void {
+  /** Takes the newest snapshot of all shards. Without `readsValues`, the observations have no keys and no messages. */
+  follow(snapshot: Snapshot, readsValues = true): void {
     const before = this.#snapshot;
+    const lacksValues = readsValues && !this.#readsValues;
     this.#snapshot = snapshot;
+    this.#readsValues = readsValues;
+    // The boxes are empty until the next poll, so its pause ends.
+    if (lacksValues && !this.#isPolling) {
+      clearTimeout(this.#timer ?? undefined);
+      this.#timer = null;
+    }
     if (
       before === null ||
+      lacksValues ||
       before.events !== snapshot.events ||
       stampSent(before) !== stampSent(snapshot) ||
       stampContents(before) !== stampContents(snapshot)
@@ -83,11 +93,17 @@ export class LiveObserver {
     // Without a watcher, only the next poll can notice a read.
     this.#isDue = !this.#watchHistories();
     const used = process.cpuUsage();
-    const seen = await orUnknown(this.#observer.poll(this.#snapshot));
+    const readsValues = this.#readsValues;
+    this.#isPolling = true;
+    const seen = await orUnknown(
+      readsValues ? this.#observer.poll(this.#snapshot) : this.#observer.pollHistories(this.#snapshot),
+    );
+    this.#isPolling = false;
     if (seen !== null && !this.#stopping.signal.aborted) this.#listener.seen(seen);
     // The wait for a slow node must not lengthen the pause too.
     const { user, system } = process.cpuUsage(used);
-    this.#pollIn(Math.min(pauseMs.max, Math.max(pauseMs.min, (user + system) / 1000 / share)));
+    const dueMs = (user + system) / 1000 / (this.#readsValues ? share.withValues : share.historiesOnly);
+    this.#pollIn(Math.min(pauseMs.max, Math.max(pauseMs.min, dueMs)));
   }
 
   /** A read changes no snapshot. The watcher ends at its first event, because a load causes fifty a second. */

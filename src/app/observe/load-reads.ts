@@ -37,9 +37,15 @@ export function markLoadReads(
   });
 }
 
-/** Undefined if no read is marked as stale. */
+/** Undefined if there is no read that could be judged. That needs plain reads and writes, as in the workload `register`. */
 export function countLoadReads(marked: readonly SeenOperation[]): LoadReads | undefined {
   const reads = marked.filter(({ f, answer }) => f === 'read' && answer?.outcome === 'ok');
-  const stale = reads.filter((one) => one.stale !== undefined).length;
-  return stale === 0 ? undefined : { load: reads[0]!.load!, total: reads.length, stale };
+  if (reads.length === 0 || !marked.some(({ f }) => f === 'write')) return undefined;
+  return {
+    load: reads[0]!.load!,
+    total: reads.length,
+    stale: reads.filter(({ stale }) => stale !== undefined).length,
+    siblings: reads.filter(({ answer }) => listTexts(answer!.value).length > 1).length,
+    lastMs: reads.at(-1)!.startMs,
+  };
 }

@@ -13,7 +13,6 @@ export interface Observation {
   readonly snapshot: Snapshot;
   /** The last operations since `up` or `reset`, the oldest first. */
   readonly operations: readonly SeenOperation[];
-  /** Absent unless some of the newest reads of the last load are stale. */
   readonly loadReads?: LoadReads | undefined;
   /** The most important first. */
   readonly keys: readonly SeenKey[];
@@ -54,7 +53,12 @@ export interface SeenOperation {
 export interface LoadReads {
   readonly load: string;
   readonly total: number;
+  /** A lower bound, because the end of a history does not prove every stale read. */
   readonly stale: number;
+  /** The reads that got several concurrent values. */
+  readonly siblings: number;
+  /** When the newest began. */
+  readonly lastMs: number;
 }
 
 export interface SeenAnswer {

@@ -70,17 +70,9 @@ export class ClusterObserver {
   async poll(recent?: Snapshot): Promise<Observation> {
     const cluster = this.#cluster;
     const { keys: chosen = [], signal } = this.#options;
-    const incarnation = cluster.incarnation();
     const known = this.#single?.operations;
-    if (this.#single?.stamp.startsWith(`${incarnation} `) === false) this.#losses = null;
     // The operations come first, so that the snapshot and the values are at least as new.
-    const single = this.#readSingle(incarnation);
-    const loaded = markLoadReads(readLoadOperations(cluster.dir, incarnation), single).filter(
-      ({ answer }) => answer !== null,
-    );
-    const operations = [...single, ...loaded.slice(-keptOperations.load)].toSorted(
-      (a, b) => a.startMs - b.startMs,
-    );
+    const { single, operations, loadReads } = this.#readHistories();
     // The caller's snapshot can be older than the fresh one of the last poll.
     const newest = recent && this.#snapshot && isNewer(this.#snapshot, recent) ? this.#snapshot : recent;
     let snapshot = newest !== undefined && single === known ? newest : await cluster.freshSnapshot();
@@ -115,12 +107,36 @@ export class ClusterObserver {
       kind: cluster.kind,
       snapshot,
       operations: stampLosers(operations, keys, cluster.dir),
-      loadReads: countLoadReads(loaded),
+      loadReads,
       keys,
       conflicts,
       ...(traffic && { traffic }),
     };
     return markAnomalies(seen, (write) => lost.some((one) => isSameWrite(one, write)));
+  }
+
+  /** Only what the clients have done, without the values at the nodes and the messages between them. */
+  async pollHistories(snapshot: Snapshot): Promise<Observation> {
+    const { single, operations, loadReads } = this.#readHistories();
+    const lost = await this.#readLosses(snapshot, single);
+    const seen = { kind: this.#cluster.kind, snapshot, operations, loadReads, keys: [], conflicts: [] };
+    return markAnomalies(seen, (write) => lost.some((one) => isSameWrite(one, write)));
+  }
+
+  #readHistories(): Pick<Observation, 'operations' | 'loadReads'> & {
+    readonly single: readonly SeenOperation[];
+  } {
+    const cluster = this.#cluster;
+    const incarnation = cluster.incarnation();
+    if (this.#single?.stamp.startsWith(`${incarnation} `) === false) this.#losses = null;
+    const single = this.#readSingle(incarnation);
+    const loaded = markLoadReads(readLoadOperations(cluster.dir, incarnation), single).filter(
+      ({ answer }) => answer !== null,
+    );
+    const operations = [...single, ...loaded.slice(-keptOperations.load)].toSorted(
+      (a, b) => a.startMs - b.startMs,
+    );
+    return { single, operations, loadReads: countLoadReads(loaded) };
   }
 
   #readSingle(incarnation: string): readonly SeenOperation[] {

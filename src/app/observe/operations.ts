@@ -11,8 +11,8 @@ import { customMode } from '../../replication/custom/mode.ts';
 
 type Fields = Readonly<Record<string, Value>>;
 
-/** How many of the last single commands, and of the last operations of loads, an observation has. */
-export const keptOperations = { single: 200, load: 4 } as const;
+/** How many of the last single commands, and of the last operations of loads, an observation has, and how many of the latter are searched for stale reads. */
+export const keptOperations = { single: 200, load: 4, judged: 200 } as const;
 /** A history can have gigabytes, so only its end is read. A single value can have a megabyte. */
 const tailBytes = { single: 4 << 20, load: 64 << 10 } as const;
 const headerBytes = 16 << 10;
@@ -27,7 +27,11 @@ export function readSingleOperations(dir: string, incarnation: string): readonly
 export function readLoadOperations(dir: string, incarnation: string): readonly SeenOperation[] {
   const name = tryOr(() => historiesOf(dir), []).findLast((one) => one !== manualHistory);
   if (name === undefined) return [];
-  return parseOperations(name, readEnds(paths.history(dir, name), tailBytes.load, 400), incarnation);
+  return parseOperations(
+    name,
+    readEnds(paths.history(dir, name), tailBytes.load, 2 * keptOperations.judged),
+    incarnation,
+  );
 }
 
 /** The first line of a file, and at most `max` of the whole lines in its last `bytes`. */

@@ -10,6 +10,7 @@ import type { PlacedWrite } from '../../replication/status/mode-page.ts';
 import { isNamed } from '../../replication/events/event.ts';
 import { RecordedTraffic } from './motion/recorded-traffic.ts';
 import { findWritten, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
+import { countLoadReads, markLoadReads } from './load-reads.ts';
 import { maxSeenKeys } from './node-values.ts';
 import type { Observation, SeenOperation } from './observation.ts';
 import { listUsedKeys } from './observe-cluster.ts';
@@ -65,8 +66,11 @@ export class RecordedObserver {
       writes: operations.filter(isAcknowledgedWrite).map(placeWrite),
     });
     const conflicts = listRecordedConflicts(past.slice(reset + 1), single);
+    const loaded = takeLast(this.#loads, keptOperations.judged);
+    const newest = loaded.filter(({ load }) => load === loaded.at(-1)!.load);
+    const loadReads = countLoadReads(markLoadReads(newest, single));
     return markAnomalies(
-      { kind, snapshot, operations, keys, conflicts, traffic: this.#traffic.seenAt(nowMs) },
+      { kind, snapshot, operations, loadReads, keys, conflicts, traffic: this.#traffic.seenAt(nowMs) },
       (write) => findLoss?.(placeWrite(write)).outcome === 'lost',
     );
   }

@@ -53,9 +53,10 @@ test('the end of a history gives its whole operations, unless it is from before 
 test.for([
   ['a write x 1, a write x 2, b read x 1, b read x 2', 1],
   ['b read x old, a write x 9, b read x old, b read x -', 2],
-  ['a write x 9, b read x old', undefined],
-  ['b write y 1 n1 info, a write x 9, b read x old', undefined],
-  ['a write x 1, a write x 2 n1 slow, b read x 1', undefined],
+  ['a write x 9, b read x old', 0],
+  ['b write y 1 n1 info, a write x 9, b read x old', 0],
+  ['a write x 1, a write x 2 n1 slow, b read x 1', 0],
+  ['b read x old', undefined],
 ] as const)('the end of a load, %s, proves %s reads stale', ([lines, stale]) => {
   const operations = operationsOf(...lines.split(', ')).map((one) => ({ ...one, load: 'l1' }));
   expect(countLoadReads(markLoadReads(operations, []))?.stale).toBe(stale);

@@ -50,7 +50,7 @@ export const mapView: View = (scene, { columns, rows }) => {
 /** Empty if the load had ended some time before the poll. */
 function describeLoadReads(seen: Observation | undefined): readonly Line[] {
   const lastMs = seen?.operations.findLast(({ load }) => load !== null)?.startMs ?? 0;
-  if (seen?.loadReads === undefined || (seen.traffic?.atMs ?? 0) - lastMs > loadNewsMs) return [];
+  if (!seen?.loadReads?.stale || (seen.traffic?.atMs ?? 0) - lastMs > loadNewsMs) return [];
   const { load, stale, total } = seen.loadReads;
   return [
     [['bad', ` ! Stale reads: at least ${stale} of the last ${count(total, 'read')} of load ${load}.`]],
