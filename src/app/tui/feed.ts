@@ -1,6 +1,8 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { readEvent, type ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import { isOneOf } from '../../replication/events/event.ts';
+import { findMark } from './event-marks.ts';
 
 export interface FeedListener {
   event(event: ClusterEvent): void;
@@ -26,30 +28,58 @@ export async function follow(
   heard: FeedListener,
 ): Promise<void> {
   let isGoingDown = false;
+  let newestMs = from.tMs;
+  const onSnapshot = (snapshot: Snapshot): void => {
+    isGoingDown ||= snapshot.phase === 'stopping';
+    // The answer to a request can be overtaken by the stream.
+    if (snapshot.tMs < newestMs) return;
+    newestMs = snapshot.tMs;
+    heard.snapshot(snapshot);
+  };
+  // The stream has its pace, but a fault or a new role must not wait for it. Processes and faults are known at once, and
+  // roles after a round of probes, which a silent node can hold up.
+  const fetchRecent = createFetcher(() => cluster.recentSnapshot(), onSnapshot);
+  const fetchFresh = createFetcher(() => cluster.freshSnapshot(), onSnapshot);
+  const onEvent = (event: ClusterEvent): void => {
+    heard.event(event);
+    if (event.seq <= from.events || !changesRoles(event)) return;
+    fetchRecent();
+    fetchFresh();
+  };
   const alive = watchAlive(cluster, (ms) => heard.silent(ms));
   try {
     await Promise.all([
       cluster.request(
         'events',
         { after: Math.max(0, from.events - pastEvents), follow: true },
-        { onItem: (event) => heard.event(readEvent(event)) },
+        { onItem: (event) => onEvent(readEvent(event)) },
       ),
-      cluster.request(
-        'watch',
-        { everyMs },
-        {
-          onItem(snapshot) {
-            isGoingDown ||= snapshot.phase === 'stopping';
-            heard.snapshot(snapshot);
-          },
-        },
-      ),
+      cluster.request('watch', { everyMs }, { onItem: onSnapshot }),
     ]);
   } catch (error) {
     if (!isGoingDown) throw error;
   } finally {
     clearInterval(alive);
   }
+}
+
+function changesRoles(event: ClusterEvent): boolean {
+  return findMark(event).length > 0 || isOneOf(event.name, 'started', 'following', 'stepped-down');
+}
+
+/** Returns a function that fetches a snapshot. Calls during a fetch share the next one. */
+function createFetcher(fetch: () => Promise<Snapshot>, onSnapshot: (snapshot: Snapshot) => void): () => void {
+  let queue = Promise.resolve();
+  let isQueued = false;
+  const run = (): Promise<void> => {
+    isQueued = false;
+    // The two streams report all errors.
+    return fetch().then(onSnapshot, () => {});
+  };
+  return () => {
+    if (!isQueued) queue = queue.then(run);
+    isQueued = true;
+  };
 }
 
 function watchAlive(cluster: ClusterConnection, onSilent: (ms: number | null) => void): NodeJS.Timeout {

@@ -3,8 +3,9 @@ import { viewNames } from '../commands/status/watch.ts';
 import { describeBytes } from '../../lib/size.ts';
 import { count } from '../../lib/text.ts';
 import { listClientOptions } from './client-keys.ts';
+import { dashboardView } from './dashboard/dashboard.ts';
 import { headline } from './headline.ts';
-import { countsBytes, writesPerSecond } from './history.ts';
+import { isBusy } from './history.ts';
 import type { Key } from './keys.ts';
 import {
   clipLine,
@@ -22,12 +23,13 @@ import { cellOf, lateWord, roleOf } from './node-words.ts';
 import { findKeys } from './replay/keys.ts';
 import { describeSkip, drawPlayback } from './replay/playback-lines.ts';
 import type { Scene, Size } from './scene.ts';
-import { visibleNodes, windowAround } from './selection.ts';
+import { showsDashboard, visibleNodes, windowAround } from './selection.ts';
 import { body, type View, type ViewBody } from './view.ts';
 import type { Said } from './view-state.ts';
 import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
+import { countsBytes, writesPerSecond } from './write-history.ts';
 import { listDatabase } from '../commands/shared/status-text.ts';
 import { decodeAdvice, formatAdvice } from '../../lib/advice.ts';
 
@@ -65,9 +67,11 @@ export function frameOf(scene: Scene, size: Size): ScreenFrame {
   };
 }
 
-function viewOf({ state, small }: Scene): View {
+function viewOf(scene: Scene): View {
+  const { state, small } = scene;
   if (state.input.kind === 'help') return helpView;
   if (state.zoomed) return nodeView;
+  if (showsDashboard(scene)) return dashboardView;
   return small ? nodeLines : views[state.view];
 }
 
@@ -83,7 +87,7 @@ function about(scene: Scene, columns: number): Line {
   const { snapshot, nowMs, history, glyphs } = scene;
   const options = scene.kind.descriptor.fields.briefOptions?.(snapshot.options) ?? [];
   const { failovers } = snapshot.health.facts;
-  const writes = writesPerSecond(history, nowMs);
+  const writes = writesPerSecond(history.writes, nowMs);
   const rate = countsBytes(snapshot)
     ? `log grows ${describeBytes(Math.round(writes))}/s`
     : `${Math.round(writes)} writes/s`;
@@ -94,17 +98,21 @@ function about(scene: Scene, columns: number): Line {
     ...(columns < 100 ? options.slice(0, 2) : options),
     ...(scene.kind.engine.printsStatus ? [] : [rate]),
     ...(failovers === undefined ? [] : [count(Number(failovers), 'failover')]),
-    // The first line already names the nodes that are behind, and the troubles of each shard.
-    ...(snapshot.divergence.state === 'behind' ||
-    scene.others.some(({ divergence }) => divergence.state !== snapshot.divergence.state)
-      ? []
-      : [`contents ${snapshot.divergence.state}`]),
+    ...describeContents(scene),
     snapshot.mode,
   ];
   const name = scene.replay === undefined ? snapshot.cluster : `REPLAY of ${snapshot.cluster}`;
   const draw = (): Line => [' ', ['bold', name], ['dim', `  ${facts.join(` ${glyphs.dot} `)}`]];
   while (facts.length > 1 && widthOfLine(draw()) > columns) facts.pop();
   return draw();
+}
+
+/** The first line already names the nodes that are behind, and the troubles of each shard. */
+function describeContents(scene: Scene): readonly string[] {
+  const { state } = scene.snapshot.divergence;
+  if (state === 'behind' || scene.others.some(({ divergence }) => divergence.state !== state)) return [];
+  // Under writes, the contents are equal in one snapshot and not comparable in the next.
+  return isBusy(scene) && (state === 'equal' || state === 'unknown') ? [] : [`contents ${state}`];
 }
 
 function tabLine({ state, glyphs }: Scene, columns: number, note: string): Line {

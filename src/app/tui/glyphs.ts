@@ -27,7 +27,11 @@ export interface Glyphs {
   /** The part of a replay before its position, and the position. */
   readonly played: string;
   readonly position: string;
+  /** Each way in which replicas can differ has a sign of its own: diverged, behind, forked, and in conflict. */
   readonly differs: string;
+  readonly behind: string;
+  readonly forked: string;
+  readonly conflict: string;
   /** An entry of a log, and one that the node lacks. */
   readonly entry: string;
   readonly noEntry: string;
@@ -73,6 +77,9 @@ export const unicodeGlyphs: Glyphs = {
   played: '━',
   position: '█',
   differs: '≠',
+  behind: '◄',
+  forked: '╠',
+  conflict: '◆',
   entry: '■',
   noEntry: '□',
   box: {
@@ -117,6 +124,9 @@ export const asciiGlyphs: Glyphs = {
   played: '=',
   position: '#',
   differs: '!',
+  behind: '<',
+  forked: 'Y',
+  conflict: '#',
   entry: '#',
   noEntry: '.',
   box: {

@@ -1,9 +1,12 @@
 import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import { fewFindings } from '../../model/findings.ts';
-import type { NodeView } from '../../model/snapshot.ts';
+import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
 import type { HealthFinding, HealthNote } from '../../replication/status/observer.ts';
+import { followersText } from '../../replication/single-leader/observer/shard-report.ts';
+import { ordinaryLagMs } from './dashboard/lag.ts';
+import { isBusy } from './history.ts';
 import { isSlow } from './node-words.ts';
 import { fitFindings, sortByHarm, type News } from './worst-news.ts';
 import { safe, widthOf, type Line, type Paint } from './line.ts';
@@ -46,8 +49,21 @@ export function findingsOf(scene: Scene): readonly News[] {
   ];
   const more = notes.map((note): News => ({ ...note, level: 'caution' }));
   const all = [...findOutage(scene), ...listShardFindings(scene), ...more];
-  if (all.every(({ level }) => level === 'good')) return [{ level: 'good', text: health.summary }];
-  return sortByHarm(all);
+  if (all.some(({ level }) => level !== 'good')) return sortByHarm(all);
+  // The summary would name an ordinary lag, and under writes it would change with each snapshot.
+  const keepsUp = scene.kind.descriptor.leaderPer === 'shard' && (health.level !== 'good' || isBusy(scene));
+  const texts = keepsUp
+    ? [...all.map(({ text }) => text), followersText(snapshot.nodes.length, true)]
+    : [health.summary];
+  return [{ level: 'good', text: texts.join(', ') }];
+}
+
+/** True for the finding that a follower is behind, if only for a moment and without a fault. */
+function isOrdinaryLag({ topic, node }: HealthFinding, shard: Snapshot, { kind }: Scene): boolean {
+  if (topic !== 'behind' || shard.faults.length > 0) return false;
+  const view = shard.nodes.find(({ id }) => id === node)!;
+  const { lagMs } = kind.descriptor.fields.picture.sketch({ ...view }, shard.options);
+  return (lagMs ?? Infinity) < ordinaryLagMs;
 }
 
 /** A snapshot counts neither the losers of conflicts nor the lost writes of a real engine, but the picture knows some. */
@@ -86,8 +102,10 @@ function joinDownNodes(
 
 /** The views show only the first shard, so a finding names its shard unless all shards have it. */
 function listShardFindings(scene: Scene): readonly News[] {
-  const { shards } = scene.whole.health;
-  const all = shards.map(({ findings }) => fewFindings(sortByHarm(joinDownNodes(findings, scene)), 2));
+  const all = [scene.snapshot, ...scene.others].map((shard) => {
+    const findings = shard.health.shards[0]!.findings.filter((one) => !isOrdinaryLag(one, shard, scene));
+    return fewFindings(sortByHarm(joinDownNodes(findings, scene)), 2);
+  });
   return all.flatMap((findings, shard) =>
     findings.flatMap((finding) => {
       const { text, topic, brief = topic === 'diverged' ? text : undefined } = finding;
@@ -135,7 +153,11 @@ function slowText(scene: Scene): string | null {
   return `${first.from}${glyphs.arrow}${first.to} is slow${first.delayMs > 0 ? `: ${shortDuration(first.delayMs)}` : ''}`;
 }
 
-function waitingText({ snapshot: { nodes } }: Scene): string | null {
+/** A synchronous write always waits for a moment, which is no news. */
+function waitingText({ snapshot: { nodes, faults } }: Scene): string | null {
+  const isOrdinary = ({ role, waiting }: NodeView): boolean =>
+    role !== null && (waiting.oldestMs ?? 0) < ordinaryLagMs;
+  if (faults.length === 0 && nodes.every(isOrdinary)) return null;
   const pending = nodes.reduce((sum, node) => sum + (node.pending ?? 0), 0);
   return pending > 0
     ? `${count(pending, 'write')} ${pending === 1 ? 'waits' : 'wait'} for other replicas`

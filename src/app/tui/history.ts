@@ -1,27 +1,41 @@
+import { connectivityOf, type Connectivity } from '../../faults/connectivity.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { PositionView } from '../../replication/log/position-view.ts';
+import type { ModePicture } from '../../replication/status/mode-picture.ts';
+import { countMissed, type MissedWrites } from './missed-writes.ts';
+import {
+  addWriteSample,
+  areWritesSteady,
+  countsBytes,
+  writesPerSecond,
+  type WriteHistory,
+} from './write-history.ts';
 
 /**
- * Data from earlier snapshots, because a snapshot has no history: lag over time, the rate of writes, and the last
- * answer of nodes that are silent now.
+ * Data from earlier snapshots, because a snapshot has no history: lag over time, the writes, and the last answer of
+ * nodes that are silent now.
  */
 export interface ScreenHistory {
   /** The number of the newest bucket. Bucket 0 begins at `up`. */
   readonly bucket: number;
-  /** The largest lag in each bucket, in entries, oldest first. The last value belongs to `bucket`. Null: not known. */
+  /**
+   * The largest lag in each bucket, oldest first; without a log, the missed writes. The last value belongs to `bucket`.
+   * Null: not known.
+   */
   readonly lag: ReadonlyMap<NodeId, readonly (number | null)[]>;
   /** The lag in the newest snapshot. It lasts until the next one, unlike the peak of its bucket. */
   readonly newestLag: ReadonlyMap<NodeId, number | null>;
   /** The last answer of each node. */
   readonly seen: ReadonlyMap<NodeId, SeenNodeView>;
-  /** The total number of writes at different times, newest last. */
-  readonly writes: readonly Written[];
-}
-
-interface Written {
-  readonly tMs: number;
-  readonly count: number;
+  readonly writes: WriteHistory;
+  /** Only in a mode without a log, and only for the nodes that are cut off from another one or down. */
+  readonly missed: ReadonlyMap<NodeId, MissedWrites>;
+  /** Until then the cluster counts as busy with steady writes. Infinite while a fault keeps their clients from writing. */
+  readonly busyUntilMs: number;
+  /** When the data of all nodes were last equal; null if the screen has not seen that. Infinite while they are. */
+  readonly equalMs: number | null;
+  /** The connectivity in the newest snapshot, and the faults and nodes that it follows from. */
+  readonly network: { readonly stamp: string; readonly wires: Connectivity } | null;
 }
 
 export interface SeenNodeView {
@@ -32,8 +46,9 @@ export interface SeenNodeView {
 /** The number of events that a screen has; older ones are dropped. */
 export const maxEvents = 2000;
 export const bucketMs = 500;
-const maxBuckets = 240;
-const rateMs = 2000;
+export const maxBuckets = 240;
+/** Steady writes have stopped after a pause of this length. */
+const quietMs = 5000;
 
 export const noHistory: ScreenHistory = {
   bucket: -1,
@@ -41,20 +56,36 @@ export const noHistory: ScreenHistory = {
   newestLag: new Map(),
   seen: new Map(),
   writes: [],
+  missed: new Map(),
+  busyUntilMs: -Infinity,
+  equalMs: null,
+  network: null,
 };
 
-export function remember(history: ScreenHistory, snapshot: Snapshot): ScreenHistory {
+export function remember(history: ScreenHistory, snapshot: Snapshot, picture: ModePicture): ScreenHistory {
   const { tMs, nodes } = snapshot;
   const bucket = Math.max(history.bucket, Math.floor(tMs / bucketMs));
   const before = advance(history, tMs);
+  const writes = addWriteSample(before.writes, snapshot, picture);
+  const network = followNetwork(history, snapshot);
+  const hasLog = picture.lagUnit !== undefined;
+  const missed = hasLog ? before.missed : countMissed(before.missed, snapshot, network.wires, writes);
+  const newestLag = new Map(
+    nodes.map(({ id, behind }) => [id, hasLog ? behind : Math.round(missed.get(id)?.count ?? 0)]),
+  );
+  const wasEqualMs = history.equalMs === Infinity ? tMs : history.equalMs;
   return {
     bucket,
     lag: new Map(
-      nodes.map((node) => [node.id, withLag(before.lag.get(node.id), node, bucket > history.bucket)]),
+      [...newestLag].map(([id, lag]) => [id, withLag(before.lag.get(id), lag, bucket > history.bucket)]),
     ),
-    newestLag: new Map(nodes.map(({ id, behind }) => [id, behind])),
+    newestLag,
     seen: new Map([...before.seen, ...nodes.flatMap((node) => seenOf(node, tMs))]),
-    writes: withWrite(before.writes, snapshot),
+    writes,
+    missed,
+    busyUntilMs: findBusyEnd(history.busyUntilMs, writes, snapshot),
+    equalMs: snapshot.divergence.state === 'equal' ? Infinity : wasEqualMs,
+    network,
   };
 }
 
@@ -72,36 +103,52 @@ export function advance(history: ScreenHistory, tMs: number): ScreenHistory {
   return { ...history, bucket, lag };
 }
 
-/** True for an engine whose positions are bytes. It does not count its writes. */
-export function countsBytes(snapshot: Snapshot): boolean {
-  return 'unit' in snapshot && snapshot.unit === 'byte';
-}
-
-function findLogEnd({ nodes, health }: Snapshot): number | null {
-  const leader = nodes.find(({ id }) => id === health.shards[0]?.writers[0]);
-  return (leader as { readonly received?: PositionView | null } | undefined)?.received?.index ?? null;
-}
-
-/** The recent rate of writes, or of the bytes of the log if the engine `countsBytes`. */
-export function writesPerSecond({ writes }: ScreenHistory, nowMs: number): number {
-  const last = writes.at(-1);
-  if (last === undefined) return 0;
-  const from = writes.findLast(({ tMs }) => tMs <= nowMs - rateMs) ?? writes[0]!;
-  const spanMs = Math.max(nowMs - from.tMs, 1);
-  return spanMs < 250 ? 0 : ((last.count - from.count) * 1000) / Math.max(spanMs, 1000);
+/** True while steady writes go on, and for a moment after them. */
+export function isBusy({
+  history,
+  nowMs,
+}: {
+  readonly history: ScreenHistory;
+  readonly nowMs: number;
+}): boolean {
+  return nowMs < history.busyUntilMs;
 }
 
 /**
  * True if the screen changes although no new data arrive, because a rate falls or a peak moves out of the sparkline.
  */
 export function isMoving(history: ScreenHistory, nowMs: number, buckets: number): boolean {
-  if (writesPerSecond(history, nowMs) > 0) return true;
+  if (writesPerSecond(history.writes, nowMs) > 0) return true;
   return buckets > 0 && [...history.lag.values()].some((lags) => new Set(lags.slice(-buckets)).size > 1);
+}
+
+function findBusyEnd(busyUntilMs: number, writes: WriteHistory, snapshot: Snapshot): number {
+  const { tMs } = snapshot;
+  const wasBusy = tMs < busyUntilMs;
+  if (wasBusy && blocksWrites(snapshot)) return Infinity;
+  const goesOn = wasBusy && (busyUntilMs === Infinity || writes.at(-1)!.hasWrites);
+  return goesOn || areWritesSteady(writes, countsBytes(snapshot)) ? tMs + quietMs : busyUntilMs;
+}
+
+/** True if clients cannot write, so that a pause in the writes does not mean that they have stopped. */
+function blocksWrites({ health, nodes }: Snapshot): boolean {
+  const { writers, findings } = health.shards[0]!;
+  const refuses = findings.some(({ level, topic }) => level === 'bad' && topic === 'refusal');
+  return writers.length === 0 || refuses || nodes.some(({ pending }) => (pending ?? 0) > 0);
+}
+
+/** The connectivity of fifty nodes is costly, and most snapshots change neither the faults nor the nodes. */
+function followNetwork(
+  { network }: ScreenHistory,
+  snapshot: Snapshot,
+): NonNullable<ScreenHistory['network']> {
+  const stamp = [...snapshot.faults, ...snapshot.nodes].map(({ id }) => id).join();
+  return network?.stamp === stamp ? network : { stamp, wires: connectivityOf(snapshot) };
 }
 
 function withLag(
   lags: readonly (number | null)[] = [],
-  { behind }: NodeView,
+  behind: number | null,
   isFirst: boolean,
 ): readonly (number | null)[] {
   const newest = isFirst ? null : (lags.at(-1) ?? null);
@@ -113,16 +160,4 @@ function withLag(
 
 function seenOf(node: NodeView, tMs: number): readonly (readonly [NodeId, SeenNodeView])[] {
   return node.role === null ? [] : [[node.id, { node, tMs }]];
-}
-
-/**
- * Adds the number of writes. If the number has fallen, there is a new leader or the cluster was reset, so the older
- * ones are dropped.
- */
-function withWrite(writes: readonly Written[], snapshot: Snapshot): readonly Written[] {
-  const { health, tMs } = snapshot;
-  const count = countsBytes(snapshot) ? findLogEnd(snapshot) : (health.shards[0]?.writes ?? null);
-  if (count === null) return [];
-  const isSame = count >= (writes.at(-1)?.count ?? 0);
-  return [...(isSame ? writes.filter((one) => one.tMs > tMs - 2 * rateMs) : []), { tMs, count }];
 }

@@ -1,7 +1,8 @@
 import { viewNames, type ViewName } from '../commands/status/watch.ts';
 import { offerRead, offerWrite, readAgain } from './client-keys.ts';
+import { isBusy } from './history.ts';
 import type { Scene } from './scene.ts';
-import { isSelectionHidden, selectedView, visibleNodes } from './selection.ts';
+import { isMapDashboard, isSelectionHidden, selectedView, visibleNodes } from './selection.ts';
 import type { Pressed, ViewState } from './view-state.ts';
 import type { ModeDescriptor } from '../../replication/mode.ts';
 
@@ -65,6 +66,14 @@ const turn = ({ state }: Scene, by: number): Pressed => {
   return show(state, viewNames[(at + by + viewNames.length) % viewNames.length]!);
 };
 
+/** Shows the other form of the map. If that is the form which the writes call for, the map follows them again. */
+const switchMap = (scene: Scene): Pressed => {
+  const { state } = scene;
+  const wantsDashboard = state.view !== 'map' || !isMapDashboard(scene);
+  const chosen = wantsDashboard ? 'dashboard' : 'boxes';
+  return show({ ...state, map: wantsDashboard === isBusy(scene) ? null : chosen }, 'map');
+};
+
 const select = (scene: Scene, by: number): Pressed => {
   const { state } = scene;
   const ids = visibleNodes(scene).map(({ id }) => id);
@@ -87,7 +96,7 @@ const viewWords: Readonly<Record<ViewName, string>> = {
   links: 'links: which nodes reach each other, and what faults hold back',
   keys: 'keys: their values, first those that differ between the nodes',
   events: 'events, with a column for each node',
-  map: 'map: a picture of clients, nodes, values and links',
+  map: 'map: a picture of clients, nodes, values and links; under steady writes, a dashboard of the lag',
 };
 
 const pageRows = 10;
@@ -209,6 +218,12 @@ export const keyBindings: readonly Key[] = [
     does: viewWords[view],
     press: ({ state }) => show(state, view),
   })),
+  {
+    keys: ['d'],
+    group: 'look',
+    does: 'switch the map between the dashboard and the boxes with values',
+    press: switchMap,
+  },
   { keys: ['tab'], group: 'look', does: 'the next view', press: (scene) => turn(scene, 1) },
   { keys: ['shift-tab'], group: 'look', does: 'the previous view', press: (scene) => turn(scene, -1) },
   {

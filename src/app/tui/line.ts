@@ -13,7 +13,7 @@ export type Line = readonly Span[];
 export type Painter = Readonly<Record<Paint, (text: string) => string>>;
 
 /** Only ASCII and the signs of screens, each of which takes one cell. To measure a text costs far more than this test. */
-const narrow = /^[ -~─-▟■□▲►▼◄○●★✕≠…·→›‖]*$/;
+const narrow = /^[ -~─-▟■□▲►▼◄○●◆★✕≠…·→›‖]*$/;
 
 /** `countCells`, made fast for the texts of screens. */
 export function widthOf(text: string): number {

@@ -91,6 +91,12 @@ export class LiveMotion {
     this.#omission = undefined;
   }
 
+  /** Ends a film, and lets none begin with an earlier poll. */
+  forget(): void {
+    this.skip();
+    this.#polls = [];
+  }
+
   #advance(nowMs: number): void {
     const playing = this.#playing;
     if (playing === null) return;

@@ -5,15 +5,15 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { ViewName } from '../commands/status/watch.ts';
 import type { ErrorDescription } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
-import { connectivityOf } from '../../faults/connectivity.ts';
 import { isSameEpisode, type Observation } from '../observe/observation.ts';
 import { eventRows } from './event-rows.ts';
 import { frameOf, isSmall } from './frame.ts';
 import { asciiGlyphs, unicodeGlyphs } from './glyphs.ts';
-import { advance, isMoving, maxEvents, noHistory, remember } from './history.ts';
+import { advance, isBusy, isMoving, maxEvents, noHistory, remember } from './history.ts';
 import { paste, press } from './input.ts';
 import { paintLine, type Painter } from './line.ts';
 import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
+import { isMapDashboard } from './selection.ts';
 import { initialState, type KeyEffect, type Said, type ViewState } from './view-state.ts';
 import type { ClientKind } from '../../cluster/client/client-rules.ts';
 import { LiveMotion } from './live-motion.ts';
@@ -70,12 +70,13 @@ export class ScreenModel {
     this.#motion = new LiveMotion(options.hasMotion === true);
     this.#skewMs = nowMs - snapshot.tMs;
     this.#state = initialState(view, snapshot.health.shards[0]?.writers[0] ?? snapshot.nodes[0]?.id ?? '');
+    const history = remember(noHistory, snapshot, options.kind.descriptor.fields.picture);
     this.#seen = {
       snapshot,
       others,
       whole: options.snapshot,
-      history: remember(noHistory, snapshot),
-      wires: connectivityOf(snapshot),
+      history,
+      wires: history.network!.wires,
       events: [],
       diff: { kind: 'none' },
       nowMs: snapshot.tMs,
@@ -94,11 +95,9 @@ export class ScreenModel {
   receive(whole: Snapshot, nowMs: number): void {
     const [snapshot, ...others] = eachShard(whole) as [Snapshot, ...Snapshot[]];
     this.#skewMs = nowMs - snapshot.tMs;
-    const history = remember(this.#seen.history, snapshot);
-    // The connectivity depends only on the faults and the nodes, and most snapshots change neither.
-    const before = this.#seen.snapshot;
-    const sameFaults = sameIds(before.faults, snapshot.faults) && sameIds(before.nodes, snapshot.nodes);
-    const wires = sameFaults ? this.#seen.wires : connectivityOf(snapshot);
+    const history = remember(this.#seen.history, snapshot, this.#options.kind.descriptor.fields.picture);
+    const { wires } = history.network!;
+    if (isBusy({ history, nowMs: snapshot.tMs })) this.#motion.forget();
     const nowSeen = { snapshot, others, whole, history, wires, nowMs: snapshot.tMs, silentMs: null };
     this.#seen = { ...this.#seen, ...nowSeen, ...this.#motion.stateAt(nowMs) };
   }
@@ -122,6 +121,7 @@ export class ScreenModel {
   /** `nowMs` is the local time. */
   observed(now: Observation, nowMs = 0): void {
     const old = this.#seen.observed;
+    if (isBusy(this.#seen) || this.#isDashboard) this.#motion.forget();
     this.#motion.observed(now, nowMs);
     this.#seen = { ...this.#seen, ...this.#motion.stateAt(nowMs) };
     const isSame = old !== undefined && isSameEpisode(old.now, now);
@@ -148,16 +148,26 @@ export class ScreenModel {
   get isMoving(): boolean {
     // The time of a replay moves only with its playback.
     if (this.#seen.replay !== undefined) return false;
-    return (
-      this.#held === null &&
-      (isMoving(this.#seen.history, this.#seen.nowMs, this.#buckets) || this.#motion.showsRate(this.#seen))
-    );
+    if (this.#held !== null) return false;
+    const { history, nowMs } = this.#seen;
+    if (this.#isDashboard || isBusy(this.#seen)) return true;
+    return isMoving(history, nowMs, this.#buckets) || this.#motion.showsRate(this.#seen);
+  }
+
+  /** False if the values at the nodes need not be read, because the map would not show them. */
+  get showsValues(): boolean {
+    return !this.#isDashboard;
+  }
+
+  get #isDashboard(): boolean {
+    return isMapDashboard({ ...this.#seen, state: this.#state });
   }
 
   /** True if a message moves in the picture, which needs frames in quick succession. */
   get hasMovingMessage(): boolean {
     const { view, zoomed } = this.#state;
-    return this.#held === null && view === 'map' && !zoomed && this.#motion.isMoving(this.#seen);
+    const showsBoxes = view === 'map' && !zoomed && !this.#isDashboard;
+    return this.#held === null && showsBoxes && this.#motion.isMoving(this.#seen);
   }
 
   /** Handles a key. Returns the action that the caller has to carry out, or null. */
@@ -237,8 +247,4 @@ export class ScreenModel {
     if (!same) this.#frame = painted;
     return this.#frame;
   }
-}
-
-function sameIds(a: readonly { readonly id: string }[], b: readonly { readonly id: string }[]): boolean {
-  return a.length === b.length && a.every(({ id }, i) => id === b[i]!.id);
 }

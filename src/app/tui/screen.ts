@@ -2,6 +2,7 @@ import type { ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/status/watch.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { LiveObserver } from '../observe/live-observer.ts';
+import { isUnchanged } from '../observe/motion/compare-snapshots.ts';
 import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';
@@ -95,10 +96,11 @@ class Screen {
           this.#stage.changed();
         },
         snapshot: (now) => {
+          const isUrgent = !isUnchanged(this.#whole, now);
           this.#whole = now;
           this.#model.receive(now, performance.now());
+          this.#stage.changed(isUrgent);
           this.#lookCloser();
-          this.#stage.changed();
         },
         silent: (ms) => {
           this.#model.silent(ms);
@@ -147,7 +149,7 @@ class Screen {
     const { snapshot } = this.#model.seen;
     const { view, zoomed } = this.#model.state;
     // The first line of every view counts the lost writes that only an observation shows.
-    this.#observer.follow(this.#whole);
+    this.#observer.follow(this.#whole, this.#model.showsValues);
     const isShown = view === 'keys' && !zoomed;
     if (isShown || snapshot.divergence.state === 'diverged') this.#diffs.poll(snapshot);
   }

@@ -1,4 +1,5 @@
 import type { NodeView } from '../../model/snapshot.ts';
+import { isBusy } from './history.ts';
 import { roleOf } from './node-words.ts';
 import type { Scene } from './scene.ts';
 
@@ -7,19 +8,36 @@ export function selectedView({ snapshot, state }: Pick<Scene, 'snapshot' | 'stat
   return snapshot.nodes.find(({ id }) => id === state.selected) ?? null;
 }
 
+/** True if the map is the dashboard, and not the boxes. Another view may be on the screen. */
+export function isMapDashboard(scene: Pick<Scene, 'state' | 'history' | 'nowMs'>): boolean {
+  return scene.state.map === null ? isBusy(scene) : scene.state.map === 'dashboard';
+}
+
+export function showsDashboard(scene: Scene): boolean {
+  const { state, small } = scene;
+  return state.view === 'map' && !state.zoomed && !small && isMapDashboard(scene);
+}
+
 /**
- * The nodes that the filter leaves on the screen. In views that do not list nodes, the filter is not about nodes, so
+ * The nodes that the filter leaves on the screen, in its order. In views that do not list nodes, the filter is not about nodes, so
  * all remain.
  */
 export function visibleNodes(scene: Scene): readonly NodeView[] {
   const { state, snapshot } = scene;
-  const byRole = scene.small || state.view === 'overview';
+  const isDashboard = showsDashboard(scene);
+  const byRole = scene.small || isDashboard || state.view === 'overview';
   if (state.zoomed || (!byRole && state.view !== 'links')) return snapshot.nodes;
-  return snapshot.nodes.filter((node) => {
+  return (isDashboard ? sortBySide(scene) : snapshot.nodes).filter((node) => {
     const role = roleOf(node, scene);
     const words = byRole ? [typeof role === 'string' ? role : role[1]] : [];
     return passes(state.filter, node.id, ...words);
   });
+}
+
+/** The sides of a partition, one after the other. The side of the first node comes first, so that few rows move. */
+function sortBySide({ snapshot, wires }: Scene): readonly NodeView[] {
+  const sides = Map.groupBy(snapshot.nodes, ({ id }) => wires.groups.find((group) => group.includes(id)));
+  return [...sides.values()].flat();
 }
 
 /** True if the filter hides the selected node. Keys then do not act on it. */

@@ -5,6 +5,8 @@ import type { PlaybackMove } from './replay/playback.ts';
 /** The choices of the user, and the last message. */
 export interface ViewState {
   readonly view: ViewName;
+  /** The user's choice for the map. Null: the dashboard under steady writes, and the boxes without them. */
+  readonly map: 'boxes' | 'dashboard' | null;
   readonly selected: NodeId;
   /** Shows the page of the selected node instead of the view. */
   readonly zoomed: boolean;
@@ -53,6 +55,7 @@ export interface Pressed {
 export function initialState(view: ViewName, selected: NodeId): ViewState {
   return {
     view,
+    map: null,
     selected,
     zoomed: false,
     scroll: 0,

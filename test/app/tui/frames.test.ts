@@ -13,11 +13,11 @@ const sizes = [
   { columns: 200, rows: 60 },
 ] as const;
 
-/** All views and a node's page, one under the other, as they are on the screen. */
+/** All views, the boxes of the map and a node's page, one under the other, as they are on the screen. */
 function gallery(snapshots: readonly Snapshot[], columns: number, rows: number, ascii: boolean): string {
   const model = told(snapshots, { size: { columns, rows }, ascii, diff: differing });
-  const pages = [...viewNames.map((_, i) => String(i + 1)), 'enter', '?'].map((key) => {
-    model.press(key);
+  const pages = [...viewNames.map((_, i) => String(i + 1)), '1 d', 'enter', '?'].map((keys) => {
+    for (const key of keys.split(' ')) model.press(key);
     return `${'='.repeat(columns)}\n${model.frame().join('\n')}\n`;
   });
   return pages.join('');
@@ -94,6 +94,7 @@ describe('whatever was seen, whatever the size', () => {
         '3',
         '4',
         '5',
+        'd',
         'enter',
         '?',
         'j',

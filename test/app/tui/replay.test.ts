@@ -58,7 +58,11 @@ describe('frames of a replay', () => {
         expect(text()).toBe(fresh.text());
         const live = told(snapshots.filter(({ tMs }) => tMs <= atMs));
         live.tick(atMs);
-        expect(player.model.seen.history).toEqual(live.seen.history);
+        // The connectivity has functions, which are never equal.
+        expect({ ...player.model.seen.history, network: null }).toEqual({
+          ...live.seen.history,
+          network: null,
+        });
       }),
       { numRuns: 25 },
     );

@@ -7,15 +7,19 @@ import {
   bucketMs,
   isMoving,
   noHistory,
-  remember,
-  writesPerSecond,
+  remember as rememberWith,
+  type ScreenHistory,
 } from '../../../src/app/tui/history.ts';
+import { writesPerSecond } from '../../../src/app/tui/write-history.ts';
+import { singleLeaderFields } from '../../../src/replication/single-leader/observer/fields.ts';
 import { clip, clipLine, clipStart, fit, safe, lineText, widthOf } from '../../../src/app/tui/line.ts';
 import { sparkline } from '../../../src/app/tui/sparkline.ts';
 import { at, node, sample } from '../../cluster/client/sample.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
 import { behind, differing, healthy, noLeader, told, twoLeaders } from './story.ts';
 
+const remember = (history: ScreenHistory, snapshot: Snapshot) =>
+  rememberWith(history, snapshot, singleLeaderFields.picture);
 const lagOf = (snapshots: readonly Snapshot[], id: string) =>
   snapshots.reduce(remember, noHistory).lag.get(id);
 
@@ -33,9 +37,9 @@ describe('history', () => {
   test('the rate is that of the last seconds, and falls to 0 when nothing comes', () => {
     const writing = Array.from({ length: 9 }, (_, i) => healthy(3, 100 + i * 50, i * 500));
     const history = writing.reduce(remember, noHistory);
-    expect(writesPerSecond(history, 4000)).toBe(100);
-    expect(writesPerSecond(history, 5000)).toBe(50);
-    expect(writesPerSecond(history, 6000)).toBe(0);
+    expect(writesPerSecond(history.writes, 4000)).toBeCloseTo(100, -0.5);
+    expect(writesPerSecond(history.writes, 5000)).toBeCloseTo(50, -0.5);
+    expect(writesPerSecond(history.writes, 6000)).toBe(0);
     expect(isMoving(history, 5000, 20)).toBe(true);
   });
 
@@ -83,7 +87,12 @@ describe('the first line', () => {
     expect(said(sample({ nodes }))[0]).toBe('3 leaders: n2 (2@n2), n3 (1@n3) have not heard of n1 (3@n1)');
     const waiting = (pending: number): Snapshot => {
       const all = healthy(3, 10, 0);
-      return { ...all, nodes: all.nodes.map((one) => (one.id === 'n1' ? { ...one, pending } : one)) };
+      return {
+        ...all,
+        nodes: all.nodes.map((one) =>
+          one.id === 'n1' ? { ...one, pending, waiting: { requests: pending, oldestMs: 1500 } } : one,
+        ),
+      };
     };
     expect(said(waiting(1))).toContain('1 write waits for other replicas');
     expect(said(waiting(2))).toContain('2 writes wait for other replicas');
@@ -93,7 +102,7 @@ describe('the first line', () => {
     const nodes = Array.from({ length: 9 }, (_, i) =>
       i < 2 ? node(`n${i + 1}`) : node(`n${i + 1}`, { replicas: [at(10 - i)] }),
     );
-    expect(said(sample({ nodes }))).toEqual([
+    expect(said(sample({ nodes, forMs: 1500 }))).toEqual([
       'n9 is 8 entries behind',
       'n8 is 7 entries behind',
       '5 more nodes have problems',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { stateFields } from '../../../src/app/commands/status/watch-lines.ts';
-import { lagging, sharded } from '../../cluster/client/sample.ts';
+import { at, lagging, node, ofSecond, sample, sharded } from '../../cluster/client/sample.ts';
 import { told } from './story.ts';
 
 function frameOf(snapshot: Snapshot): readonly string[] {
@@ -15,7 +15,12 @@ test('the screen shows the first shard, who leads which, and what is wrong in th
   const column = head!.indexOf('leader of');
   expect(rows.slice(0, 3).map((row) => row.slice(column, column + 5).trim())).toEqual(['0', '1', '-']);
 
-  expect(frameOf(sharded({ n3: lagging }))[0]).toContain('shard 1: n3 is 2 entries behind');
+  const nodes = [
+    node('n1', { replicas: [at(10, { role: 'leader' }), ofSecond(20)] }),
+    node('n2', { replicas: [at(10), ofSecond(20, { role: 'leader' })] }),
+    node('n3', { replicas: [at(10), lagging] }),
+  ];
+  expect(frameOf(sample({ nodes, forMs: 1500 }))[0]).toContain('shard 1: n3 is 2 entries behind');
   const [headless] = frameOf(sharded({ n2: { role: 'follower' } }));
   expect(headless).toContain('shard 1: no leader: writes are refused');
 });

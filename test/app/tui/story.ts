@@ -37,7 +37,7 @@ function links(nodes: readonly string[], heldBy: (from: string, to: string) => s
   });
 }
 
-function fault(id: string, text: string): FaultView {
+export function fault(id: string, text: string): FaultView {
   const hit = {
     byClass: { append: 14, heartbeat: 40 },
     payload: 14,

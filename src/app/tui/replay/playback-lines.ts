@@ -1,8 +1,8 @@
 import { formatDuration } from '../../../lib/duration.ts';
+import { placeMarks } from '../event-marks.ts';
 import { justify, safe, widthOfLine, type Line, type Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { ReplayView, Scene } from '../scene.ts';
-import type { TimelineMark } from './timeline.ts';
 import { quietEdgeMs } from './playback.ts';
 
 const minBarWidth = 8;
@@ -51,13 +51,5 @@ function drawBar({ glyphs }: Scene, { run, marks, playback }: ReplayView, width:
   const cells = Array.from({ length: width }, (_, i): Span =>
     i < now ? glyphs.played : ['dim', glyphs.rule],
   );
-  // If marks share a cell, the last of these kinds is shown.
-  const signs: readonly (readonly [TimelineMark['kind'], Span])[] = [
-    ['repair', ['good', glyphs.replica]],
-    ['promotion', ['good', glyphs.leader]],
-    ['fault', ['bad', glyphs.cut]],
-  ];
-  for (const [kind, sign] of signs)
-    for (const mark of marks) if (mark.kind === kind) cells[cellAt(mark.tMs)] = sign;
-  return cells.with(now, ['bold', glyphs.position]);
+  return placeMarks(cells, marks, cellAt, glyphs).with(now, ['bold', glyphs.position]);
 }

@@ -1,22 +1,14 @@
-import { connectivityOf } from '../../../faults/connectivity.ts';
-import { isFaultStart, type ClusterEvent } from '../../../model/event.ts';
 import { eachShard, ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { countUntil, type ReplayedRun } from '../../commands/status/replayed-run.ts';
 import { findLastCommand } from '../../observe/observation.ts';
 import { RecordedObserver } from '../../observe/recorded-observer.ts';
+import { findMark, type TimelineMark } from '../event-marks.ts';
 import { advance, maxEvents, noHistory, remember, type ScreenHistory } from '../history.ts';
 import type { SeenCluster } from '../scene.ts';
-import { endsProcess } from '../../../model/node-states.ts';
-import { isOneOf } from '../../../replication/events/event.ts';
 
 export interface Moment {
   readonly tMs: number;
-}
-
-/** An event that the line of the position shows. */
-export interface TimelineMark extends Moment {
-  readonly kind: 'fault' | 'promotion' | 'repair';
 }
 
 /** The history is kept before every so many snapshots, so a frame never goes through more of them. */
@@ -39,7 +31,7 @@ export class ReplayTimeline {
     for (const [i, snapshot] of snapshots.entries()) {
       if (snapshot.tMs > toMs) break;
       if (i % checkpointEvery === 0) this.#checkpoints.push(history);
-      history = remember(history, ofShard(snapshot, 0));
+      history = remember(history, ofShard(snapshot, 0), run.kind.descriptor.fields.picture);
     }
     const isPlayed = ({ tMs }: Moment): boolean => tMs >= fromMs && tMs <= toMs;
     this.marks = events.filter(isPlayed).flatMap(findMark);
@@ -56,12 +48,12 @@ export class ReplayTimeline {
   }
 
   seenAt(nowMs: number): SeenCluster {
-    const { snapshots } = this.run;
+    const { snapshots, kind } = this.run;
     const end = countUntil(snapshots, nowMs);
     const checkpoint = Math.floor((end - 1) / checkpointEvery);
     let history = this.#checkpoints[checkpoint]!;
     for (const one of snapshots.slice(checkpoint * checkpointEvery, end))
-      history = remember(history, ofShard(one, 0));
+      history = remember(history, ofShard(one, 0), kind.descriptor.fields.picture);
     const whole = snapshots[end - 1]!;
     const [first, ...others] = eachShard(whole) as [Snapshot, ...Snapshot[]];
     const happened = countUntil(this.run.events, nowMs);
@@ -73,7 +65,7 @@ export class ReplayTimeline {
       others,
       whole,
       history: advance(history, nowMs),
-      wires: connectivityOf(first),
+      wires: history.network!.wires,
       events,
       diff: { kind: 'none' },
       observed: { now, before: command && this.#observer.observeAt(command.startMs - 0.001) },
@@ -81,14 +73,6 @@ export class ReplayTimeline {
       silentMs: null,
     };
   }
-}
-
-function findMark(event: ClusterEvent): readonly TimelineMark[] {
-  const { name, tMs } = event;
-  if (isFaultStart(event) || endsProcess(event) || name === 'paused' || name === 'trap-fired')
-    return [{ tMs, kind: 'fault' }];
-  if (name === 'promoted') return [{ tMs, kind: 'promotion' }];
-  return isOneOf(name, 'healed', 'expired', 'resumed') ? [{ tMs, kind: 'repair' }] : [];
 }
 
 /** Leaves out the counters of traffic, because heartbeats change these in an idle cluster too. */

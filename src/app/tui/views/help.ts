@@ -26,6 +26,9 @@ export const helpView: View = (scene, { columns, rows }) => {
     [['bold', 'The signs of the map']],
     ...listSigns(scene).flatMap(([sign, means]) => explained(sign, means, columns)),
     [],
+    [['bold', 'The signs of the dashboard']],
+    ...listDashboardSigns(scene).flatMap(([sign, means]) => explained(sign, means, columns)),
+    [],
     ...explainMarks(scene, columns),
     [['bold', 'All findings of the first line']],
     ...findingsOf(scene).flatMap(({ level, text }) =>
@@ -71,6 +74,33 @@ function listSigns({ glyphs, kind }: Scene): readonly (readonly [sign: string, m
       ? []
       : [[`${cut} GONE`, 'an older value has won, or a client has replaced the write unread'] as const]),
     ['(value)', 'the node was not read; this is the last recorded write that reached it'],
+  ];
+}
+
+function listDashboardSigns({ glyphs, kind }: Scene): readonly (readonly [sign: string, means: string])[] {
+  const { leaderPer, fields } = kind.descriptor;
+  const lag: readonly [string, string] =
+    fields.picture.lagUnit === undefined
+      ? [
+          `${glyphs.behind} missed`,
+          'writes that were made while the node was cut off or down; only a repair brings them',
+        ]
+      : [`${glyphs.behind} behind`, 'the node lacks writes, and gets them by waiting'];
+  const ofMode: readonly [string, string] =
+    leaderPer === 'shard'
+      ? [`${glyphs.forked} FORKED`, 'its log has entries that the leader lacks, and it has to discard them']
+      : [`${glyphs.conflict} conflict`, 'concurrent writes to one key'];
+  const promotion = leaderPer === 'shard' ? `; ${glyphs.leader} a node is promoted` : '';
+  return [
+    lag,
+    ofMode,
+    [
+      `${glyphs.differs} DIVERGED`,
+      'it has other data after the same writes; this stays until the data match again',
+    ],
+    ['= same', 'its data were compared, and were equal'],
+    ['~', 'an estimate'],
+    ['time axis', `${glyphs.cut} a fault begins; ${glyphs.replica} a fault ends${promotion}`],
   ];
 }
 

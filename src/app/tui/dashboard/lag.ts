@@ -1,0 +1,63 @@
+import { shortDuration } from '../../../lib/duration.ts';
+import type { NodeView } from '../../../model/snapshot.ts';
+import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
+import { shortBytes } from '../node-words.ts';
+import type { Scene } from '../scene.ts';
+import { findOldestLacked, positionsOf } from '../write-history.ts';
+
+/** Any follower of a busy leader is a few writes behind. A lag shorter than this is no reason for a warning. */
+export const ordinaryLagMs = 1000;
+
+/** How far a node is behind, in the unit of the log and in time. Without a log: the writes that it has missed. */
+export interface NodeLag {
+  readonly amount: number | null;
+  /** The age of the oldest write that it lacks; 0 if it lacks none. */
+  readonly ms: number;
+  /** The lag is longer than `ms`, because it began before the screen was opened. */
+  readonly isLowerBound: boolean;
+}
+
+/** Null if the node does not answer. */
+export function sketchOf(node: NodeView, { kind, snapshot }: Scene): ReplicaSketch | null {
+  return node.role === null ? null : kind.descriptor.fields.picture.sketch({ ...node }, snapshot.options);
+}
+
+export function lagUnitOf({ kind }: Scene): string | undefined {
+  return kind.descriptor.fields.picture.lagUnit;
+}
+
+export function measureLag(node: NodeView, scene: Scene): NodeLag {
+  const { history, snapshot, nowMs } = scene;
+  if (lagUnitOf(scene) === undefined) {
+    const { count = 0, sinceMs = nowMs } = history.missed.get(node.id) ?? {};
+    return { amount: count && Math.round(count), ms: nowMs - sinceMs, isLowerBound: false };
+  }
+  const amount = node.behind;
+  if (amount === null || amount === 0) return { amount, ms: 0, isLowerBound: false };
+
+  const sketch = sketchOf(node, scene)!;
+  const oldest = findOldestLacked(history.writes, positionsOf(sketch));
+  // The lag belongs to the moment of the probe. Only if no snapshot follows has it grown since.
+  const probedMs = Math.max(snapshot.tMs - (node.seenMs ?? 0), nowMs - ordinaryLagMs);
+  const ms = oldest === null ? 0 : Math.max(0, probedMs - oldest.tMs);
+  if (oldest === null || oldest.isSeen) return { amount, ms, isLowerBound: false };
+  // The supervisor of a single leader has watched for longer, though less closely.
+  return { amount, ms: sketch.lagMs ?? ms, isLowerBound: sketch.lagMs == null };
+}
+
+/** Probes are 200 ms apart, so the time is an estimate, and has no finer digit than tenths of a second. */
+export function formatLagTime({ ms, isLowerBound }: NodeLag): string {
+  const time = ms < 1000 ? `${(ms / 1000).toFixed(1)}s` : shortDuration(ms);
+  if (isLowerBound) return `>${time}`;
+  return ms < 100 ? '<0.1s' : `~${time}`;
+}
+
+/** A number in the unit of the log, without the noun: `366`, or `12K` for bytes. */
+export function formatAmount(amount: number, scene: Scene): string {
+  return lagUnitOf(scene) === 'byte' ? shortBytes(Math.round(amount)) : String(Math.round(amount));
+}
+
+/** The top of a graph is at least this, so that an ordinary lag of two entries does not fill it. */
+export function minScaleOf(scene: Scene): number {
+  return lagUnitOf(scene) === 'byte' ? 2000 : 20;
+}

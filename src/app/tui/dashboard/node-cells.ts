@@ -1,0 +1,109 @@
+/** The words for a node on the dashboard. Behind, forked, diverged and in conflict each have their own word and sign. */
+import { wholeUnits } from '../../../lib/duration.ts';
+import { count } from '../../../lib/text.ts';
+import { describeSilence, type NodeView } from '../../../model/snapshot.ts';
+import { textOfCell } from '../../commands/shared/replica-columns.ts';
+import { isBusy } from '../history.ts';
+import { safe, spanText, type Span } from '../line.ts';
+import { roleOf } from '../node-words.ts';
+import type { Scene } from '../scene.ts';
+import { formatAmount, lagUnitOf, measureLag, ordinaryLagMs, sketchOf } from './lag.ts';
+
+/** Where nodes are compared under writes, that happens several times a second. An older comparison has stopped. */
+export const freshComparisonMs = 2000;
+
+/** The node that takes all writes; undefined if there is none, or the mode has several. */
+function findLeader({ kind, snapshot }: Scene): string | undefined {
+  return kind.descriptor.leaderPer === 'shard' ? snapshot.health.shards[0]!.writers[0] : undefined;
+}
+
+/** A running node that has missed a probe keeps its last role, in brackets, unless another node has taken over. */
+export function describeState(node: NodeView, scene: Scene): Span {
+  const role = scene.history.seen.get(node.id)?.node.role ?? null;
+  const isSilent = node.state === 'running' && node.role === null && node.probeError == null;
+  const isReplaced = role === 'leader' && findLeader(scene) !== undefined;
+  if (!isSilent || role === null || isReplaced) return roleOf(node, scene);
+  return ['caution', `${scene.glyphs.unknown} (${role})`];
+}
+
+export function describeLag(node: NodeView, scene: Scene): string {
+  const { glyphs, history } = scene;
+  const { amount } = measureLag(node, scene);
+  if (lagUnitOf(scene) === undefined) {
+    if (!history.missed.has(node.id)) return '-';
+    return amount === null ? `${glyphs.behind} missed some` : `${glyphs.behind} ~${amount} missed`;
+  }
+  if (amount === null || node.id === findLeader(scene)) return '';
+  return amount === 0 ? '0' : `${glyphs.behind} ${formatAmount(amount, scene)} behind`;
+}
+
+/** The one thing to know about a node, for a cell of ten characters: `○ ◄ 366`, `✕ killed` or `≠ DIVERGED`. */
+export function summarizeNode(node: NodeView, scene: Scene): Span {
+  const damage = findDamage(node, scene);
+  if (damage !== null) return ['bad', damage];
+  const state = describeState(node, scene);
+  const isLagging = measureLag(node, scene).ms >= ordinaryLagMs;
+  // A state without a colour is that of a follower that works. With several leaders, the lag says more than the role.
+  const showsLag = node.role !== null && (typeof state === 'string' || isLagging);
+  if (!showsLag) return state;
+  const lag = describeLag(node, scene).replace(/ (behind|missed)$/, '');
+  const text = `${spanText(state)[0]} ${lag}`;
+  return isLagging ? ['caution', text] : text;
+}
+
+/** A divergence or a fork. Unlike a lag, neither ends by waiting. */
+function findDamage(node: NodeView, scene: Scene): string | null {
+  const { glyphs, snapshot } = scene;
+  if (snapshot.health.shards[0]!.compared?.[node.id]?.result === 'diverged')
+    return `${glyphs.differs} DIVERGED`;
+  return sketchOf(node, scene)?.log?.isForked === true ? `${glyphs.forked} FORKED` : null;
+}
+
+/** What is known about the data of a node, the most important first. There is always at least one fact. */
+export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
+  const compared = scene.snapshot.health.shards[0]!.compared?.[node.id];
+  const damage = findDamage(node, scene);
+  const at = compared?.at == null ? '' : ` at ${compared.at}`;
+  const notes = node.role === null ? [describeAbsence(node, scene)] : listNotes(node, scene);
+  if (damage !== null) return [['bad', compared?.result === 'diverged' ? damage + at : damage], ...notes];
+  if (node.role === null) return notes;
+  if (node.id === findLeader(scene)) {
+    const end = (sketchOf(node, scene)!.log?.length ?? 0) + (node.behind ?? 0);
+    return [`log ends at ${end}`, ...notes];
+  }
+
+  const ageMs = Math.min(compared?.ageMs ?? Infinity, measureEqualAge(scene));
+  // Without a position, "same" would hold only for an instant of a busy cluster.
+  const isCurrent = at === '' ? ageMs === 0 && !isBusy(scene) : compared!.ageMs < freshComparisonMs;
+  if (isCurrent) return [['good', `= same${at}`], ...notes];
+  return [...notes, ['dim', ageMs === Infinity ? 'not compared' : describeLastEqual(ageMs)]];
+}
+
+/** How long ago the screen last saw equal data at all nodes; infinite if it never has. */
+export function measureEqualAge({ history: { equalMs }, nowMs }: Scene): number {
+  return equalMs === null ? Infinity : Math.max(0, nowMs - equalMs);
+}
+
+export function describeLastEqual(ageMs: number): string {
+  return `last equal ${wholeUnits(Math.max(1000, ageMs))} ago`;
+}
+
+function describeAbsence(node: NodeView, { history, nowMs, ascii }: Scene): Span {
+  if (node.state === 'running') return ['caution', safe(describeSilence(node), ascii)];
+  const lastMs = history.seen.get(node.id)?.tMs;
+  return ['dim', lastMs === undefined ? '' : `last answered ${wholeUnits(nowMs - lastMs)} ago`];
+}
+
+function listNotes(node: NodeView, scene: Scene): readonly Span[] {
+  const { glyphs, snapshot } = scene;
+  const { conflicts, notes: ofMode } = sketchOf(node, scene)!;
+  const notes: Span[] = [];
+  if (conflicts) notes.push(['caution', `${glyphs.conflict} ${count(conflicts, 'conflict')}`]);
+  const { length: all } = snapshot.nodes;
+  if (lagUnitOf(scene) === undefined && node.suspects?.length)
+    notes.push(['caution', `reaches ${all - node.suspects.length} of ${all} nodes`]);
+  // The lag has a column of its own.
+  for (const note of ofMode.filter((one) => !textOfCell(one).endsWith(' behind')))
+    notes.push(typeof note === 'string' ? ['dim', note] : [note.paint, note.text]);
+  return notes;
+}
