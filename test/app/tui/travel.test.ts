@@ -138,6 +138,19 @@ test('large messages that repeat a part of a log count each write once', () => {
   expect(draw(seeTraffic(null, passed)).join('')).toContain('─ 800 writes/s ─');
 });
 
+test('a link does not count the entries that are newer than the boxes', () => {
+  const many = { count: 20, runs: [['1@n1', 1, 20] as const] };
+  const seen = seeTraffic(null, [{ ...many, sentMs: 4000, arrivedMs: 4001 }]);
+  const before = { ...seen, traffic: { ...seen.traffic!, atMs: 3000 } };
+  const lines = drawPicture(seen, { size: { columns: 80, rows: 19 }, ascii: false, before });
+  expect(lines.map(lineText).join('')).toContain('─ 9 entries arrived ─');
+
+  const cut = seeTraffic('isolate n3', [many]);
+  const nodes = cut.snapshot.nodes.map((view) => (view.id === 'n3' ? { ...view, behind: 5 } : view));
+  const lagging = { ...cut, snapshot: { ...cut.snapshot, nodes } };
+  expect(draw(lagging).join('')).toMatch(/ 5 behind.* 5 entries held /);
+});
+
 test('the count on a link has both directions', () => {
   const passed = Array.from({ length: 20 }, (_, i) => ({
     sentMs: 4000,

@@ -155,13 +155,17 @@ export function identifyWrite({ at, key }: CarriedWrite, shard: number): string 
   return `${shard} ${at} ${key ?? ''}`;
 }
 
-/** A sender repeats writes that get no answer, and each counts once. */
-export function countDistinctWrites(messages: readonly PassingMessage[]): number {
+/** A sender repeats writes that get no answer, and each counts once. Entries after `lastIndex` do not count. */
+export function countDistinctWrites(messages: readonly PassingMessage[], lastIndex = Infinity): number {
   const plain = messages.filter(({ runs }) => runs === undefined);
   const ids = new Set(plain.flatMap(({ writes, shard }) => writes.map((one) => identifyWrite(one, shard))));
   let total = plain.reduce((sum, { count, writes }) => sum + count - writes.length, ids.size);
   const all = messages.flatMap(({ runs = [], shard }) =>
-    runs.map(([epoch, first, last]) => ({ log: `${shard} ${epoch}`, first, last })),
+    runs.map(([epoch, first, last]) => ({
+      log: `${shard} ${epoch}`,
+      first,
+      last: Math.min(last, lastIndex),
+    })),
   );
   const countedTo = new Map<string, number>();
   for (const { log, first, last } of all.toSorted((a, b) => a.first - b.first)) {

@@ -97,14 +97,17 @@ export class LinkLoads {
   /** Forms of the words for the writes that wait on a link. Empty if there are none. */
   labelWaiting(from: StoryNode, to: StoryNode): readonly string[] {
     const own = this.#listDistinct(from.id, to.id).filter(({ state }) => state === 'waiting');
-    const known = countDistinctWrites(own.map(({ message }) => message));
+    const messages = own.map(({ message }) => message);
+    // A few writes are named, also if they are newer than the boxes.
+    const lastIndex = countDistinctWrites(messages) > maxTokens ? this.#findLastDrawn(from.id) : Infinity;
+    const known = countDistinctWrites(messages, lastIndex);
     const backlog = this.#measureBacklog(from, to);
-    if (backlog !== null && backlog.unit !== 'byte' && backlog.amount > known)
+    if (backlog !== null && backlog.unit !== 'byte' && backlog.amount !== known)
       return [`${count(backlog.amount, 'entry')} held`, `${backlog.amount} held`, String(backlog.amount)];
     const bytes = backlog?.unit === 'byte' ? shortBytes(backlog.amount) : null;
     if (known === 0)
       return bytes === null || this.listTokens(from.id, to.id).length > 0 ? [] : [`${bytes} held`, bytes];
-    const forms = this.#labelAll(own, backlog !== null);
+    const forms = this.#labelAll(own, backlog !== null, lastIndex);
     // Without quotes, a value such as Alice would read as the client who waits.
     const value = known === 1 ? own[0]!.message.writes[0]?.value : undefined;
     const hold = (form: string): string => (form === value ? `"${form}" is held` : `${form} held`);
@@ -120,7 +123,8 @@ export class LinkLoads {
     const own = directions.flatMap(([from, to]) => this.#carried.get(`${from} ${to}`) ?? []);
     if (own[0]?.class === 'custom') return this.#labelTypes(own.filter(({ isDropped }) => !isDropped));
     const times = own.reduce((sum, one) => sum + one.count, 0);
-    const writes = countDistinctWrites(own);
+    const lastIndex = this.#spanMs === null && own[0] ? this.#findLastDrawn(own[0].to) : Infinity;
+    const writes = countDistinctWrites(own, lastIndex);
     if (writes === 1 && times >= minCounted) return [`1 write, ${times} times`, `${times} times`];
     if (writes < minCounted) return [];
     const isWhole = this.#isCountWhole && !directions.some((link) => this.#fullLinks?.has(link.join(' ')));
@@ -159,6 +163,18 @@ export class LinkLoads {
     return this.#fullLinks?.has(`${from} ${to}`) !== true && snapshot.tMs - sinceMs <= this.#knownMs;
   }
 
+  /**
+   * The index at which the log in the box of a node ends. A poll reads the messages after the snapshot, so under load
+   * they have later entries too, which a link must not count. Infinity if the box leaves out entries that the node has.
+   */
+  #findLastDrawn(id: NodeId): number {
+    const { kind, snapshot, nodes, shards } = this.#story;
+    const isLate =
+      appliesLate(snapshot.faults, id) || kind.descriptor.fields.picture.defersApplying?.(snapshot.options);
+    if (!kind.rules.hasCommonLog || shards.length > 1 || isLate) return Infinity;
+    return nodes.find((one) => one.id === id)?.sketch.log?.length ?? Infinity;
+  }
+
   /** A sender repeats writes that get no answer, and each counts once. */
   #listDistinct(from: NodeId, to: NodeId): readonly Traveller[] {
     const listed = new Set<string>();
@@ -179,14 +195,14 @@ export class LinkLoads {
   }
 
   /** `isWhole`: the number is known by other means. */
-  #labelAll(all: readonly Traveller[], isWhole = false): readonly string[] {
+  #labelAll(all: readonly Traveller[], isWhole = false, lastIndex = Infinity): readonly string[] {
     const messages = all.map(({ message }) => message);
     if (messages[0]!.class === 'custom') return this.#labelTypes(messages);
-    const [total, { from, to }] = [countDistinctWrites(messages), messages[0]!];
+    const [total, { from, to }] = [countDistinctWrites(messages, lastIndex), messages[0]!];
     if (total > maxTokens && !isWhole && !this.#knowsAllWaiting(from, to))
       return [countWrites(total, this.#story, false), `${total}+`];
     return labelWrites(
-      messages.flatMap(({ writes }) => writes),
+      messages.flatMap(({ writes }) => writes.filter(({ mark }) => (mark?.[1] ?? 0) <= lastIndex)),
       total,
       this.#story,
     );
