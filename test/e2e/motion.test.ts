@@ -13,11 +13,11 @@ import { ReplabError } from '../../src/cluster/control/errors/errors.ts';
 import { listFilmViolations } from '../app/observe/film-properties.ts';
 import { cluster } from './replab.ts';
 
-async function start(options: string, keys?: readonly string[]) {
+async function start(options: string, keys?: readonly string[], details: readonly string[] = []) {
   const own = await cluster(...options.split(' '));
   let before: Observation | undefined;
   let traffic: TrafficReader | undefined;
-  /** Runs the lines. Returns the picture after them, and one for each happening on the way, all with single blanks. */
+  /** Runs the lines. Returns the picture after them, and one for each beat on the way, all with single blanks. */
   const step = async (...lines: readonly string[]) => {
     for (const line of lines) await own.ok(...line.split(' '));
     const seen = await withCluster({ cluster: null, root: `${own.env['XDG_STATE_HOME']}/replab` }, (open) =>
@@ -29,11 +29,12 @@ async function start(options: string, keys?: readonly string[]) {
         .join(' ')
         .replaceAll(/\s+/g, ' ');
     const film = Film.between(before, seen);
-    const frames = film?.happenings.map((_, i) => draw(new SlowMotion(film).momentOf(i + 1))) ?? [];
+    const motion = film && new SlowMotion(film, details);
+    const frames = Array.from({ length: motion?.total ?? 0 }, (_, i) => draw(motion!.momentOf(i + 1)));
     const end = draw();
     // A busy supervisor records fewer snapshots, and in the worst case none between two observations.
     const starved = Film.between(before, { ...seen, traffic: { ...seen.traffic!, snapshots: [] } });
-    for (const one of [film, starved]) expect(one ? listFilmViolations(one, seen) : []).toEqual([]);
+    for (const one of [film, starved]) expect(one ? listFilmViolations(one, seen, before) : []).toEqual([]);
     before = seen;
     return { seen, frames, end, told: frames.map((frame) => frame.replace(/.*► \d+\/\d+ /, '')).join('\n') };
   };
@@ -48,7 +49,7 @@ test('a write is confirmed, travels, waits at a cut, and arrives at heal, also i
   const { own, step } = await start('--election-timeout 1h');
   const first = await step('put x green --as al', 'wait caught-up');
   expect(first.told).toMatch(
-    /^al sends "green" for x to n1.\nn1 stores "green" in its log.\nn1 answers "ok" to al. Only n1 has the write.(\nn1 sends "green" to n[23].){2}$/,
+    /^al sends "green" for x to n1.\nn1 stores "green" in its log.\nn1 answers "ok" to al. Only n1 has the write.\nn1 sends "green" to n2 and n3.$/,
   );
   expect(boxesOf(first.frames[2])).toEqual(['green', 'nothing', 'nothing']);
   expect(first.frames[3]).toMatch(/─green►─/);
@@ -67,8 +68,8 @@ test('a write is confirmed, travels, waits at a cut, and arrives at heal, also i
   expect(healed.end).not.toContain('held');
 });
 
-test('an election plays the kill, the timeout and the votes before the new leader, also under load', async () => {
-  const { step } = await start('--failover quorum --election-timeout 3s');
+test('an election in detail plays the kill, the timeout and the votes before the new leader, also under load', async () => {
+  const { step } = await start('--failover quorum --election-timeout 3s', undefined, ['elections']);
   const { told, frames } = await step(
     'load register --background --rate 50/s --for 1m',
     'kill n1',
@@ -79,7 +80,7 @@ test('an election plays the kill, the timeout and the votes before the new leade
   );
   expect(frames.find((frame) => frame.includes('votes for'))).not.toMatch(/n[23] ★/);
   expect(frames.filter((frame) => !frame.includes('n1 ✕ killed'))).toEqual([]);
-  expect(told).toMatch(/is now a leader[^]*in a heartbeat that it leads/);
+  expect(told).toMatch(/is now a leader[^]*that it leads/);
   expect(told).not.toContain(' sends ');
 });
 
@@ -148,12 +149,31 @@ test('with several shards, the lag in a box follows from the drawn logs too', as
   expect(frames.find((frame) => frame.includes('n1 stores'))!.match(/1 behind|-1/g)).toHaveLength(2);
 });
 
-test('a second leader does not store the write that reaches it', async () => {
+test('a second leader rejects the write of an old epoch', async () => {
   const { step } = await start('--election-timeout 1h');
   await step('isolate n1', 'promote n2 --force', 'put x Bob --at n2', 'put x Alice --at n1');
-  const { frames } = await step('heal', 'wait caught-up');
-  expect(frames.length).toBeGreaterThan(1);
+  const { frames, told } = await step('heal', 'wait caught-up');
+  expect(told).toMatch(/n2 (rejects|and n3 reject) "Alice" from n1, because its epoch is old/);
   for (const frame of frames) expect(boxesOf(frame)[1]).toBe('Bob');
+});
+
+test('an old leader shows its entries when it returns, and then deletes them', async () => {
+  const { step } = await start('--failover quorum --election-timeout 3s', ['x']);
+  await step('put x old', 'wait caught-up', 'link n1:n2,n3 --loss 100% --class append');
+  await step('put x new', 'put y 1');
+  const { told: election } = await step('kill n1', 'wait leader');
+  expect(election).toMatch(/^n1 is killed.\nn[23] hears no leader, and wins an election.$/m);
+  expect(election).not.toMatch(/vote|heartbeat/);
+
+  const { frames, told } = await step('heal', 'start n1', 'wait caught-up');
+  const restart = frames.findIndex((frame) => frame.includes('n1 is running'));
+  const rewind = frames.findIndex((frame) =>
+    frame.includes('n1 deletes its 2 entries that the leader lacks.'),
+  );
+  expect(frames[restart]).toMatch(/x new ≠.*■✕✕ forked/);
+  expect(frames[rewind - 1]).toMatch(/x new ≠.*■✕✕ forked/);
+  expect(boxesOf(frames[rewind])).toEqual(['old', 'old', 'old']);
+  expect(told.match(/n1 tells n[23] its last entry/g)).toHaveLength(1);
 });
 
 test('a write stays lost while the search for losses fails, as during a rewind', async () => {

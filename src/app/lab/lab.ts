@@ -40,6 +40,8 @@ export interface FrontMatter {
   /** For a version in `engines/`: it replaces the lab for these engines only if `--engine` names several. */
   readonly notAlone: readonly string[];
   readonly measures: readonly LabMeasure[];
+  /** What the slow motion plays message by message, and not as one sentence: `elections`. */
+  readonly details: readonly string[];
   /** The time that a reader needs. */
   readonly minutes: number;
 }

@@ -2,17 +2,20 @@ import { Film } from '../observe/motion/film.ts';
 import type { Observation } from '../observe/observation.ts';
 import { motionFrameMs, motionSpeed, SlowMotion, type PictureMoment } from './slow-motion.ts';
 
-/** The state of slow motion on a screen: at the end, playing, or paused at one happening. */
+/** The state of slow motion on a screen: at the end, playing, or paused at one beat. */
 export class MotionControl {
   readonly #playsByItself: boolean;
+  readonly #details: readonly string[];
   readonly #known = new WeakMap<Observation, SlowMotion | null>();
   #chosen: Observation | null = null;
   #motion: SlowMotion | null = null;
   #elapsedMs: number | null = null;
-  /** The number of the happening at which it is paused. */
+  /** The number of the beat at which it is paused. */
   #pausedAt: number | null = null;
 
-  constructor(playsByItself: boolean) {
+  /** `details`: the field `details` of a lab. */
+  constructor(playsByItself: boolean, details: readonly string[] = []) {
+    this.#details = details;
     this.#playsByItself = playsByItself;
   }
 
@@ -26,7 +29,7 @@ export class MotionControl {
     const isNew = !this.#known.has(shown.now);
     if (isNew) {
       const film = Film.between(shown.before, shown.now);
-      this.#known.set(shown.now, film && new SlowMotion(film));
+      this.#known.set(shown.now, film && new SlowMotion(film, this.#details));
     }
     this.#motion = this.#known.get(shown.now)!;
     if (isNew && this.#playsByItself) this.replay();
@@ -58,7 +61,7 @@ export class MotionControl {
 
   replay(): void {
     this.skip();
-    if (this.#motion !== null) this.#elapsedMs = 0;
+    if (this.#motion?.momentAt(0)) this.#elapsedMs = 0;
   }
 
   skip(): void {
@@ -66,7 +69,7 @@ export class MotionControl {
     this.#pausedAt = null;
   }
 
-  /** Goes to the next or the previous happening. A play pauses where it is, and the end leads to the first one. */
+  /** Goes to the next or the previous beat. A play pauses where it is, and the end leads to the first one. */
   step(by: 1 | -1): void {
     if (this.#motion === null) return;
     const number = this.isPlaying ? this.moment!.number : Math.max(1, (this.#pausedAt ?? 0) + by);

@@ -1,15 +1,17 @@
+import { listBeats, type Beat, type BeatSummary } from '../observe/motion/beats.ts';
 import type { Film, FilmState } from '../observe/motion/film.ts';
 import type { Happening } from '../observe/motion/happenings.ts';
 import { identifyWrite, waitingPosition, type Traveller } from '../observe/motion/under-way.ts';
 
 /** One frame of slow motion, for the picture. */
-export interface PictureMoment extends Pick<FilmState, 'seen' | 'logShifts'> {
+export interface PictureMoment extends Pick<FilmState, 'seen' | 'logs'> {
   readonly travellers: readonly Traveller[];
-  /** The happenings of this frame: one, or several messages that travel at the same time. */
+  /** The happenings of its beat. */
   readonly happenings: readonly Happening[];
+  readonly summary: BeatSummary | undefined;
   /** It is the answer to a write that no other node has yet. */
   readonly isOnlyCopy: boolean;
-  /** The number of the last of these happenings, from 1, and the number of all. */
+  /** The number of its beat, from 1, and the number of all. */
   readonly number: number;
   readonly total: number;
 }
@@ -18,7 +20,7 @@ export interface PictureMoment extends Pick<FilmState, 'seen' | 'logShifts'> {
 export const motionFrameMs = 60;
 /** A beat has one sentence, which takes this long to read. */
 const beatMs = 1500;
-/** More happenings than these would keep a reader waiting for too long. */
+/** More happenings than these would keep a reader waiting for too long. Those of one beat count as one. */
 export const maxHappenings = 24;
 
 /** `REPLAB_MOTION=off` lets nothing move by itself. */
@@ -44,40 +46,43 @@ export const motionSpeed = {
   },
 };
 
-/** The happenings from `from` up to `to`, which share the screen. */
-interface Beat {
-  readonly from: number;
-  readonly to: number;
-}
-
 /** Turns a film into frames. The elapsed time is always an argument. */
 export class SlowMotion {
   readonly durationMs: number;
   readonly #film: Film;
   readonly #beats: readonly Beat[];
+  /** The index of the beat with which a play begins. */
+  readonly #opening: number;
   readonly #states = new Map<number, FilmState>();
 
-  constructor(film: Film) {
+  /** `details`: the field `details` of a lab. */
+  constructor(film: Film, details: readonly string[] = []) {
     this.#film = film;
-    this.#beats = listBeats(film.happenings);
-    this.durationMs = this.#beats.length * beatMs;
+    this.#beats = listBeats(film.happenings, details.includes('elections'));
+    // A long film plays its last commands. One command with very many messages plays its first ones.
+    const starts = this.#beats.flatMap(({ from, summary }, i) =>
+      i === 0 || (film.happenings[from]!.kind === 'request' && summary === undefined) ? [i] : [],
+    );
+    this.#opening = starts.find((i) => this.total - i <= maxHappenings) ?? starts.at(-1) ?? 0;
+    this.durationMs = Math.min(maxHappenings, this.total - this.#opening) * beatMs;
   }
 
   get total(): number {
-    return this.#film.happenings.length;
+    return this.#beats.length;
   }
 
   /** Null after the end. */
   momentAt(elapsedMs: number): PictureMoment | null {
     const beats = Math.max(0, elapsedMs) / beatMs;
-    const beat = this.#beats[Math.floor(beats)];
-    return beat === undefined ? null : this.#show(beat.from, beat.to, beats % 1);
+    return beats * beatMs >= this.durationMs
+      ? null
+      : this.#show(this.#opening + Math.floor(beats), beats % 1);
   }
 
-  /** One happening alone, by its number from 1. Its message stands on its link. */
+  /** A beat at rest, by its number from 1. Its messages stand on their links. */
   momentOf(number: number): PictureMoment {
-    const { kind } = this.#film.happenings[number - 1]!;
-    return this.#show(number - 1, number, kind === 'arrive' ? 0.5 : 1);
+    const { kind } = this.#film.happenings[this.#beats[number - 1]!.from]!;
+    return this.#show(number - 1, kind === 'arrive' ? 0.5 : 1);
   }
 
   /** The frames of a whole play, one for each `motionFrameMs`. */
@@ -87,21 +92,23 @@ export class SlowMotion {
   }
 
   /** While a message travels, the nodes are as they were before its arrival. */
-  #show(from: number, to: number, progress: number): PictureMoment {
+  #show(index: number, progress: number): PictureMoment {
+    const { from, to, summary } = this.#beats[index]!;
     const happenings = this.#film.happenings.slice(from, to);
     const first = happenings[0]!;
     const done = 'message' in first ? from : to;
-    const { seen, logShifts, standing } = this.#stateAfter(done);
+    const { seen, logs, standing } = this.#stateAfter(done);
     const moving = happenings.flatMap((one) =>
-      'message' in one ? [moveMessage(one, standing, progress)] : [],
+      'message' in one && summary === undefined ? [moveMessage(one, standing, progress)] : [],
     );
     return {
       seen,
-      logShifts,
+      logs,
       travellers: [...moving, ...standing.filter((one) => !moving.some((other) => sharesWrite(one, other)))],
       happenings,
+      summary,
       isOnlyCopy: first.kind === 'answer' && this.#film.isOnlyAtOrigin(first.command, done),
-      number: to,
+      number: index + 1,
       total: this.total,
     };
   }
@@ -131,44 +138,4 @@ function sharesWrite(
 ): boolean {
   const ids = new Set(b.writes.map((one) => identifyWrite(one, b.shard)));
   return a.from === b.from && a.to === b.to && a.writes.some((one) => ids.has(identifyWrite(one, a.shard)));
-}
-
-/** A write or a timeout of the step before can come just before the fault or the kill with which this step begins. */
-function findOpening(happenings: readonly Happening[]): number {
-  const index = happenings.findIndex(
-    (one) => one.kind !== 'timeout' && !(one.kind === 'arrive' && one.isLate),
-  );
-  const first = happenings[index];
-  return first?.kind === 'change' && first.changes.some(({ to }) => to === 'on' || to === 'off') ? index : 0;
-}
-
-/** A long film plays its last commands. One command with very many messages plays its first ones. */
-function listBeats(happenings: readonly Happening[]): readonly Beat[] {
-  const opening = findOpening(happenings);
-  const starts = happenings.flatMap(({ kind }, i) =>
-    i === opening || (i > opening && kind === 'request') ? [i] : [],
-  );
-  const first = starts.find((i) => happenings.length - i <= maxHappenings) ?? starts.at(-1)!;
-  const beats: Beat[] = [];
-  for (let i = first; i < Math.min(happenings.length, first + maxHappenings); i += 1) {
-    const [one, open] = [happenings[i]!, beats.at(-1)];
-    if (open !== undefined && travelsWith(one, happenings.slice(open.from, i)))
-      beats[beats.length - 1] = { ...open, to: i + 1 };
-    else beats.push({ from: i, to: i + 1 });
-  }
-  return beats;
-}
-
-/** Messages share a beat if they do the same on different links, and none of them can have caused another. */
-function travelsWith(one: Happening, others: readonly Happening[]): boolean {
-  if (!('message' in one)) return false;
-  const { from, to, sentMs, class: name } = one.message;
-  return others.every(
-    (other) =>
-      'message' in other &&
-      other.kind === one.kind &&
-      other.message.class === name &&
-      (other.message.from !== from || other.message.to !== to) &&
-      (other.message.to !== from || sentMs <= other.atMs),
-  );
 }

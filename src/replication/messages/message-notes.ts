@@ -1,4 +1,5 @@
 import type { MessageClass } from './message-class.ts';
+import { formatPosition, parsePosition, zeroPosition, type Position } from '../log/position.ts';
 import type { NodeId } from '../node-id.ts';
 import type { Message } from '../protocol.ts';
 
@@ -63,6 +64,15 @@ export function shortenForNote<T extends string | null>(text: T): T | string {
 export function describeKeyWrite(key: string, value: string | null | undefined): string {
   if (value === undefined) return key;
   return value === null ? `delete ${key}` : `${key} = ${value}`;
+}
+
+export function describeLogEnd(end: Position): string {
+  return end.index === 0 ? 'empty log' : `log ends at ${formatPosition(end)}`;
+}
+
+/** The inverse of `describeLogEnd`; null for any other text. */
+export function parseLogEnd(text: string): Position | null {
+  return text === 'empty log' ? zeroPosition : parsePosition(text.replace('log ends at ', ''));
 }
 
 /** `1@n1/5: x = 1`, or `1@n1/5 to 1@n1/7`. */

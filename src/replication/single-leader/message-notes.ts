@@ -2,6 +2,7 @@ import type { Entry } from '../log/entry.ts';
 import type { MessageClass } from '../messages/message-class.ts';
 import {
   describeCarried,
+  describeLogEnd,
   fewWrites,
   type CarriedWrite,
   type MessageMeaning,
@@ -63,9 +64,9 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
   }
   if (typeof note[0] !== 'number') return { text: (note[0] as string | undefined) ?? '' };
   const [number, disk, index] = note as PositionNote;
+  if (messageClass !== 'ack') return { text: describeLogEnd({ epoch: { number, disk }, index }) };
   const at = index === 0 ? 'no entries' : `${formatEpoch({ number, disk })}/${index}`;
-  if (messageClass === 'ack') return { text: `has ${at}`, confirms: [markInLog(number, index)] };
-  return { text: index === 0 ? 'empty log' : `log ends at ${at}` };
+  return { text: `has ${at}`, confirms: [markInLog(number, index)] };
 }
 
 function notePosition({ epoch, index }: Position): PositionNote {

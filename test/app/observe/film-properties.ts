@@ -1,4 +1,4 @@
-import type { Film } from '../../../src/app/observe/motion/film.ts';
+import type { Film, FilmState } from '../../../src/app/observe/motion/film.ts';
 import type { Happening } from '../../../src/app/observe/motion/happenings.ts';
 import type { Observation } from '../../../src/app/observe/observation.ts';
 import { tellStory } from '../../../src/app/tui/picture/story.ts';
@@ -6,13 +6,15 @@ import { tellStory } from '../../../src/app/tui/picture/story.ts';
 const questions: Record<string, string> = { polled: 'poll', vote: 'ask-vote', fetched: 'fetch' };
 
 /** What must hold for the film of any run. Returns a line for each violation. */
-export function listFilmViolations(film: Film, now: Observation) {
+export function listFilmViolations(film: Film, now: Observation, before?: Observation) {
   const { happenings } = film;
   return happenings.flatMap((one, i) =>
     [
       ...checkOrder(one, happenings.slice(0, i), happenings.slice(i + 1)),
       ...checkNodes(one, film.stateAfter(i).seen),
       ...checkBoxes(film, i + 1),
+      ...checkCopies(film.stateAfter(i + 1).seen, before),
+      ...checkEffect(one, film.stateAfter(i), film.stateAfter(i + 1)),
       ...(i === happenings.length - 1 ? checkEnd(film.stateAfter(i + 1).seen, now) : []),
     ].map((text) => `${i + 1}/${happenings.length}: ${text}`),
   );
@@ -49,19 +51,36 @@ function* checkNodes(one: Happening, { snapshot }: Observation) {
 }
 
 function* checkBoxes(film: Film, done: number) {
-  const { seen, logShifts } = film.stateAfter(done);
+  const { seen, logs: drawn } = film.stateAfter(done);
   if (!seen.kind.rules.hasCommonLog) return;
   const { nodes } = tellStory(seen, { ascii: false });
-  const logs = nodes.flatMap(({ id, view, sketch: { log } }) =>
-    log?.isForked === false
-      ? { id, length: log.length + (logShifts.get(id) ?? 0), behind: view.behind ?? 0 }
-      : [],
+  const logs = nodes.flatMap(({ id, view }) =>
+    drawn.get(id)?.isForked === false ? { id, length: drawn.get(id)!.length, behind: view.behind ?? 0 } : [],
   );
   for (const { id, length, behind } of logs)
     if (!logs.some((other) => other.length === length + behind)) yield `${id} is ${behind} behind no log`;
   for (const { id, state } of nodes)
     if (state.text === 'leader' && state.sign !== 'leader')
       yield `${id} is a leader with the sign of a follower`;
+}
+
+function* checkCopies({ keys, snapshot }: Observation, before: Observation | undefined) {
+  for (const { key, copies } of before?.keys ?? []) {
+    const shown = keys.find((one) => one.key === key)?.copies ?? copies;
+    for (const { id, role } of snapshot.nodes)
+      if (role !== null && id in copies && !(id in shown)) yield `${id} has no value for ${key}`;
+  }
+}
+
+function* checkEffect(one: Happening, before: FilmState, after: FilmState) {
+  if (one.kind === 'arrive' && one.isRejected === true) {
+    const { to } = one.message;
+    if (after.logs.get(to)!.length !== before.logs.get(to)!.length) yield `${to} stores what it rejects`;
+  }
+  if (one.kind !== 'rewind' || one.shard > 0) return;
+  const [old, cut] = [before.logs.get(one.node)!, after.logs.get(one.node)!];
+  if (!old.isForked || cut.isForked || old.length - cut.length !== one.oldEnd.index - one.newEnd.index)
+    yield `the log of ${one.node} does not lose the entries that it deletes`;
 }
 
 function* checkEnd({ snapshot }: Observation, now: Observation) {

@@ -19,6 +19,7 @@ const fields = [
   'not-alone',
   'measures',
   'minutes',
+  'details',
 ] as const;
 
 const listWords = [...engineNames, ...modeNames];
@@ -87,6 +88,7 @@ class FrontReader {
       notAlone: this.list(root, 'not-alone', oneOf(engineNames)) ?? [],
       measures: this.measures(root),
       minutes: this.minutes(root),
+      details: this.list(root, 'details', oneOf(['elections'])) ?? [],
     };
   }
 

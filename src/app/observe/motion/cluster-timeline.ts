@@ -7,7 +7,8 @@
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import type { FaultView, NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { MessageClass } from '../../../replication/messages/message-class.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
+import { parsePosition } from '../../../replication/log/position.ts';
+import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
 import type { Observation } from '../observation.ts';
 import type { ChangeRecord } from './change-records.ts';
 import { findStatus, findView, isNewer } from './compare-snapshots.ts';
@@ -67,6 +68,19 @@ export class ClusterTimeline {
     return earlier.map((one) => findView(one, id)).findLast((view) => view?.role != null);
   }
 
+  /**
+   * True if an append was sent in an older epoch than that of its receiver. The epoch of a node only grows, so this needs
+   * an answer of the receiver from before the arrival. The sender must have made the last entry, and still be in the
+   * epoch of that entry afterwards, because a new leader also sends entries of old epochs.
+   */
+  isOfOldEpoch({ from, to, shard, sentMs, arrivedMs, writes }: PassingMessage): boolean {
+    const epoch = parsePosition(writes.at(-1)?.at ?? '')?.epoch;
+    if (epoch === undefined || shard > 0 || nodeOfDisk(epoch.disk) !== from) return false;
+    if (epoch.number >= (this.#findEpoch(this.findAnswer(to, arrivedMs!)) ?? 0)) return false;
+    const later = this.#snapshots.filter(({ tMs }) => tMs > sentMs).map((one) => findView(one, from));
+    return this.#findEpoch(later.find((view) => view?.role != null)) === epoch.number;
+  }
+
   /** The cluster after all changes up to `atMs`. Each node comes from the snapshot that is nearest to `wanted`. */
   compose(atMs: number, wanted: (id: NodeId) => number = () => this.indexBefore(atMs)): Snapshot {
     const all = this.#snapshots;
@@ -99,14 +113,15 @@ export class ClusterTimeline {
 
   /** A replaced leader is still the writer in its older snapshot. */
   #keepNewest(writers: readonly NodeView[]): readonly NodeId[] {
+    if (this.#now.kind.descriptor.leaderPer !== 'shard') return writers.map(({ id }) => id);
+    const epochs = writers.map((view) => this.#findEpoch(view) ?? 0);
+    return writers.filter((_, i) => epochs[i] === Math.max(...epochs)).map(({ id }) => id);
+  }
+
+  #findEpoch(view: NodeView | undefined): number | undefined {
     const { kind, snapshot } = this.#now;
-    if (kind.descriptor.leaderPer !== 'shard') return writers.map(({ id }) => id);
-    const findEpoch = (view: NodeView): number =>
-      view.role === null
-        ? 0
-        : (kind.descriptor.fields.picture.sketch({ ...view }, snapshot.options).epoch ?? 0);
-    const newest = Math.max(...writers.map(findEpoch));
-    return writers.filter((view) => findEpoch(view) === newest).map(({ id }) => id);
+    if (view?.role == null) return undefined;
+    return kind.descriptor.fields.picture.sketch({ ...view }, snapshot.options).epoch;
   }
 
   #listFaultChanges(): readonly ClusterChange[] {

@@ -1,7 +1,7 @@
 /**
  * The nodes are read only before and after a step. In between, a copy follows from the writes that have reached its
  * node. A log applies them as they are. Other modes may merge or discard a write, so only the state after the last one
- * is known, and the others are `reached`.
+ * is known, and the others are `reached`. Where nothing follows, a node keeps its last known value, marked as old.
  */
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
@@ -10,8 +10,12 @@ import { identifyCopy, type Observation, type SeenCopy, type SeenKey } from '../
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import { appliesLate } from './under-way.ts';
 import type { Happening } from './happenings.ts';
+import { listLastWrites } from './rewinds.ts';
 
-/** The data that a happening has brought to a node. `writes` is empty if they have no record, as in a copy of all data. */
+/**
+ * The data that a happening has brought to a node, or that a rewind has taken from it. `writes` is empty if they have no
+ * record, as in a copy of all data.
+ */
 export interface Delivery {
   /** The number of happenings up to and including this one. */
   readonly done: number;
@@ -34,7 +38,12 @@ export function listDeliveries(happenings: readonly Happening[], now: Observatio
   return happenings.flatMap((one, i): readonly Delivery[] => {
     if (one.kind === 'store')
       return [{ done: i + 1, node: one.node, shard: one.shard, writes: [one.write], isWhole: true }];
-    if (one.kind !== 'arrive') return [];
+    if (one.kind === 'rewind') {
+      const count = one.oldEnd.index - one.newEnd.index;
+      const writes = listLastWrites(one.oldEnd, one.shard, now.operations).slice(-count);
+      return [{ done: i + 1, node: one.node, shard: one.shard, writes, isWhole: writes.length === count }];
+    }
+    if (one.kind !== 'arrive' || one.isRejected === true) return [];
     const { to, shard, writes, count, class: name } = one.message;
     const isCopy = name === 'snapshot' || name === 'state';
     if (!isCopy && (count === 0 || !isAccepted(one.message, now))) return [];
@@ -81,61 +90,69 @@ export function findApplying(
   return heldBack !== undefined && faults.length > 0 ? 'ordered' : 'at-once';
 }
 
-const unknownCopy: SeenCopy = { state: 'reached', values: [] };
+/** The copy of a key at a node after the first `done` happenings. Undefined if not even an old one is known. */
+export function inferCopy(
+  key: SeenKey,
+  node: NodeId,
+  done: number,
+  evidence: CopyEvidence,
+): SeenCopy | undefined {
+  const current = proveCopy(key, node, done, evidence);
+  if (current !== undefined) return current;
+  const previous = evidence.deliveries.findLast((one) => one.node === node && one.done <= done);
+  const old =
+    (previous && proveCopy(key, node, previous.done - 1, evidence)) ?? findInitial(key, node, evidence);
+  return old && { state: 'reached', values: old.values };
+}
 
-/** The copy of a key at a node after the first `done` happenings. */
-export function inferCopy(key: SeenKey, node: NodeId, done: number, evidence: CopyEvidence): SeenCopy {
-  const { now, deliveries } = evidence;
-  const final = key.copies[node];
+/** Undefined if the records do not prove what the node has after the first `done` happenings. */
+function proveCopy(key: SeenKey, node: NodeId, done: number, evidence: CopyEvidence): SeenCopy | undefined {
+  const { now, deliveries, happenings } = evidence;
+  const [first, final] = [findInitial(key, node, evidence), key.copies[node]];
+  const isSteady = first !== undefined && final !== undefined && identifyCopy(first) === identifyCopy(final);
   // replab does not know which messages of a user's program change a value.
-  if (now.kind.access.readKnown !== undefined) {
-    const old = evidence.before.keys.find((one) => one.key === key.key)?.copies[node];
-    return old && final && identifyCopy(old) === identifyCopy(final) ? old : unknownCopy;
-  }
+  if (now.kind.access.readKnown !== undefined) return isSteady ? first : undefined;
   const applying = findApplying(evidence, node);
   const own = deliveries.filter((one) => one.node === node && one.shard === key.shard);
   const touches = own.filter((one) => mayChange(one, key.key));
-  const initial = findInitial(key, node, evidence) ?? (touches.length === 0 ? final : undefined);
-  if (
-    evidence.isLoaded &&
-    isUnreached(node, done, evidence) &&
-    findInitial(key, node, evidence) !== undefined
-  )
-    return initial!;
-  if (evidence.isLoaded)
-    return initial !== undefined && final !== undefined && identifyCopy(initial) === identifyCopy(final)
-      ? final
-      : unknownCopy;
+  if (evidence.isLoaded) return isSteady || isUnreached(node, done, evidence) ? first : undefined;
   // Messages do not name the rows of tables, so a row is known only before and after all that a node gets.
   if (key.isRow === true) {
     const isOver = done >= (own.at(-1)?.done ?? 0) && applying !== 'late' && applying !== 'deferred';
-    return (
-      (isOver ? final : done < (own[0]?.done ?? 0) ? findInitial(key, node, evidence) : undefined) ??
-      unknownCopy
-    );
+    return isOver ? final : done < (own[0]?.done ?? 0) ? first : undefined;
   }
   const lastDone = (applying === 'ordered' && touches.length > 0 ? own : touches).at(-1)?.done;
   if (final !== undefined && done >= findFirstRead(key, node, lastDone ?? 0, evidence)) return final;
-  // Any message can have caused a change that no recorded write explains, such as a rewind.
-  const hasHeard = evidence.happenings
-    .slice(0, done)
-    .some((one) => one.kind === 'arrive' && one.message.to === node);
-  if (touches.length === 0 && hasHeard && initial && final && identifyCopy(initial) !== identifyCopy(final))
-    return unknownCopy;
+  if (touches.length === 0) {
+    // Any message can have caused a change that no recorded write explains.
+    const hasHeard = happenings
+      .slice(0, done)
+      .some((one) => one.kind === 'arrive' && one.message.to === node);
+    return hasHeard && first && final && !isSteady ? undefined : (first ?? final);
+  }
+
   const past = touches.filter((one) => one.done <= done);
-  if (past.length === 0) return initial ?? unknownCopy;
-  const last = past.at(-1)!;
+  const last = past.at(-1);
+  const cause = happenings[(last ?? touches[0]!).done - 1]!;
+  if (cause.kind === 'rewind') {
+    // The end of a log tells its values, also if no poll could read them because the node was down.
+    const writes = listLastWrites(last ? cause.newEnd : cause.oldEnd, key.shard, now.operations);
+    const value = writes.findLast((one) => one.key === key.key)?.value;
+    if (value !== undefined && applying === 'at-once')
+      return { state: 'stored', values: value === null ? [] : [value] };
+    if (last !== undefined) return last.done === lastDone ? final : undefined;
+  }
+  if (last === undefined) return first;
+
   const value = last.isWhole ? last.writes.findLast((one) => one.key === key.key)?.value : undefined;
-  const values = value == null ? [] : [value];
-  const isOwn = evidence.happenings[last.done - 1]!.kind === 'store';
-  if (applying === 'deferred' || (applying === 'late' && !isOwn)) return { state: 'reached', values };
+  const reached: SeenCopy | undefined = value == null ? undefined : { state: 'reached', values: [value] };
+  if (applying === 'deferred' || (applying === 'late' && cause.kind !== 'store')) return reached;
   // A log stores the write as it is. The final copy can differ, because a rewind may follow.
-  if (now.kind.rules.hasCommonLog && value !== undefined) return { state: 'stored', values };
+  if (now.kind.rules.hasCommonLog && value !== undefined)
+    return { state: 'stored', values: reached?.values ?? [] };
   if (final !== undefined && done >= lastDone!) return final;
-  const isFirst = past.length === 1 && initial?.state === 'stored' && initial.values.length === 0;
-  return isFirst && applying === 'at-once' && value != null
-    ? { state: 'stored', values }
-    : { state: 'reached', values };
+  const isFirst = past.length === 1 && first?.state === 'stored' && first.values.length === 0;
+  return reached && isFirst && applying === 'at-once' ? { ...reached, state: 'stored' } : reached;
 }
 
 /** True if the node was a follower, and by this point has neither got data, nor been told to rewind, nor led. */

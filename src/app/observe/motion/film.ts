@@ -23,7 +23,7 @@ import {
 } from './under-way.ts';
 
 /** The cluster at one point of a film. */
-export interface FilmState extends Pick<AlignedLogs, 'logShifts'> {
+export interface FilmState extends Pick<AlignedLogs, 'logs'> {
   readonly seen: Observation;
   /** The writes that stand on slow or cut links. */
   readonly standing: readonly Traveller[];
@@ -78,13 +78,18 @@ export class Film {
     const past = this.happenings.slice(0, done);
     const atMs = past.at(-1)?.atMs ?? this.#fromMs;
     const base = this.#timeline.compose(atMs, (id) => this.#chooseSnapshot(id, done));
-    const { snapshot, logShifts } = alignLogs(showBriefStates(base, past, atMs), done, this.#evidence, (id) =>
+    const { snapshot, logs } = alignLogs(showBriefStates(base, past, atMs), done, this.#evidence, (id) =>
       this.#timeline.findAnswer(id, this.happenings[done]?.atMs ?? atMs),
     );
     const running = snapshot.nodes.filter(({ role }) => role !== null);
     const keys = now.keys.map((key) => ({
       ...key,
-      copies: Object.fromEntries(running.map(({ id }) => [id, inferCopy(key, id, done, this.#evidence)])),
+      copies: Object.fromEntries(
+        running.flatMap(({ id }) => {
+          const copy = inferCopy(key, id, done, this.#evidence);
+          return copy === undefined ? [] : [[id, copy]];
+        }),
+      ),
     }));
     const traffic = { ...now.traffic!, messages: [] };
     const seen = {
@@ -95,7 +100,7 @@ export class Film {
       conflicts: [],
       traffic,
     };
-    return { seen, logShifts, standing: this.#listStanding(snapshot, done, atMs) };
+    return { seen, logs, standing: this.#listStanding(snapshot, done, atMs) };
   }
 
   /** True if a write of this film is stored, and no message has brought it to another node after `done` happenings. */
@@ -142,11 +147,11 @@ export class Film {
 
   #listStanding(snapshot: Snapshot, done: number, atMs: number): readonly Traveller[] {
     const wires = connectivityOf(snapshot);
-    const arrivals = this.happenings
+    const ended = this.happenings
       .slice(0, done)
-      .flatMap((one) => (one.kind === 'arrive' ? [one.message] : []));
-    const delivered = new Set(
-      arrivals.flatMap(({ from, to, shard, writes }) =>
+      .flatMap((one) => (one.kind === 'arrive' || one.kind === 'lose' ? [one.message] : []));
+    const gone = new Set(
+      ended.flatMap(({ from, to, shard, writes }) =>
         writes.map((write) => `${from} ${to} ${identifyWrite(write, shard)}`),
       ),
     );
@@ -164,8 +169,7 @@ export class Film {
     return this.#slow
       .filter((one) => isUnderWay(one, atMs) && isAlive(one) && !isToLeave(one))
       .filter(
-        ({ from, to, shard, writes }) =>
-          !delivered.has(`${from} ${to} ${identifyWrite(writes.at(-1)!, shard)}`),
+        ({ from, to, shard, writes }) => !gone.has(`${from} ${to} ${identifyWrite(writes.at(-1)!, shard)}`),
       )
       .map(
         (message) =>

@@ -19,6 +19,7 @@ import { shardOf } from '../../../replication/shard.ts';
 import { findSeenPosition, findWritten, isAcknowledgedWrite, listKeysOf } from '../anomalies.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
 import { justBeforeMs, type ClusterChange, type ClusterTimeline } from './cluster-timeline.ts';
+import { listRewinds, type Rewind } from './rewinds.ts';
 import { chooseTelling } from './telling-messages.ts';
 import { identifyWrite, isUp, isWriteOf, completeWrites, countDistinctWrites } from './under-way.ts';
 
@@ -28,15 +29,18 @@ export type Happening = { readonly atMs: number } & (
   | { readonly kind: 'try'; readonly command: SeenOperation; readonly answer: NodeAnswer }
   | { readonly kind: 'store'; readonly node: NodeId; readonly write: CarriedWrite; readonly shard: number }
   | { readonly kind: 'answer'; readonly command: SeenOperation }
-  /** `isLate`: something else has begun since the message left. */
   | {
       readonly kind: 'leave' | 'arrive' | 'lose';
       readonly message: PassingMessage;
+      /** Something else has begun since the message left. */
       readonly isLate?: boolean;
+      /** Its writes come from the leader of an older epoch than that of the receiver, which does not store them. */
+      readonly isRejected?: boolean;
     }
   | { readonly kind: 'change'; readonly changes: readonly ClusterChange[] }
   /** The election timeout of a follower has expired, and it is a candidate until `untilMs`. */
   | { readonly kind: 'timeout'; readonly node: NodeId; readonly untilMs: number }
+  | Rewind
 );
 
 type Timeout = Extract<Happening, { readonly kind: 'timeout' }>;
@@ -76,6 +80,7 @@ export function listHappenings(
     ...ofCommands,
     ...changes,
     ...listTimeouts(all),
+    ...listRewinds(all),
     ...listOfMessages(told, breaks, timeline, { fromMs, toMs }),
   ]
     .filter(({ atMs }) => atMs > fromMs && atMs <= toMs)
@@ -221,8 +226,9 @@ function listOfMessages(
     const { from, to, shard, sentMs, writes, text, isDropped } = message;
     const arrivedMs = message.arrivedMs !== null && message.arrivedMs <= toMs ? message.arrivedMs : null;
     const isLate = sentMs <= fromMs || breaks.some((ms) => ms > sentMs && ms < (arrivedMs ?? 0));
+    const isRejected = arrivedMs !== null && message.class === 'append' && timeline.isOfOldEpoch(message);
     const arrival: readonly Happening[] =
-      arrivedMs === null ? [] : [{ kind: 'arrive', atMs: arrivedMs, message, isLate }];
+      arrivedMs === null ? [] : [{ kind: 'arrive', atMs: arrivedMs, message, isLate, isRejected }];
     if (arrivedMs !== null && (!isLate || message.count === 0)) return arrival;
     // A sender repeats a message that gets no answer.
     const contents = `${from} ${to} ${writes.length === 0 ? text : identifyWrite(writes.at(-1)!, shard)}`;

@@ -8,10 +8,11 @@ import type { NodeId } from '../../../replication/node-id.ts';
  * When a message without writes is worth showing.
  * - `always`: it serves a command.
  * - `awaited`: it confirms a write, and a client waits meanwhile.
- * - `once`: nodes repeat it until it has an effect, so only the first one on each link counts.
+ * - `once`: nodes repeat it until it has an effect, so only the first one on each link counts. A node is told
+ *   only once why it is rejected.
  * - `before-vote`: the last answer on each link before an election, and its question.
  * - `after-request`: its job is not known, so it counts from a command on, unless it repeats one on its link.
- * - `news`: it is the first word of a new leader to a node.
+ * - `news`: it is the first word of a new leader to a node that does not follow it yet.
  */
 const showing: Readonly<
   Record<MessageClass, 'always' | 'awaited' | 'once' | 'before-vote' | 'after-request' | 'news' | 'never'>
@@ -68,11 +69,12 @@ export function chooseTelling(
   const having = (rule: (typeof showing)[MessageClass]): readonly PassingMessage[] =>
     arrived.filter((one) => showing[one.class] === rule);
   const nameLink = (one: PassingMessage): string => `${one.from} ${one.to} ${one.class}`;
-  // The parts of a copy of all data have different texts, and count as one message.
-  const firsts = Map.groupBy(
-    having('once'),
-    (one) => nameLink(one) + (messageClasses[one.class].payload ? '' : one.text),
-  );
+  // The parts of a copy of all data have different texts, and so has a subscription after a rewind.
+  const byArrival = having('once').toSorted((a, b) => a.arrivedMs! - b.arrivedMs!);
+  const firsts = Map.groupBy(byArrival, (one) => {
+    if (one.class === 'reject') return `${one.to} ${one.text}`;
+    return nameLink(one) + (messageClasses[one.class].payload || one.class === 'subscribe' ? '' : one.text);
+  });
   const repeated = [...firsts.values()].map(([first]) => first!);
   const asked = others.filter(
     (one) => showing[one.class] === 'after-request' && time.waits.some(({ fromMs }) => fromMs < one.sentMs),
@@ -88,7 +90,7 @@ export function chooseTelling(
       repeated.filter((one) => one.class === 'ask-vote'),
     ),
     ...listAwaited(having('awaited'), messages, time),
-    ...listNews(having('news'), time),
+    ...listNews(having('news'), repeated, time),
   ]);
   return messages.filter((one) => (one.count > 0 && !time.isLoaded) || chosen.has(one));
 }
@@ -139,6 +141,7 @@ function listAwaited(
 
 function listNews(
   heartbeats: readonly PassingMessage[],
+  others: readonly PassingMessage[],
   { kind, start, end }: TellingTime,
 ): readonly PassingMessage[] {
   const findLeader = ({ nodes, options }: Snapshot, id: NodeId): NodeId | null => {
@@ -151,6 +154,8 @@ function listNews(
     const leader = findLeader(end, id);
     if (leader === null || leader === (findLeader(start, id) ?? start.health.shards[0]!.writers[0]))
       return [];
-    return heartbeats.find(({ from, to }) => from === leader && to === id) ?? [];
+    const { sentMs = Infinity } =
+      others.find((one) => one.class === 'subscribe' && one.from === id && one.to === leader) ?? {};
+    return heartbeats.find((one) => one.from === leader && one.to === id && one.arrivedMs! <= sentMs) ?? [];
   });
 }

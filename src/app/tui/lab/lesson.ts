@@ -21,7 +21,7 @@ const wideSize: Size = { columns: 84, rows: 17 };
 const narrowSize: Size = { columns: 52, rows: 19 };
 /** A page keeps one in so many frames of the terminal, because all of them are drawn in advance. */
 const frameStride = 2;
-/** Each message takes a frame of its own, and a step can have thousands. */
+/** Each beat takes a frame of its own, and a step can have thousands. */
 const maxStops = 60;
 
 type DrawnStep = Omit<StepDrawing, 'text'> & { readonly text: readonly Line[] };
@@ -122,7 +122,8 @@ function drawStep(model: LabModel, screen: StepScreen, size: Size, hasVerdict: b
   const film = screen.pictureLine === null ? null : Film.between(before, now);
   const commands = layOutCommands(model, screen, brevity);
   const during = isDeepStrictEqual(commands, text) ? null : text.map((_, i) => commands[i] ?? []);
-  return { ...step, picture: draw(), motion: film && recordMotion(new SlowMotion(film), draw, during) };
+  const motion = film && recordMotion(new SlowMotion(film, model.player.lab.front.details), draw, during);
+  return { ...step, picture: draw(), motion };
 }
 
 function recordMotion(

@@ -105,7 +105,7 @@ export class LabModel {
 
   constructor(options: LabModelOptions) {
     const { player, progress, ascii, draw = drawPicture, hasMotion = false } = options;
-    this.motion = new MotionControl(hasMotion);
+    this.motion = new MotionControl(hasMotion, player.lab.front.details);
     this.player = player;
     this.draw = draw;
     this.position = options.position;

@@ -61,17 +61,15 @@ export function fillMoment(
 }
 
 function tellMoment(
-  { seen, logShifts, happenings: [first] }: PictureMoment,
+  { seen, logs, summary, happenings: [first] }: PictureMoment,
   { ascii, selected }: StoryOptions,
 ): PictureStory {
   const story = tellStory(seen, { ascii, ...(selected !== undefined && { selected }) });
   const nodes = story.nodes.map((node) => {
-    const { log } = node.sketch;
-    const length = (log?.length ?? 0) + (logShifts.get(node.id) ?? 0);
-    return log === undefined ? node : { ...node, sketch: { ...node.sketch, log: { ...log, length } } };
+    const log = logs.get(node.id);
+    return log === undefined ? node : { ...node, sketch: { ...node.sketch, log } };
   });
-  const own = story.operations.filter(
-    ({ startMs }) => 'command' in first! && first.command.startMs === startMs,
-  );
+  const commands = summary?.kind === 'repeat' ? summary.commands : 'command' in first! ? [first.command] : [];
+  const own = story.operations.filter(({ startMs }) => commands.some((one) => one.startMs === startMs));
   return { ...story, nodes, news: own.length > 0 ? own : story.news };
 }

@@ -4,13 +4,14 @@ import type { MessageClass } from '../../../replication/messages/message-class.t
 import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { findWritten, listTexts } from '../../observe/anomalies.ts';
+import type { BeatSummary } from '../../observe/motion/beats.ts';
 import type { Happening } from '../../observe/motion/happenings.ts';
 import type { ClusterChange } from '../../observe/motion/cluster-timeline.ts';
 import { isUp } from '../../observe/motion/under-way.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import type { PictureMoment } from '../slow-motion.ts';
 import { describeFault } from '../../../faults/fault-words.ts';
-import { nameNodes, nameSeenKey, nameWho, quoteSeen } from './remarks/phrases.ts';
+import { nameNodes, nameSeenKey, nameSeenWrite, nameWho, quoteSeen } from './remarks/phrases.ts';
 import type { PictureStory } from './story.ts';
 import { showSiblings, showText, describeErrorCode } from './words.ts';
 
@@ -34,7 +35,7 @@ const jobs: Readonly<Record<MessageClass, readonly [word: string, deed: string] 
   probe: null,
   prepared: null,
   custom: null,
-  heartbeat: ['heartbeat', 'tells $ in a heartbeat that it leads'],
+  heartbeat: ['I lead', 'tells $ that it leads'],
   ack: ['got it', 'confirms the write to $'],
   have: ['got it', 'confirms the write to $'],
   stored: ['got it', 'confirms the write to $'],
@@ -107,7 +108,11 @@ export function countWrites(total: number, { kind }: PictureStory, isWhole = tru
 }
 
 /** The sentence below a frame of slow motion. */
-export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story: PictureStory): string {
+export function describeMoment(
+  { happenings, summary, isOnlyCopy }: PictureMoment,
+  story: PictureStory,
+): string {
+  if (summary !== undefined) return describeSummary(summary, story);
   const one = happenings[0]!;
   switch (one.kind) {
     case 'request':
@@ -122,12 +127,24 @@ export function describeMoment({ happenings, isOnlyCopy }: PictureMoment, story:
       return describeChanges(one.changes, story);
     case 'timeout':
       return describeTimeout(one.node, story);
+    case 'rewind':
+      return `${one.node} deletes its ${count(one.oldEnd.index - one.newEnd.index, 'entry')} that the leader lacks.`;
     default:
       return describeMessages(
         happenings.filter((other) => 'message' in other),
         story,
       );
   }
+}
+
+function describeSummary(summary: BeatSummary, story: PictureStory): string {
+  if (summary.kind === 'repeat') {
+    const writes = summary.commands.map((one) => nameSeenWrite(one, story));
+    return `The same happens to ${writes.length > 3 ? `${writes.length} more writes` : joinWithAnd(writes)}.`;
+  }
+  const { leader, isElected } = summary;
+  if (!summary.hasTimedOut) return `${leader} is now a leader.`;
+  return `${leader} hears no leader, and ${isElected ? 'wins an election' : 'takes over'}.`;
 }
 
 function describeStore(node: NodeId, write: CarriedWrite, story: PictureStory): string {
@@ -217,12 +234,15 @@ function describeMessages(all: readonly Passing[], story: PictureStory): string 
   const groups = Map.groupBy(all, ({ message }) => `${message.from} ${describeDeed(message, '', story)}`);
   const { kind } = all[0]!;
   const clauses = [...groups.values()].map((same) => {
-    const { message, isLate } = same[0]!;
+    const { message, isLate, isRejected } = same[0]!;
     const to = nameNodes(same.map((one) => one.message.to).toSorted(compareNodes));
+    const carried = nameCarried(message.writes, message.count, story);
+    if (isRejected === true)
+      return `${to} ${same.length === 1 ? 'rejects' : 'reject'} ${carried} from ${message.from}, because its epoch is old`;
     const wasHeld = isLate === true && (message.arrivedMs ?? 0) - message.sentMs >= minHeldMs;
     if (isLate !== true || message.gist !== undefined || message.count === 0)
       return `${wasHeld ? 'a late message: ' : ''}${message.from} ${describeDeed(message, to, story)}`;
-    return `${message.from} has sent ${nameCarried(message.writes, message.count, story)}, which ${message.count === 1 ? 'reaches' : 'reach'} ${to} only now`;
+    return `${message.from} has sent ${carried}, which ${message.count === 1 ? 'reaches' : 'reach'} ${to} only now`;
   });
   const [noun, is, does] = all.length === 1 ? ['The message', 'is', 'does'] : ['The messages', 'are', 'do'];
   const isCut = all.every((one) => story.wires.cutBy(one.message.from, one.message.to).length > 0);

@@ -81,6 +81,7 @@ describe('a lab', () => {
       title: 'A lab',
       notes: ['1.1', '1.10'],
       notAlone: [],
+      details: [],
       order: 1,
       ddia: { first: 5, second: 6 },
       modes: expect.arrayContaining(['single-leader']),
