@@ -24,7 +24,7 @@ import { stores } from './stores.ts';
 import { drillCost, keptServerGain } from './drill.ts';
 import { sweepCost, sweepJobs } from './sweep.ts';
 import { tapCost } from './taps.ts';
-import { watch } from './watch.ts';
+import { busyWatch, watch } from './watch.ts';
 import { writes } from './writes.ts';
 import { yamlCost } from './yaml.ts';
 
@@ -53,6 +53,7 @@ export const parts = {
   cut,
   delay,
   watch,
+  'watch-busy': busyWatch,
   yaml: yamlCost,
   page: pageCost,
   recording: recordingCost,

@@ -3,14 +3,16 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
+import { tryOr } from '../../src/lib/try-or.ts';
 import type { Bench } from './cluster.ts';
-import { repeat, type Figure } from './measure.ts';
+import { repeat, seriesOf, type Figure } from './measure.ts';
+import { withRelease } from './release.ts';
 
 const size = { columns: 120, rows: 40 };
 /** The machine compiles what runs often in its first seconds. */
 const warmMs = 4000;
-/** Under writes, two frames can be two seconds apart. */
-const quietMs = 3000;
+/** The dashboard changes for five seconds after the last write. */
+const quietMs = 6000;
 /** Node.js collects garbage once for 0.2 s, about eight seconds after a process has become idle. */
 const settleMs = 10_000;
 const measuredMs = 8000;
@@ -45,20 +47,70 @@ export async function watch(bench: Bench, runs: number): Promise<readonly Figure
   return [...figures('busy', '5 nodes, 200 writes a second, 120×40'), ...figures('rest', 'nothing changes')];
 }
 
+/**
+ * This `watch` and that of 0.4.0 show the same three nodes at the same time, under 100 writes and 100 reads a second.
+ * Then the leader is killed. The delay counts from the end of its process.
+ */
+export async function busyWatch(bench: Bench, runs: number): Promise<readonly Figure[]> {
+  const rounds = await withRelease('53dd1ea8', (release) =>
+    repeat(runs, () => bench.withCluster(3, (name) => compareScreens(bench, name, release))),
+  );
+  const [now, before] = [rounds.map(([own]) => own!), rounds.map(([, old]) => old!)];
+  const figure = (words: string, unit: Figure['unit'], field: 'corePercent' | 'killMs'): Figure => ({
+    ...seriesOf(`\`watch\` under 100 writes a second: ${words}`, now, field),
+    unit,
+    beside: [seriesOf('replab 0.4.0', before, field)],
+  });
+  return [figure('of a core', '%', 'corePercent'), figure('until a kill is drawn', 'ms', 'killMs')];
+}
+
+async function compareScreens(bench: Bench, name: string, release: string) {
+  const screens = await Promise.all([openScreen(bench, name), openScreen(bench, name, release)]);
+  try {
+    await bench.replab(
+      'load',
+      '-c',
+      name,
+      'register',
+      '--rate',
+      '200/s',
+      '--read',
+      'follower',
+      '--background',
+    );
+    const costs = await Promise.all(screens.map((screen) => screen.cost()));
+    const { pid } = await bench.leader(name);
+    const [diedAt] = await Promise.all([noteEnd(pid), bench.replab('kill', '-c', name, '@leader')]);
+    const drawnAt = await Promise.all(screens.map((screen) => screen.killedAt));
+    return costs.map(({ corePercent }, i) => ({ corePercent, killMs: Math.max(0, drawnAt[i]! - diedAt) }));
+  } finally {
+    await Promise.all(screens.map((screen) => screen.close()));
+  }
+}
+
+/** When the process has ended, to about 2 ms. A zombie has. */
+async function noteEnd(pid: number): Promise<number> {
+  const isAlive = () => tryOr(() => !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z '), false);
+  while (isAlive()) await wait(2);
+  return performance.now();
+}
+
 interface Cost {
   readonly kBPerSecond: number;
   readonly corePercent: number;
 }
 
 interface Screen {
+  /** When the screen first says that a node is killed. */
+  readonly killedAt: Promise<number>;
   /** Settles when what was on its way has been drawn. */
   rest(): Promise<void>;
   cost(): Promise<Cost>;
   close(): Promise<void>;
 }
 
-async function openScreen(bench: Bench, name: string): Promise<Screen> {
-  const bin = `${bench.program}.js`;
+async function openScreen(bench: Bench, name: string, program = bench.program): Promise<Screen> {
+  const bin = `${program}.js`;
   const line = `stty cols ${size.columns} rows ${size.rows}; echo pid=$$; exec '${process.execPath}' '${bin}' watch -c ${name}`;
   const child = spawn('script', ['-qefc', line, '/dev/null'], {
     env: { ...bench.env, TERM: 'xterm-256color' },
@@ -66,13 +118,16 @@ async function openScreen(bench: Bench, name: string): Promise<Screen> {
   });
   let bytes = 0;
   let text = '';
+  const killed = Promise.withResolvers<number>();
   child.stdout.on('data', (data: Buffer) => {
     bytes += data.length;
     if (text.length < 100_000) text += data.toString();
+    if (data.includes('killed')) killed.resolve(performance.now());
   });
   while (!text.includes('[1 map]')) await once(child.stdout, 'data');
   const pid = Number(/pid=(\d+)/.exec(text)![1]);
   return {
+    killedAt: killed.promise,
     async rest() {
       for (let seen = -1; seen !== bytes;) {
         seen = bytes;
