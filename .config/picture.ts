@@ -8,14 +8,16 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { withCluster } from '../src/app/commands/shared/with-cluster.ts';
-import { observeCluster } from '../src/app/observe/observe-cluster.ts';
+import { ClusterObserver, observeCluster } from '../src/app/observe/observe-cluster.ts';
 import { frameOf } from '../src/app/tui/frame.ts';
 import { plainPainter } from '../src/app/tui/line.ts';
 import { ScreenModel } from '../src/app/tui/model.ts';
 import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
 import { TrafficReader } from '../src/app/observe/motion/seen-traffic.ts';
+import { requestEvents } from '../src/cluster/control/client.ts';
 import { animateScreens, type TimedScreen } from './svg.ts';
 
 /** The command of each frame, and the condition that the frame waits for. */
@@ -28,9 +30,17 @@ const steps: readonly (readonly [line: string, condition?: string])[] = [
   ['put seat Bob --at n2 --as bob', 'caught-up n3'],
   ['heal', 'caught-up'],
 ];
-const size = { columns: 96, rows: 21 };
+/** The commands of the dashboard's part, each with the number of frames after it. */
+const busySteps: readonly (readonly [line: string, frames: number])[] = [
+  ['load register --read follower --background', 4],
+  ['isolate n3', 8],
+  ['heal', 3],
+  ['kill n2', 3],
+  ['failover', 5],
+];
+const size = { columns: 96, rows: 24 };
 /** Few frames keep the file small. The result of a step stays for a reader. */
-const [frameMs, stillSeconds] = [250, 2.5];
+const [frameMs, busyFrameMs, stillSeconds] = [250, 600, 2.5];
 const root = fileURLToPath(new URL('..', import.meta.url));
 const stateHome = mkdtempSync(join(tmpdir(), 'rl-picture-'));
 
@@ -40,7 +50,8 @@ try {
   const about = {
     columns: size.columns,
     still: screens.flatMap((one, i) => (one.seconds === stillSeconds ? [i] : []))[5]!,
-    label: 'replab watch: a write travels to the followers, then a stale read, two leaders and a lost write',
+    label:
+      'replab watch: a write travels to the followers, then a stale read, two leaders and a lost write; then the dashboard of a busy cluster, with lag and a failover',
   };
   writeFileSync(join(root, 'docs/watch.svg'), animateScreens(screens, about));
   replab('lab run split-brain --ci --report docs/scene.svg');
@@ -65,8 +76,7 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
   model.observed(await observeCluster(cluster, { traffic }), performance.now());
   const screens: TimedScreen[] = [];
   for (const [line, condition] of steps) {
-    const text = replab(line).split('\n')[0]!;
-    model.ended(model.began(`replab ${line}`, line.split(' ')), { ok: true, exit: 0, text });
+    showCommand(model, line);
     if (condition !== undefined) replab(`wait ${condition}`);
     const seen = await observeCluster(cluster, { traffic });
     let nowMs = performance.now();
@@ -76,7 +86,39 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
       screens.push({ lines: frameOf(model.scene(), size).lines, seconds: frameMs / 1000 });
     screens.push({ lines: frameOf(model.scene(), size).lines, seconds: stillSeconds });
   }
-  return screens;
+  return [...screens, ...(await playBusySteps(cluster, model))];
+}
+
+/** These frames pass in real time, because the graphs show it. */
+async function playBusySteps(
+  cluster: ClusterConnection,
+  model: ScreenModel,
+): Promise<readonly TimedScreen[]> {
+  const observer = new ClusterObserver(cluster, {});
+  const screens: TimedScreen[] = [];
+  let shownEvents = (await cluster.freshSnapshot()).events;
+  for (const [line, frames] of busySteps) {
+    showCommand(model, line);
+    for (let taken = 0; taken < frames;) {
+      for (let round = 0; round < 3; round += 1) {
+        await wait(busyFrameMs / 3);
+        model.receive(await cluster.freshSnapshot(), performance.now());
+      }
+      if (model.showsValues) continue;
+      const events = await requestEvents(cluster);
+      model.add(events.filter(({ seq }) => seq > shownEvents));
+      shownEvents = events.at(-1)!.seq;
+      model.observed(await observer.pollHistories(model.seen.whole), performance.now());
+      screens.push({ lines: frameOf(model.scene(), size).lines, seconds: busyFrameMs / 1000 });
+      taken += 1;
+    }
+  }
+  return [...screens, { ...screens.at(-1)!, seconds: stillSeconds }];
+}
+
+function showCommand(model: ScreenModel, line: string): void {
+  const text = replab(line).split('\n')[0]!;
+  model.ended(model.began(`replab ${line}`, line.split(' ')), { ok: true, exit: 0, text });
 }
 
 function replab(line: string): string {
