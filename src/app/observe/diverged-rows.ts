@@ -1,37 +1,43 @@
+/**
+ * Turns a diff of SQL tables into keys, which is all that the picture can draw. A diff says how each node differs from
+ * a reference node. A key has the value of every node:
+ *
+ *     diff                                   key            n1 (reference)   n2     n3
+ *     n2: row 1 of users has the name Bob    users 1 name   Ann              Bob    Ann
+ *     n3: row 1 of users has the city Rome   users 1 city   Oslo             Oslo   Rome
+ */
 import type { ClusterDiff, TableDiff } from '../../cluster/client/diff-cluster.ts';
 import type { Row } from '../../replication/log/entry.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import type { SeenCopy, SeenKey } from './observation.ts';
 
-/** The rows of tables that differ between nodes, in the form of keys such as `users 1 name`. */
-export function listDivergedRows({ nodes }: ClusterDiff, max: number): readonly SeenKey[] {
-  const compared = nodes.flatMap((one) => (one.state === 'unknown' ? [] : [one]));
-  const byNode = compared.map(({ node, tables = [] }) => {
-    const rows = tables.filter(({ key }) => key !== null);
-    return {
-      node,
-      isComparable: rows.length === tables.length,
-      rows: new Map(rows.map((one) => [nameRow(one), one])),
-    };
-  });
-  const all = new Map(byNode.flatMap(({ rows }) => [...rows].slice(0, max)));
-  return [...all].slice(0, max).flatMap(([name, first]) =>
-    (first.kind === 'values' ? first.columns : [null]).map((column): SeenKey => {
-      const copies = byNode.flatMap(({ node, rows, isComparable }) => {
-        const own = rows.get(name);
-        // A node whose tables differ in more than rows may not have this row either.
-        if (own === undefined && !isComparable) return [];
-        const differs = own !== undefined && (own.node === null || column === null || column in own.node);
-        return [[node, showCells(differs ? own.node : first.reference, column)] as const];
-      });
-      return {
-        key: column === null ? name : `${name} ${column}`,
-        shard: 0,
-        reason: 'found',
-        isRow: true,
-        copies: Object.fromEntries(copies),
-      };
-    }),
-  );
+/** The keys of at most `maxRows` rows: one for each column that differs, or one for a row that some node lacks. */
+export function listDivergedRows({ nodes }: ClusterDiff, maxRows: number): readonly SeenKey[] {
+  const compared = nodes.filter((result) => result.state !== 'unknown');
+  const rowDiffs = compared.flatMap(({ tables = [] }) => tables.filter(({ key }) => key !== null));
+
+  const keys: SeenKey[] = [];
+  for (const [name, diffs] of [...Map.groupBy(rowDiffs, nameRow)].slice(0, maxRows)) {
+    // A diff of values has only the columns that differ at its node, so all diffs together give the reference.
+    const cells = diffs.flatMap(({ reference }) => Object.entries(reference ?? {}));
+    const reference: Row | null = cells.length === 0 ? null : Object.fromEntries(cells);
+
+    const rows = new Map<NodeId, Row | null>();
+    for (const { node, tables = [] } of compared) {
+      const own = tables.find((diff) => diffs.includes(diff));
+      if (own !== undefined) rows.set(node, own.node && { ...reference, ...own.node });
+      // A node whose tables differ in more than rows may lack this row too.
+      else if (tables.every(({ key }) => key !== null)) rows.set(node, reference);
+    }
+
+    const columns = new Set(diffs.flatMap((diff) => (diff.kind === 'values' ? diff.columns : [])));
+    for (const column of columns.size === 0 ? [null] : columns) {
+      const key = column === null ? name : `${name} ${column}`;
+      const copies = Object.fromEntries([...rows].map(([node, row]) => [node, showCells(row, column)]));
+      keys.push({ key, shard: 0, reason: 'found', isRow: true, copies });
+    }
+  }
+  return keys;
 }
 
 function nameRow({ table, key }: TableDiff): string {
