@@ -212,7 +212,7 @@ export function hasVanished(write: SeenOperation, { keys, operations, snapshot }
   const written = findWritten(write);
   if (key === undefined || written === undefined) return false;
   if (listPossibleWrites(key.key, operations).at(-1)?.startMs !== write.startMs) return false;
-  if (snapshot.nodes.some(({ id }) => [undefined, 'hint', 'answered'].includes(key.copies[id]?.state)))
+  if (snapshot.nodes.some(({ id }) => [undefined, 'hint', 'answered', 'old'].includes(key.copies[id]?.state)))
     return false;
   return listHomeCopies(key).every(([, { values }]) =>
     written === null ? values.length > 0 : !values.includes(written),

@@ -16,6 +16,8 @@ export interface Observation {
   readonly loadReads?: LoadReads | undefined;
   /** The most important first. */
   readonly keys: readonly SeenKey[];
+  /** No node changed while the keys were read. Absent in replays. */
+  readonly isAtRest?: boolean | undefined;
   /** The conflicts of the first of these keys. For each key, the newest comes first. */
   readonly conflicts: readonly ListedConflict[];
   /** The stores that `sink` fills inside the cluster's folder. Only labs read them. */
@@ -97,10 +99,10 @@ export interface SeenKey {
  * A key at one node. `stored`: the node keeps the key. `deleted`: it keeps only a tombstone. `elsewhere`: it is no
  * home of the key. `hint`: it holds the values for a home. `reached`: in slow motion, the values have arrived, and it
  * is not known what the node has made of them. `answered`: the last answer to a client, which says nothing about what
- * the node stores now.
+ * the node stores now. `old`: the last values that were read, but the node may have changed since.
  */
 export interface SeenCopy {
-  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'reached' | 'answered';
+  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'reached' | 'answered' | 'old';
   /** Empty if the key does not exist there. Several values are siblings. */
   readonly values: readonly string[];
   /** The version of each value, in modes that number the versions of a key. */
@@ -120,7 +122,7 @@ export interface SeenStore {
   readonly documents: ReadonlyMap<string, string>;
 }
 
-/** The copies at the nodes that should have the key. */
+/** The current copies at the nodes that should have the key. */
 export function listHomeCopies({ copies }: SeenKey): readonly (readonly [NodeId, SeenCopy])[] {
   return Object.entries(copies).filter(([, { state }]) => state === 'stored' || state === 'deleted');
 }

@@ -14,13 +14,8 @@ import type { TrafficReader } from './motion/seen-traffic.ts';
 import { findSeenPosition, listKeysOf, isAcknowledgedWrite, markAnomalies } from './anomalies.ts';
 import { listDivergedRows } from './diverged-rows.ts';
 import { listReadable, maxSeenKeys, orUnknown, readNodeValues } from './node-values.ts';
-import {
-  identifyCopy,
-  listHomeCopies,
-  type Observation,
-  type SeenKey,
-  type SeenOperation,
-} from './observation.ts';
+import { keepLastValues, markOldValues, stampNode } from './old-values.ts';
+import { listHomeCopies, type Observation, type SeenKey, type SeenOperation } from './observation.ts';
 import { countLoadReads, markLoadReads } from './load-reads.ts';
 import { keptOperations, readLoadOperations, readSingleOperations } from './operations.ts';
 import { readOutsideStores } from './outside-stores.ts';
@@ -48,6 +43,16 @@ export async function observeCluster(
 const maxConflictKeys = 4;
 /** The keys of single commands leave room for some keys that differ. */
 const maxUsedKeys = maxSeenKeys - 3;
+/** A write can disturb two attempts to read the values: at the leader, and then at a follower. */
+const maxAttempts = 3;
+
+interface ReadValues {
+  readonly snapshot: Snapshot;
+  /** The rows of tables that have diverged. */
+  readonly rows: readonly SeenKey[];
+  readonly values: readonly SeenKey[];
+  readonly isAtRest: boolean;
+}
 
 /** Looks at a cluster again and again, and repeats a costly read only if its result can have changed. */
 export class ClusterObserver {
@@ -59,7 +64,7 @@ export class ClusterObserver {
     null;
   /** Nodes send whole values, so the search for further keys ends once it has met a large one. */
   #searches = true;
-  #snapshot: Snapshot | null = null;
+  #last: Observation | undefined;
 
   constructor(cluster: ClusterConnection, options: ObserveOptions) {
     this.#cluster = cluster;
@@ -69,35 +74,18 @@ export class ClusterObserver {
   /** `recent` saves a round of probes, unless a single command has run since the last poll. */
   async poll(recent?: Snapshot): Promise<Observation> {
     const cluster = this.#cluster;
-    const { keys: chosen = [], signal } = this.#options;
     const known = this.#single?.operations;
     // The operations come first, so that the snapshot and the values are at least as new.
     const { single, operations, loadReads } = this.#readHistories();
     // The caller's snapshot can be older than the fresh one of the last poll.
-    const newest = recent && this.#snapshot && isNewer(this.#snapshot, recent) ? this.#snapshot : recent;
-    let snapshot = newest !== undefined && single === known ? newest : await cluster.freshSnapshot();
-    const addsKeys = chosen.length === 0;
-    const diff = addsKeys ? await this.#compare(snapshot) : null;
-    const wanted = addsKeys
-      ? [...listUsedKeys(single).slice(0, maxUsedKeys), ...listDivergedKeys(diff)]
-      : chosen;
-    const search = {
-      reason: addsKeys ? 'used' : 'chosen',
-      searches: addsKeys && this.#searches,
-      signal,
-    } as const;
-    let values = await readNodeValues(cluster, snapshot, wanted, search);
-    // A write can arrive between the snapshot and the values. No later poll corrects a single one.
-    if (recent === undefined && isSomeNodeBehind(snapshot) && values.every(isEqualEverywhere)) {
-      const later = await cluster.freshSnapshot();
-      if (stampContents(later) !== stampContents(snapshot))
-        [snapshot, values] = [later, await readNodeValues(cluster, later, wanted, search)];
-    }
+    const last = this.#last;
+    const newest = recent && last && isNewer(last.snapshot, recent) ? last.snapshot : recent;
+    const first = newest !== undefined && single === known ? newest : await cluster.freshSnapshot();
+    const { snapshot, rows, values, isAtRest } = await this.#readValues(first, single);
     // The messages come directly after the values, so that both show the same moment.
     const traffic = this.#options.traffic?.read(snapshot);
-    this.#snapshot = snapshot;
     this.#searches &&= !values.some(isLargeFind);
-    const keys = [...(diff === null ? [] : listDivergedRows(diff, maxSeenKeys)), ...values];
+    const keys = keepLastValues({ snapshot, keys: [...rows, ...values] }, last);
     const conflicts = await this.#readConflicts(
       snapshot,
       values.map(({ key }) => key),
@@ -109,9 +97,11 @@ export class ClusterObserver {
       operations: stampLosers(operations, keys, cluster.dir),
       loadReads,
       keys,
+      isAtRest,
       conflicts,
       ...(traffic && { traffic }),
     };
+    this.#last = seen;
     return markAnomalies(seen, (write) => lost.some((one) => isSameWrite(one, write)));
   }
 
@@ -128,7 +118,8 @@ export class ClusterObserver {
   } {
     const cluster = this.#cluster;
     const incarnation = cluster.incarnation();
-    if (this.#single?.stamp.startsWith(`${incarnation} `) === false) this.#losses = null;
+    if (this.#single?.stamp.startsWith(`${incarnation} `) === false)
+      [this.#losses, this.#last] = [null, undefined];
     const single = this.#readSingle(incarnation);
     const loaded = markLoadReads(readLoadOperations(cluster.dir, incarnation), single).filter(
       ({ answer }) => answer !== null,
@@ -137,6 +128,39 @@ export class ClusterObserver {
       (a, b) => a.startMs - b.startMs,
     );
     return { single, operations, loadReads: countLoadReads(loaded) };
+  }
+
+  /** Reads between two snapshots, which show whether a write has come in between. Returns the second one. */
+  async #readValues(first: Snapshot, single: readonly SeenOperation[]): Promise<ReadValues> {
+    const { keys: chosen = [], signal } = this.#options;
+    const addsKeys = chosen.length === 0;
+    const diff = addsKeys ? await this.#compare(first) : null;
+    const rows = diff === null ? [] : listDivergedRows(diff, maxSeenKeys);
+    const wanted = addsKeys
+      ? [...listUsedKeys(single).slice(0, maxUsedKeys), ...listDivergedKeys(diff)]
+      : chosen;
+    const search = {
+      reason: addsKeys ? 'used' : 'chosen',
+      searches: addsKeys && this.#searches,
+      signal,
+    } as const;
+
+    // A single write is over at the next attempt. Under steady writes, further attempts would be wasted.
+    const attempts = this.#last?.isAtRest === false ? 1 : maxAttempts;
+    let before = first;
+    for (let attempt = 1; ; attempt += 1) {
+      const values = await readNodeValues(this.#cluster, before, wanted, search);
+      const after = await this.#cluster.freshSnapshot();
+      const isAtRest = stampContents(before) === stampContents(after);
+      if (isAtRest || attempt === attempts)
+        return {
+          snapshot: after,
+          rows: markOldValues(rows, first, after),
+          values: markOldValues(values, before, after),
+          isAtRest,
+        };
+      before = after;
+    }
   }
 
   #readSingle(incarnation: string): readonly SeenOperation[] {
@@ -227,14 +251,6 @@ function stampLosers(
   });
 }
 
-function isSomeNodeBehind({ nodes }: Snapshot): boolean {
-  return nodes.some(({ behind }) => (behind ?? 0) > 0);
-}
-
-function isEqualEverywhere(key: SeenKey): boolean {
-  return new Set(listHomeCopies(key).map(([, copy]) => identifyCopy(copy))).size < 2;
-}
-
 function isLargeFind({ reason, copies }: SeenKey): boolean {
   return (
     reason === 'found' &&
@@ -253,9 +269,9 @@ function isSameWrite({ key, at }: LostChange, write: SeenOperation): boolean {
 }
 
 /** A text that changes when the contents of a node may have changed. */
-export function stampContents({ nodes, health }: Snapshot): string {
+export function stampContents(snapshot: Snapshot): string {
   return JSON.stringify([
-    health.shards.map(({ fingerprint, contents }) => [fingerprint, contents]),
-    nodes.map(({ state, role }) => [state, role]),
+    snapshot.health.shards.map(({ fingerprint, contents }) => [fingerprint, contents]),
+    snapshot.nodes.map((node) => [node.role, stampNode(node, snapshot)]),
   ]);
 }

@@ -209,7 +209,7 @@ test('a single read can miss the write of a load', () => {
 
 test('a node that was not read has no plain value, and the picture does not say that all are equal', () => {
   const text = asText(draw(observationOf(noLeader(3, 9, 0), operationsOf('al write x 1 n1'), { x: [] })));
-  expect(text).toMatch(/n1 ✕ killed.* x \(1\) .* x \? .* x \? .*! No leader/);
+  expect(text).toMatch(/n1 ✕ killed.* x \(1\) .* x │ │ x │ .*! No leader/);
 });
 
 test('among 50 nodes, the leader, the selected node and each kind of trouble have a box or a line', () => {
@@ -230,17 +230,17 @@ test('a wall stands between the sides of a partition', () => {
   expect(titles.match(/n\d|✕/g)).toEqual(['n1', 'n2', '✕', 'n3', 'n4']);
 });
 
-test('a node that was not read has `?` if a later write may have reached it', () => {
+test('a node that was not read has no value if a later write may have reached it', () => {
   const operations = operationsOf('al write x 1 n1 1@n1/3', 'al write x 2 n1 info');
   expect(asText(draw(observationOf(healthy(3, 9, 0), operations.slice(0, 1), { x: [] })))).toMatch(
     /( x \(1\).*){3}/,
   );
-  expect(asText(draw(observationOf(healthy(3, 9, 0), operations, { x: [] })))).toMatch(/( x \?.*){3}/);
+  expect(asText(draw(observationOf(healthy(3, 9, 0), operations, { x: [] })))).toMatch(/( x │.*){3}/);
 });
 
-test('a node that was not read has `?` after a read of a merged value', () => {
+test('a node that was not read has no value after a read of a merged value', () => {
   const operations = operationsOf('al write x A n1 1@n1/3', 'bo read x A/B');
-  expect(asText(draw(observationOf(healthy(3, 9, 0), operations, { x: [] })))).toMatch(/( x \?.*){3}/);
+  expect(asText(draw(observationOf(healthy(3, 9, 0), operations, { x: [] })))).toMatch(/( x │.*){3}/);
 });
 
 test('any text fits any size, and leaves the frames straight', () => {

@@ -2,6 +2,7 @@ import { shortDuration, wholeUnits } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { outlineFault } from '../../../faults/faults.ts';
 import type { FaultView } from '../../../model/snapshot.ts';
+import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
 import { isClientEndpoint } from '../../../model/link-endpoint.ts';
 import { findWritten, listPossibleWrites, listSources } from '../../observe/anomalies.ts';
 import { listHomeCopies, type SeenCopy, type SeenOperation } from '../../observe/observation.ts';
@@ -25,18 +26,9 @@ export function describeCopy(
   isSibling = false,
 ): Line {
   const copy = key.copies[node.id];
-  if (copy === undefined) {
-    const write = findLastArrived(key, node, story);
-    const value = write && findWritten(write);
-    return [
-      [
-        'dim',
-        value === undefined ? '?' : `(${showSiblings(value === null ? [] : [value], width - 2, story)})`,
-      ],
-    ];
-  }
+  if (copy === undefined || copy.state === 'old') return describeLastKnown(key, node, width, story);
   if (copy.state === 'reached')
-    return [['dim', copy.values.length === 0 ? '?' : `(${showSiblings(copy.values, width - 2, story)})`]];
+    return copy.values.length === 0 ? describeUnknown(node) : bracketValues(copy.values, width, story);
   if (copy.state === 'answered') return describeLastAnswer(copy, width, story);
   if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'not a home']], [['dim', '-']]);
   if (copy.state === 'hint') return [['caution', `hint ${showSiblings(copy.values, width - 5, story)}`]];
@@ -59,6 +51,25 @@ export function describeCopy(
     width - widthOfLine(tail);
   const hasAuthor = (key.odd.length > 0 || isSibling) && listHomeCopies(key).every(fits);
   return hasAuthor ? [value, ['dim', nameAuthor(copy.values)], ...tail] : [value, ...tail];
+}
+
+/** For a node without a current value: the last one that was read there, or that a recorded write has left. */
+function describeLastKnown(key: StoryKey, node: StoryNode, width: number, story: PictureStory): Line {
+  const read = key.copies[node.id]?.values;
+  // A node that no longer answers can have taken a write after it was last read.
+  const write = read === undefined || node.view.role === null ? findLastArrived(key, node, story) : undefined;
+  const written = write && findWritten(write);
+  const values = written === undefined ? read : [written ?? []].flat();
+  return values === undefined ? describeUnknown(node) : bracketValues(values, width, story);
+}
+
+function bracketValues(values: readonly string[], width: number, story: PictureStory): Line {
+  return [['dim', `(${showSiblings(values, width - 2, story)})`]];
+}
+
+/** A question mark would make a node that answers look ill. */
+function describeUnknown({ view }: StoryNode): Line {
+  return view.role === null ? [['dim', '?']] : [];
 }
 
 function describeLastAnswer({ values, answeredMs }: SeenCopy, width: number, story: PictureStory): Line {
@@ -151,23 +162,38 @@ function hasArrived(
   );
 }
 
+/** Several leaders each lack changes of the others, so none of them is behind another. */
+export function describeLag(unit: string | undefined, amount: string): string {
+  return unit === 'change' ? `lacks ${amount}` : `${amount} behind`;
+}
+
+/** The leader is probed first, so a follower can report entries that the leader had not yet written at its own probe. */
+function limitLog({ sketch: { log, epoch } }: StoryNode, nodes: readonly StoryNode[]): ReplicaSketch['log'] {
+  if (log === undefined || log.isForked || epoch === undefined) return log;
+  const leaders = nodes.filter(({ leads, sketch }) => leads && sketch.epoch === epoch);
+  const end = leaders.length === 1 ? leaders[0]!.sketch.log?.length : undefined;
+  return { ...log, length: Math.min(log.length, end ?? Infinity) };
+}
+
 const maxLogCells = 12;
 
 /** The end of the log, one cell for each entry. The same entry has the same column in every box. */
 export function describeLog(
-  { view, sketch: { log } }: StoryNode,
+  node: StoryNode,
   width: number,
   story: Pick<PictureStory, 'glyphs' | 'nodes'>,
 ): Line {
-  if (log === undefined) return [['dim', '?']];
   const { glyphs, nodes } = story;
+  const { view } = node;
+  const log = limitLog(node, nodes);
+  if (log === undefined) return describeUnknown(node);
   const behind = view.behind ?? 0;
   const lag = log.unit === 'byte' ? shortBytes(behind) : String(behind);
   const words: readonly Span[] = log.isForked
     ? [['bad', 'forked']]
     : behind === 0
       ? []
-      : [['caution', `${lag} behind`]];
+      : [['caution', describeLag(log.unit, lag)]];
   if (log.unit === 'byte') {
     const position: readonly Span[] = [
       ['dim', `at byte ${log.length}`],
@@ -176,11 +202,12 @@ export function describeLog(
     ];
     return firstFitting(width, ...(words.length > 0 ? words : position).map((word) => [word]));
   }
-  const ends = nodes.map(({ sketch, view: one }) =>
-    sketch.log?.isForked === false ? sketch.log.length + (one.behind ?? 0) : 0,
+  const logs = nodes.map((other) => limitLog(other, nodes));
+  const ends = logs.map((own, i) =>
+    own?.isForked === false ? own.length + (nodes[i]!.view.behind ?? 0) : 0,
   );
   const end = Math.max(...ends);
-  const last = Math.max(end, ...nodes.map(({ sketch }) => sketch.log?.length ?? 0));
+  const last = Math.max(end, ...logs.map((own) => own?.length ?? 0));
   if (last === 0) return [['dim', 'empty']];
   const from = Math.max(0, last - Math.max(3, Math.min(maxLogCells, width - (width >= 15 ? 10 : 6))));
   const cells = (sign: string, after: number, until: number): string =>
@@ -226,7 +253,9 @@ export function listNodeNotes(
   const pending = view.pending ?? 0;
   const hints = Object.values(sketch.hints ?? {}).reduce((sum, held) => sum + held, 0);
   const repaired = repairs.find(({ node }) => node === id);
+  const hasDiverged = story.shards.some(({ compared }) => compared?.[id]?.result === 'diverged');
   const notes: readonly Span[] = [
+    ...(hasDiverged ? [['bad', `${glyphs.differs} diverged`] as const] : []),
     ...(repaired === undefined ? [] : [['good', 'repaired'] as const]),
     ...(led.length === 0 ? [] : [['good', `leads shard ${led.join(' ')}`] as const]),
     ...sketch.notes.map((note): Span => (typeof note === 'string' ? ['dim', note] : [note.paint, note.text])),

@@ -70,7 +70,7 @@ export function listBoxLines(
     isLog: true,
     text: ({ id }, width) =>
       nodes === null
-        ? [['dim', '?']]
+        ? []
         : describeLog(
             nodes.find((one) => one.id === id)!,
             width,

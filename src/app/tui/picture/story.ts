@@ -15,6 +15,7 @@ import {
   type SeenOperation,
   type SeenStore,
 } from '../../observe/observation.ts';
+import { keepLastValues } from '../../observe/old-values.ts';
 import { asciiGlyphs, unicodeGlyphs, type Glyphs } from '../glyphs.ts';
 import { hasConcurrentCopies, labelVersions } from './version-labels.ts';
 
@@ -94,7 +95,7 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
     before?.operations.flatMap(({ startMs, answer }) => (answer === null ? [] : [startMs])),
   );
   const news = before === undefined ? single.slice(-1) : single.filter(({ startMs }) => !known.has(startMs));
-  const keys = seen.keys.map((key): StoryKey => {
+  const compared = keepLastValues(seen, before).map((key): StoryKey => {
     const old = before?.keys.find((one) => one.key === key.key)?.copies ?? {};
     const changed = listHomeCopies(key).filter(
       ([id, copy]) => id in old && identifyCopy(old[id]!) !== identifyCopy(copy),
@@ -106,6 +107,7 @@ export function tellStory(seen: Observation, { ascii, before, selected, wires }:
       changed: changed.map(([id]) => id),
     };
   });
+  const keys = seen.kind.rules.hasCommonLog ? compared : keepSides(compared);
   const { shards } = seen.snapshot.health;
   return {
     ...seen,
@@ -170,7 +172,27 @@ function listStoryNodes({ kind, snapshot: whole }: Observation, shard = 0): read
   });
 }
 
-/** Values are compared with that of the leader, or else with the newest write, or else with the most common one. */
+/**
+ * Without one leader, each key has its own usual value. If that marks n1 against n2 in one row and n2 against n1 in
+ * another, neither side is the right one, and each row that differs is marked whole.
+ */
+function keepSides(keys: readonly StoryKey[]): readonly StoryKey[] {
+  const listHomes = (key: StoryKey): readonly NodeId[] => listHomeCopies(key).map(([id]) => id);
+  const marked = new Set<string>();
+  let changesSides = false;
+  for (const key of keys) {
+    for (const usual of listHomes(key).filter((id) => !key.odd.includes(id))) {
+      changesSides ||= key.odd.some((odd) => marked.has(`${usual} against ${odd}`));
+      for (const odd of key.odd) marked.add(`${odd} against ${usual}`);
+    }
+  }
+  return keys.map((key) => (changesSides && key.odd.length > 0 ? { ...key, odd: listHomes(key) } : key));
+}
+
+/**
+ * Values are compared with that of the leader, or else of the furthest log. Without a common log, they are compared with
+ * the newest write, or else with the most common value.
+ */
 function listOddNodes(key: SeenKey, seen: Observation, nodes: readonly StoryNode[]): readonly NodeId[] {
   const copies = listHomeCopies(key);
   const groups = [...Map.groupBy(copies, ([, copy]) => identifyCopy(copy)).values()];
@@ -179,15 +201,22 @@ function listOddNodes(key: SeenKey, seen: Observation, nodes: readonly StoryNode
   const leader = seen.kind.rules.hasCommonLog
     ? seen.snapshot.health.shards[key.shard]?.writers[0]
     : undefined;
-  const newest = seen.operations.findLast(
-    (one) => one.key === key.key && isAcknowledgedWrite(one) && !one.isLost,
+  // A poll can see a write at the nodes before its client has recorded the answer.
+  const newest = listPossibleWrites(key.key, seen.operations).findLast(
+    (one) => one.answer === null || (isAcknowledgedWrite(one) && !one.isLost),
   );
   const written = newest && findWritten(newest);
   const bySize = groups.toSorted(
     (a, b) => b[0]![1].values.length - a[0]![1].values.length || b.length - a.length,
   );
+  const findLag = (id: NodeId): number =>
+    nodes.find((node) => node.id === id)?.view.replicas[key.shard]?.behind ?? Infinity;
+  const [furthest] = seen.kind.rules.hasCommonLog
+    ? bySize.flat().toSorted(([a], [b]) => findLag(a) - findLag(b))
+    : [];
   const usual =
     groups.find((group) => group.some(([id]) => id === leader)) ??
+    groups.find((group) => group.some((copy) => copy === furthest)) ??
     bySize.find(([first]) =>
       written === null ? first![1].values.length === 0 : first![1].values.includes(written!),
     ) ??

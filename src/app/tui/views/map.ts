@@ -1,4 +1,7 @@
 import { count } from '../../../lib/text.ts';
+import { isUnchanged } from '../../observe/motion/compare-snapshots.ts';
+import { stampContents } from '../../observe/observe-cluster.ts';
+import { markOldValues } from '../../observe/old-values.ts';
 import type { Observation } from '../../observe/observation.ts';
 import type { Line } from '../line.ts';
 import { drawPicture } from '../picture/picture.ts';
@@ -58,23 +61,45 @@ function describeLoadReads(seen: Observation | undefined): readonly Line[] {
 }
 
 /** Empty if the boxes show what the nodes store. */
-function explainBoxes({ keys }: Observation, isReplay: boolean): readonly string[] {
+function explainBoxes({ keys, isAtRest }: Observation, isReplay: boolean): readonly string[] {
   if (keys.some(({ copies }) => Object.values(copies).some(({ state }) => state === 'answered')))
     return ["The boxes show each node's last answers to clients, not what it stores."];
+  if (
+    isAtRest === false &&
+    keys.some(({ copies }) => Object.values(copies).some(({ state }) => state === 'old'))
+  )
+    return ['Values in (brackets) may have changed since they were read.'];
   return isReplay && keys.length > 0
     ? ['A replay shows in (brackets) the last recorded write that reached a node.']
     : [];
 }
 
-/** Snapshots come more often than polls of the values, so the newest of both are joined. The filter chooses keys. */
+/**
+ * Snapshots come more often than polls of the values, so the newest of both are joined. The filter chooses keys.
+ *
+ * A single write shows in a snapshot first, which does not say what key it has changed. All values of the node would
+ * stand in brackets until the poll that follows. So a picture of a cluster at rest waits for that poll, unless a role,
+ * a state or a fault has changed.
+ */
 function joinObserved({ kind, whole, observed, state: { filter } }: Scene): Observation {
-  const { operations = [], keys = [], conflicts = [], traffic } = observed?.now ?? {};
+  const {
+    operations = [],
+    keys = [],
+    conflicts = [],
+    traffic,
+    isAtRest,
+    snapshot: polled = whole,
+  } = observed?.now ?? {};
+  const awaitsPoll =
+    isAtRest === true && isUnchanged(polled, whole) && stampContents(polled) !== stampContents(whole);
+  const snapshot = awaitsPoll ? polled : whole;
   const isChosen = ({ key }: { readonly key: string | null }): boolean => passes(filter, key ?? '');
   return {
     kind,
-    snapshot: whole,
+    snapshot,
     operations: operations.filter(isChosen),
-    keys: keys.filter(isChosen),
+    keys: markOldValues(keys.filter(isChosen), polled, snapshot),
+    isAtRest,
     conflicts: conflicts.filter(isChosen),
     ...(traffic && { traffic }),
   };
