@@ -88,7 +88,7 @@ export function listSigns(view: FigureView): { name: string; sample: Markup[] }[
     [has('lost', false), 'lost message', stub('lost', 'cross')],
     [has('unknown', false), 'fate unknown', stub('unknown', 'dot')],
     [events.length > 0, 'event', mark('mark event', 'diamond')],
-    ...(['leads', 'paused', 'down'] as const).map(
+    ...(['leads', 'paused', 'silent', 'down'] as const).map(
       (kind) => [states.some((state) => state.kind === kind), kind, band(kind)] as const,
     ),
     [timeline.faults.some(isInView), 'fault', band('faults')],

@@ -198,7 +198,8 @@ export interface PageLane {
 /** A node runs normally wherever it has no span. Every `lane` is an index into `Timeline.lanes`. */
 export interface LaneSpan extends TimeRange {
   readonly lane: number;
-  readonly kind: 'leads' | 'paused' | 'down';
+  /** `silent`: the node runs, but has not answered its probes. */
+  readonly kind: 'leads' | 'paused' | 'silent' | 'down';
   /** For example `leads in epoch 2@n2`. */
   readonly text: string;
   /** The text on a slide. */

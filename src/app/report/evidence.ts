@@ -5,7 +5,7 @@ import type { JudgedHistory } from './judge-histories.ts';
 import { findTellingMessages } from './message-labels.ts';
 import { isDuring, type TimedOperation } from './operations.ts';
 import type { RunEvidence } from './result.ts';
-import { listOutages, listSplitBrains, type NodeSpan, type SplitBrain } from './spans.ts';
+import { listDivergences, listOutages, listSplitBrains, type NodeSpan, type SplitBrain } from './spans.ts';
 
 /** All that happened in the time of a page, also what its diagram leaves out. */
 export interface TimelineContents {
@@ -34,6 +34,8 @@ export function gatherEvidence(
         ? listSplitBrains(spans, spec.shards).map((one) => noteRefusals(one, operations))
         : [],
     outages: mode.hasOneLead === true ? listOutages(spans, recording, spec.shards) : [],
+    divergences: listDivergences(recording),
+    silences: spans.filter(({ kind }) => kind === 'silent'),
     violations: [...judged].flatMap(([index, one]) =>
       listWitnessed(one).map(({ lines, why, isPromised }) => ({
         atMs: histories[index]!.beganMs + (one.byLine.get(lines.at(-1)!)?.startMs ?? 0),

@@ -20,7 +20,7 @@ import {
   sayValue,
   sayWrite,
 } from './plain-words.ts';
-import type { Outage, SplitBrain } from './spans.ts';
+import type { NamedRange, NodeSpan, Outage, SplitBrain } from './spans.ts';
 import { sayStaleRead } from './stale-reads.ts';
 import { showsWrite, staleNames, type StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 
@@ -33,6 +33,8 @@ export interface RunEvidence {
   readonly hasLeaders: boolean;
   readonly splitBrains: readonly SplitBrain[];
   readonly outages: readonly Outage[];
+  readonly divergences: readonly NamedRange[];
+  readonly silences: readonly NodeSpan[];
   /** The findings of checkers, each at the time of its last operation. */
   readonly violations: readonly {
     readonly atMs: number;
@@ -75,7 +77,13 @@ export function tellResult(whole: RunEvidence, range: TimeRange): PageResult {
 function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
   const [loss, stale] = [tellLosses(part, whole), tellStaleReads(part)];
   const isNoticed = (findWorstStale(part.operations)?.kind ?? 'plain') !== 'plain';
-  const worst = [loss, tellViolation(part, true), isNoticed ? stale : null, tellOutages(part)];
+  const worst = [
+    loss,
+    tellViolation(part, true),
+    tellDivergence(part),
+    isNoticed ? stale : null,
+    tellOutages(part),
+  ];
   // Refusals and stale reads are side effects then, and would hide the loss.
   if (loss !== null) return [...worst, tellRestartedLeader(part)];
   const failures = tellFailures(part);
@@ -88,6 +96,7 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
     ...worst,
     tellDoubts(part) ?? (hadTrouble ? tellSafety(part) : null),
     failures ?? tellRestartedLeader(part) ?? tellSplitBrains(part),
+    tellSilence(part),
     failures === null ? tellFiredTraps(part) : null,
     tellMessages(part, 'overtaking', 'warn'),
     tellConflict(part) ?? tellOverwritten(part),
@@ -110,6 +119,8 @@ function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvi
     telling: whole.telling.filter(([{ arrivedMs, sentMs }]) => has(arrivedMs ?? sentMs)),
     splitBrains: whole.splitBrains.filter(overlaps),
     outages: whole.outages.filter(overlaps),
+    divergences: whole.divergences.filter(overlaps),
+    silences: whole.silences.filter(overlaps),
     violations: whole.violations.filter(({ atMs }) => has(atMs)),
     drops: (whole.drops ?? []).filter(({ atMs }) => has(atMs)),
     firedTraps: whole.firedTraps.filter(({ tMs }) => has(tMs)),
@@ -235,6 +246,20 @@ function tellViolation({ violations }: RunEvidence, isPromised: boolean): News {
 
 function findLongest<T extends TimeRange>(ranges: readonly T[]): T | undefined {
   return ranges.toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs))[0];
+}
+
+function tellDivergence({ divergences }: RunEvidence): News {
+  const longest = findLongest(divergences);
+  return longest === undefined ? null : ['bad', `${longest.text}: the data differed at the same position`];
+}
+
+function tellSilence({ silences }: RunEvidence): News {
+  const longest = findLongest(silences);
+  if (longest === undefined) return null;
+  return [
+    'warn',
+    `${longest.node} kept running, but did not answer for ${sayElapsed(longest.toMs - longest.fromMs)}`,
+  ];
 }
 
 function tellOutages({ outages }: RunEvidence): News {

@@ -1,4 +1,5 @@
 import { sayEpoch } from '../../model/event-sentences/sentence.ts';
+import { joinWithAnd } from '../../lib/text.ts';
 import type { Recording } from '../../cluster/recording/recording.ts';
 import { isFaultStart, listEndedFaults } from '../../model/event.ts';
 import {
@@ -122,6 +123,65 @@ function addSeenRoles(nodes: NodeStates, { nodes: views, tMs }: Snapshot, mode: 
     }
   }
   return after;
+}
+
+/** A busy machine makes a node miss a probe now and then. */
+const minSilenceMs = 1000;
+
+/** The times in which a running node has not answered its probes. It keeps its role, because it may only be busy. */
+export function listSilences({
+  snapshots,
+  endMs,
+}: Pick<Recording, 'snapshots' | 'endMs'>): readonly NodeSpan[] {
+  const ranges = new OpenRanges<{ readonly node: string }>();
+  for (const [i, { nodes, tMs }] of snapshots.entries()) {
+    const silent = nodes.filter(
+      ({ state, busyMs, probeError }) => state === 'running' && busyMs > 0 && probeError == null,
+    );
+    ranges.end(tMs, ({ node }) => !silent.some(({ id }) => id === node));
+    for (const { id, busyMs } of silent) {
+      // A node that was paused or down has not answered since then, but that time has a span of its own.
+      const wasRunning = snapshots[i - 1]?.nodes.find((node) => node.id === id)?.state === 'running';
+      ranges.begin(id, wasRunning ? tMs - busyMs : tMs, { node: id });
+    }
+  }
+  return ranges
+    .finish(endMs)
+    .filter(({ fromMs, toMs }) => toMs - fromMs >= minSilenceMs)
+    .map((range) => ({
+      ...range,
+      shard: 0,
+      kind: 'silent',
+      text: `has not answered for ${sayElapsed(range.toMs - range.fromMs)}`,
+    }));
+}
+
+/**
+ * The times in which nodes have other data at the same position. Nodes that lag or are down may not be comparable, so
+ * only equal contents or a later comparison end such a time.
+ */
+export function listDivergences({
+  snapshots,
+  endMs,
+}: Pick<Recording, 'snapshots' | 'endMs'>): readonly NamedRange[] {
+  const ranges = new OpenRanges<{ readonly nodes: Set<string> }>();
+  let nodes = new Set<string>();
+  for (const { divergence, health, tMs } of snapshots) {
+    const diverged = health.shards
+      .flatMap(({ compared = {} }) => Object.entries(compared))
+      .filter(([, { result }]) => result === 'diverged');
+    if (divergence.state === 'diverged' || diverged.length > 0) {
+      ranges.begin('diverged', tMs, { nodes });
+      for (const [id] of diverged) nodes.add(id);
+    } else if (divergence.state === 'equal' || health.shards.some(({ compared }) => compared !== undefined)) {
+      ranges.end(tMs, () => true);
+      nodes = new Set();
+    }
+  }
+  return ranges.finish(endMs).map(({ nodes: ids, ...range }) => ({
+    ...range,
+    text: `${ids.size === 0 ? 'the nodes' : joinWithAnd([...ids])} diverged`,
+  }));
 }
 
 /** The times in which several nodes lead the same shard. */

@@ -21,7 +21,7 @@ import {
 } from './operations.ts';
 import { plotGauge, plotOperations } from './plots.ts';
 import { tellResult, type RunEvidence } from './result.ts';
-import { listFaultRanges, listNodeSpans } from './spans.ts';
+import { listFaultRanges, listNodeSpans, listSilences } from './spans.ts';
 import { sortMessages } from './sort-messages.ts';
 import { labelOwnMessage } from './message-labels.ts';
 
@@ -65,7 +65,10 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     .filter((one) => one.fromMs >= fromMs && one.fromMs <= toMs)
     .toSorted((a, b) => a.fromMs - b.fromMs);
   const messages = recording.readMessages(fromMs, toMs);
-  const contents = { judged, operations, messages, spans: listNodeSpans(recording, mode) };
+  const spans = [...listNodeSpans(recording, mode), ...listSilences(recording)].toSorted(
+    (a, b) => a.fromMs - b.fromMs,
+  );
+  const contents = { judged, operations, messages, spans };
   const evidence = gatherEvidence(recording, mode, contents);
   const diagram = listDiagramParts(request, contents, evidence);
   const tell: CountedTimeline['tell'] = (part) => ({
@@ -157,7 +160,7 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
         regionNames(recording.spec.regions),
       ),
     })),
-    alarms: clip([...evidence.splitBrains, ...evidence.outages], request).toSorted(
+    alarms: clip([...evidence.splitBrains, ...evidence.outages, ...evidence.divergences], request).toSorted(
       (a, b) => a.fromMs - b.fromMs,
     ),
     events: drawn.events.map(({ node, ...event }) => ({ ...event, lane: findNodeLane(node) })),

@@ -269,7 +269,16 @@ test.each([
         options: {},
       },
       snapshots: [
-        { schema: '', tMs: 5000, branches, leaders, nodes: [], options: {}, health: { notes: [] } },
+        {
+          schema: '',
+          tMs: 5000,
+          branches,
+          leaders,
+          nodes: [],
+          options: {},
+          divergence: { state: 'unknown' },
+          health: { notes: [], shards: [] },
+        },
       ],
     },
   );

@@ -1,9 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { describePageEvent } from '../../../src/app/report/events.ts';
-import { listFaultRanges, listNodeSpans, listSplitBrains } from '../../../src/app/report/spans.ts';
-import type { Snapshot } from '../../../src/model/snapshot.ts';
+import {
+  listDivergences,
+  listFaultRanges,
+  listNodeSpans,
+  listSilences,
+  listSplitBrains,
+} from '../../../src/app/report/spans.ts';
+import type { NodeView, Snapshot } from '../../../src/model/snapshot.ts';
 import { createLeaderPage } from '../../../src/replication/single-leader/observer/page.ts';
-import { healthy } from '../tui/story.ts';
+import { behind, healthy } from '../tui/story.ts';
 import { tellEvents } from './events.ts';
 
 const mode = createLeaderPage('entries');
@@ -105,4 +111,49 @@ test('a page names events and epochs in plain words', () => {
     { title: 'lease lapsed' },
     { text: 'takes over in epoch 5' },
   ]);
+});
+
+test('a running node that misses probes has not answered; a pause or one missed probe is no such time', () => {
+  const seenAt = (tMs: number, n1: Partial<NodeView> = {}): Snapshot => {
+    const snapshot = healthy(2, 5, tMs);
+    return { ...snapshot, nodes: snapshot.nodes.with(0, { ...snapshot.nodes[0]!, ...n1 }) };
+  };
+  const snapshots = [
+    seenAt(0),
+    seenAt(1500, { role: null, busyMs: 500 }),
+    seenAt(4000),
+    seenAt(7000, { role: null, busyMs: 2000, state: 'paused' }),
+    seenAt(8000, { role: null, busyMs: 3000 }),
+    seenAt(8200),
+  ];
+  expect(listSilences({ snapshots, endMs: 9000 })).toMatchObject([
+    {
+      node: 'n1',
+      kind: 'silent',
+      fromMs: 1000,
+      toMs: 4000,
+      text: expect.stringMatching(/^has not answered for 3/),
+    },
+  ]);
+});
+
+describe('a divergence', () => {
+  test('of an old recording lasts while the followers lag, until the contents are equal', () => {
+    const diverged: Snapshot = { ...healthy(3, 5, 100), divergence: { state: 'diverged' } };
+    const snapshots = [behind(3, 4, 1, 0), diverged, behind(3, 9, 2, 200), healthy(3, 9, 300)];
+    expect(listDivergences({ snapshots, endMs: 900 })).toEqual([
+      { fromMs: 100, toMs: 300, text: 'the nodes diverged' },
+    ]);
+  });
+
+  test('names its nodes, and ends with a comparison that finds the same data', () => {
+    const snapshots = (['same', 'diverged', 'diverged', 'same'] as const).map((result, i): Snapshot => {
+      const snapshot = behind(3, 9, 2, i * 100);
+      const shard = { ...snapshot.health.shards[0]!, compared: { n3: { result, at: 7, ageMs: 0 } } };
+      return { ...snapshot, health: { ...snapshot.health, shards: [shard] } };
+    });
+    expect(listDivergences({ snapshots, endMs: 900 })).toEqual([
+      { fromMs: 100, toMs: 300, text: 'n3 diverged' },
+    ]);
+  });
 });
