@@ -1,13 +1,13 @@
 import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import { fewFindings } from '../../model/findings.ts';
-import type { NodeView, Snapshot } from '../../model/snapshot.ts';
+import type { NodeView } from '../../model/snapshot.ts';
 import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
 import type { HealthFinding, HealthNote } from '../../replication/status/observer.ts';
 import { followersText } from '../../replication/single-leader/observer/shard-report.ts';
-import { ordinaryLagMs } from './dashboard/lag.ts';
 import { isBusy } from './history.ts';
 import { isSlow } from './node-words.ts';
+import { isOrdinaryLag, ordinaryLagMs } from './ordinary-lag.ts';
 import { fitFindings, sortByHarm, type News } from './worst-news.ts';
 import { safe, widthOf, type Line, type Paint } from './line.ts';
 import type { Scene } from './scene.ts';
@@ -58,14 +58,6 @@ export function findingsOf(scene: Scene): readonly News[] {
   return [{ level: 'good', text: texts.join(', ') }];
 }
 
-/** True for the finding that a follower is behind, if only for a moment and without a fault. */
-function isOrdinaryLag({ topic, node }: HealthFinding, shard: Snapshot, { kind }: Scene): boolean {
-  if (topic !== 'behind' || shard.faults.length > 0) return false;
-  const view = shard.nodes.find(({ id }) => id === node)!;
-  const { lagMs } = kind.descriptor.fields.picture.sketch({ ...view }, shard.options);
-  return (lagMs ?? Infinity) < ordinaryLagMs;
-}
-
 /** A snapshot counts neither the losers of conflicts nor the lost writes of a real engine, but the picture knows some. */
 function describeLosses({ observed, whole: { health } }: Scene): readonly HealthNote[] {
   const lost = observed?.now.operations.filter(({ isLost }) => isLost).length ?? 0;
@@ -102,9 +94,9 @@ function joinDownNodes(
 
 /** The views show only the first shard, so a finding names its shard unless all shards have it. */
 function listShardFindings(scene: Scene): readonly News[] {
-  const all = [scene.snapshot, ...scene.others].map((shard) => {
-    const findings = shard.health.shards[0]!.findings.filter((one) => !isOrdinaryLag(one, shard, scene));
-    return fewFindings(sortByHarm(joinDownNodes(findings, scene)), 2);
+  const all = scene.whole.health.shards.map(({ shard, findings }) => {
+    const news = findings.filter((one) => !isOrdinaryLag(one, shard, scene.whole, scene.kind));
+    return fewFindings(sortByHarm(joinDownNodes(news, scene)), 2);
   });
   return all.flatMap((findings, shard) =>
     findings.flatMap((finding) => {

@@ -102,7 +102,7 @@ export function inferCopy(
   const previous = evidence.deliveries.findLast((one) => one.node === node && one.done <= done);
   const old =
     (previous && proveCopy(key, node, previous.done - 1, evidence)) ?? findInitial(key, node, evidence);
-  return old && { state: 'reached', values: old.values };
+  return old && { state: 'old', values: old.values };
 }
 
 /** Undefined if the records do not prove what the node has after the first `done` happenings. */

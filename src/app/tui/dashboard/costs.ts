@@ -4,8 +4,9 @@ import { count } from '../../../lib/text.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { isBusy } from '../history.ts';
 import type { Line, Span } from '../line.ts';
+import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
-import { formatLagTime, lagUnitOf, measureLag, ordinaryLagMs, sketchOf } from './lag.ts';
+import { formatLagTime, lagUnitOf, measureLag, sketchOf } from './lag.ts';
 import { describeLastEqual, freshComparisonMs, measureEqualAge } from './node-cells.ts';
 
 /** The reads of a load that has ended are no news after this time. */

@@ -39,7 +39,7 @@ export const dashboardView: View = (scene, { columns, rows }) => {
   const graphRows = left < minGraphRows ? 0 : Math.max(minGraphRows, wanted);
   const graphs = graphRows === 0 ? [] : drawGraphs(scene, { columns, rows: graphRows });
   const events = drawEvents(scene, { columns, rows: left - graphRows });
-  return body([...top, ...graphs, ...costs, ...events], table.note || 'd shows values');
+  return body([...top, ...graphs, ...costs, ...events], table.note || 'd: boxes with values');
 };
 
 /** Leaves out conflicts, which come by the hundred and are counted in the rows of the nodes. */

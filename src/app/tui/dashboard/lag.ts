@@ -2,11 +2,9 @@ import { shortDuration } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
 import { shortBytes } from '../node-words.ts';
+import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
 import { findOldestLacked, positionsOf } from '../write-history.ts';
-
-/** Any follower of a busy leader is a few writes behind. A lag shorter than this is no reason for a warning. */
-export const ordinaryLagMs = 1000;
 
 /** How far a node is behind, in the unit of the log and in time. Without a log: the writes that it has missed. */
 export interface NodeLag {

@@ -6,8 +6,9 @@ import { textOfCell } from '../../commands/shared/replica-columns.ts';
 import { isBusy } from '../history.ts';
 import { safe, spanText, type Span } from '../line.ts';
 import { roleOf } from '../node-words.ts';
+import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
-import { formatAmount, lagUnitOf, measureLag, ordinaryLagMs, sketchOf } from './lag.ts';
+import { formatAmount, lagUnitOf, measureLag, sketchOf } from './lag.ts';
 
 /** Where nodes are compared under writes, that happens several times a second. An older comparison has stopped. */
 export const freshComparisonMs = 2000;

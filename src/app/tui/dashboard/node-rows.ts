@@ -12,10 +12,11 @@ import { pluralOf } from '../../../lib/text.ts';
 import type { FaultView, NodeView } from '../../../model/snapshot.ts';
 import { bucketMs } from '../history.ts';
 import { beside, fit, safe, spanText, widthOf, widthOfLine, type Line, type Span } from '../line.ts';
+import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene, Size } from '../scene.ts';
 import { visibleNodes, windowAround } from '../selection.ts';
 import { peakOf, sparkline } from '../sparkline.ts';
-import { formatLagTime, lagUnitOf, measureLag, minScaleOf, ordinaryLagMs } from './lag.ts';
+import { formatLagTime, lagUnitOf, measureLag, minScaleOf } from './lag.ts';
 import { describeLag, describeState, listDataFacts, summarizeNode } from './node-cells.ts';
 
 /** A row is a node, or the line between two sides of a partition. */

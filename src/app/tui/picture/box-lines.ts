@@ -162,11 +162,6 @@ function hasArrived(
   );
 }
 
-/** Several leaders each lack changes of the others, so none of them is behind another. */
-export function describeLag(unit: string | undefined, amount: string): string {
-  return unit === 'change' ? `lacks ${amount}` : `${amount} behind`;
-}
-
 /** The leader is probed first, so a follower can report entries that the leader had not yet written at its own probe. */
 function limitLog({ sketch: { log, epoch } }: StoryNode, nodes: readonly StoryNode[]): ReplicaSketch['log'] {
   if (log === undefined || log.isForked || epoch === undefined) return log;
@@ -193,7 +188,7 @@ export function describeLog(
     ? [['bad', 'forked']]
     : behind === 0
       ? []
-      : [['caution', describeLag(log.unit, lag)]];
+      : [['caution', `${lag} behind`]];
   if (log.unit === 'byte') {
     const position: readonly Span[] = [
       ['dim', `at byte ${log.length}`],

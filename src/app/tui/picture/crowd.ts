@@ -1,7 +1,6 @@
 import { count } from '../../../lib/text.ts';
 import { spanText, widthOf, type Line, type Span } from '../line.ts';
 import { shortBytes } from '../node-words.ts';
-import { describeLag } from './box-lines.ts';
 import type { PictureStory, StoryNode } from './story.ts';
 
 /** The nodes without a box: a line for each kind of node, the worst first. With too few `rows`, one line counts them. */
@@ -29,7 +28,7 @@ export function describeCrowd(
     return [
       ['dim', i === 0 ? head : ' '.repeat(widthOf(head))],
       [kind[0], `${glyphs[same[0]!.state.sign]} ${kind[1]}`],
-      ['caution', behind === 0 ? '' : `, ${describeLag(unit, lag)}`],
+      ['caution', behind === 0 ? '' : `, ${lag} behind`],
       `  ${listRanges(same)}`,
     ];
   });

@@ -73,7 +73,7 @@ function listSigns({ glyphs, kind }: Scene): readonly (readonly [sign: string, m
     ...(kind.rules.locateKey === undefined
       ? []
       : [[`${cut} GONE`, 'an older value has won, or a client has replaced the write unread'] as const]),
-    ['(value)', 'the node was not read; this is the last recorded write that reached it'],
+    ['(value)', 'the last known value; the node may have another one by now'],
   ];
 }
 

@@ -3,6 +3,7 @@ import { isUnchanged } from '../../observe/motion/compare-snapshots.ts';
 import { stampContents } from '../../observe/observe-cluster.ts';
 import { markOldValues } from '../../observe/old-values.ts';
 import type { Observation } from '../../observe/observation.ts';
+import { isBusy } from '../history.ts';
 import type { Line } from '../line.ts';
 import { drawPicture } from '../picture/picture.ts';
 import type { Scene } from '../scene.ts';
@@ -42,13 +43,14 @@ export const mapView: View = (scene, { columns, rows }) => {
       ? top
       : [...top, [], ...eventLines(scene, { columns, rows: left }, 0).lines],
     // The lines above the picture already show the present.
-    scene.moment !== undefined
-      ? `slow motion: - + ${motionSpeed.label}`
-      : replay === undefined
-        ? 'arrows select a node'
-        : '',
+    scene.moment !== undefined ? `slow motion: - + ${motionSpeed.label}` : describeKeys(scene),
   );
 };
+
+function describeKeys(scene: Scene): string {
+  if (isBusy(scene)) return 'd: dashboard';
+  return scene.replay === undefined ? 'arrows select a node' : '';
+}
 
 /** Empty if the load had ended some time before the poll. */
 function describeLoadReads(seen: Observation | undefined): readonly Line[] {

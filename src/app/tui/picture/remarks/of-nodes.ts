@@ -2,6 +2,7 @@ import { count, beginSentence } from '../../../../lib/text.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { isAcknowledgedWrite } from '../../../observe/anomalies.ts';
 import { safe } from '../../line.ts';
+import { isOrdinaryLag } from '../../ordinary-lag.ts';
 import type { PictureStory } from '../story.ts';
 import { tellFailure, tellLostWrite, tellStaleRead } from './of-operations.ts';
 import { describeFinding, nameNodes, nameSeenKey, nameWho, quoteWritten, type Remark } from './phrases.ts';
@@ -87,22 +88,25 @@ export function tellDownOrCut({ nodes, wires }: PictureStory): Remark | null {
 }
 
 export function tellFinding(story: PictureStory, level: Remark['level']): Remark | null {
-  const { shards, ascii } = story;
-  const shard = shards.find(({ findings }) => findings.some((one) => one.level === level));
-  if (shard === undefined) return null;
-  const text = describeFinding(
-    shard.findings.find((one) => one.level === level)!,
-    story,
-  );
-  // The name of a node keeps its small letter.
-  const sentence = shards.length > 1 ? `Shard ${shard.shard}: ${text}` : beginSentence(text);
-  return { level, text: `${safe(sentence, ascii)}.` };
+  const { shards, snapshot, kind, isAtRest, ascii } = story;
+  for (const { shard, findings } of shards) {
+    const finding = findings.find(
+      (one) => one.level === level && !(isAtRest === false && isOrdinaryLag(one, shard, snapshot, kind)),
+    );
+    if (finding === undefined) continue;
+    const text = describeFinding(finding, story);
+    // The name of a node keeps its small letter.
+    const sentence = shards.length > 1 ? `Shard ${shard}: ${text}` : beginSentence(text);
+    return { level, text: `${safe(sentence, ascii)}.` };
+  }
+  return null;
 }
 
 /** It calls the data the same only if the supervisor has compared them in every shard. */
-export function tellCalm({ shards, snapshot, nodes, keys, kind }: PictureStory): Remark {
+export function tellCalm({ shards, snapshot, nodes, keys, kind, isAtRest }: PictureStory): Remark {
   if (snapshot.phase !== 'ready') return { level: 'caution', text: `The cluster is ${snapshot.phase}.` };
   if (nodes.length === 1) return { level: 'good', text: `${nodes[0]!.id} is the only node.` };
+  if (isAtRest === false && snapshot.faults.length === 0) return { level: 'good', text: 'Writes go on.' };
   if (shards.some(({ contents }) => contents !== 'equal' && contents !== 'unknown'))
     return { level: 'caution', text: 'Some nodes lack writes that others have.' };
   if (
