@@ -1,3 +1,4 @@
+import { formatDuration } from '../lib/duration.ts';
 import type { TrapView } from './commit.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type {
@@ -74,6 +75,8 @@ export interface ShardHealth extends Omit<ShardReport, 'missing' | 'replicas' | 
   readonly findings: readonly HealthFinding[];
   readonly shard: number;
   readonly level: HealthFinding['level'];
+  /** The silent nodes that may take writes. They are not in `writers`. Older supervisors and recordings lack this field. */
+  readonly silentWriters?: readonly NodeId[];
 }
 
 /** A node. It has the fields of its replica of the first shard; `replicas` has the replicas of all shards. */
@@ -90,6 +93,11 @@ export interface NodeView extends ReplicaView {
   readonly seenMs: number | null;
   /** How long its event loop has not answered; 0 if it answered in this round. */
   readonly busyMs: number;
+  /**
+   * It runs and has missed its probe, and nothing shows that it has failed: it may only be busy. Older supervisors and
+   * recordings lack this field.
+   */
+  readonly isSilent?: boolean;
   /** The error that a real server gave in place of its status. Older recordings lack this field. */
   readonly probeError?: string | null;
   /** `client` is the port of the link, where faults apply. `direct` leads past the proxy, and is only for probes. */
@@ -179,8 +187,21 @@ export interface HitView {
 }
 
 /** Why a running node has no status, as a clause without its name. */
-export function describeSilence({ probeError }: NodeView): string {
+export function describeSilence({ isSilent, busyMs, probeError }: NodeView): string {
+  if (isSilent === true) {
+    const wholeMs = Math.floor(busyMs / 1000) * 1000;
+    return wholeMs === 0 ? 'has not answered yet' : `has not answered for ${formatDuration(wholeMs)}`;
+  }
   return probeError == null ? 'does not answer' : `gives an error: ${probeError}`;
+}
+
+export function listSilent({ nodes }: Snapshot): readonly NodeView[] {
+  return nodes.filter(({ isSilent }) => isSilent);
+}
+
+/** The silent nodes that may take the writes of some shard, such as a busy leader. */
+export function listSilentWriters({ nodes, health }: Snapshot): readonly NodeView[] {
+  return nodes.filter(({ id }) => health.shards.some(({ silentWriters }) => silentWriters?.includes(id)));
 }
 
 /** A clause for each server that gives an error in place of its status. */

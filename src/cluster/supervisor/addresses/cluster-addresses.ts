@@ -8,7 +8,7 @@ import {
   type AddressSettingName,
 } from '../../../model/address.ts';
 import { regionOfClient, type ClientEndpoint } from '../../../model/link-endpoint.ts';
-import { clientEndpoints, latencyMs } from '../../../model/regions.ts';
+import { regionOf, clientEndpoints, latencyMs } from '../../../model/regions.ts';
 import type { AddressView, Snapshot } from '../../../model/snapshot.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { ReplabError, usageError } from '../../control/errors/errors.ts';
@@ -20,6 +20,7 @@ import { RoutableWriters } from './routable-writers.ts';
 import type { Round } from '../status/sampler.ts';
 import { judgeRound, type StatusDependencies } from '../status/status.ts';
 import { findListener } from '../../os/loopback.ts';
+import { findSilentWriters } from '../status/silence.ts';
 
 type Dependencies = Pick<
   StatusDependencies,
@@ -182,11 +183,16 @@ export class ClusterAddresses {
   }
 
   async #route(round: Round): Promise<void> {
-    const { nodes, record, sampler } = this.#world;
+    const { spec, nodes, record, sampler } = this.#world;
     const states = new Map(nodes.map(({ id, state }) => [id, state]));
+    const placed = [...states].map(([id, state]) => ({
+      id,
+      region: regionOf(spec.regions, id),
+      isSilent: state === 'running' && round.late.has(id),
+    }));
     const nowMs = performance.now();
     const facts = judgeRound(this.#world, round).shards.map((report, shard) => {
-      const reported = { ...report, states };
+      const reported = { ...report, states, silentWriters: findSilentWriters(report, placed) };
       return { ...reported, writers: this.#writers[shard]!.update(reported, nowMs) };
     });
     const isServing = record.now.phase === 'ready' && !this.#isResetting;
@@ -194,7 +200,11 @@ export class ClusterAddresses {
       (isServing ? parseAddressBehaviour(this.#readSetting(name)) : null) ?? { kind: 'close' };
     const [behaviour, { kind: old }] = [parse('address'), parse('replica-address')];
     const all = [
-      ...this.#pairs.map(({ routes, shard }) => routes.routeToLeader(facts[shard]!, behaviour, nowMs)),
+      ...this.#pairs.map(({ routes, shard }) => ({
+        ...routes.routeToLeader(facts[shard]!, behaviour, nowMs),
+        // New clients may go elsewhere, but those of a busy node keep their connections.
+        spared: facts[shard]!.silentWriters,
+      })),
       ...this.#pairs.map(({ routes, shard }) => ({ ...routes.routeToFollowers(facts[shard]!), old })),
     ];
     const waits = this.#pairs.map(({ routes }) => (routes.movesAtMs ?? 0) - nowMs).filter((ms) => ms > 0);

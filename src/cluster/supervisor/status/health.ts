@@ -21,6 +21,7 @@ import type {
 import { formatFault } from '../../../faults/faults.ts';
 import { encodeAdvice } from '../../../lib/advice.ts';
 import { labelLag } from '../../../faults/lag.ts';
+import { findSilentWriters, presumesDeath } from './silence.ts';
 
 /** The state of the processes and of the network, which every mode has. */
 export interface Surroundings {
@@ -105,14 +106,16 @@ function judgeShard(
     const halt = trouble === null ? own.find(({ isHalt }) => isHalt) : undefined;
     const { next = null, manualFix } = halt ?? {};
     const text = trouble ?? node.replicas[shard]!.stopped;
+    const kind = node.isSilent === true ? 'silent' : null;
     const found =
       text === null
         ? own.map((one) => markIntended(one, around.faults))
-        : [{ level: 'caution', text, next, manualFix } as const];
+        : [{ level: 'caution', text, kind, next, manualFix } as const];
     return found.map((one) => ({ ...one, node: node.id, text: `${node.id} ${one.text}` }));
   });
+  const silentWriters = findSilentWriters(report, around.nodes);
   const findings = [
-    ...report.findings.filter(({ node }) => node === null),
+    ...report.findings.filter((one) => one.node === null && !presumesDeath(one, silentWriters, around.nodes)),
     ...refusals(report.writers, around.faults),
     ...(cut === null ? [] : [cut]),
     ...ofNodes,
@@ -122,7 +125,7 @@ function judgeShard(
   const { summary: _, findings: __, missing: ___, replicas: ____, ...told } = report;
   // All shards share the one object of a cut.
   const filled = findings.map((one) => (one === cut ? cut : viewFinding(one)));
-  return { ...told, shard, level, summary, findings: filled };
+  return { ...told, silentWriters, shard, level, summary, findings: filled };
 }
 
 /** A backlog that the user has asked for must not read like a stall. */

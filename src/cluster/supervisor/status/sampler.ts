@@ -1,5 +1,5 @@
 import { pollUntil } from '../../os/poll.ts';
-import type { ProbeReport } from '../../servers/node-runner.ts';
+import type { NodeProcess, ProbeReport } from '../../servers/node-runner.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ProbeAnswer } from '../../../replication/status/observer.ts';
@@ -16,9 +16,13 @@ export interface Round {
   readonly seq: number;
   /** The reports by node. A node that did not answer is missing. */
   readonly reports: ReadonlyMap<NodeId, ProbeReport>;
+  /** The process that each node had when its turn came. The round says nothing about a later one. */
+  readonly processes: ReadonlyMap<NodeId, NodeProcess>;
+  /** The nodes whose probe timed out, as opposed to one that failed at once. */
+  readonly late: ReadonlySet<NodeId>;
 }
 
-/** A node that takes longer to answer counts as silent. */
+/** A node that takes longer to answer has missed the probe. */
 const probeMs = 500;
 /** `freshFrom` gives up on a running node that has been silent for this long. */
 const maxSilenceMs = 3000;
@@ -41,7 +45,7 @@ export class Sampler {
   readonly #options: SamplerOptions;
   readonly #shards: readonly number[];
   readonly #seenAt = new Map<NodeId, number>();
-  #latest: Round = { seq: 0, reports: new Map() };
+  #latest: Round = { seq: 0, reports: new Map(), processes: new Map(), late: new Set() };
   /** The reference of each shard: the replica that the others are compared with. */
   #references: readonly (NodeId | null)[];
   /** When the latest round ended (`performance.now`). */
@@ -80,8 +84,8 @@ export class Sampler {
   }
 
   /**
-   * Like `fresh`, but probes again while one of these nodes is running and has missed the probe. Use it for a decision
-   * that would otherwise treat a briefly stalled node as down.
+   * Like `fresh`, but probes again while one of these nodes is running and has missed the probe. A command has waited for
+   * silent nodes before its request, so this only bridges a stall in the middle of an operation.
    */
   freshFrom(nodes: readonly ManagedNode[]): Promise<Round> {
     return pollUntil(() => this.fresh(), {
@@ -167,14 +171,15 @@ export class Sampler {
     const before = this.#references;
     const isReference: Takes = (id, shard) => before[shard] === id;
     const answers: Answers = new Map();
+    const probes: Probes = { answers, processes: new Map(), late: new Set() };
     await this.#probe(
       nodes.filter(({ id }) => this.#shards.some((shard) => isReference(id, shard))),
-      answers,
+      probes,
       () => true,
     );
     await this.#probe(
       nodes.filter(({ id }) => !this.#shards.every((shard) => isReference(id, shard))),
-      answers,
+      probes,
       (id, shard) => !isReference(id, shard),
     );
     const now = this.#findReferences(answers);
@@ -182,12 +187,12 @@ export class Sampler {
       now[shard] !== null && now[shard] !== before[shard] && now[shard] !== id;
     await this.#probe(
       nodes.filter(({ id }) => answers.has(id) && this.#shards.some((shard) => isLate(id, shard))),
-      answers,
+      probes,
       isLate,
     );
     this.#references = this.#findReferences(answers);
     const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
-    this.#latest = { seq: this.#latest.seq + 1, reports };
+    this.#latest = { seq: this.#latest.seq + 1, reports, processes: probes.processes, late: probes.late };
     this.#latestAtMs = performance.now();
     if (beginnings === this.#beginnings) {
       observer.note([...answers].map(answerOf));
@@ -205,17 +210,29 @@ export class Sampler {
    * Adds the answers of these nodes. If a node has already answered, `takes` says for which shards the new answer
    * counts.
    */
-  async #probe(nodes: readonly ManagedNode[], answers: Answers, takes: Takes): Promise<void> {
+  async #probe(
+    nodes: readonly ManagedNode[],
+    { answers, processes, late }: Probes,
+    takes: Takes,
+  ): Promise<void> {
     const ask = async (node: ManagedNode): Promise<void> => {
+      const { process, state } = node;
+      if (process === null) return;
+      // An answer of the previous process in this round does not count for its successor.
+      if (processes.get(node.id) !== process) answers.delete(node.id);
+      processes.set(node.id, process);
       // A paused process cannot answer.
-      if (node.state === 'paused') return;
-      const { process } = node;
+      if (state === 'paused') return;
       // The process may have started after the hold.
-      process?.holdDigests?.(this.#digestHolds > 0);
-      const report = (await process?.probe(probeMs)) ?? null;
-      if (process === null || report === null) return;
-      if (process.identity !== null) this.#options.hits.note(process.identity, report.hits);
+      process.holdDigests?.(this.#digestHolds > 0);
+      const askedAtMs = performance.now();
+      const report = await process.probe(probeMs);
       const atMs = performance.now();
+      if (report === null) {
+        if (state === 'running' && atMs - askedAtMs > probeMs / 2) late.add(node.id);
+        return;
+      }
+      if (process.identity !== null) this.#options.hits.note(process.identity, report.hits);
       this.#seenAt.set(node.id, atMs);
       const answer = { report, atMs: report.replicas.map(() => atMs) };
       const earlier = answers.get(node.id);
@@ -242,6 +259,13 @@ interface TimedReport {
 }
 
 type Answers = Map<NodeId, TimedReport>;
+
+/** What the probes of a round have found so far. */
+interface Probes {
+  readonly answers: Answers;
+  readonly processes: Map<NodeId, NodeProcess>;
+  readonly late: Set<NodeId>;
+}
 
 function answerOf([id, { report, atMs }]: readonly [NodeId, TimedReport]): ProbeAnswer {
   return { id, disk: report.disk, replicas: report.replicas, atMs };

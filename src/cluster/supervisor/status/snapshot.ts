@@ -4,6 +4,7 @@ import { compareNodes } from '../../../replication/node-id.ts';
 import type { ClusterReport, ModeFields, ShardReport } from '../../../replication/status/observer.ts';
 import { judgeHealth, worstContents } from './health.ts';
 import { formatServerAddress } from '../../servers/attached/attachment.ts';
+import { judgeSilence } from './silence.ts';
 
 /** All observations of a cluster at one time. */
 export interface Observations extends Pick<
@@ -41,6 +42,8 @@ export interface NodeObservation extends Pick<
   readonly seenAt: number | null;
   /** Since when the process has not answered; null if it answered in this round, or if there is none. */
   readonly silentSince: number | null;
+  /** Its probe in this round timed out. */
+  readonly isLate: boolean;
   readonly probeError?: string | null | undefined;
 }
 
@@ -49,22 +52,25 @@ export interface NodeObservation extends Pick<
  * ones.
  */
 export function buildSnapshot(seen: Observations): Snapshot {
-  const { report, phase, faults } = seen;
+  const { report, phase, faults, engine } = seen;
   const unknown = unknownReplica(seen.fields);
-  const nodes = seen.nodes
-    .toSorted((a, b) => compareNodes(a.id, b.id))
-    .map((node) => nodeView(node, report.shards, unknown, seen.nowMs));
+  const observed = seen.nodes.toSorted((a, b) => compareNodes(a.id, b.id));
+  const views = observed.map((node) => nodeView(node, report.shards, unknown, seen.nowMs));
+  const nodes = views.map((view, i) => ({
+    ...view,
+    isSilent: judgeSilence(view, observed[i]!.isLate, { nodes: views, faults, engine }),
+  }));
   return {
     schema: 'replab.snapshot/1',
     cluster: seen.cluster,
     mode: seen.mode,
-    engine: seen.engine,
+    engine,
     seq: seen.seq,
     tMs: Math.round(seen.tMs),
     phase,
     events: seen.events,
     options: report.options,
-    health: judgeHealth(report, { engine: seen.engine, phase, nodes, faults }),
+    health: judgeHealth(report, { engine, phase, nodes, faults }),
     ...report.cluster,
     address:
       seen.entrances.addresses.find(({ region }) => region === null && report.shards.length === 1)?.address ??

@@ -2,7 +2,7 @@ import { clientAt, clientEndpoint, linkName } from '../../../model/link-endpoint
 import { regionNames, regionOf } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ProbeReport } from '../../servers/node-runner.ts';
-import type { ClusterReport, SeenNode } from '../../../replication/status/observer.ts';
+import type { ClusterReport, NodeState, SeenNode } from '../../../replication/status/observer.ts';
 import type { ProxyCounters } from '../../proxy/message.ts';
 import type { ManagedNode } from '../nodes/node.ts';
 import type { Round } from './sampler.ts';
@@ -58,7 +58,10 @@ export function judgeRound(
   { nodes, observer }: Pick<StatusDependencies, 'nodes' | 'observer'>,
   round: Round,
 ): ClusterReport {
-  const seen = nodes.map((node) => seenNode(node, reportOf(node, round)));
+  const seen = nodes.map((node) => {
+    const { id, disk, state } = node;
+    return seenNode({ id, disk, state }, reportOf(node, state, round));
+  });
   return observer.report(seen, performance.now());
 }
 
@@ -79,9 +82,13 @@ export function seenNode(
   };
 }
 
-/** The answer of a node in this round; null if it did not answer or has died since. */
-function reportOf({ id, process }: ManagedNode, { reports }: Round): ProbeReport | null {
-  return process === null ? null : (reports.get(id) ?? null);
+/**
+ * The answer of a node in this round; null if it did not answer, or if the process that answered has ended since. The
+ * state shows that end before the supervisor has collected the process.
+ */
+function reportOf({ id, process }: ManagedNode, state: NodeState, round: Round): ProbeReport | null {
+  const hasEnded = state === 'killed' || state === 'stopped' || round.processes.get(id) !== process;
+  return hasEnded ? null : (round.reports.get(id) ?? null);
 }
 
 function observe(
@@ -89,12 +96,13 @@ function observe(
   round: Round,
   { spec, sampler, ports, roster }: StatusDependencies,
 ): NodeObservation {
-  const { id, process, ready } = node;
-  const report = reportOf(node, round);
+  const { id, process, ready, state } = node;
+  const report = reportOf(node, state, round);
+  const wasProbed = round.processes.get(id) === process;
   const seenAt = sampler.seenAt(id);
   return {
     id,
-    state: node.state,
+    state,
     endedBy: node.endedBy,
     pid: process?.identity?.pid ?? null,
     disk: node.disk,
@@ -108,7 +116,8 @@ function observe(
     sentinelPort: roster.hubs[id]?.['sentinel'],
     report,
     seenAt,
-    silentSince: process === null || report !== null ? null : (process.silentSince() ?? seenAt),
+    silentSince: wasProbed && report === null ? (process?.silentSince() ?? seenAt) : null,
+    isLate: wasProbed && round.late.has(id),
     probeError: process?.probeError?.(),
   };
 }

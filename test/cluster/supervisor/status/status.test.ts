@@ -15,10 +15,25 @@ test.for([
   },
 );
 
-test('the answer of a process that has ended since does not count', async () => {
+test.for([
+  ['is gone', { process: null }],
+  ['has ended, and is not collected yet', { nodeState: 'killed' }],
+  ['has a successor', { process: { silentSince: () => null } }],
+] as const)('the answer of a process that %s does not count', async ([, change]) => {
   const { world, state } = createWorld();
-  state.process = null;
-  expect((await takeSnapshot(world, false)).nodes).toMatchObject([{ boot: null, memory: null, busyMs: 0 }]);
+  Object.assign(state, change);
+  const { nodes, health } = await takeSnapshot(world, false);
+  expect(nodes).toMatchObject([{ role: null, boot: null, memory: null, isSilent: false }]);
+  expect(health.shards[0]!.writers).toEqual([]);
+});
+
+test('a process that has not had its first probe is not silent, even if the one before it was', async () => {
+  const { world, state } = createWorld();
+  state.reports.clear();
+  state.seenAt = performance.now();
+  expect((await takeSnapshot(world, false)).nodes).toMatchObject([{ isSilent: true }]);
+  state.process = { silentSince: () => null };
+  expect((await takeSnapshot(world, false)).nodes).toMatchObject([{ isSilent: false, busyMs: 0 }]);
 });
 
 test.for([
@@ -30,6 +45,6 @@ test.for([
   const { world, state } = createWorld();
   state.reports.clear();
   state.seenAt = 600;
-  state.process = { silentSince: () => silentSince };
+  state.probed.silentSince = () => silentSince;
   expect((await takeSnapshot(world, false)).nodes).toMatchObject([{ busyMs, seenMs: 400 }]);
 });

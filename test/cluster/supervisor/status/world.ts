@@ -1,6 +1,7 @@
 import type { StatusDependencies } from '../../../../src/cluster/supervisor/status/status.ts';
 import { noAddressConnections } from '../../../../src/model/address.ts';
 import type { Snapshot } from '../../../../src/model/snapshot.ts';
+import type { NodeState } from '../../../../src/replication/status/observer.ts';
 import { singleLeader } from '../../../../src/replication/single-leader/mode.ts';
 import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
 import { observations, observed } from '../observed.ts';
@@ -8,12 +9,16 @@ import { observations, observed } from '../observed.ts';
 /** The parts of a supervisor that a snapshot reads. Its one node leads, and has answered the latest round. */
 export function createWorld() {
   const n1 = observed('n1', statusOf([[epochOf(1, 'n1'), 9]], { role: 'leader' }));
+  const process = { silentSince: () => null } as { silentSince(): number | null };
   const state = {
+    nodeState: 'running' as NodeState,
     phase: 'ready' as Snapshot['phase'],
     event: 0,
     rounds: 0,
     hasProxy: true,
-    process: { silentSince: () => null } as { silentSince(): number | null } | null,
+    process: process as typeof process | null,
+    /** The process that the latest round has probed. */
+    probed: process,
     reports: new Map([['n1', n1.report!]]),
     seenAt: 0,
     recorded: [] as Snapshot[],
@@ -24,19 +29,25 @@ export function createWorld() {
     state.listeners.add(listener);
     return () => state.listeners.delete(listener);
   };
+  const roundOf = (seq: number) => ({
+    seq,
+    reports: state.reports,
+    processes: new Map([['n1', state.probed]]),
+    late: new Set(state.reports.has('n1') ? [] : ['n1']),
+  });
   const counters = { links: [], addressConnections: noAddressConnections };
   const world = {
     spec: { name: 'c1', mode: 'single-leader', engine: 'replab' },
     kind: { descriptor: singleLeader },
     observer: singleLeader.observe({ shards: 1, options: { sync: 'none' }, replaced: [] }),
     get nodes() {
-      return [{ id: 'n1', state: 'running', endedBy: null, disk: n1.disk, process: state.process }];
+      return [{ id: 'n1', state: state.nodeState, endedBy: null, disk: n1.disk, process: state.process }];
     },
     sampler: {
       get latest() {
-        return { seq: state.rounds, reports: state.reports };
+        return roundOf(state.rounds);
       },
-      fresh: () => Promise.resolve({ seq: (state.rounds += 1), reports: state.reports }),
+      fresh: () => Promise.resolve(roundOf((state.rounds += 1))),
       seenAt: () => state.seenAt,
       watch: listen,
     },
