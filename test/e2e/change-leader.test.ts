@@ -145,3 +145,15 @@ test('a replaced leader steps down although its disk is full', async () => {
   await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', '30s');
   expect(await ok('events', '--after', String(event))).not.toContain('recovered');
 });
+
+test('selectors and expectations wait for a busy leader', async () => {
+  const { ok } = await cluster('--nodes', '2');
+  const leaderUrl = await ok('url', 'n1');
+  await ok('disk', 'n1', 'slow', '5s');
+  const silence = ok('expect', 'nodes[0].isSilent', '--within', longLimit, '--timeout', longLimit);
+  const write = ok('put', 'x', '1');
+  await silence;
+
+  const [url] = await Promise.all([ok('url', '@leader'), ok('expect', '$count(leaders) = 1'), write]);
+  expect(url).toBe(leaderUrl);
+});

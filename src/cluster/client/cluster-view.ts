@@ -5,7 +5,7 @@ import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { namesShard } from './selectors.ts';
+import { snapshotToSelect, namesShard } from './selectors.ts';
 
 /** A node, and the address at which a client reaches it: a link of the proxy, so that faults affect the client too. */
 export interface ClientTarget {
@@ -39,7 +39,7 @@ export function endpointIn(
 
 /** A snapshot that is good enough for a selector: roles change, but a node keeps its name. */
 export function snapshotFor(selector: string, cluster: ClusterConnection): Promise<Snapshot> {
-  return selector.startsWith('@') ? cluster.freshSnapshot() : cluster.recentSnapshot();
+  return selector.startsWith('@') ? snapshotToSelect([selector], cluster) : cluster.recentSnapshot();
 }
 
 /** In a command on keys, a selector means the roles in the key's shard, unless it names another shard. */

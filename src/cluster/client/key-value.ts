@@ -1,7 +1,7 @@
 import { formatDuration } from '../../lib/duration.ts';
 import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { ofShard } from '../../model/shard-view.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
+import { listSilentWriters, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/requests/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
@@ -30,6 +30,7 @@ import {
 } from './node-connection.ts';
 import type { ClientRules } from './client-rules.ts';
 import type { ErrorFacts, RequestFact } from '../control/errors/facts.ts';
+import { awaitAnswers, listOnlyWriters } from './await-answers.ts';
 
 interface AskOptions {
   readonly withinMs: number;
@@ -104,8 +105,9 @@ export class KeyValueClient {
   async #write(op: WriteOp, options: WriteOptions, { end, isFirst }: Attempt): Promise<Answered> {
     const { at, withinMs, parts } = options;
     const shard = this.#shardOf(op);
-    const snapshot = ofShard(await this.#cluster.recentSnapshot(), shard);
-    const home = this.#rules.regional?.findHomeNodes(snapshot, keysOf(op)[0]!) ?? [];
+    const recent = ofShard(await this.#cluster.recentSnapshot(), shard);
+    const home = this.#rules.regional?.findHomeNodes(recent, keysOf(op)[0]!) ?? [];
+    const snapshot = at === null ? await this.#awaitWriter(recent, shard, end, home) : recent;
     const known = isFirst ? this.#writable(snapshot, home.length > 0 ? home : options.near) : [];
     const writable = at === null ? known : [await this.#targetOf(at, snapshot)];
     /** Why a node refused the write for now. It is the error if no other node takes the write. */
@@ -141,7 +143,9 @@ export class KeyValueClient {
     const shard = this.#shardOf(op);
     const seen = ofShard(snapshot ?? (await this.#cluster.recentSnapshot()), shard);
     const targets =
-      at === 'leader' ? this.#leadersToRead(seen, shard, attempt) : [await this.#targetOf(at, seen)];
+      at === 'leader'
+        ? this.#leadersToRead(await this.#awaitWriter(seen, shard, attempt.end), shard, attempt)
+        : [await this.#targetOf(at, seen)];
     let failure: ReplabError | null = null;
     for await (const target of targets) {
       // The node has refused just now, perhaps after a long wait, and no other node leads a newer epoch.
@@ -169,6 +173,22 @@ export class KeyValueClient {
     if (attempt.isFirst) yield* this.#writable(snapshot);
     const found = await this.#searchLeader(shard, attempt.end - performance.now());
     if (found !== null) yield found;
+  }
+
+  /** Waits while the only nodes that may take the operation are silent. `home`: the nodes that alone take its key. */
+  async #awaitWriter(
+    seen: Snapshot,
+    shard: number,
+    end: number,
+    home: readonly NodeId[] = [],
+  ): Promise<Snapshot> {
+    const listAwaited = (snapshot: Snapshot): readonly NodeView[] =>
+      home.length === 0
+        ? listOnlyWriters(snapshot)
+        : listSilentWriters(snapshot).filter(({ id }) => home.includes(id));
+    if (listAwaited(seen).length === 0) return seen;
+    const inShard = (whole: Snapshot): readonly NodeView[] => listAwaited(ofShard(whole, shard));
+    return ofShard(await awaitAnswers(this.#cluster, inShard, end - performance.now()), shard);
   }
 
   #writable(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {

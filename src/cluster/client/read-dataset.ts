@@ -1,11 +1,13 @@
 import { allDataName, type DataChoice, type Dataset, type StoredData } from '../../model/dataset.ts';
-import type { NodeView, Snapshot } from '../../model/snapshot.ts';
+import { describeSilence, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { hasErrorCode, ReplabError } from '../control/errors/errors.ts';
 import type { ReadTable } from '../servers/drivers/table-scan.ts';
 import { explainUnread } from './exchange-errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';
 import { waitFor } from './wait-for.ts';
+import { listOnlyWriters } from './await-answers.ts';
+import { firstMissing, type Unmet } from './condition.ts';
 
 /** Reads all shards past the proxy. A text says why that is not possible. */
 export type ReadStoredData = (
@@ -29,7 +31,7 @@ export async function readDataset(
   const findLack = kind.rules.regional && kind.rules.conditions?.['caught-up']?.create([], kind);
   const { snapshot, missing } = await waitFor(
     () => cluster.request('snapshot', { fresh: true, skipsDigests: !findLack }),
-    (now) => (patience.signal?.aborted === true ? null : (findLack?.(now) ?? null)),
+    (now) => (patience.signal?.aborted === true ? null : (findSilentLeader(now) ?? findLack?.(now) ?? null)),
     patience.withinMs,
   );
   const data =
@@ -56,4 +58,8 @@ export function requireWriter({ cluster, nodes, health }: Snapshot, shard = 0): 
   const view = nodes.find(({ id }) => id === health.shards[shard]!.writers[0]);
   if (view === undefined) throw new ReplabError('no-leader', { cluster });
   return view;
+}
+
+function findSilentLeader(snapshot: Snapshot): Unmet | null {
+  return firstMissing(listOnlyWriters(snapshot), describeSilence);
 }

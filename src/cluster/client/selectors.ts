@@ -1,10 +1,12 @@
 import { ofShard, shardCount } from '../../model/shard-view.ts';
-import type { NodeView, Snapshot } from '../../model/snapshot.ts';
+import { listSilent, listSilentWriters, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';
 import { compareNodes, isNodeId, type NodeId } from '../../replication/node-id.ts';
+import { awaitAnswers } from './await-answers.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
 
 export interface SelectOptions {
   /** The random choices of the command. The command shows afterwards which node `@random` was. */
@@ -60,6 +62,20 @@ export const selectorNames: readonly string[] = [
   '@follower.random',
   ...Object.keys(selectors),
 ];
+
+/** A fresh snapshot for the selectors in these words. It waits for the silent nodes that they may match. */
+export function snapshotToSelect(
+  words: readonly (string | null)[],
+  cluster: ClusterConnection,
+): Promise<Snapshot> {
+  const text = words.join();
+  const needsWriters = /@(leader|minority|majority|lagging|replica)/.test(text);
+  const needsFollowers = /@(follower|lagging|leader\.old)/.test(text);
+  return awaitAnswers(cluster, (snapshot) => {
+    const writers = listSilentWriters(snapshot);
+    return listSilent(snapshot).filter((node) => (writers.includes(node) ? needsWriters : needsFollowers));
+  });
+}
 
 /**
  * The nodes that a selector matches in this snapshot, by ordinal, each once. Throws `no-such-node` for an unknown node,

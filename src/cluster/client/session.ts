@@ -19,6 +19,7 @@ import type {
   SessionWriteOptions,
 } from './session/contract.ts';
 import {
+  selectorOf,
   defaultPolicy,
   readOrder,
   readsOwnState,
@@ -157,7 +158,7 @@ export class Session {
 
   async #read(op: ClientRead, options: SessionReadOptions): Promise<SessionRead> {
     const policy = options.policy ?? this.#options.read ?? defaultPolicy(this.#rules);
-    const selector = policy.kind === 'node' ? policy.selector : '';
+    const selector = selectorOf(policy) ?? '';
     const snapshot = options.snapshot ?? (await snapshotFor(selector, this.#cluster));
     const shard = shardOfOp(op, this.#cluster.spec.shards);
     const { nodes, home } = this.#order(policy, shardFor(selector, snapshot, shard));

@@ -9,13 +9,14 @@ import {
 import type { ClusterSpec } from '../../../src/model/spec.ts';
 import { readRecord, type ClusterRecord } from '../../../src/cluster/state/cluster-record.ts';
 import { killIdentity, type ProcessIdentity } from '../../../src/cluster/os/process-identity.ts';
-import { pollUntil } from '../../../src/cluster/os/poll.ts';
 import { processesOf } from '../../../src/cluster/state/leftovers.ts';
 import { clusterDir } from '../../../src/cluster/state/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster, type Launched } from '../../../src/cluster/supervisor/start/launch.ts';
 import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
+import { awaitAnswers } from '../../../src/cluster/client/await-answers.ts';
+import { listSilent } from '../../../src/model/snapshot.ts';
 
 /** A cluster of real processes that is ended with its test (or its describe) whatever becomes of it. */
 export async function launch(root: string, spec: ClusterSpec): Promise<Launched> {
@@ -46,14 +47,10 @@ export function identitiesIn(record: ClusterRecord): readonly ProcessIdentity[] 
   return [record.supervisor, ...record.nodes.flatMap((node) => node.process ?? [])];
 }
 
-/** On a busy machine a running node can miss a probe, and a snapshot then knows nothing of it. This waits for its answer. */
+/** Waits for silent nodes, as a command does. */
 export async function freshSnapshot({ client }: Pick<Launched, 'client'>): Promise<SingleLeaderSnapshot> {
-  const snapshot = await pollUntil(() => client.request('snapshot', { fresh: true }), {
-    pauseMs: 1,
-    withinMs: longLimitMs,
-    isDone: ({ nodes }) => nodes.every(({ state, busyMs }) => state !== 'running' || busyMs === 0),
-  });
-  return withLeaders(snapshot, 'leader');
+  const cluster = { name: 'live', freshSnapshot: () => client.request('snapshot', { fresh: true }) };
+  return withLeaders(await awaitAnswers(cluster, listSilent), 'leader');
 }
 
 export async function freshNode(cluster: Pick<Launched, 'client'>, id: string): Promise<SingleLeaderNode> {

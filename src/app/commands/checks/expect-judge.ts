@@ -9,6 +9,16 @@ import type { ExpectationVerdict } from '../../../cluster/client/expectation/jud
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ModeFields } from '../../../replication/status/observer.ts';
+import {
+  describeSilence,
+  listSilent,
+  listSilentWriters,
+  type NodeView,
+  type Snapshot,
+} from '../../../model/snapshot.ts';
+import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
+import { pollUntil, within } from '../../../cluster/os/poll.ts';
+import { waitable } from '../../../lib/duration.ts';
 
 /**
  * The result of an expectation. This file is separate from the command, so that the command can be declared without
@@ -22,23 +32,61 @@ export interface JudgedExpectation {
   readonly waitedMs: number;
 }
 
+/**
+ * Waits `withinMs` for the expectation to be true. If a silent node leaves it undecided then, waits for that node until
+ * `endMs` on the clock of `performance.now`.
+ */
 export async function judgeExpectation(
   expectation: Expectation,
   cluster: ClusterConnection | null,
   withinMs: number,
+  endMs: number,
 ): Promise<JudgedExpectation> {
   if (cluster === null)
     return { verdict: await expectation.judge(null), round: null, rounds: 0, waitedMs: 0 };
-  let verdict: ExpectationVerdict | null = null;
-  const { snapshot, rounds, waitedMs } = await waitFor(
+  const beganMs = performance.now();
+  let judged: JudgedExpectation;
+  let rounds = 0;
+  let isUndecided = false;
+  const judge = async (snapshot: Snapshot): Promise<void> => {
+    rounds += 1;
+    let verdict = await expectation.judge(snapshot);
+    const [silent] = listUndecided(expectation.text, verdict, snapshot);
+    if (silent !== undefined)
+      verdict = { ...verdict, truth: null, unknown: `${silent.id} ${describeSilence(silent)}` };
+    isUndecided = silent !== undefined;
+    const waitedMs = Math.round(performance.now() - beganMs);
+    judged = { verdict, round: snapshot.seq, rounds, waitedMs };
+  };
+
+  await waitFor(
     cluster.freshSnapshot,
-    async (seen) => {
-      verdict = await expectation.judge(seen);
-      return verdict.truth === true ? null : 'not true';
-    },
+    (seen) => judge(seen).then(() => (judged.verdict.truth === true ? null : 'not true')),
     withinMs,
   );
-  return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs };
+  if (!isUndecided) return judged!;
+
+  // A round of probes takes long while a node is silent, so it must not run past the end.
+  const judgeAgain = async (): Promise<boolean> => {
+    const snapshot = await within(cluster.freshSnapshot(), waitable(endMs - performance.now()));
+    if (snapshot !== null) await judge(snapshot);
+    return !isUndecided;
+  };
+  const leftMs = endMs - performance.now();
+  if (leftMs > 0) await pollUntil(judgeAgain, { pauseMs: 25, withinMs: leftMs });
+  return judged!;
+}
+
+/** The fields of a snapshot that the supervisor knows without an answer of any node. */
+const unprobedFields: readonly string[] = ['faults', 'links', 'events', 'addressConnections'];
+
+/** The silent nodes whose answers could change a verdict. A silent follower does not hold up one that is true. */
+function listUndecided(text: string, { truth }: ExpectationVerdict, snapshot: Snapshot): readonly NodeView[] {
+  const asksAboutSilence = /\b(busyMs|seenMs|isSilent|silentWriters)\b/.test(text);
+  const probed = [...fieldsIn(text)].filter((name) => name in snapshot && !unprobedFields.includes(name));
+  if (asksAboutSilence || probed.length === 0) return [];
+  const needsOnlyLeaders = truth === true || probed.every((name) => name === 'leaders');
+  return needsOnlyLeaders ? listSilentWriters(snapshot) : listSilent(snapshot);
 }
 
 /** `mode`: the mode of the cluster; null without a cluster. */

@@ -39,6 +39,7 @@ import {
   findMessageWorkload,
   maelstromWorkloads,
 } from '../../../verify/workloads/messages/message-workloads.ts';
+import { snapshotToSelect } from '../../../cluster/client/selectors.ts';
 
 const asPrefix = text('NAME', 'prefix for user names: u gives u1, u2, …', parseIdentity);
 
@@ -133,7 +134,7 @@ export async function planFor(
   refusePolicy(policy, cluster);
   if (guarantee !== '') keptGuarantees(parseGuarantees(guarantee), cluster);
   const reader = { as: '', turn: 0, sinceWriteMs: null, endpoint: endpointIn(cluster, region), rng };
-  readOrder(policy, reader, await cluster.freshSnapshot());
+  readOrder(policy, reader, await snapshotToSelect([read], cluster));
   if (workload === 'set' && cluster.spec.shards > 1) {
     const message =
       'The workload `set` reads with a scan, which covers only one shard. In a cluster with several shards, use `append`.';

@@ -2,14 +2,14 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
 import { awaitSentinels, describeStaleSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
-import { selectNodes, checkedShard } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNodes, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, lagTrouble, troubleIn } from '../../../cluster/client/trouble.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { someOf } from '../../../lib/text.ts';
 import { ofShard } from '../../../model/shard-view.ts';
-import type { Snapshot } from '../../../model/snapshot.ts';
+import { describeSilence, listSilent, listSilentWriters, type Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
 import { integerOr, requiredChoice, severalNodes } from '../params.ts';
@@ -58,7 +58,9 @@ export const waitCommand = defineCommand({
         throw refuseConverged(cluster.name);
       if (args.condition === 'suspects') requireSuspects(cluster);
       const nodes =
-        args.nodes.length === 0 ? [] : selectNodes(args.nodes, await cluster.freshSnapshot(), context);
+        args.nodes.length === 0
+          ? []
+          : selectNodes(args.nodes, await snapshotToSelect(args.nodes, cluster), context);
       const condition = conditionIn(cluster.kind, args.condition).create(nodes, cluster.kind);
       const seen = (snapshot: Snapshot): Snapshot =>
         options.shard === null ? snapshot : ofShard(snapshot, checkedShard(options.shard, snapshot));
@@ -68,7 +70,7 @@ export const waitCommand = defineCommand({
           const missing =
             snapshot.events < options.after
               ? unmet(null, `event ${options.after} has not happened`)
-              : condition(seen(snapshot));
+              : blameSilence(args.condition, condition(seen(snapshot)), seen(snapshot));
           if (missing !== null) context.progress(`waiting for ${args.condition}: ${missing.text}`);
           return missing;
         },
@@ -115,6 +117,14 @@ export const waitCommand = defineCommand({
     });
   },
 });
+
+/** A silent leader is neither present nor absent: `no-leader` is not met, and other conditions must not call it missing. */
+function blameSilence(name: ConditionName, missing: Unmet | null, snapshot: Snapshot): Unmet | null {
+  const [silent] = listSilentWriters(snapshot);
+  const lacksLeader = (name === 'leader' || name === 'caught-up') && missing !== null;
+  if (silent === undefined || !(name === 'no-leader' || lacksLeader)) return missing;
+  return unmet(silent.id, describeSilence(silent));
+}
 
 function refuseConverged(cluster: string): ReplabError {
   return new ReplabError('unsupported', {
@@ -164,6 +174,7 @@ function wayOut(
   snapshot: Snapshot,
   { node: awaited, finding: cause, needsRepair }: Unmet,
 ): ErrorFacts<'remedy' | 'awaited' | 'alternative'> {
+  if (listSilent(snapshot).some(({ id }) => id === awaited)) return { awaited };
   const bringBack = cause && troubleIn(cause, snapshot)?.remedy;
   if (bringBack !== undefined) return { remedy: bringBack };
   const condition = conditionIn(kind, name);

@@ -1,7 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { endpointIn, targetIn } from '../../../cluster/client/cluster-view.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
@@ -61,7 +61,7 @@ export const urlCommand = defineCommand({
           advice: 'Leave out --format, or use --format hosts.',
         });
       const endpoint = endpointIn(cluster, from);
-      const snapshot = await cluster.freshSnapshot();
+      const snapshot = await snapshotToSelect([args.node], cluster);
       const node = args.node === null ? null : selectNode(args.node, snapshot, context);
       if (sentinel)
         return listSentinels(

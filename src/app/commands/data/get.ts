@@ -1,8 +1,13 @@
 import { historyValue, historyValues } from '../../../cluster/client/manual-history.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
-import { selectNodes } from '../../../cluster/client/selectors.ts';
-import { asksLeader, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
+import { snapshotToSelect, selectNodes } from '../../../cluster/client/selectors.ts';
+import {
+  selectorOf,
+  asksLeader,
+  policyWords,
+  refusePolicy,
+} from '../../../cluster/client/session/read-policy.ts';
 import type { SessionRead, SessionReadOptions } from '../../../cluster/client/session/contract.ts';
 import { siblingsIn, valueIn, resultAs } from '../../../cluster/client/node-connection.ts';
 import { count } from '../../../lib/text.ts';
@@ -84,7 +89,10 @@ export const getCommand = defineCommand({
       if (policy !== null) refusePolicy(policy, cluster);
       // The one snapshot that the command needs: it shows which nodes can answer, and how far the leader's log goes.
       const needsNone = policy === null || asksLeader(policy);
-      const snapshot = needsNone && options.replicas === null ? null : await cluster.freshSnapshot();
+      const snapshot =
+        needsNone && options.replicas === null
+          ? null
+          : await snapshotToSelect([options.replicas, selectorOf(policy)], cluster);
       const replicas = options.replicas === null ? null : selectNodes([options.replicas], snapshot!, context);
       const asked: SessionReadOptions = {
         withinMs: context.timeoutMs,

@@ -1,5 +1,5 @@
 import { withCluster, relayProgress } from '../shared/with-cluster.ts';
-import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNodes } from '../../../cluster/client/selectors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
@@ -37,7 +37,9 @@ export const repairCommand = defineCommand({
   run: (context, { args }) =>
     withCluster(context, async (cluster) => {
       const named =
-        args.nodes.length === 0 ? [] : selectNodes(args.nodes, await cluster.freshSnapshot(), context);
+        args.nodes.length === 0
+          ? []
+          : selectNodes(args.nodes, await snapshotToSelect(args.nodes, cluster), context);
       const beganMs = performance.now();
       const answer = await cluster.request('repair', { nodes: named }, relayProgress(context));
       const tookMs = Math.round(performance.now() - beganMs);

@@ -1,6 +1,11 @@
 import { statSync } from 'node:fs';
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
-import { asksLeader, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
+import {
+  selectorOf,
+  asksLeader,
+  policyWords,
+  refusePolicy,
+} from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
@@ -38,6 +43,7 @@ import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts'
 import { inAnyMode, nameEngines } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
 import { isBrief } from '../../../lib/style.ts';
+import { snapshotToSelect } from '../../../cluster/client/selectors.ts';
 
 const schema = 'replab.sql/1';
 
@@ -202,7 +208,8 @@ async function query(
 ): Promise<DocumentResult> {
   const policy = chooseReadPolicy('sql', given);
   if (policy !== null) refusePolicy(policy, cluster);
-  const snapshot = policy === null || asksLeader(policy) ? null : await cluster.freshSnapshot();
+  const snapshot =
+    policy === null || asksLeader(policy) ? null : await snapshotToSelect([selectorOf(policy)], cluster);
   context.progress('waiting for the rows');
   const read = await session.read(
     { kind: 'query', ...asked },

@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNode } from '../../../cluster/client/selectors.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { copyNamePattern } from '../../../cluster/control/message.ts';
 import { clusterDir, savedDisksOf } from '../../../cluster/state/state-dir.ts';
@@ -87,7 +87,7 @@ function copy(
     throw usageError('disk', message);
   }
   return withCluster(context, async (cluster) => {
-    const node = selectNode(word, await cluster.freshSnapshot(), context);
+    const node = selectNode(word, await snapshotToSelect([word], cluster), context);
     const answer = await cluster.request('disk', { action, node, name });
     const frozen = answer.frozenMs > 0 ? `; it was frozen for ${formatDuration(answer.frozenMs)}` : '';
     const done =

@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { expandSelectors, selectorNames } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, expandSelectors, selectorNames } from '../../../cluster/client/selectors.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import type { FaultKindName, FaultParams, ParamsOf } from '../../../faults/fault.ts';
@@ -68,7 +68,7 @@ export function faultCommand(spec: FaultCommand): Command {
         const given = options as Readonly<Record<string, unknown>>;
         const meant = markSelectors(args.target, regionNames(cluster.spec.regions));
         const target = meant.includes('@')
-          ? expandSelectors(meant, await cluster.freshSnapshot(), context)
+          ? expandSelectors(meant, await snapshotToSelect([meant], cluster), context)
           : args.target;
         const fault = understandFault(kind, [target, ...wordsOf(words, given)], args.target, cluster);
         const forMs = given['for'] as number | null;

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNodes } from '../../../cluster/client/selectors.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { inAnyMode, nameEngines } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
@@ -42,7 +42,7 @@ export const lagCommand = defineCommand({
     if (time === '0' || parseDuration(time ?? '') === 0)
       throw usageError('lag', 'A lag must be longer than 0. To end a lag, run `replab heal`.');
     return withCluster(context, async (cluster) => {
-      const snapshot = await cluster.freshSnapshot();
+      const snapshot = await snapshotToSelect([nodes], cluster);
       const target = chooseTarget(nodes, cluster, snapshot, context);
       const words = [target, ...(time === null ? [] : [time]), ...(options.pause ? ['--pause'] : [])];
       const fault = understandFault('lag', words, nodes, cluster);

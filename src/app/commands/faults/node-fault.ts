@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeFaultName } from '../../../faults/fault.ts';
 import { parseFault } from '../../../faults/faults.ts';
@@ -22,7 +22,7 @@ export function injectOnNode(
   { kind, node, words, does, forMs }: NodeFault,
 ): Promise<DocumentResult> {
   return withCluster(context, async (cluster) => {
-    const id = selectNode(node, await cluster.freshSnapshot(), context);
+    const id = selectNode(node, await snapshotToSelect([node], cluster), context);
     const fault = parseFault(kind, [id, ...words], cluster.spec.nodes);
     if (typeof fault === 'string') {
       const given = [kind, node, ...words] as const;

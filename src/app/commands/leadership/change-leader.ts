@@ -1,6 +1,6 @@
 import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findMissingMajority } from '../../../modes/single-leader/client/election-trouble.ts';
 import { listLost } from '../../../modes/single-leader/client/losses.ts';
 import { awaitSentinels, describeStaleSentinels } from '../../../modes/single-leader/client/sentinels.ts';
@@ -10,6 +10,9 @@ import type { CommandResult, Context } from '../command.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../shared/event-number.ts';
 import { isBrief } from '../../../lib/style.ts';
+import { awaitAnswers } from '../../../cluster/client/await-answers.ts';
+import { listSilent, type NodeView, type Snapshot } from '../../../model/snapshot.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 
 type Promotion = Methods['promote'];
 
@@ -17,9 +20,14 @@ type Promotion = Methods['promote'];
 export function changeLeader(context: Context, asked: Promotion['params']): Promise<CommandResult> {
   const endMs = performance.now() + context.timeoutMs;
   return withCluster(context, async (cluster) => {
-    const snapshot = await cluster.freshSnapshot();
-    const shard = checkedShard(asked.shard ?? 0, snapshot);
-    const node = asked.node === null ? null : selectNode(asked.node, snapshot, context);
+    const first = await snapshotToSelect([asked.node], cluster);
+    const shard = checkedShard(asked.shard ?? 0, first);
+    const node = asked.node === null ? null : selectNode(asked.node, first, context);
+    const listAwaited = (seen: Snapshot) => listNeeded(ofShard(seen, shard), { ...asked, node }, cluster);
+    const snapshot =
+      listAwaited(first).length === 0
+        ? first
+        : await awaitAnswers(cluster, listAwaited, endMs - performance.now());
     const answer = await cluster.request('promote', { ...asked, node, shard }, relayProgress(context));
     const losses = await findLosses(cluster, snapshot);
     const discards = cluster.kind.rules.losses !== null;
@@ -71,6 +79,25 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         ...(risks.length > 0 && discards ? [listLost(cluster.name)] : losses.next),
       ],
     };
+  });
+}
+
+/** The silent nodes that a change of the leader waits for. `failover` and `--force` are the ways to replace a hung leader. */
+function listNeeded(
+  snapshot: Snapshot,
+  asked: Promotion['params'],
+  { kind }: ClusterConnection,
+): readonly NodeView[] {
+  const { writers, roles, silentWriters = [] } = snapshot.health.shards[0]!;
+  const region = snapshot.nodes.find(({ id }) => id === asked.node)?.region;
+  const hasHeir = asked.node !== null || (roles['followers'] ?? []).length > 0;
+  return listSilent(snapshot).filter((node) => {
+    if (node.id === asked.node) return true;
+    const isOfOtherRegion = kind.rules.regional !== undefined && node.region !== (region ?? node.region);
+    if (asked.force || isOfOtherRegion) return false;
+    if (silentWriters.includes(node.id)) return asked.way !== 'failover';
+    // Without a leader, a silent follower may have the longest log.
+    return writers.length === 0 || !hasHeir;
   });
 }
 

@@ -19,6 +19,7 @@ import { engines, findEngine } from '../../../engines/engines.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { addressSettings, isAddressSetting } from '../../../model/address.ts';
+import { awaitAnswers } from '../../../cluster/client/await-answers.ts';
 
 const presetPrefix = 'preset=';
 
@@ -99,6 +100,9 @@ async function changeSettings(
       detail: `an older replab has started the cluster ${cluster.name}, without the setting replica-address`,
       advice: `Start it again: \`replab down -c ${cluster.name} --keep\`, then \`replab up -c ${cluster.name}\`.`,
     });
+  // The built-in nodes with one leader keep their settings in its log.
+  if (ofNodes !== undefined && cluster.kind.engine.logsEntries && cluster.kind.rules.leader !== null)
+    await awaitAnswers(cluster);
   const result: Methods['set']['result'] =
     ofNodes === undefined
       ? { changed: false, event: 0, settings: {}, before: {}, at: null, positions: [] }

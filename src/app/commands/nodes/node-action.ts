@@ -1,7 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { selectNodes, selectorForms } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNodes, selectorForms } from '../../../cluster/client/selectors.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import type { NodeState } from '../../../replication/status/observer.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -67,7 +67,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     examples: spec.examples,
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {
-        const snapshot = await cluster.freshSnapshot();
+        const snapshot = await snapshotToSelect(args.nodes, cluster);
         const nodes = meant(spec, args.nodes, snapshot, context);
         const params = spec.params?.(options) ?? {};
         const answer = await cluster.request(

@@ -2,7 +2,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNode } from '../../../cluster/client/selectors.ts';
 import { awaitJoin, readCopies, type CopyReport } from '../../../modes/single-leader/client/join.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseRate } from '../../../faults/measures.ts';
@@ -31,6 +31,7 @@ import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-lin
 import { advise } from '../../../lib/advice.ts';
 import { describeBody } from '../shared/entry-line.ts';
 import { formatEventNumber } from '../shared/event-number.ts';
+import { awaitAnswers, listOnlyWriters } from '../../../cluster/client/await-answers.ts';
 
 export const nodeCommand = defineCommand({
   name: 'node',
@@ -94,6 +95,7 @@ async function add(
 ): Promise<DocumentResult> {
   const { name, spec } = cluster;
   const beganMs = performance.now();
+  await awaitAnswers(cluster, listOnlyWriters);
   const answer = await cluster.request('node-add', asked, relayProgress(context));
   const { node, nodes, region, fault, event } = answer;
   const { hasCommonLog } = cluster.kind.rules;
@@ -163,8 +165,9 @@ async function remove(
   force: boolean,
 ): Promise<DocumentResult> {
   const { name, spec } = cluster;
-  const before = await cluster.freshSnapshot();
+  const before = await snapshotToSelect([word], cluster);
   const node = selectNode(word, before, context);
+  if (!force) await awaitAnswers(cluster, listOnlyWriters);
   const kept = await findKeptOnlyBy(node, before, cluster, context);
   const answer = await cluster.request('node-rm', { node, force }, relayProgress(context));
   const losses = await findLosses(cluster, before);

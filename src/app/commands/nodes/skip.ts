@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
 import { defineCommand } from '../command.ts';
 import { nodeArg } from '../params.ts';
@@ -25,7 +25,7 @@ export const skipCommand = defineCommand({
       const { logsEntries } = cluster.kind.engine;
       // Without tables, a node can apply every entry.
       if (logsEntries) requireTables(cluster, '`skip`');
-      const node = selectNode(args.node, await cluster.freshSnapshot(), context);
+      const node = selectNode(args.node, await snapshotToSelect([args.node], cluster), context);
       const answer = await cluster.request('skip', { node });
       const { skipped, reason, halted, event } = answer;
       const json = { schema: 'replab.skip/1', cluster: cluster.name, node, ...answer };

@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNodes } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -41,7 +41,7 @@ export const checkpointCommand = defineCommand({
       const { checkpoint } = cluster.kind.access;
       if (checkpoint === undefined) throw unsupportedByEngine(cluster, '`checkpoint`');
       requireTables(cluster, '`checkpoint`');
-      const snapshot = await cluster.freshSnapshot();
+      const snapshot = await snapshotToSelect(args.nodes, cluster);
       const ids = selectNodes(args.nodes.length === 0 ? ['@all'] : args.nodes, snapshot, context);
       const files = await Promise.all(
         snapshot.nodes

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNodes } from '../../../cluster/client/selectors.ts';
 import type { StoredEvent } from '../../../model/event.ts';
 import { defineCommand, type Context, type StreamItem } from '../command.ts';
 import { eventsLine, repeats, eventItem } from '../shared/event-text.ts';
@@ -53,7 +53,7 @@ async function filterOf(
   cluster: ClusterConnection,
   { node, name }: Filters,
 ): Promise<(event: StoredEvent) => boolean> {
-  const nodes = node === null ? null : selectNodes([node], await cluster.freshSnapshot(), { rng });
+  const nodes = node === null ? null : selectNodes([node], await snapshotToSelect([node], cluster), { rng });
   const names = name?.split(',') ?? null;
   return (event) =>
     (names === null || names.includes(event.name)) &&

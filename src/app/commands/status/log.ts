@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
 import { withLeaders, unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
@@ -72,7 +72,7 @@ export const logCommand = defineCommand({
       for (const name of ['cdc', 'discarded', 'totals', 'sizes'] as const)
         if (options[name] && !engine.logsEntries)
           throw unsupportedByEngine(cluster, `--${name}`, `Leave out \`--${name}\`.`);
-      const snapshot = await cluster.freshSnapshot();
+      const snapshot = await snapshotToSelect([args.node ?? '@leader'], cluster);
       if (rules.chooseLog === undefined) throw unsupportedWithoutLeader(snapshot, 'single log of all writes');
       const node = args.node === null ? null : selectNode(args.node, snapshot, context);
       const shard = descriptor.hasShards

@@ -92,6 +92,11 @@ export interface Reader {
   readonly rng: ChoiceRng;
 }
 
+/** The node or selector that a policy names; null if it names none. */
+export function selectorOf(policy: ReadPolicy | null): string | null {
+  return policy?.kind === 'node' ? policy.selector : null;
+}
+
 /** The nodes to try, in order; `leader` stands for the node that takes writes. */
 export interface ReadOrder {
   readonly nodes: readonly (NodeId | 'leader')[];

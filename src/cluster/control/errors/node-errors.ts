@@ -8,6 +8,7 @@ import {
   row,
   seeEvents,
   seeStatus,
+  suggestTimeout,
   whereWritten,
   wordOf,
   replaceCluster,
@@ -73,6 +74,12 @@ export const nodeErrors = {
           : `Its process is ${f.state ?? 'running'}, but it did not answer in time.`,
       ),
     (f) => endCause(f, f.isSlow ? 'Allow more time with `--timeout`.' : seeStatus(f)),
+  ),
+  'still-silent': row<'within' | 'withinMs'>(
+    exitCodes.timeout,
+    (f) => detail(f, 'A node has not answered.'),
+    (f) => `It runs, and may only be busy. replab gave up after ${f.within}, and has changed nothing.`,
+    (f) => `Give it more time: ${suggestTimeout(f)}. ${seeStatus(f)}`,
   ),
   'no-such-shard': row<'shards'>(
     notFound,

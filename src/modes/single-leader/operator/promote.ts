@@ -19,6 +19,7 @@ import type {
 } from '../../../replication/single-leader/operator/promotion-plan.ts';
 import { promotionSteps } from '../../../replication/single-leader/operator/promotion-steps.ts';
 import {
+  lastLeaderOf,
   newestLeader,
   nextEpochNumber,
   successorOf,
@@ -39,8 +40,8 @@ export interface PromoteOptions {
   readonly call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>;
 }
 
-/** Only the new leader is worth waiting for: a promotion is often the way to replace a stalled node. */
-type NodesPoll = (awaitsNewLeader: boolean) => Promise<readonly AnsweredNode[]>;
+/** `mayWait`: the poll waits briefly for the new leader, and for an old one that should hand over. */
+type NodesPoll = (mayWait: boolean) => Promise<readonly AnsweredNode[]>;
 
 type Params = Methods['promote']['params'] & { readonly shard: number };
 
@@ -54,7 +55,7 @@ export async function promoteNode(
   params: Params,
   { settings, call, among }: PromoteOptions,
 ): Promise<Methods['promote']['result']> {
-  const { spec, events, nodes } = dependencies;
+  const { spec, events, nodes, sampler } = dependencies;
   const { name: cluster, shards } = spec;
   const { shard } = params;
   if (!shardsOf(shards).includes(shard)) throw new ReplabError('no-such-shard', { cluster, shard, shards });
@@ -84,9 +85,14 @@ export async function promoteNode(
       call?.item({ progress: `${id} still lacks ${missing} entries of ${leader}'s log` });
     },
   });
-  const poll: NodesPoll = async (awaitsNewLeader) => {
-    const awaited = nodes.filter((node) => awaitsNewLeader && node.id === id);
-    return logsOf((await dependencies.sampler.freshFrom(awaited)).reports, shard, among);
+  const poll: NodesPoll = async (mayWait) => {
+    const awaited = nodes.filter((node) => mayWait && node.id === id);
+    const answered = logsOf((await sampler.freshFrom(awaited)).reports, shard, among);
+    if (!mayWait || params.force || params.way === 'failover') return answered;
+    // A leader that has missed one probe can still hand over.
+    const old = nodes.find((node) => node.id === lastLeaderOf(answered) && node.state === 'running');
+    if (old === undefined || answered.some((one) => one.id === old.id)) return answered;
+    return logsOf((await sampler.freshFrom([...awaited, old])).reports, shard, among);
   };
   const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps, poll);
   if (promoted.type === 'promoted' || promoted.type === 'led-already') {

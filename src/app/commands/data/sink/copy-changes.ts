@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { openNodeReader } from '../../../../engines/replab/node-reader.ts';
-import { selectNode, checkedShard } from '../../../../cluster/client/selectors.ts';
+import { snapshotToSelect, selectNode, checkedShard } from '../../../../cluster/client/selectors.ts';
 import { readLogHistory, requireRows } from '../../../../modes/single-leader/client/change-stream.ts';
 import { chooseLog } from '../../../../modes/single-leader/client/choose-log.ts';
 import { catchUpStore } from '../../../../modes/single-leader/sink/catch-up.ts';
@@ -43,7 +43,10 @@ export async function copyChanges(context: Context, target: string, asked: Asked
   let isStreaming = false;
   try {
     if (!cluster.kind.engine.logsEntries) throw unsupportedByEngine(cluster, '`sink`');
-    const snapshot = withLeaders(await cluster.freshSnapshot(), 'single log of all writes');
+    const snapshot = withLeaders(
+      await snapshotToSelect([asked.from ?? '@leader'], cluster),
+      'single log of all writes',
+    );
     requireRows(cluster);
     const shard = checkedShard(asked.shard ?? 0, snapshot);
     const seen = ofShard(snapshot, shard);

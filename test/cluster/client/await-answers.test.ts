@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { compile, judgeExpectation } from '../../../src/app/commands/checks/expect-judge.ts';
+import type { ClusterConnection } from '../../../src/cluster/client/cluster-connection.ts';
+import { KeyValueClient } from '../../../src/cluster/client/key-value.ts';
+import { snapshotToSelect } from '../../../src/cluster/client/selectors.ts';
+import { exitCodeOf, type ReplabError } from '../../../src/cluster/control/errors/errors.ts';
+import { clusterAt } from './cluster-at.ts';
+import { busy, node, sample } from './sample.ts';
+
+/** A cluster in which n1 leads, and one node is busy in the first round and answers from the second on. */
+function busyOnce(id: string): ClusterConnection {
+  let seq = 0;
+  const snapshot = () => {
+    seq += 1;
+    const nodes = ['n1', 'n2', 'n3'].map((one) => node(one, one === id && seq === 1 ? busy : {}));
+    return Promise.resolve(sample({ nodes, seq }));
+  };
+  return { ...clusterAt({}, null), freshSnapshot: snapshot };
+}
+
+test.for([
+  ['@leader', 'n1', 2],
+  ['@minority/@majority', 'n1', 2],
+  ['@followers', 'n3', 2],
+  ['@leader', 'n3', 1],
+  ['@follower.0', 'n1', 1],
+  ['n1', 'n1', 1],
+  ['@all', 'n1', 1],
+] as const)('%s with a busy %s selects in round %i', async ([word, id, seq]) => {
+  expect(await snapshotToSelect([word], busyOnce(id))).toMatchObject({ seq });
+});
+
+test.for([
+  ['$count(nodes[role="leader"]) = 1', 'n1', true, 2],
+  ['$count(leaders) = 0', 'n1', false, 2],
+  ['$count(nodes[role="follower"]) = 2', 'n3', true, 2],
+  ['$count(nodes[role="leader"]) = 1', 'n3', true, 1],
+  ['$count(leaders) = 0', 'n3', false, 1],
+  ['$count(faults) = 1', 'n1', false, 1],
+  ['nodes[id="n1"].busyMs > 0', 'n1', true, 1],
+] as const)('%s with a busy %s is %s in round %i', async ([text, id, truth, round]) => {
+  const judged = await judgeExpectation(compile(text, {}, 'single-leader'), busyOnce(id), 0, Infinity);
+  expect(judged).toMatchObject({ verdict: { truth }, round });
+});
+
+test('an expectation is not decided if the time ends before the node answers', async () => {
+  const expectation = compile('$count(leaders) = 1', {}, 'single-leader');
+  const { verdict } = await judgeExpectation(expectation, busyOnce('n1'), 0, 0);
+  expect(verdict).toMatchObject({ truth: null, unknown: 'n1 has not answered for 3s' });
+});
+
+test('a write that has waited in vain for a busy leader times out, and certainly did not happen', async () => {
+  const client = new KeyValueClient(clusterAt({ n1: null, n2: null }, 'n1', { n1: busy }));
+  const error = (await client
+    .write({ kind: 'put', key: 'x', value: '1' }, { at: null, withinMs: 0 })
+    .catch((thrown: unknown) => thrown)) as ReplabError;
+  expect(error).toMatchObject({ code: 'still-silent', definite: true, facts: { node: 'n1' } });
+  expect(exitCodeOf(error)).toBe(5);
+});
