@@ -49,7 +49,11 @@ export function identitiesIn(record: ClusterRecord): readonly ProcessIdentity[] 
 
 /** Waits for silent nodes, as a command does. */
 export async function freshSnapshot({ client }: Pick<Launched, 'client'>): Promise<SingleLeaderSnapshot> {
-  const cluster = { name: 'live', freshSnapshot: () => client.request('snapshot', { fresh: true }) };
+  const cluster = {
+    name: 'live',
+    timeoutMs: longLimitMs,
+    freshSnapshot: () => client.request('snapshot', { fresh: true }),
+  };
   return withLeaders(await awaitAnswers(cluster, listSilent), 'leader');
 }
 
