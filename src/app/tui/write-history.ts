@@ -18,7 +18,7 @@ export interface WriteSample {
   readonly tMs: number;
   /** The furthest position of each origin, among the nodes that answered. */
   readonly ends: Positions;
-  /** The cluster's own count, which a failover or a restart can lower; null if it is not known. */
+  /** The last known count of the cluster itself, which a failover or a restart can lower. */
   readonly count: number | null;
   readonly answered: number;
   /** The writes since the first sample, or the bytes if the engine `countsBytes`. It never falls. */
@@ -55,10 +55,12 @@ export function addWriteSample(writes: WriteHistory, snapshot: Snapshot, picture
 
   const last = writes.at(-1);
   const isBytes = countsBytes(snapshot);
-  const count = isBytes ? countBytes(snapshot, ends) : (snapshot.health.shards[0]?.writes ?? null);
-  // A node that answers again brings a count of earlier writes with it.
-  const isComparable = count !== null && last?.count != null && answering.length <= last.answered;
-  const growth = isComparable ? Math.max(0, count - last.count!) : 0;
+  const counted = isBytes ? countBytes(snapshot, ends) : (snapshot.health.shards[0]?.writes ?? null);
+  const count = counted ?? last?.count ?? null;
+  // Without a log, the count is a sum over the nodes. One that answers again brings its earlier writes into it.
+  const isComparable =
+    last?.count != null && (picture.lagUnit !== undefined || answering.length <= last.answered);
+  const growth = isComparable ? Math.max(0, count! - last.count) : 0;
   // Pings and checkpoints let a log of bytes grow too. A server has a digest only while its data stay the same.
   const hasWrites = growth > 0 && !(isBytes && answering.every(hasDigest));
 

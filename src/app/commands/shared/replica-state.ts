@@ -23,7 +23,8 @@ export function judgeState(
   if (state !== 'running')
     return { text: state, paint: 'caution', sign: state === 'starting' ? 'busy' : state };
   if (stopped !== null) return { text: 'halted', paint: 'bad', sign: 'down' };
-  if (node.probeError != null) return { text: 'error', paint: 'caution', sign: 'unknown' };
+  if (node.probeError != null && node.isSilent !== true)
+    return { text: 'error', paint: 'caution', sign: 'unknown' };
   if (role === null) return { text: `silent ${formatMs(busyMs)}`, paint: 'caution', sign: 'unknown' };
   const { writers } = shard.health.shards[0]!;
   if (leaderPer === null ? engine.printsStatus && role === 'leader' : writers.includes(id))

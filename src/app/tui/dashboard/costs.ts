@@ -6,7 +6,7 @@ import { isBusy } from '../history.ts';
 import type { Line, Span } from '../line.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
-import { formatLagTime, lagUnitOf, measureLag, sketchOf } from './lag.ts';
+import { findSilentLeader, formatLagTime, lagUnitOf, measureLag, sketchOf } from './lag.ts';
 import { describeLastEqual, freshComparisonMs, measureEqualAge } from './node-cells.ts';
 
 /** The reads of a load that has ended are no news after this time. */
@@ -58,6 +58,8 @@ function describeFailover(scene: Scene): readonly Span[] {
   if (kind.descriptor.leaderPer !== 'shard') return [];
   const fixed = kind.descriptor.fields.picture.describeFailover?.(snapshot.options) ?? null;
   if (fixed !== null) return [fixed];
+  const silent = findSilentLeader(scene);
+  if (silent !== undefined) return [['dim', `not known until ${silent} answers`]];
 
   const { writers } = snapshot.health.shards[0]!;
   const heirs = snapshot.nodes

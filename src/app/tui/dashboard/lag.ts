@@ -24,13 +24,18 @@ export function lagUnitOf({ kind }: Scene): string | undefined {
   return kind.descriptor.fields.picture.lagUnit;
 }
 
+export function findSilentLeader({ kind, snapshot }: Scene): string | undefined {
+  return kind.descriptor.leaderPer === 'shard' ? snapshot.health.shards[0]!.silentWriters?.[0] : undefined;
+}
+
 export function measureLag(node: NodeView, scene: Scene): NodeLag {
   const { history, snapshot, nowMs } = scene;
   if (lagUnitOf(scene) === undefined) {
     const { count = 0, sinceMs = nowMs } = history.missed.get(node.id) ?? {};
     return { amount: count && Math.round(count), ms: nowMs - sinceMs, isLowerBound: false };
   }
-  const amount = node.behind;
+  // Without an answer of the leader, `behind` compares only the followers with each other.
+  const amount = findSilentLeader(scene) === undefined ? node.behind : null;
   if (amount === null || amount === 0) return { amount, ms: 0, isLowerBound: false };
 
   const sketch = sketchOf(node, scene)!;

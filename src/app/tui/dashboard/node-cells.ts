@@ -18,12 +18,11 @@ function findLeader({ kind, snapshot }: Scene): string | undefined {
   return kind.descriptor.leaderPer === 'shard' ? snapshot.health.shards[0]!.writers[0] : undefined;
 }
 
-/** A running node that has missed a probe keeps its last role, in brackets, unless another node has taken over. */
+/** A silent node keeps its last role, in brackets, unless another node has taken over. */
 export function describeState(node: NodeView, scene: Scene): Span {
   const role = scene.history.seen.get(node.id)?.node.role ?? null;
-  const isSilent = node.state === 'running' && node.role === null && node.probeError == null;
   const isReplaced = role === 'leader' && findLeader(scene) !== undefined;
-  if (!isSilent || role === null || isReplaced) return roleOf(node, scene);
+  if (node.isSilent !== true || role === null || isReplaced) return roleOf(node, scene);
   return ['caution', `${scene.glyphs.unknown} (${role})`];
 }
 

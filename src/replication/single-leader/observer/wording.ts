@@ -53,13 +53,17 @@ export function recountFailovers({
   failovers,
   leaders,
   options,
+  health,
 }: {
   readonly failovers: FailoversView;
   readonly leaders: readonly unknown[];
   readonly options: ClusterReport['options'];
+  readonly health: { readonly shards: readonly { readonly silentWriters?: readonly string[] }[] };
 }): readonly string[] {
+  const isVacant =
+    leaders.length === 0 && !health.shards.some(({ silentWriters = [] }) => silentWriters.length > 0);
   const waitsForUser =
-    leaders.length === 0 && options['failover'] === 'manual' && (options['publish'] ?? 'all') === 'all';
+    isVacant && options['failover'] === 'manual' && (options['publish'] ?? 'all') === 'all';
   const manual = 'failover is manual: no follower takes over until you run `failover` or `promote`';
   return [...describeFailovers(failovers), ...(waitsForUser ? [manual] : [])];
 }
