@@ -48,6 +48,8 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   readonly epochs: readonly EpochStart[];
   readonly logBytes: number;
   readonly digest: Digest;
+  /** Some digests since the replica started, in any order. After a rewind, they may belong to entries that were cut. */
+  readonly pastDigests: readonly PastDigest[];
   /**
    * True if its log ends in entries that the leader does not have, or may not have. It serves no reads until these are
    * undone.
@@ -88,6 +90,12 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   readonly copy: CopyStatus | null;
   /** The followers that a leader serves, as it knows them. */
   readonly followers: readonly FollowerStatus[];
+}
+
+/** The digest after an entry, and the chain hash of that entry. */
+export interface PastDigest {
+  readonly digest: Digest;
+  readonly chain: Hash48;
 }
 
 export interface CopyStatus {

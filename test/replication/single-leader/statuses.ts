@@ -37,6 +37,7 @@ export function statusOf(log: LogShape, over: Partial<SingleLeaderStatus> = {}):
     epochs,
     logBytes: index * 100,
     digest: { kind: 'rows', at: last, value: 42 },
+    pastDigests: [],
     keys: 3,
     suspects: [],
     stopped: null,

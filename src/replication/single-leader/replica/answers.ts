@@ -143,7 +143,7 @@ export class Answers {
     const { body, result } = executed;
     if (body !== null) {
       const writes = identified ? [{ client, seq, result: this.#hideUnpublished(result) }] : [];
-      this.#wait(id, log.append({ epoch: log.last().epoch, wall, writes, body }).at, result);
+      this.#wait(id, this.#core.append({ epoch: log.last().epoch, wall, writes, body }).at, result);
       return false;
     }
     // The write makes no entry, so no follower would notice that a leader that has been replaced answers it.

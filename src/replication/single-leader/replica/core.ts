@@ -15,7 +15,7 @@ import {
   type RequestId,
 } from '../../requests/request.ts';
 import type { Refused } from '../../sql/tables.ts';
-import type { Store } from '../../store/store.ts';
+import type { EntryDraft, Store } from '../../store/store.ts';
 import {
   countsDisk,
   formatMembership,
@@ -26,6 +26,7 @@ import {
 import type { SingleLeaderMessage } from '../message.ts';
 import { formatSettings, readSettings, type SingleLeaderSettings } from '../settings.ts';
 import { AcknowledgedWrites } from './acknowledged.ts';
+import { PastDigests } from './past-digests.ts';
 
 const idsPerBoot = 2 ** 36;
 
@@ -67,6 +68,7 @@ export class Core extends Outbox<SingleLeaderMessage> {
   /** The highest position that is known to meet the leader's acknowledgement rule. */
   committed: Position;
   readonly acknowledged = new AcknowledgedWrites();
+  readonly pastDigests = new PastDigests();
   #discarded: readonly DiscardedRun[] | null = null;
   readonly #sharedReplies = new Map<RequestId, RequestId>();
   #lastId = 0;
@@ -148,12 +150,19 @@ export class Core extends Outbox<SingleLeaderMessage> {
     if (this.configIndex === 0) this.forgetConfig();
   }
 
+  /** For a leader, whose state already has the changes of the entry. */
+  append(draft: EntryDraft): Entry {
+    const entry = this.store.log.append(draft);
+    this.pastDigests.add(entry, this.store.state.digest());
+    return entry;
+  }
+
   /** For a leader. The entry is in force at once, and is replicated like any other. */
   appendConfig(settings: SingleLeaderSettings, membership: Membership): Position {
     const texts = formatSettings(settings);
     const hasNewSettings = this.configIndex === 0 || settings !== this.settings;
     const config = { ...texts, ...formatMembership(membership) };
-    const { at } = this.store.log.append({
+    const { at } = this.append({
       epoch: this.promised,
       wall: this.wall,
       body: { kind: 'config', config },

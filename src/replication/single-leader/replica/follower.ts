@@ -316,7 +316,7 @@ export class Follower {
 
 /** Applies the log up to `index`. Returns the first entry that does not fit, or null. */
 function applyLog(
-  { store, receivedInTurn }: Core,
+  { store, receivedInTurn, pastDigests }: Core,
   index: number,
 ): { readonly entry: Entry; readonly why: string } | null {
   const { log, state } = store;
@@ -328,6 +328,7 @@ function applyLog(
       if (entry.at.index > index) break;
       const applied = state.apply(entry);
       if (!applied.ok) return { entry, why: applied.stopped };
+      pastDigests.add(entry, state.digest());
     }
   }
   return null;

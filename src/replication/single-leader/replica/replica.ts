@@ -188,6 +188,7 @@ function statusOf(
     epochs: log.epochs(),
     logBytes: log.bytes(),
     digest: state.digest(),
+    pastDigests: core.pastDigests.list(),
     keys: state.size(),
     suspects: role.suspects,
     stopped: halt === null ? null : describeHalt(halt),

@@ -66,7 +66,7 @@ export class Roles {
     this.current.leave();
     local.promise(epoch);
     const after = formatPosition(log.last());
-    const { at } = log.append({ epoch, wall: this.#core.wall, body: { kind: 'epochStart' } });
+    const { at } = this.#core.append({ epoch, wall: this.#core.wall, body: { kind: 'epochStart' } });
     if (config !== undefined) this.#core.appendConfig(config.settings, config.membership);
     this.#core.trace('promoted', { epoch: formatEpoch(epoch), at: formatPosition(at), after });
     this.#lead(epoch, reconfiguration ?? null);
