@@ -85,6 +85,7 @@ export interface ShardReport {
   readonly findings: readonly ReportedFinding[];
   /** Why the shard is not fully ready yet, such as a node that has not caught up; null if it is ready. */
   readonly missing: string | null;
+  /** `diverged` stays until the nodes match again, so `difference` may name a lag or be empty meanwhile. */
   readonly contents: Agreement;
   /**
    * The newest comparison of each node's data, also if the node lags or is down. A node that was never compared is left
@@ -124,6 +125,15 @@ export interface Comparison {
   readonly at: number | null;
   /** How long ago the two were compared; 0 if it was in this round of probes. */
   readonly ageMs: number;
+}
+
+/** True if `contents` is `diverged` only by an earlier round. The nodes may then also lag, or have no digests now. */
+export function isDivergenceRemembered({
+  contents,
+  compared,
+}: Pick<ShardReport, 'contents' | 'compared'>): boolean {
+  if (contents !== 'diverged' || compared === undefined) return false;
+  return !Object.values(compared).some(({ result, ageMs }) => result === 'diverged' && ageMs === 0);
 }
 
 export type NodeDifference = Pick<ShardReport, 'differenceAt'> & { readonly difference: string };

@@ -8,6 +8,7 @@ import {
   type DiffContext,
 } from '../diff-cluster.ts';
 import type { ClientRules } from '../client-rules.ts';
+import { isDivergenceRemembered } from '../../../replication/status/observer.ts';
 import { compareContents } from './compare-contents.ts';
 import { findPatience } from './drivers.ts';
 import { findHalt } from './halts.ts';
@@ -92,9 +93,11 @@ function compare(
   const logs = errant === null ? points?.compare(snapshot, best.point, one.point) : 'forked';
   // A leader does not show a commit that waits for followers, although its log has it.
   const isSameLog = logs === 'same' && best.isStill && one.isStill && (best.view.pending ?? 0) === 0;
+  const digestsDiffer =
+    snapshot.divergence.state === 'diverged' && !isDivergenceRemembered(snapshot.health.shards[0]!);
   const hasDiverged = hasCommonLog
     ? logs === 'forked' || isSameLog || haveOtherChecksums(best, one)
-    : snapshot.divergence.state === 'diverged' && best.view.behind === 0 && one.view.behind === 0;
+    : digestsDiffer && best.view.behind === 0 && one.view.behind === 0;
   const state = hasDiverged ? 'diverged' : 'behind';
   const { tables, omitted = 0, doubt, ...found } = compareContents(best, one, limit);
   const keys = found.keys.map(({ key, ...values }): KeyDiff => ({ key, state, ...values, changedAt: null }));
@@ -106,12 +109,7 @@ function compare(
       `no data differ, but it leads beside ${best.view.id}, and replab cannot compare their logs`,
     );
   // The checksums of the servers cover more than replab reads, such as whether a key of Redis expires.
-  if (
-    isEqual &&
-    one !== best &&
-    snapshot.divergence.state === 'diverged' &&
-    digestOf(one).value !== digestOf(best).value
-  )
+  if (isEqual && one !== best && digestsDiffer && digestOf(one).value !== digestOf(best).value)
     return unknown('its checksum differs, in something that `diff` does not show');
   return {
     node: one.view.id,

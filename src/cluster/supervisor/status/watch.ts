@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import type { NodeView, ShardHealth, Snapshot } from '../../../model/snapshot.ts';
 import type { MethodCall } from '../../control/server.ts';
 import { takeSnapshot, type StatusDependencies } from './status.ts';
 import { noAddressConnections } from '../../../model/address.ts';
@@ -49,7 +49,7 @@ export async function watchCluster(
 
 /**
  * The parts of a snapshot that count as a change. Left out are values that change in an idle cluster too (traffic of
- * heartbeats, memory, the age of an answer) and links without a fault. A new field counts, because the function names
+ * heartbeats, memory, the age of an answer or a comparison) and links without a fault. A new field counts, because the function names
  * only the exceptions.
  */
 export function gistOf(snapshot: Snapshot): string {
@@ -62,8 +62,16 @@ export function gistOf(snapshot: Snapshot): string {
     tMs: 0,
     addressConnections: noAddressConnections,
     nodes: snapshot.nodes.map(gistOfNode),
+    health: { ...snapshot.health, shards: snapshot.health.shards.map(gistOfShard) },
     links: odd.map((link) => ({ ...link, connections: 0, bytes: 0, frames: 0 })),
   } satisfies Snapshot);
+}
+
+function gistOfShard(shard: ShardHealth): ShardHealth {
+  const ageless = Object.entries(shard.compared ?? {}).map(
+    ([id, one]) => [id, { ...one, ageMs: 0 }] as const,
+  );
+  return { ...shard, compared: Object.fromEntries(ageless) };
 }
 
 function gistOfNode(node: NodeView): NodeView {

@@ -1,6 +1,7 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
+import { isDivergenceRemembered } from '../../../replication/status/observer.ts';
 import { registerValue, type FinalPage } from '../../../verify/history/value.ts';
 import { readClusterRows, type NodeRows } from './read-rows.ts';
 import { hasTrouble, readRegionSettings } from './view.ts';
@@ -13,7 +14,8 @@ export function planRegionFinals(snapshot: Snapshot): FinalPlan {
   if (doubt !== null) return { readings: [], doubt };
   const settings = readRegionSettings(snapshot);
   const isSettled = nodes.every((node) => node.behind === 0 && !hasTrouble(node, 'salvaging'));
-  if (!isSettled || (divergence.state === 'behind' && rowOfPolicy(settings.policy).usesHandler === true))
+  const mayLag = divergence.state === 'behind' || isDivergenceRemembered(health.shards[0]!);
+  if (!isSettled || (mayLag && rowOfPolicy(settings.policy).usesHandler === true))
     return { readings: [], doubt: health.shards[0]!.difference };
   const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
     const rows = await readClusterRows(snapshot, prefix);

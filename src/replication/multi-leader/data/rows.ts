@@ -42,6 +42,8 @@ export interface RegionTotals {
   readonly conflicts: number;
   /** A leader of the region has merged a whole state, and so may have missed conflicts. */
   readonly hasMerged?: true;
+  /** The entry is a part of a large merge, so the keys are ahead of `have`. */
+  readonly isMerging?: true;
 }
 
 const noTotals: RegionTotals = {

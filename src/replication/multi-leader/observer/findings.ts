@@ -1,6 +1,7 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import { divergedFinding, type ReportedFinding } from '../../status/observer.ts';
+import { listDivergedFindings, type ComparedData } from '../../status/comparisons.ts';
+import type { ReportedFinding } from '../../status/observer.ts';
 import { successorOf } from '../../single-leader/operator/promotion.ts';
 import { rowOfPolicy } from '../data/policies.ts';
 import { movingHome } from '../homes.ts';
@@ -19,13 +20,12 @@ function caution(node: NodeId | null, text: string, next: EncodedAdvice | null =
 }
 
 /** The worst first. */
-export function listRegionFindings(round: RegionRound): readonly ReportedFinding[] {
+export function listRegionFindings(round: RegionRound, data: ComparedData): readonly ReportedFinding[] {
   const { answered, regions, leaders, settings } = round;
   const found: ReportedFinding[] = [];
-  const diverged = findDivergence(answered);
   if (leaders.length === 0)
     found.push({ level: 'bad', node: null, text: 'no region has a leader', topic: 'no-leader', next: null });
-  if (diverged !== null) found.push(divergedFinding(diverged.difference));
+  found.push(...listDivergedFindings(data, findDivergence(answered)?.difference ?? null));
   for (const { name, nodes, leader, offline } of regions) {
     const successor = successorOf(answered.filter(({ id }) => nodes.includes(id)));
     if (leader === null && successor !== null && nodes.length > 1)

@@ -14,6 +14,7 @@ import {
   differAt,
   noDifference,
 } from '../../status/observer.ts';
+import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
 import type { DiskId } from '../../node-id.ts';
 import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../causality/version-vector.ts';
@@ -27,6 +28,7 @@ import {
   findBeyondLog,
   findDivergence,
   readRound,
+  sampleRegions,
   type RegionNode,
   type RegionRound,
   type RegionView,
@@ -58,7 +60,7 @@ export interface RegionsReport {
   readonly lostChanges: { readonly atLeast: number | null };
 }
 
-/** Judges a cluster by the changes that each node has applied. No node is the reference for the others. */
+/** Judges a cluster by the changes that each node has applied. No node leads all the others. */
 export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   readonly #cluster: ObservedCluster;
   #contents: readonly string[] = [];
@@ -66,6 +68,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   readonly #heard = new Map<DiskId, MultiLeaderStatus>();
   /** All changes that any answer has shown. Counters have no gaps, so this also covers trimmed changes. */
   #seen: VersionVector = [];
+  readonly #comparisons = new Comparisons();
 
   readonly memory = {
     dump: () => ({ seen: this.#seen }),
@@ -84,6 +87,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       this.#heard.set(disk, status);
       this.#seen = [status.totals.have, status.cut].reduce(joinClocks, this.#seen);
     }
+    this.#comparisons.note(answers);
     this.#contents = [
       describeContents(answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }))),
       ...this.#contents.slice(0, 1),
@@ -98,9 +102,10 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     this.#contents = [];
     this.#seen = [];
     this.#heard.clear();
+    this.#comparisons.forget();
   }
 
-  report(nodes: readonly SeenNode<MultiLeaderStatus>[]): ClusterReport {
+  report(nodes: readonly SeenNode<MultiLeaderStatus>[], nowMs: number): ClusterReport {
     const { options, layout = firstLayout(nodes.map(({ id }) => id)) } = {
       ...this.#cluster,
       ...this.#cluster.readConfiguration?.(),
@@ -113,7 +118,8 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     for (const name of Object.keys(traffic) as (keyof ChangeTraffic)[]) {
       for (const { status } of answered) traffic[name] += status.traffic[name];
     }
-    const shard = reportRegions(nodes, round, this.#findOutdated(nodes, round));
+    const data = this.#comparisons.compare(nodes, null, sampleRegions(answered), nowMs);
+    const shard = reportRegions(nodes, round, this.#findOutdated(nodes, round), data);
     const lost = answered.length < nodes.length ? null : countLostChanges(round, this.#seen);
     const open = countOpen(round);
     return {
@@ -154,6 +160,7 @@ function reportRegions(
   nodes: readonly SeenNode<MultiLeaderStatus>[],
   round: RegionRound,
   outdated: readonly ReportedFinding[],
+  data: ComparedData,
 ): ShardReport {
   const { answered, leaders, all } = round;
   const ids = nodes.map(({ id }) => id);
@@ -171,11 +178,12 @@ function reportRegions(
   const minority = Math.floor((ids.length - 1) / 2);
   return {
     summary: `${count(leaders.length, 'leader')}; ${found.difference || 'all nodes have the same data'}`,
-    findings: [...outdated, ...listRegionFindings(round)].toSorted(
+    findings: [...outdated, ...listRegionFindings(round, data)].toSorted(
       (a, b) => Number(b.level === 'bad') - Number(a.level === 'bad'),
     ),
     missing: silent.length > 0 ? `waiting for an answer of ${silent.join(', ')}` : findUnlinked(round),
-    contents: diverged !== null ? 'diverged' : isUnknown ? 'unknown' : known,
+    contents: diverged !== null || data.hasDiverged ? 'diverged' : isUnknown ? 'unknown' : known,
+    compared: data.compared,
     ...found,
     fingerprint: describeContents(answered),
     writers,

@@ -11,6 +11,7 @@ import {
 import type { MultiLeaderSettings } from '../settings.ts';
 import type { MultiLeaderStatus } from '../status.ts';
 import { findReached } from '../topology.ts';
+import type { DigestSample, RoundSamples } from '../../status/comparisons.ts';
 import { type NodeDifference, differAt } from '../../status/observer.ts';
 
 export interface RegionNode {
@@ -83,9 +84,14 @@ export function findBeyondLog(
     : [];
 }
 
+/** Whether the data of a node are all that its changes make. */
+function isComparable({ status: { totals } }: RegionNode): boolean {
+  return totals.postponed === 0 && totals.isMerging !== true;
+}
+
 /** I17: describes two nodes that have applied the same changes, and differ all the same. Null: there are none. */
 export function findDivergence(answered: readonly RegionNode[]): NodeDifference | null {
-  const finished = answered.filter(({ status }) => status.totals.postponed === 0);
+  const finished = answered.filter(isComparable);
   for (const [first, ...others] of Map.groupBy(finished, ({ status }) =>
     String(status.totals.have),
   ).values()) {
@@ -98,6 +104,16 @@ export function findDivergence(answered: readonly RegionNode[]): NodeDifference 
     }
   }
   return null;
+}
+
+/** The point of a sample is the node's version vector, and its number is the count of all changes. */
+export function sampleRegions(answered: readonly RegionNode[]): RoundSamples {
+  const samples = new Map<NodeId, readonly DigestSample[]>();
+  for (const { id, status } of answered.filter(isComparable)) {
+    const { have, digest, answers } = status.totals;
+    samples.set(id, [{ point: String(have), at: countLacking([], have), value: `${digest} ${answers}` }]);
+  }
+  return samples;
 }
 
 /** Describes work that is left before the nodes can be equal. Null: there is none. */

@@ -56,7 +56,8 @@ export class Ledger {
     this.#core = core;
     this.#epoch = epoch;
     this.#entry = new OpenEntry(core);
-    this.#totals = { ...readTotals(core.store.state) };
+    const { isMerging: _, ...totals } = readTotals(core.store.state);
+    this.#totals = totals;
     this.deletions = new OwnDeletions(counterIn(this.have, this.actor));
   }
 
@@ -131,7 +132,7 @@ export class Ledger {
       )
         continue;
       changed += 1;
-      if (this.#entry.chars >= mergeEntryChars) this.#append();
+      if (this.#entry.chars >= mergeEntryChars) this.#append({ ...this.#totals, isMerging: true });
     }
     this.#totals.have = joinClocks(this.have, have);
     this.#totals.hasMerged = true;
@@ -232,8 +233,8 @@ export class Ledger {
     });
   }
 
-  #append(): void {
-    this.#entry.append(this.#epoch, this.#totals);
+  #append(totals: RegionTotals = this.#totals): void {
+    this.#entry.append(this.#epoch, totals);
     this.#entry = new OpenEntry(this.#core);
   }
 }

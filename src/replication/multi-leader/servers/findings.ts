@@ -1,12 +1,13 @@
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import { divergedFinding, type ReportedFinding } from '../../status/observer.ts';
+import { listDivergedFindings, type ComparedData } from '../../status/comparisons.ts';
+import type { ReportedFinding } from '../../status/observer.ts';
 import { findBrokenPaths } from '../observer/findings.ts';
 import { compareMesh, type MeshNode, type MeshRound } from './round.ts';
 import { encodeAdvice } from '../../../lib/advice.ts';
 
 /** The worst first. */
-export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
+export function listMeshFindings(round: MeshRound, data: ComparedData): readonly ReportedFinding[] {
   const { answered } = round;
   const { contents, difference } = compareMesh(round);
   const found: ReportedFinding[] = [];
@@ -21,7 +22,7 @@ export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
     const next = halted.needsSkip === false ? null : encodeAdvice('skip', [id]);
     found.push({ level: 'bad', node: id, text, brief: `${id} ${news}`, next, manualFix: halted.manualFix });
   }
-  if (contents === 'diverged') found.push(divergedFinding(difference));
+  found.push(...listDivergedFindings(data, contents === 'diverged' ? difference : null));
   for (const { name } of round.regions.filter(({ offline }) => offline)) {
     const next = encodeAdvice('online', [name]);
     found.push({ level: 'caution', node: null, text: `${name} is offline`, next, kind: 'no-path' });

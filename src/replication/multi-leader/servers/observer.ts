@@ -10,6 +10,7 @@ import type {
   SeenNode,
   ShardReport,
 } from '../../status/observer.ts';
+import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
 import { findMeshMissing, listMeshFindings } from './findings.ts';
 import { RevisionProgress, type RevisionBacklog } from './revision-progress.ts';
@@ -18,6 +19,7 @@ import {
   countBehind,
   readMeshRound,
   readPositions,
+  sampleMesh,
   type MeshNode,
   type MeshRound,
   type MeshRules,
@@ -46,6 +48,8 @@ export class MeshObserver implements Observer<MeshStatus> {
   readonly #rules: MeshRules;
   readonly #progress: RevisionProgress | null;
   #contents: readonly string[] = [];
+  /** The points of `sampleMesh` hold only within their round. */
+  readonly #comparisons = new Comparisons(0);
 
   constructor(cluster: ObservedCluster, rules: MeshRules) {
     this.#cluster = cluster;
@@ -55,6 +59,7 @@ export class MeshObserver implements Observer<MeshStatus> {
 
   note(answers: readonly ProbeAnswer<MeshStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
+    this.#comparisons.note(answers);
     this.#contents = [describeContents(answered), ...this.#contents.slice(0, 1)];
   }
 
@@ -65,9 +70,10 @@ export class MeshObserver implements Observer<MeshStatus> {
   forget(): void {
     this.#contents = [];
     this.#progress?.forget();
+    this.#comparisons.forget();
   }
 
-  report(nodes: readonly SeenNode<MeshStatus>[]): ClusterReport {
+  report(nodes: readonly SeenNode<MeshStatus>[], nowMs: number): ClusterReport {
     const { options } = this.#cluster.readConfiguration?.() ?? this.#cluster;
     const answered = nodes.flatMap(({ id, replicas }) =>
       replicas === null ? [] : [{ id, status: replicas[0]! }],
@@ -75,7 +81,8 @@ export class MeshObserver implements Observer<MeshStatus> {
     const members = nodes.map(({ id }) => id);
     const round = readMeshRound(this.#rules, options, members, this.#progress?.measure(answered) ?? answered);
     const { regions, origins, unit } = round;
-    const shard = reportMesh(round);
+    const data = this.#comparisons.compare(nodes, null, sampleMesh(round, countWrites(round)), nowMs);
+    const shard = reportMesh(round, data);
     const held = answered.flatMap(({ status }) => status.held ?? []);
     const unreplicated = [...new Set(held.flatMap((one) => one.unreplicated))].toSorted();
     const scope = held[0] && { database: held[0].database, unreplicated };
@@ -95,7 +102,15 @@ export class MeshObserver implements Observer<MeshStatus> {
   }
 }
 
-function reportMesh(round: MeshRound): ShardReport {
+/** Null if positions are bytes, which say nothing about the number of writes. */
+function countWrites({ origins, unit, keepsRevisions }: MeshRound): number | null {
+  if (unit === 'byte') return null;
+  const ends = Object.values(origins);
+  // Each server with revisions also counts the writes of the others.
+  return keepsRevisions ? Math.max(0, ...ends) : ends.reduce((sum, end) => sum + end, 0);
+}
+
+function reportMesh(round: MeshRound, data: ComparedData): ShardReport {
   const { members, answered } = round;
   const { contents, ...found } = compareMesh(round);
   const writers = answered.map(({ id }) => id);
@@ -103,19 +118,18 @@ function reportMesh(round: MeshRound): ShardReport {
   const minority = Math.floor((members.length - 1) / 2);
   const held = answered[0]?.status.held;
   const scope = held === undefined ? '' : ` in the database ${held.database}`;
-  const ends = Object.values(round.origins);
-  // Each server with revisions also counts the writes of the others.
-  const writes = round.keepsRevisions ? Math.max(0, ...ends) : ends.reduce((sum, end) => sum + end, 0);
+  const hasDiverged = contents === 'diverged' || data.hasDiverged;
   return {
     summary: `${count(writers.length, 'leader')}; ${found.difference || `all nodes have the same data${scope}`}`,
-    findings: listMeshFindings(round),
+    findings: listMeshFindings(round, data),
     missing: findMeshMissing(round),
-    contents: isComplete || contents === 'diverged' ? contents : 'unknown',
+    contents: hasDiverged ? 'diverged' : isComplete ? contents : 'unknown',
+    compared: data.compared,
     ...found,
     fingerprint: describeContents(answered),
     writers,
     lastWriter: null,
-    writes: round.unit === 'byte' ? null : writes,
+    writes: countWrites(round),
     roles: { leaders: writers, minority: members.slice(0, minority), majority: members.slice(minority) },
     replicas: Object.fromEntries(answered.map((node) => [node.id, reportServer(node, round)])),
   };

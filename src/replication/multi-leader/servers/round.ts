@@ -1,6 +1,7 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import { type Agreement, type NodeDifference, differAt } from '../../status/observer.ts';
+import type { DigestSample, RoundSamples } from '../../status/comparisons.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import type { RegionView } from '../observer/regions.ts';
 import { findReached } from '../topology.ts';
@@ -120,4 +121,19 @@ export function compareMesh({
   return uneven === undefined
     ? { contents: 'diverged', ...both('have received the same writes, but have different data') }
     : { contents: 'behind', ...both(`differ, and not all nodes have the same writes of ${uneven}`) };
+}
+
+/**
+ * The servers that lack nothing. Equal digests always count. Different ones count only if all servers have the same
+ * writes, so in other rounds each digest is a point of its own.
+ */
+export function sampleMesh(round: MeshRound, at: number | null): RoundSamples {
+  const haveSameWrites = compareMesh(round).contents === 'diverged';
+  const samples = new Map<NodeId, readonly DigestSample[]>();
+  for (const node of round.answered) {
+    const { digest } = node.status;
+    if (digest !== null && (countBehind(node, round.origins) ?? 0) === 0)
+      samples.set(node.id, [{ point: haveSameWrites ? 'all writes' : digest, at, value: digest }]);
+  }
+  return samples;
 }

@@ -6,6 +6,7 @@ import type {
   SeenNode,
   ShardReport,
 } from '../../status/observer.ts';
+import { Comparisons } from '../../status/comparisons.ts';
 import type { SeenEvent } from '../../events/event.ts';
 import type { DiskId, NodeId } from '../../node-id.ts';
 import { containsAt, formatEpoch, type Position } from '../../log/position.ts';
@@ -18,7 +19,14 @@ import { listLossNotes } from './loss-lines.ts';
 import { lostOf, type DiskReport } from './losses.ts';
 import { newestLeader, type AnsweredNode } from '../operator/promotion.ts';
 import { singleLeaderOptions } from '../settings.ts';
-import { followersText, leadersOf, reportShard, settingsOf, type SeenShard } from './shard-report.ts';
+import {
+  followersText,
+  leadersOf,
+  listSamples,
+  reportShard,
+  settingsOf,
+  type SeenShard,
+} from './shard-report.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 import type { FailoversView, LostView } from './view.ts';
 import { PromiseWatch } from './promise-watch.ts';
@@ -45,6 +53,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   #replaced: readonly DiskId[];
   #ledgers: readonly EntryLedger[];
   #promises: readonly PromiseWatch[];
+  readonly #comparisons: readonly Comparisons[];
   /** For each shard, where its newest leader's log ended in the last round. */
   #ends: readonly (number | null)[];
   #isMoving = false;
@@ -72,6 +81,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     this.#cluster = cluster;
     this.#replaced = cluster.replaced;
     this.#shards = shardsOf(cluster.shards);
+    this.#comparisons = this.#shards.map(() => new Comparisons());
     this.#promises = this.#shards.map(() => new PromiseWatch());
     this.#histories = this.#shards.map(() => []);
     this.#ledgers = this.#shards.map(() => ({}));
@@ -88,6 +98,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
         answers.map(({ replicas }) => replicas[shard]!),
         this.#ledgers[shard]!,
       );
+    for (const comparisons of this.#comparisons) comparisons.note(answers);
     const leaders = this.#shards.map((shard) => newestLeader(ofShard(answers, shard)));
     this.#histories = this.#histories.map((history, shard) => {
       const leader = leaders[shard]!;
@@ -120,6 +131,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     this.#heard.clear();
     this.#goneAt.clear();
     this.#failovers.forget();
+    for (const comparisons of this.#comparisons) comparisons.forget();
     this.#replaced = [];
     this.#promises = this.#shards.map(() => new PromiseWatch());
     this.#histories = this.#shards.map(() => []);
@@ -152,7 +164,11 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     const votesNeeded = Math.max(...shards.map(({ answered }) => findElectorate(answered).needed));
     const failovers = this.#failovers.view;
     const options = optionsOf(this.#cluster.options, shards);
-    const reports = shards.map(reportShard);
+    const reports = shards.map((seen) => {
+      const { shard, answered, leader } = seen;
+      const samples = new Map(answered.map(({ id, status }) => [id, listSamples(status)]));
+      return reportShard(seen, this.#comparisons[shard]!.compare(nodes, leader?.id ?? null, samples, nowMs));
+    });
     return {
       cluster: { leaders, lost, failovers, votesNeeded },
       facts: { ...factsOf(shards, lost), ...(failovers.count > 0 && { failovers: String(failovers.count) }) },

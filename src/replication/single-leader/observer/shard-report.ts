@@ -10,6 +10,7 @@ import {
   type NodeDifference,
   type HealthNote,
 } from '../../status/observer.ts';
+import type { ComparedData, DigestSample } from '../../status/comparisons.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import { epochView } from '../../log/position-view.ts';
 import {
@@ -70,10 +71,10 @@ export function leadersOf({ shard, answered, leader: newest }: SeenShard): reado
     }));
 }
 
-export function reportShard(seen: SeenShard): ShardReport {
+export function reportShard(seen: SeenShard, { compared, hasDiverged }: ComparedData): ShardReport {
   const { answered, leader, nodes } = seen;
   const lags = new Map(answered.map(({ id, status }) => [id, lagFor(status, seen)]));
-  const contents = contentsOf(seen);
+  const contents = hasDiverged ? 'diverged' : contentsOf(seen);
   const leaders = leadersOf(seen);
   const followers = idsOf(answered.filter(({ status }) => status.role === 'follower'));
   const ids = nodes.map(({ id }) => id).toSorted(compareNodes);
@@ -84,6 +85,7 @@ export function reportShard(seen: SeenShard): ShardReport {
     findings: findingsOf(seen, contents, lags),
     missing: missingIn(seen),
     contents,
+    compared,
     ...differenceIn(answered),
     fingerprint: answered
       .map(({ id, status: { digest } }) => `${id} ${formatPosition(digest.at)} ${digest.value}`)
@@ -242,6 +244,23 @@ function contentsOf({ answered, leader, nodes }: SeenShard): Agreement {
   if (statuses.some(isForked)) return 'forked';
   if (audited.length < nodes.length || audited.length === 0) return 'unknown';
   return statuses.every((status) => atSamePosition(status, statuses[0]!)) ? 'equal' : 'behind';
+}
+
+/** The newest first. A status has the chain of its own digest only if the state is at the end of the log. */
+export function listSamples({
+  digest: now,
+  chain,
+  received,
+  pastDigests,
+}: SingleLeaderStatus): readonly DigestSample[] {
+  const newest = samePosition(now.at, received) ? [{ digest: now, chain }] : [];
+  return [...newest, ...pastDigests.filter(({ digest }) => digest.at.index <= now.at.index)]
+    .map((one) => ({
+      point: `${formatPosition(one.digest.at)} ${one.chain}`,
+      at: one.digest.at.index,
+      value: `${one.digest.value} ${one.digest.definitions}`,
+    }))
+    .toSorted((a, b) => b.at - a.at);
 }
 
 function haveOtherContents({ digest: a }: SingleLeaderStatus, { digest: b }: SingleLeaderStatus): boolean {

@@ -6,6 +6,7 @@ import type {
   ProbeAnswer,
   SeenNode,
 } from '../../status/observer.ts';
+import { Comparisons } from '../../status/comparisons.ts';
 import type { SeenEvent } from '../../events/event.ts';
 import { epochView } from '../../log/position-view.ts';
 import { FailoverLog } from '../observer/failover-log.ts';
@@ -56,6 +57,8 @@ export class ServerObserver implements Observer<ServerStatus> {
   /** The nodes that have got a saved disk, and have not caught up since. */
   readonly #restored = new Set<NodeId>();
   readonly #failovers = new FailoverLog();
+  /** An offset can repeat with other data, and data can change without a new offset. So no past digest counts. */
+  readonly #comparisons = new Comparisons(0);
 
   readonly memory = {
     dump: (): Remembered => ({
@@ -80,6 +83,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
     for (const { disk, replicas } of answers) this.#heard.set(disk, replicas[0]!);
+    this.#comparisons.note(answers);
     const inDoubt = answered.map(({ id, status }) => this.#killDoubts.noteAnswer(id, status));
     const last = this.#lineage.at(-1)?.epoch;
     if (
@@ -128,6 +132,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     [this.#lineage, this.#uncertain, this.#samples, this.#lastLeader] = [[], [], [], null];
     this.#killDoubts = new KillDoubts();
     this.#failovers.forget();
+    this.#comparisons.forget();
     this.#heard.clear();
     this.#caughtUp.clear();
     this.#restored.clear();
@@ -158,7 +163,7 @@ export class ServerObserver implements Observer<ServerStatus> {
       nowMs,
       samples: this.#samples,
     };
-    const { shard, leaders } = reportServers(seen);
+    const { shard, leaders } = reportServers(seen, this.#comparisons);
     const failovers = this.#failovers.view;
     const votesNeeded = options['failover'] === 'quorum' ? majorityOf(nodes.length) : 0;
     const epoch = `epoch ${this.#uncertain.at(-1)}`;

@@ -10,6 +10,7 @@ import {
   type NodeDifference,
   type HealthNote,
 } from '../../status/observer.ts';
+import type { Comparisons, DigestSample, RoundSamples } from '../../status/comparisons.ts';
 import { epochView, positionView } from '../../log/position-view.ts';
 import { zeroPosition } from '../../log/position.ts';
 import type { ModeOptions } from '../../protocol.ts';
@@ -59,7 +60,10 @@ export interface SeenServers {
 
 type Views = ReadonlyMap<NodeId, LogReplicaReport>;
 
-export function reportServers(seen: SeenServers): {
+export function reportServers(
+  seen: SeenServers,
+  comparisons: Comparisons,
+): {
   readonly shard: Omit<ShardReport, 'lastWriter'>;
   readonly leaders: readonly LeaderView[];
 } {
@@ -77,7 +81,13 @@ export function reportServers(seen: SeenServers): {
   const followers = ids.filter((id) => views.get(id)?.role === 'follower');
   const leaderFirst = [...new Set([...newest, ...ids])];
   const minority = Math.floor((ids.length - 1) / 2);
-  const contents = judgeContents(views, nodes.length);
+  const { compared, hasDiverged } = comparisons.compare(
+    nodes,
+    newest[0] ?? null,
+    sampleServers(views),
+    seen.nowMs,
+  );
+  const contents = hasDiverged ? 'diverged' : judgeContents(views, nodes.length);
   const outdated = findOutdatedServer(seen);
   const shard = {
     summary: `${leads}, ${followersText(ids.length, contents === 'behind')}`,
@@ -90,6 +100,7 @@ export function reportServers(seen: SeenServers): {
     ],
     missing: findMissing(seen, views),
     contents,
+    compared,
     ...describeDifference(views),
     fingerprint: [...views].map(([id, { digest }]) => `${id} ${digest?.value}`).join(),
     writers: newest,
@@ -200,6 +211,21 @@ function judgeContents(views: Views, nodes: number): Agreement {
   if (all.length < nodes || all.length === 0) return 'unknown';
   if (all.some(({ behind }) => (behind ?? 0) > 0)) return 'behind';
   return describeDifference(views) === noDifference ? 'equal' : 'unknown';
+}
+
+/** Servers that lack nothing and have equal digests are at one point, whatever their offsets: see `judgeContents`. */
+function sampleServers(views: Views): RoundSamples {
+  const samples = new Map<NodeId, readonly DigestSample[]>();
+  const leaderFirst = [...views].toSorted(([, a], [, b]) => Number(b.established) - Number(a.established));
+  let caughtUp: DigestSample | undefined;
+  for (const [id, { digest, applied, behind, lag, errant }] of leaderFirst) {
+    if (digest === null || errant !== undefined) continue;
+    const own = { point: digest.at, at: applied.index, value: digest.value };
+    const lacksNothing = (behind ?? 0) <= 0 && lag.forked !== true;
+    if (lacksNothing) caughtUp ??= own;
+    samples.set(id, [lacksNothing && own.value === caughtUp!.value ? caughtUp! : own]);
+  }
+  return samples;
 }
 
 function describeDifference(views: Views): NodeDifference {

@@ -61,6 +61,15 @@ describe('what is news', () => {
     expect(gistOf(after)).not.toBe(gistOf(before));
   });
 
+  test('the result of a comparison, but not its age', () => {
+    const gistWith = (result: 'same' | 'diverged', ageMs: number): string => {
+      const shards = [{ ...before.health.shards[0]!, compared: { n3: { result, at: 9, ageMs } } }];
+      return gistOf({ ...before, health: { ...before.health, shards } });
+    };
+    expect(gistWith('same', 9000)).toBe(gistWith('same', 0));
+    expect(gistWith('diverged', 0)).not.toBe(gistWith('same', 0));
+  });
+
   test('not another second for which a node is paused', () => {
     const [early, late] = [1001, 2001].map((busyMs) => gistOf(withN3({ state: 'paused', busyMs })));
     expect(late).toBe(early);

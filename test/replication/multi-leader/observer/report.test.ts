@@ -47,7 +47,7 @@ function observe(options: ModeOptions = {}) {
   const look = (differences: Differences = {}) => {
     const nodes = layout.nodes.map((id) => describeNode(id, differences[id]));
     observer.note(nodes.flatMap(({ replicas, ...node }) => (replicas === null ? [] : { ...node, replicas })));
-    return observer.report(nodes);
+    return observer.report(nodes, 1000);
   };
   return { observer, look };
 }
@@ -162,6 +162,33 @@ test.for<readonly [findings: readonly string[], Differences, ModeOptions?]>([
     next && `> ${next}`,
   ]);
   expect(found.map((words) => words.filter(Boolean).join(' '))).toEqual(findings);
+});
+
+test('a node is compared with the past of another, and its divergence stays until it has equal data again', () => {
+  const { look } = observe();
+  const at = (have: string, digest: number) => ({ totals: { have: clockOf(have), digest } });
+  look();
+  look({ n1: at('n1/3 n3/1', 1), n2: at('n1/3 n3/1', 1) });
+  const [ahead, late] = [at('n1/5 n3/1', 2), at('n1/3 n3/1', 7)];
+  for (const n3 of [late, at('n1/4 n3/2', 8), null]) {
+    const shard = look({ n1: ahead, n2: ahead, n3 }).shards[0]!;
+    expect(shard).toMatchObject({
+      contents: 'diverged',
+      compared: { n1: { result: 'same', at: 6 }, n3: { result: 'diverged', at: 4 } },
+    });
+    expect(shard.findings[0]!.text).toBe('diverged: n3 had different data with the same changes');
+  }
+  expect(look({ n1: ahead, n2: ahead, n3: ahead, n4: ahead }).shards[0]!.contents).toBe('equal');
+});
+
+test('the node that differs from the most others is the one that has diverged', () => {
+  const { compared } = judge({ n1: { totals: { digest: 7 } } });
+  expect(Object.values(compared!).map(({ result }) => result)).toEqual(['diverged', 'same', 'same', 'same']);
+});
+
+test('a node in the middle of a merge is not compared', () => {
+  const { contents, compared } = judge({ n2: { totals: { digest: 7, isMerging: true } }, n3: lacking });
+  expect([contents, Object.keys(compared!)]).toEqual(['behind', ['n1', 'n4']]);
 });
 
 test('a divergence comes before a follower that only has an old epoch', () => {

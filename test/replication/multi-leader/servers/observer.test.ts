@@ -41,7 +41,7 @@ function judge(
     replicas: server && [describeServer(members[i]!, server)],
     isAudited: true,
   }));
-  return new MeshObserver(cluster, { unit: 'transaction', ...rules }).report(nodes).shards[0]!;
+  return new MeshObserver(cluster, { unit: 'transaction', ...rules }).report(nodes, 0).shards[0]!;
 }
 
 const all = [2, 1, 1];

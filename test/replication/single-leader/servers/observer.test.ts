@@ -41,6 +41,23 @@ test.for([
   expect(observe().look(leader, other).contents).toBe(contents);
 });
 
+test('under writes the last comparison stays and grows older, also if it found a divergence', () => {
+  const { look } = observe();
+  const at = (offset: number, digest: string | null) => ({ received: offset, applied: offset, digest });
+  look(leader, { ...follower, ...at(105, 'x') }, { ...follower, digest: 'y' });
+  const busy = look({ ...leader, ...at(300, null) }, { ...follower, ...at(200, null) }, 'killed');
+  expect(busy.contents).toBe('diverged');
+  expect(busy.compared).toEqual({
+    n2: { result: 'same', at: 100, ageMs: 110 },
+    n3: { result: 'diverged', at: 100, ageMs: 110 },
+  });
+  const rested = [leader, follower, follower].map((one) => ({ ...one, ...at(400, 'z') }));
+  expect(look(...rested)).toMatchObject({
+    contents: 'equal',
+    compared: { n3: { result: 'same', ageMs: 0 } },
+  });
+});
+
 test('an old leader with a log of the same length is forked, and its writes are not counted as safe', () => {
   const { look } = observe();
   expect(look(leader, follower).cluster['lost']).toMatchObject({ acknowledged: 0 });

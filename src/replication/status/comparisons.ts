@@ -1,0 +1,188 @@
+// Data can be compared only at the same point of a history, and under writes two nodes are seldom probed at one point.
+// So the digests of one node, the reference, are remembered, and each other node is compared with them when it gets
+// there. The result stays until a later comparison replaces it.
+//
+// Example: the leader n1 shows the digest A at entry 96. Two seconds later n1 is at entry 300, and n2 shows B at entry
+// 96. Then n2 has diverged at 96, also while it is down, until it shows a digest of n1 at a later entry.
+import { someOf } from '../../lib/text.ts';
+import type { DiskId, NodeId } from '../node-id.ts';
+import {
+  divergedFinding,
+  type Comparison,
+  type ProbeAnswer,
+  type ReportedFinding,
+  type SeenNode,
+} from './observer.ts';
+
+export interface DigestSample {
+  /** Names a point of a history. All nodes should have the same `value` there. */
+  readonly point: string;
+  readonly at: Comparison['at'];
+  readonly value: string;
+}
+
+/** The samples of each node in one round, the newest first. A node whose data cannot be compared now is left out. */
+export type RoundSamples = ReadonlyMap<NodeId, readonly DigestSample[]>;
+
+export interface ComparedData {
+  readonly compared: Readonly<Record<NodeId, Comparison>>;
+  readonly hasDiverged: boolean;
+}
+
+interface SampledDisk {
+  readonly disk: DiskId;
+  readonly samples: readonly DigestSample[];
+}
+
+interface Outcome extends Pick<Comparison, 'at'> {
+  /** `disputed`: it differs from another node, and the reference has yet to show which of them is wrong. */
+  readonly result: Comparison['result'] | 'disputed';
+  readonly atMs: number;
+}
+
+/** The newest comparison of each disk of a shard. */
+export class Comparisons {
+  readonly #maxPastPoints: number;
+  /** The digests of the reference by their points, the oldest first. */
+  readonly #expected = new Map<string, string>();
+  readonly #outcomes = new Map<DiskId, Outcome>();
+  #reference: { readonly disk: DiskId; readonly leads: boolean } | null = null;
+  /** The time of the newest round; null if there was none since `forget`. */
+  #roundMs: number | null = null;
+
+  /** With 0, only the samples of one round are compared. */
+  constructor(maxPastPoints = 4096) {
+    this.#maxPastPoints = maxPastPoints;
+  }
+
+  note(answers: readonly ProbeAnswer[]): void {
+    this.#roundMs = Math.max(0, ...answers.flatMap(({ atMs }) => atMs));
+  }
+
+  forget(): void {
+    this.#expected.clear();
+    this.#outcomes.clear();
+    this.#reference = null;
+    this.#roundMs = null;
+  }
+
+  /** Compares the nodes of the newest round. `leader` is the reference; if it is null, another node is chosen. */
+  compare(
+    nodes: readonly SeenNode[],
+    leader: NodeId | null,
+    round: RoundSamples,
+    nowMs: number,
+  ): ComparedData {
+    const sampled = nodes.map(({ id, disk, isAudited }) => ({
+      disk,
+      samples: isAudited ? (round.get(id) ?? []) : [],
+    }));
+    if (this.#roundMs !== null) {
+      const reference = nodes.find(({ id }) => id === leader) ?? this.#chooseReference(sampled);
+      if (reference !== undefined) this.#setReference(reference.disk, leader !== null);
+      this.#compareWithReference(sampled, this.#roundMs);
+      this.#noteDisputes(sampled, this.#roundMs);
+    }
+
+    for (const disk of this.#outcomes.keys())
+      if (!nodes.some((node) => node.disk === disk)) this.#outcomes.delete(disk);
+    return { compared: this.#view(nodes, nowMs), hasDiverged: this.#hasDiverged() };
+  }
+
+  #hasDiverged(): boolean {
+    return this.#outcomes.values().some(({ result }) => result !== 'same');
+  }
+
+  /**
+   * Without a leader, the reference is a node with which the most others agree now. During a divergence it must be known
+   * to match the last reference, or the nodes that differ could clear one another.
+   */
+  #chooseReference(nodes: readonly SampledDisk[]): SampledDisk | undefined {
+    const last = nodes.find(({ disk }) => disk === this.#reference?.disk);
+    const isFree = last === undefined || !this.#hasDiverged();
+    const others = nodes.filter(({ disk }) => isFree || this.#outcomes.get(disk)?.result === 'same');
+    const candidates = [...new Set(last === undefined ? others : [last, ...others])];
+    const groups = Map.groupBy(
+      candidates.filter(({ samples }) => samples.length > 0),
+      ({ samples }) => `${samples[0]!.point} ${samples[0]!.value}`,
+    );
+    return [...groups.values()].toSorted((a, b) => b.length - a.length)[0]?.[0];
+  }
+
+  /** If a diverged follower is promoted, the old leader is now the one that differs, and so are its equals. */
+  #setReference(disk: DiskId, leads: boolean): void {
+    const last = this.#reference?.disk;
+    this.#reference = { disk, leads };
+    if (disk === last) return;
+
+    this.#expected.clear();
+    const outcome = this.#outcomes.get(disk);
+    if (outcome?.result !== 'same') this.#outcomes.delete(disk);
+    if (outcome?.result !== 'diverged') return;
+    for (const [other, { result }] of this.#outcomes) if (result === 'same') this.#outcomes.delete(other);
+    this.#outcomes.set(last!, outcome);
+  }
+
+  #compareWithReference(nodes: readonly SampledDisk[], atMs: number): void {
+    const expected = this.#expected;
+    const reference = nodes.find(({ disk }) => disk === this.#reference?.disk);
+    for (const point of expected.keys()) {
+      if (expected.size <= this.#maxPastPoints) break;
+      expected.delete(point);
+    }
+    for (const { point, value } of reference?.samples.toReversed() ?? []) expected.set(point, value);
+
+    for (const node of nodes) {
+      const sample = node.samples.find(({ point }) => expected.has(point));
+      if (node === reference || sample === undefined) continue;
+      const result = expected.get(sample.point) === sample.value ? 'same' : 'diverged';
+      this.#record(node, sample, result, atMs);
+      if (result === 'same' && reference !== undefined) this.#record(reference, sample, result, atMs);
+    }
+  }
+
+  /** A match from before a divergence must not end it. The newest point of a node always counts, as after a rewind. */
+  #record(
+    { disk, samples }: SampledDisk,
+    { point, at }: DigestSample,
+    result: Outcome['result'],
+    atMs: number,
+  ): void {
+    const isOutdated = point !== samples[0]?.point && (at ?? 0) < (this.#outcomes.get(disk)?.at ?? 0);
+    if (!isOutdated) this.#outcomes.set(disk, { result, at, atMs });
+  }
+
+  /** Two nodes can differ at a point for which the reference has shown no digest. */
+  #noteDisputes(nodes: readonly SampledDisk[], atMs: number): void {
+    const unsuspected = nodes.filter(
+      ({ disk, samples }) => samples.length > 0 && this.#outcomes.get(disk)?.result !== 'diverged',
+    );
+    for (const group of Map.groupBy(unsuspected, ({ samples }) => samples[0]!.point).values()) {
+      if (new Set(group.map(({ samples }) => samples[0]!.value)).size === 1) continue;
+      for (const node of group) this.#record(node, node.samples[0]!, 'disputed', atMs);
+    }
+  }
+
+  #view(nodes: readonly SeenNode[], nowMs: number): ComparedData['compared'] {
+    const compared: Record<NodeId, Comparison> = {};
+    for (const { id, disk } of nodes) {
+      const outcome = this.#outcomes.get(disk);
+      const leads = disk === this.#reference?.disk && this.#reference.leads;
+      if (leads || outcome === undefined || outcome.result === 'disputed') continue;
+      const ageMs = outcome.atMs === this.#roundMs ? 0 : Math.max(1, Math.round(nowMs - outcome.atMs));
+      compared[id] = { result: outcome.result, at: outcome.at, ageMs };
+    }
+    return compared;
+  }
+}
+
+/** `difference` describes a divergence that shows in this round, if there is one. */
+export function listDivergedFindings(
+  { compared, hasDiverged }: ComparedData,
+  difference: string | null,
+): readonly ReportedFinding[] {
+  if (difference === null && !hasDiverged) return [];
+  const ids = Object.keys(compared).filter((id) => compared[id]!.result === 'diverged');
+  const remembered = `${someOf(ids) || 'some nodes'} had different data with the same changes`;
+  return [divergedFinding(difference ?? remembered)];
+}
