@@ -9,7 +9,7 @@ export type ValueShape =
       readonly fields: Readonly<Record<string, ValueShape>>;
     }
   /** An object with any keys. All its values have the shape `of`. */
-  | { readonly kind: 'record'; readonly of: ValueShape }
+  | { readonly kind: 'record'; readonly isOptional?: true; readonly of: ValueShape }
   /** `values`: all possible values, if they are known. */
   | {
       readonly kind: 'scalar';

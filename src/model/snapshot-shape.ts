@@ -3,6 +3,7 @@ import { objectShape, scalar, type ValueShape } from '../lib/shape.ts';
 import { allModes, replicationModes } from '../replication/modes.ts';
 import {
   healthTopics,
+  type Comparison,
   type HealthFinding,
   type ModeFields,
   type HealthNote,
@@ -50,7 +51,12 @@ const node: Omit<Fields<NodeView>, keyof ReplicaView | 'replicas'> = {
   busyMs: number,
   isSilent: { kind: 'scalar', type: 'boolean', isOptional: true },
   probeError: text,
-  address: objectShape({ client: text, direct: text, clientAt: { kind: 'record', of: text } }),
+  address: objectShape({
+    client: text,
+    direct: text,
+    clientAt: { kind: 'record', of: text },
+    sentinel: optionalText,
+  } satisfies Fields<NodeView['address']>),
   memory: number,
   clockErrorMs: number,
   waiting: objectShape({ requests: number, oldestMs: number }),
@@ -108,6 +114,12 @@ const note: Fields<HealthNote> = {
   brief: optionalText,
 };
 
+const comparison: Fields<Comparison> = {
+  result: scalar('string', ['same', 'diverged']),
+  at: number,
+  ageMs: number,
+};
+
 const shard: Fields<ShardHealth> = {
   shard: number,
   level,
@@ -122,6 +134,7 @@ const shard: Fields<ShardHealth> = {
     manualFix: optionalText,
   } satisfies Fields<HealthFinding>),
   contents,
+  compared: { kind: 'record', of: objectShape(comparison), isOptional: true },
   difference: text,
   differenceAt: optionalText,
   isUnaudited: { kind: 'scalar', type: 'boolean', isOptional: true },
