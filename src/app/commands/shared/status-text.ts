@@ -18,6 +18,7 @@ export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, 
   const folded = (line: string): string => fold(escapeControls(line), columns).join('\n');
   const about = [
     aboutLine(kind, snapshot, style),
+    ...comparisonLine(snapshot),
     ...distanceLine(snapshot),
     ...(showsPorts(kind, style) ? addressLine(snapshot) : []),
     ...behaviourLine(snapshot),
@@ -60,11 +61,29 @@ function aboutLine({ engine, descriptor }: ClusterKind, snapshot: Snapshot, styl
     count(nodes.length, 'node'),
     ...(shards === 1 ? [] : [count(shards, 'shard')]),
     ...(descriptor.fields.briefOptions?.(options) ?? []),
-    `up ${upTime(tMs)}`,
+    `up ${formatSeconds(tMs)}`,
     // The verdict already names the nodes that are behind.
     ...(divergence.state === 'behind' ? [] : [`contents ${divergence.state}`]),
     ...(isBrief(style) ? [] : [`event ${events}`]),
   ].join(' · ');
+}
+
+/** A comparison counts as current for this long, so that a single write causes no line about it. */
+const currentForMs = 2000;
+
+/** Says when the data were last compared, if that is not possible now. Attached servers have no pid, and no digests. */
+function comparisonLine({ nodes, health, divergence }: Snapshot): readonly string[] {
+  const answering = nodes.filter(({ role, pid }) => role !== null && pid !== null);
+  if (answering.length < 2 || health.shards[0]?.compared === undefined) return [];
+  const results = health.shards.flatMap(({ compared }) =>
+    answering.flatMap(({ id }) => compared?.[id] ?? []),
+  );
+  if (results.some(({ ageMs }) => ageMs < currentForMs)) return [];
+
+  const reason = 'data are not compared while writes go on or nodes lag';
+  if (results.length === 0) return divergence.state === 'equal' ? [] : [`${reason}; no comparison yet`];
+  const last = divergence.state === 'diverged' ? 'compared' : 'equal';
+  return [`${reason}; last ${last} ${formatSeconds(Math.max(...results.map(({ ageMs }) => ageMs)))} ago`];
 }
 
 /** The line about a cluster begins with its database, if it has one. */
@@ -129,9 +148,9 @@ function distanceLine({ nodes, links }: Snapshot): readonly string[] {
   return words.length === 0 ? [] : [`round trips: ${words.join(', ')}`];
 }
 
-/** The time is rounded to seconds, because users do not need the age of a cluster in milliseconds. */
-function upTime(tMs: number): string {
-  return formatDuration(Math.max(1, Math.round(tMs / 1000)) * 1000);
+/** The time is rounded to seconds, because users do not need an age in milliseconds. */
+function formatSeconds(ms: number): string {
+  return formatDuration(Math.max(1, Math.round(ms / 1000)) * 1000);
 }
 
 function nodeTable(kind: ClusterKind, snapshot: Snapshot, style: Style): string {

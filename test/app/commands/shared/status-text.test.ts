@@ -43,6 +43,18 @@ test('status of a cluster in regions: where each node stands, and how far apart 
   ]);
 });
 
+test.for([
+  [[0, 12_000], null],
+  [[3000, 12_000], 'last equal 12s ago'],
+  [[], 'no comparison yet'],
+] as const)('after comparisons of the ages %j, status adds: %s', ([ages, said]) => {
+  const busy = n3Says(at(6));
+  const results = ages.map((ageMs, i) => [`n${i + 2}`, { result: 'same', at: 5, ageMs }] as const);
+  const shards = [{ ...busy.health.shards[0]!, compared: Object.fromEntries(results) }];
+  const text = statusText(kindOf(), { ...busy, health: { ...busy.health, shards } }, plain);
+  expect(/^data are not compared while writes go on or nodes lag; (.*)$/m.exec(text)?.[1] ?? null).toBe(said);
+});
+
 test('status of a cluster with a follower that is cut off', () => {
   const cut = withN3(
     { replicas: [at(6, { keys: 2 })] },
