@@ -90,6 +90,19 @@ test('equal rows in tables with other definitions have diverged, also after a re
   await ok('wait', 'converged');
 });
 
+test('a divergence is found while a follower lags under a load, and ends when the data match again', async () => {
+  const { ok, say } = await cluster('--nodes', '2', '--log', 'statement');
+  await ok('link', 'n1:n2', '--delay', '300ms');
+  await ok('load', 'register', '--background');
+  await ok('sql', 'CREATE TABLE t (v); INSERT INTO t VALUES (node_name())');
+  const whileLagging = (result: string): string =>
+    `nodes[1].behind > 0 and health.shards[0].compared.n2.result = "${result}"`;
+  await ok('expect', `${whileLagging('diverged')} and divergence.state = "diverged"`, '--within', longLimit);
+  expect((await say(['status'])).stdout).toContain('contents diverged');
+  await ok('sql', 'DELETE FROM t');
+  await ok('expect', `${whileLagging('same')} and divergence.state = "behind"`, '--within', longLimit);
+});
+
 test('a follower that lacks entries without old values is behind, and diff reads all pages of a table', async () => {
   const shell = await cluster('--nodes', '2', '--log', 'statement');
   const { ok, say } = shell;

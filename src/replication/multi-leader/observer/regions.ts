@@ -84,9 +84,9 @@ export function findBeyondLog(
     : [];
 }
 
-/** Whether the data of a node are all that its changes make. */
-function isComparable({ status: { totals } }: RegionNode): boolean {
-  return totals.postponed === 0 && totals.isMerging !== true;
+/** Whether the data of a node are all that its changes make. A node without entries has yet to copy them. */
+function isComparable({ status: { totals, applied } }: RegionNode): boolean {
+  return applied.index > 0 && totals.postponed === 0 && totals.isMerging !== true;
 }
 
 /** I17: describes two nodes that have applied the same changes, and differ all the same. Null: there are none. */

@@ -253,6 +253,8 @@ export function listSamples({
   received,
   pastDigests,
 }: SingleLeaderStatus): readonly DigestSample[] {
+  // An empty node, such as one that still copies a snapshot, has nothing to compare.
+  if (now.at.index === 0) return [];
   const newest = samePosition(now.at, received) ? [{ digest: now, chain }] : [];
   return [...newest, ...pastDigests.filter(({ digest }) => digest.at.index <= now.at.index)]
     .map((one) => ({

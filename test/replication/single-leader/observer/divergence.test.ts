@@ -118,6 +118,10 @@ test('two followers that differ stay a divergence until the leader shows which o
   ]);
 });
 
+test('an empty node is not compared with the time before the first entry', () => {
+  expect(summarize(lookAfter([followerOf('n1', 0), n2(0)], [n1(9), n2(0)]))).toBe('behind: ');
+});
+
 test.for<readonly [what: string, result: string, round: Round]>([
   ['a forked log', 'forked: n1 same', [n1(9), applied(leaderOf('n2', ledByN2(4, 9)), 5)]],
   [
