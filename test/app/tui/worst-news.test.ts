@@ -52,12 +52,15 @@ const regionStatus = {
   salvaging: 0,
   stranded: 2,
 };
-const [noRegion, unledRegion, stranded] = listRegionFindings({
-  answered: [{ id: 'n2', status: regionStatus }],
-  regions: [{ name: 'eu', nodes: ['n1', 'n2'], leader: null }],
-  leaders: [],
-  settings: { homes: [] },
-} as unknown as RegionRound);
+const [noRegion, unledRegion, stranded] = listRegionFindings(
+  {
+    answered: [{ id: 'n2', status: regionStatus }],
+    regions: [{ name: 'eu', nodes: ['n1', 'n2'], leader: null }],
+    leaders: [],
+    settings: { homes: [] },
+  } as unknown as RegionRound,
+  { compared: {}, hasDiverged: false },
+);
 const strandedAtNode = { ...stranded!, text: `n2 ${stranded!.text}` };
 const cut = listFindings(halved(5, 900, 0)).find(({ text }) => text.includes('{'))!;
 const [vacancy, deadAhead] = listFindings(noLeader(3, 37, 0));
