@@ -1,5 +1,5 @@
 /**
- * Ink lays out every cell of the screen for each frame, which costs ten times as much as making the frame. A screen that
+ * Ink lays out every cell of the screen for each frame, which costs far more than making the frame. A screen that
  * changes several times a second therefore sends its lines to the terminal itself, and only those that have changed.
  */
 export class RowWriter {

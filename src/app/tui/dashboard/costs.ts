@@ -7,7 +7,7 @@ import type { Line, Span } from '../line.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
 import { findSilentLeader, formatLagTime, lagUnitOf, measureLag, sketchOf } from './lag.ts';
-import { describeLastEqual, freshComparisonMs, measureEqualAge } from './node-cells.ts';
+import { describeLastEqual, freshComparisonMs, measureComparisonAge, measureEqualAge } from './node-cells.ts';
 
 /** The reads of a load that has ended are no news after this time. */
 const readsLastMs = 5000;
@@ -105,7 +105,7 @@ function describeRepairs(scene: Scene): readonly Span[] {
 /** Empty where the nodes are compared under writes too, because their rows have the results. */
 function describeComparison(scene: Scene): readonly Span[] {
   const { compared = {}, contents } = scene.snapshot.health.shards[0]!;
-  const ages = Object.values(compared).map(({ ageMs }) => ageMs);
+  const ages = Object.values(compared).map((one) => measureComparisonAge(one, scene));
   if (!isBusy(scene) || contents === 'diverged' || ages.some((ageMs) => ageMs < freshComparisonMs)) return [];
   const ageMs = Math.min(measureEqualAge(scene), ages.length === 0 ? Infinity : Math.max(...ages));
   return ['not compared while writes go on', ...(ageMs === Infinity ? [] : [describeLastEqual(ageMs)])];

@@ -2,6 +2,7 @@
 import { wholeUnits } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { describeSilence, type NodeView } from '../../../model/snapshot.ts';
+import type { Comparison } from '../../../replication/status/observer.ts';
 import { textOfCell } from '../../commands/shared/replica-columns.ts';
 import { isBusy } from '../history.ts';
 import { safe, spanText, type Span } from '../line.ts';
@@ -61,22 +62,28 @@ function findDamage(node: NodeView, scene: Scene): string | null {
 
 /** What is known about the data of a node, the most important first. There is always at least one fact. */
 export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
-  const compared = scene.snapshot.health.shards[0]!.compared?.[node.id];
   const damage = findDamage(node, scene);
-  const at = compared?.at == null ? '' : ` at ${compared.at}`;
   const notes = node.role === null ? [describeAbsence(node, scene)] : listNotes(node, scene);
-  if (damage !== null) return [['bad', compared?.result === 'diverged' ? damage + at : damage], ...notes];
+  if (damage !== null) return [['bad', damage], ...notes];
   if (node.role === null) return notes;
   if (node.id === findLeader(scene)) {
     const end = (sketchOf(node, scene)!.log?.length ?? 0) + (node.behind ?? 0);
     return [`log ends at ${end}`, ...notes];
   }
 
-  const ageMs = Math.min(compared?.ageMs ?? Infinity, measureEqualAge(scene));
+  const compared = scene.snapshot.health.shards[0]!.compared?.[node.id];
+  const ageMs = Math.min(measureComparisonAge(compared, scene), measureEqualAge(scene));
+  const at = compared?.at == null ? '' : ` at ${compared.at}`;
   // Without a position, "same" would hold only for an instant of a busy cluster.
   const isCurrent = at === '' ? ageMs === 0 && !isBusy(scene) : compared!.ageMs < freshComparisonMs;
   if (isCurrent) return [['good', `= same${at}`], ...notes];
   return [...notes, ['dim', ageMs === Infinity ? 'not compared' : describeLastEqual(ageMs)]];
+}
+
+/** A growing age causes no new snapshot. A fresh comparison is renewed without one too, as long as nothing changes. */
+export function measureComparisonAge(compared: Comparison | undefined, { snapshot, nowMs }: Scene): number {
+  if (compared === undefined) return Infinity;
+  return compared.ageMs < freshComparisonMs ? compared.ageMs : compared.ageMs + nowMs - snapshot.tMs;
 }
 
 /** How long ago the screen last saw equal data at all nodes; infinite if it never has. */
