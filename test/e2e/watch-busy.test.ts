@@ -28,7 +28,8 @@ function listUntruths(run: ReplayedRun, nowMs: number, lines: readonly string[])
 
   for (const [id, row] of rows) {
     const { process, roles } = states.get(id)!;
-    check(row.startsWith('✕ killed') === (process === 'killed'), `${id} is ${process}`);
+    // The event `started` comes at the end of a start.
+    check(/^(✕ killed|~ starting)/.test(row) === (process === 'killed'), `${id} is ${process}`);
     check(process !== 'killed' || !lines[0]!.includes(`${id} leads`), `${id} is dead, and leads`);
     const isPromoted = past.some((event) => event.name === 'promoted' && event.node === id);
     // The role comes from a probe, which can be a moment ahead of the event.

@@ -28,7 +28,7 @@ test('watch --replay plays a cluster that has ended: on a terminal, as lines, an
   const once = own.start(['watch', '--replay', 'c1', '--once', '--at', at]);
   expect(await once.ended).toMatchObject({ exit: 0 });
   expect(once.seen.stdout).toMatch(
-    /n3 is 1 entry behind[^]*put seat Alice → ok[^]*seat +\(Alice\).*seat +\?[^]*REPLAY ‖ paused/,
+    /n3 is 1 entry behind[^]*put seat Alice → ok[^]*seat +\(Alice\).*seat +│[^]*REPLAY ‖ paused/,
   );
   expect(await own.say(['watch', '--replay', 'c1', '--at', '1h'])).toMatchObject({
     exit: exitCodes.usage,
