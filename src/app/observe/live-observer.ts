@@ -54,7 +54,7 @@ export class LiveObserver {
     const lacksValues = readsValues && !this.#readsValues;
     this.#snapshot = snapshot;
     this.#readsValues = readsValues;
-    // The boxes are empty until the next poll, so its pause ends.
+    // Polls at once after a switch to the boxes, which have no values yet.
     if (lacksValues && !this.#isPolling) {
       clearTimeout(this.#timer ?? undefined);
       this.#timer = null;

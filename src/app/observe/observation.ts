@@ -97,12 +97,12 @@ export interface SeenKey {
 
 /**
  * A key at one node. `stored`: the node keeps the key. `deleted`: it keeps only a tombstone. `elsewhere`: it is no
- * home of the key. `hint`: it holds the values for a home. `reached`: in slow motion, the values have arrived, and it
- * is not known what the node has made of them. `answered`: the last answer to a client, which says nothing about what
- * the node stores now. `old`: the last values that were read, but the node may have changed since.
+ * home of the key. `hint`: it holds the values for a home.
+ * `answered`: the last answer to a client, which says nothing about what
+ * the node stores now. `old`: the last values that were read or have arrived, but the node may have others by now.
  */
 export interface SeenCopy {
-  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'reached' | 'answered' | 'old';
+  readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'answered' | 'old';
   /** Empty if the key does not exist there. Several values are siblings. */
   readonly values: readonly string[];
   /** The version of each value, in modes that number the versions of a key. */

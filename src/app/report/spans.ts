@@ -10,7 +10,7 @@ import {
   type NodeStates,
   type ReplayedNode,
 } from '../../model/node-states.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
+import { listSilent, type Snapshot } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/status/mode-page.ts';
 import type { LaneSpan, TimeRange } from '../page/page-data.ts';
 import { isOneOf } from '../../replication/events/event.ts';
@@ -134,10 +134,9 @@ export function listSilences({
   endMs,
 }: Pick<Recording, 'snapshots' | 'endMs'>): readonly NodeSpan[] {
   const ranges = new OpenRanges<{ readonly node: string }>();
-  for (const [i, { nodes, tMs }] of snapshots.entries()) {
-    const silent = nodes.filter(
-      ({ state, busyMs, probeError }) => state === 'running' && busyMs > 0 && probeError == null,
-    );
+  for (const [i, snapshot] of snapshots.entries()) {
+    const { tMs } = snapshot;
+    const silent = listSilent(snapshot);
     ranges.end(tMs, ({ node }) => !silent.some(({ id }) => id === node));
     for (const { id, busyMs } of silent) {
       // A node that was paused or down has not answered since then, but that time has a span of its own.

@@ -5,7 +5,7 @@ import { count } from '../../lib/text.ts';
 import { listClientOptions } from './client-keys.ts';
 import { dashboardView } from './dashboard/dashboard.ts';
 import { headline } from './headline.ts';
-import { isBusy } from './history.ts';
+import { hasSteadyWrites } from './history.ts';
 import type { Key } from './keys.ts';
 import {
   clipLine,
@@ -112,7 +112,7 @@ function describeContents(scene: Scene): readonly string[] {
   const { state } = scene.snapshot.divergence;
   if (state === 'behind' || scene.others.some(({ divergence }) => divergence.state !== state)) return [];
   // Under writes, the contents are equal in one snapshot and not comparable in the next.
-  return isBusy(scene) && (state === 'equal' || state === 'unknown') ? [] : [`contents ${state}`];
+  return hasSteadyWrites(scene) && (state === 'equal' || state === 'unknown') ? [] : [`contents ${state}`];
 }
 
 function tabLine({ state, glyphs }: Scene, columns: number, note: string): Line {

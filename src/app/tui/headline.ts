@@ -5,7 +5,7 @@ import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
 import type { HealthFinding, HealthNote } from '../../replication/status/observer.ts';
 import { followersText } from '../../replication/single-leader/observer/shard-report.ts';
-import { isBusy } from './history.ts';
+import { hasSteadyWrites } from './history.ts';
 import { isSlow } from './node-words.ts';
 import { isOrdinaryLag, ordinaryLagMs } from './ordinary-lag.ts';
 import { fitFindings, sortByHarm, type News } from './worst-news.ts';
@@ -51,7 +51,8 @@ export function findingsOf(scene: Scene): readonly News[] {
   const all = [...findOutage(scene), ...listShardFindings(scene), ...more];
   if (all.some(({ level }) => level !== 'good')) return sortByHarm(all);
   // The summary would name an ordinary lag, and under writes it would change with each snapshot.
-  const keepsUp = scene.kind.descriptor.leaderPer === 'shard' && (health.level !== 'good' || isBusy(scene));
+  const keepsUp =
+    scene.kind.descriptor.leaderPer === 'shard' && (health.level !== 'good' || hasSteadyWrites(scene));
   const texts = keepsUp
     ? [...all.map(({ text }) => text), followersText(snapshot.nodes.length, true)]
     : [health.summary];

@@ -30,8 +30,8 @@ export interface ScreenHistory {
   readonly writes: WriteHistory;
   /** Only in a mode without a log, and only for the nodes that are cut off from another one or down. */
   readonly missed: ReadonlyMap<NodeId, MissedWrites>;
-  /** Until then the cluster counts as busy with steady writes. Infinite while a fault keeps their clients from writing. */
-  readonly busyUntilMs: number;
+  /** Until then the writes count as steady. Infinite while a fault keeps their clients from writing. */
+  readonly steadyUntilMs: number;
   /** When the data of all nodes were last equal; null if the screen has not seen that. Infinite while they are. */
   readonly equalMs: number | null;
   /** The connectivity in the newest snapshot, and the faults and nodes that it follows from. */
@@ -57,7 +57,7 @@ export const noHistory: ScreenHistory = {
   seen: new Map(),
   writes: [],
   missed: new Map(),
-  busyUntilMs: -Infinity,
+  steadyUntilMs: -Infinity,
   equalMs: null,
   network: null,
 };
@@ -83,7 +83,7 @@ export function remember(history: ScreenHistory, snapshot: Snapshot, picture: Mo
     seen: new Map([...before.seen, ...nodes.flatMap((node) => seenOf(node, tMs))]),
     writes,
     missed,
-    busyUntilMs: findBusyEnd(history.busyUntilMs, writes, snapshot),
+    steadyUntilMs: findSteadyEnd(history.steadyUntilMs, writes, snapshot),
     equalMs: snapshot.divergence.state === 'equal' ? Infinity : wasEqualMs,
     network,
   };
@@ -104,14 +104,14 @@ export function advance(history: ScreenHistory, tMs: number): ScreenHistory {
 }
 
 /** True while steady writes go on, and for a moment after them. */
-export function isBusy({
+export function hasSteadyWrites({
   history,
   nowMs,
 }: {
   readonly history: ScreenHistory;
   readonly nowMs: number;
 }): boolean {
-  return nowMs < history.busyUntilMs;
+  return nowMs < history.steadyUntilMs;
 }
 
 /**
@@ -122,12 +122,12 @@ export function isMoving(history: ScreenHistory, nowMs: number, buckets: number)
   return buckets > 0 && [...history.lag.values()].some((lags) => new Set(lags.slice(-buckets)).size > 1);
 }
 
-function findBusyEnd(busyUntilMs: number, writes: WriteHistory, snapshot: Snapshot): number {
+function findSteadyEnd(steadyUntilMs: number, writes: WriteHistory, snapshot: Snapshot): number {
   const { tMs } = snapshot;
-  const wasBusy = tMs < busyUntilMs;
-  if (wasBusy && blocksWrites(snapshot)) return Infinity;
-  const goesOn = wasBusy && (busyUntilMs === Infinity || writes.at(-1)!.hasWrites);
-  return goesOn || areWritesSteady(writes, countsBytes(snapshot)) ? tMs + quietMs : busyUntilMs;
+  const wasSteady = tMs < steadyUntilMs;
+  if (wasSteady && blocksWrites(snapshot)) return Infinity;
+  const goesOn = wasSteady && (steadyUntilMs === Infinity || writes.at(-1)!.hasWrites);
+  return goesOn || areWritesSteady(writes, countsBytes(snapshot)) ? tMs + quietMs : steadyUntilMs;
 }
 
 /** True if clients cannot write, so that a pause in the writes does not mean that they have stopped. */

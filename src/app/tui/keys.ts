@@ -1,6 +1,6 @@
 import { viewNames, type ViewName } from '../commands/status/watch.ts';
 import { offerRead, offerWrite, readAgain } from './client-keys.ts';
-import { isBusy } from './history.ts';
+import { hasSteadyWrites } from './history.ts';
 import type { Scene } from './scene.ts';
 import { isMapDashboard, isSelectionHidden, selectedView, visibleNodes } from './selection.ts';
 import type { Pressed, ViewState } from './view-state.ts';
@@ -71,7 +71,7 @@ const switchMap = (scene: Scene): Pressed => {
   const { state } = scene;
   const wantsDashboard = state.view !== 'map' || !isMapDashboard(scene);
   const chosen = wantsDashboard ? 'dashboard' : 'boxes';
-  return show({ ...state, map: wantsDashboard === isBusy(scene) ? null : chosen }, 'map');
+  return show({ ...state, map: wantsDashboard === hasSteadyWrites(scene) ? null : chosen }, 'map');
 };
 
 const select = (scene: Scene, by: number): Pressed => {

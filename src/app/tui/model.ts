@@ -9,7 +9,7 @@ import { isSameEpisode, type Observation } from '../observe/observation.ts';
 import { eventRows } from './event-rows.ts';
 import { frameOf, isSmall } from './frame.ts';
 import { asciiGlyphs, unicodeGlyphs } from './glyphs.ts';
-import { advance, isBusy, isMoving, maxEvents, noHistory, remember } from './history.ts';
+import { advance, hasSteadyWrites, isMoving, maxEvents, noHistory, remember } from './history.ts';
 import { paste, press } from './input.ts';
 import { paintLine, type Painter } from './line.ts';
 import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
@@ -97,7 +97,7 @@ export class ScreenModel {
     this.#skewMs = nowMs - snapshot.tMs;
     const history = remember(this.#seen.history, snapshot, this.#options.kind.descriptor.fields.picture);
     const { wires } = history.network!;
-    if (isBusy({ history, nowMs: snapshot.tMs })) this.#motion.forget();
+    if (hasSteadyWrites({ history, nowMs: snapshot.tMs })) this.#motion.forget();
     const nowSeen = { snapshot, others, whole, history, wires, nowMs: snapshot.tMs, silentMs: null };
     this.#seen = { ...this.#seen, ...nowSeen, ...this.#motion.stateAt(nowMs) };
   }
@@ -121,7 +121,7 @@ export class ScreenModel {
   /** `nowMs` is the local time. */
   observed(now: Observation, nowMs = 0): void {
     const old = this.#seen.observed;
-    if (isBusy(this.#seen) || this.#isDashboard) this.#motion.forget();
+    if (hasSteadyWrites(this.#seen) || this.#isDashboard) this.#motion.forget();
     this.#motion.observed(now, nowMs);
     this.#seen = { ...this.#seen, ...this.#motion.stateAt(nowMs) };
     const isSame = old !== undefined && isSameEpisode(old.now, now);
@@ -150,7 +150,7 @@ export class ScreenModel {
     if (this.#seen.replay !== undefined) return false;
     if (this.#held !== null) return false;
     const { history, nowMs } = this.#seen;
-    if (this.#isDashboard || isBusy(this.#seen)) return true;
+    if (this.#isDashboard || hasSteadyWrites(this.#seen)) return true;
     return isMoving(history, nowMs, this.#buckets) || this.#motion.showsRate(this.#seen);
   }
 

@@ -1,5 +1,5 @@
 import type { NodeView } from '../../model/snapshot.ts';
-import { isBusy } from './history.ts';
+import { hasSteadyWrites } from './history.ts';
 import { roleOf } from './node-words.ts';
 import type { Scene } from './scene.ts';
 
@@ -10,7 +10,7 @@ export function selectedView({ snapshot, state }: Pick<Scene, 'snapshot' | 'stat
 
 /** True if the map is the dashboard, and not the boxes. Another view may be on the screen. */
 export function isMapDashboard(scene: Pick<Scene, 'state' | 'history' | 'nowMs'>): boolean {
-  return scene.state.map === null ? isBusy(scene) : scene.state.map === 'dashboard';
+  return scene.state.map === null ? hasSteadyWrites(scene) : scene.state.map === 'dashboard';
 }
 
 export function showsDashboard(scene: Scene): boolean {

@@ -119,11 +119,11 @@ export function areWritesSteady(writes: WriteHistory, isBytes: boolean): boolean
  * Estimates when the oldest write was made that a node at these positions lacks. `isSeen` is false if that was before the
  * first sample. Null: the node lacks nothing.
  */
-export function findOldestLacked(
+export function findOldestMissingWrite(
   writes: WriteHistory,
   positions: Positions,
 ): { readonly tMs: number; readonly isSeen: boolean } | null {
-  let oldest: ReturnType<typeof findOldestLacked> = null;
+  let oldest: ReturnType<typeof findOldestMissingWrite> = null;
   for (const [origin, end] of Object.entries(writes.at(-1)?.ends ?? {})) {
     const position = positions[origin] ?? 0;
     if (position >= end) continue;

@@ -15,7 +15,7 @@ type Probed = Pick<ClusterConnection, 'name' | 'freshSnapshot' | 'timeoutMs' | '
 const defaultWithinMs = 30_000;
 
 /** Returns a fresh snapshot in which `listAwaited` finds no node. Throws `still-silent` when the time is up. */
-export async function awaitAnswers(
+export async function waitForSilentNodes(
   cluster: Probed,
   listAwaited: (snapshot: Snapshot) => readonly NodeView[] = listSilentWriters,
   withinMs: number = cluster.timeoutMs ?? defaultWithinMs,
@@ -38,7 +38,7 @@ export async function awaitAnswers(
 }
 
 /** The silent writers, if no node that answers takes writes instead. */
-export function listOnlyWriters(snapshot: Snapshot): readonly NodeView[] {
+export function listSilentSoleWriters(snapshot: Snapshot): readonly NodeView[] {
   const hasWriters = snapshot.health.shards.every(({ writers }) => writers.length > 0);
   return hasWriters ? [] : listSilentWriters(snapshot);
 }

@@ -30,7 +30,7 @@ import {
 } from './node-connection.ts';
 import type { ClientRules } from './client-rules.ts';
 import type { ErrorFacts, RequestFact } from '../control/errors/facts.ts';
-import { awaitAnswers, listOnlyWriters } from './await-answers.ts';
+import { waitForSilentNodes, listSilentSoleWriters } from './await-answers.ts';
 
 interface AskOptions {
   readonly withinMs: number;
@@ -184,11 +184,11 @@ export class KeyValueClient {
   ): Promise<Snapshot> {
     const listAwaited = (snapshot: Snapshot): readonly NodeView[] =>
       home.length === 0
-        ? listOnlyWriters(snapshot)
+        ? listSilentSoleWriters(snapshot)
         : listSilentWriters(snapshot).filter(({ id }) => home.includes(id));
     if (listAwaited(seen).length === 0) return seen;
     const inShard = (whole: Snapshot): readonly NodeView[] => listAwaited(ofShard(whole, shard));
-    return ofShard(await awaitAnswers(this.#cluster, inShard, end - performance.now()), shard);
+    return ofShard(await waitForSilentNodes(this.#cluster, inShard, end - performance.now()), shard);
   }
 
   #writable(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {

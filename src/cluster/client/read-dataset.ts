@@ -6,7 +6,7 @@ import { explainUnread } from './exchange-errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';
 import { waitFor } from './wait-for.ts';
-import { listOnlyWriters } from './await-answers.ts';
+import { listSilentSoleWriters } from './await-answers.ts';
 import { firstMissing, type Unmet } from './condition.ts';
 
 /** Reads all shards past the proxy. A text says why that is not possible. */
@@ -61,5 +61,5 @@ export function requireWriter({ cluster, nodes, health }: Snapshot, shard = 0): 
 }
 
 function findSilentLeader(snapshot: Snapshot): Unmet | null {
-  return firstMissing(listOnlyWriters(snapshot), describeSilence);
+  return firstMissing(listSilentSoleWriters(snapshot), describeSilence);
 }

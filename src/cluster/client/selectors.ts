@@ -5,7 +5,7 @@ import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';
 import { compareNodes, isNodeId, type NodeId } from '../../replication/node-id.ts';
-import { awaitAnswers } from './await-answers.ts';
+import { waitForSilentNodes } from './await-answers.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 
 export interface SelectOptions {
@@ -71,7 +71,7 @@ export function snapshotToSelect(
   const text = words.join();
   const needsWriters = /@(leader|minority|majority|lagging|replica)/.test(text);
   const needsFollowers = /@(follower|lagging|leader\.old)/.test(text);
-  return awaitAnswers(cluster, (snapshot) => {
+  return waitForSilentNodes(cluster, (snapshot) => {
     const writers = listSilentWriters(snapshot);
     return listSilent(snapshot).filter((node) => (writers.includes(node) ? needsWriters : needsFollowers));
   });

@@ -9,7 +9,7 @@ import type { InitHost } from './host.ts';
 import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpLocation } from './dump-file.ts';
 import { nameInput } from '../user-files/input.ts';
 import { adviseTool } from './folder-messages.ts';
-import { awaitAnswers } from '../client/await-answers.ts';
+import { waitForSilentNodes } from '../client/await-answers.ts';
 
 /** The advice of a load that has failed for its connection, and not for a statement. */
 export const connectionAdvice = 'The line may be right. Start again.';
@@ -90,7 +90,7 @@ export async function loadInitFiles(
   files: readonly DumpFile[],
   layout: MigrationLayout | undefined,
 ): Promise<void> {
-  const { nodes, health } = await awaitAnswers(cluster);
+  const { nodes, health } = await waitForSilentNodes(cluster);
   const [node] = health.shards[0]!.writers;
   if (node === undefined)
     throw new ReplabError('unavailable', { cluster: cluster.name, detail: 'no node takes writes' });

@@ -120,10 +120,10 @@ test('a running node that misses probes has not answered; a pause or one missed 
   };
   const snapshots = [
     seenAt(0),
-    seenAt(1500, { role: null, busyMs: 500 }),
+    seenAt(1500, { role: null, busyMs: 500, isSilent: true }),
     seenAt(4000),
     seenAt(7000, { role: null, busyMs: 2000, state: 'paused' }),
-    seenAt(8000, { role: null, busyMs: 3000 }),
+    seenAt(8000, { role: null, busyMs: 3000, isSilent: true }),
     seenAt(8200),
   ];
   expect(listSilences({ snapshots, endMs: 9000 })).toMatchObject([

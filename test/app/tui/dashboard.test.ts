@@ -66,6 +66,7 @@ describe('dashboard or boxes', () => {
     const model = watch([...load(3000), noLeader(3, 1300, 3200)]);
     model.tick(60_000);
     expect(isDashboard(model)).toBe(true);
+    expect(textOf(model)).not.toContain('writes go on');
     model.receive(healthy(3, 1300, 61_000), 61_000);
     model.tick(66_000);
     expect(isDashboard(model)).toBe(false);

@@ -15,7 +15,7 @@ import { takeDownCluster } from '../../../src/cluster/state/take-down.ts';
 import { launchCluster, type Launched } from '../../../src/cluster/supervisor/start/launch.ts';
 import { longLimitMs } from '../../support/limits.ts';
 import { tempDir, until } from '../../support/until.ts';
-import { awaitAnswers } from '../../../src/cluster/client/await-answers.ts';
+import { waitForSilentNodes } from '../../../src/cluster/client/await-answers.ts';
 import { listSilent } from '../../../src/model/snapshot.ts';
 
 /** A cluster of real processes that is ended with its test (or its describe) whatever becomes of it. */
@@ -54,7 +54,7 @@ export async function freshSnapshot({ client }: Pick<Launched, 'client'>): Promi
     timeoutMs: longLimitMs,
     freshSnapshot: () => client.request('snapshot', { fresh: true }),
   };
-  return withLeaders(await awaitAnswers(cluster, listSilent), 'leader');
+  return withLeaders(await waitForSilentNodes(cluster, listSilent), 'leader');
 }
 
 export async function freshNode(cluster: Pick<Launched, 'client'>, id: string): Promise<SingleLeaderNode> {

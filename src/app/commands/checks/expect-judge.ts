@@ -17,8 +17,6 @@ import {
   type Snapshot,
 } from '../../../model/snapshot.ts';
 import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
-import { pollUntil, within } from '../../../cluster/os/poll.ts';
-import { waitable } from '../../../lib/duration.ts';
 
 /**
  * The result of an expectation. This file is separate from the command, so that the command can be declared without
@@ -44,37 +42,22 @@ export async function judgeExpectation(
 ): Promise<JudgedExpectation> {
   if (cluster === null)
     return { verdict: await expectation.judge(null), round: null, rounds: 0, waitedMs: 0 };
-  const beganMs = performance.now();
-  let judged: JudgedExpectation;
-  let rounds = 0;
-  let isUndecided = false;
-  const judge = async (snapshot: Snapshot): Promise<void> => {
-    rounds += 1;
-    let verdict = await expectation.judge(snapshot);
+  const dueMs = performance.now() + withinMs;
+  let verdict: ExpectationVerdict | null = null;
+  const findReason = async (snapshot: Snapshot): Promise<string | null> => {
+    verdict = await expectation.judge(snapshot);
     const [silent] = listUndecided(expectation.text, verdict, snapshot);
-    if (silent !== undefined)
-      verdict = { ...verdict, truth: null, unknown: `${silent.id} ${describeSilence(silent)}` };
-    isUndecided = silent !== undefined;
-    const waitedMs = Math.round(performance.now() - beganMs);
-    judged = { verdict, round: snapshot.seq, rounds, waitedMs };
+    if (silent === undefined) return verdict.truth === true || performance.now() >= dueMs ? null : 'not true';
+    verdict = { ...verdict, truth: null, unknown: `${silent.id} ${describeSilence(silent)}` };
+    return 'not decided';
   };
-
-  await waitFor(
-    cluster.freshSnapshot,
-    (seen) => judge(seen).then(() => (judged.verdict.truth === true ? null : 'not true')),
-    withinMs,
-  );
-  if (!isUndecided) return judged!;
 
   // A round of probes takes long while a node is silent, so it must not run past the end.
-  const judgeAgain = async (): Promise<boolean> => {
-    const snapshot = await within(cluster.freshSnapshot(), waitable(endMs - performance.now()));
-    if (snapshot !== null) await judge(snapshot);
-    return !isUndecided;
-  };
-  const leftMs = endMs - performance.now();
-  if (leftMs > 0) await pollUntil(judgeAgain, { pauseMs: 25, withinMs: leftMs });
-  return judged!;
+  const cutoffAtMs = Math.max(dueMs, endMs);
+  const { snapshot, rounds, waitedMs } = await waitFor(cluster.freshSnapshot, findReason, Infinity, {
+    cutoffAtMs,
+  });
+  return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs };
 }
 
 /** The fields of a snapshot that the supervisor knows without an answer of any node. */

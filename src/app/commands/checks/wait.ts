@@ -70,7 +70,7 @@ export const waitCommand = defineCommand({
           const missing =
             snapshot.events < options.after
               ? unmet(null, `event ${options.after} has not happened`)
-              : blameSilence(args.condition, condition(seen(snapshot)), seen(snapshot));
+              : explainBySilentLeader(args.condition, condition(seen(snapshot)), seen(snapshot));
           if (missing !== null) context.progress(`waiting for ${args.condition}: ${missing.text}`);
           return missing;
         },
@@ -119,7 +119,7 @@ export const waitCommand = defineCommand({
 });
 
 /** A silent leader is neither present nor absent: `no-leader` is not met, and other conditions must not call it missing. */
-function blameSilence(name: ConditionName, missing: Unmet | null, snapshot: Snapshot): Unmet | null {
+function explainBySilentLeader(name: ConditionName, missing: Unmet | null, snapshot: Snapshot): Unmet | null {
   const [silent] = listSilentWriters(snapshot);
   const lacksLeader = (name === 'leader' || name === 'caught-up') && missing !== null;
   if (silent === undefined || !(name === 'no-leader' || lacksLeader)) return missing;

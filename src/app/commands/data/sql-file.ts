@@ -25,7 +25,7 @@ import {
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
 import { withSmallHeap } from '../../../cluster/init/small-heap.ts';
 import { formatSqlWarnings } from '../shared/sql-text.ts';
-import { awaitAnswers, listOnlyWriters } from '../../../cluster/client/await-answers.ts';
+import { waitForSilentNodes, listSilentSoleWriters } from '../../../cluster/client/await-answers.ts';
 
 /** The parts of the command `sql` that a file needs too. */
 export interface SqlFileInput {
@@ -169,7 +169,7 @@ async function loadFile(
   { at, region }: SqlFileInput,
   earlier: readonly string[],
 ): Promise<DocumentResult> {
-  const snapshot = await awaitAnswers(cluster, at === null ? listOnlyWriters : () => []);
+  const snapshot = await waitForSilentNodes(cluster, at === null ? listSilentSoleWriters : () => []);
   const node = at === null ? snapshot.health.shards[0]!.writers[0] : await nodeNamed(at, cluster, 0, context);
   const facts = { cluster: cluster.name };
   if (node === undefined)

@@ -10,7 +10,7 @@ import type { CommandResult, Context } from '../command.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../shared/event-number.ts';
 import { isBrief } from '../../../lib/style.ts';
-import { awaitAnswers } from '../../../cluster/client/await-answers.ts';
+import { waitForSilentNodes } from '../../../cluster/client/await-answers.ts';
 import { listSilent, type NodeView, type Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 
@@ -27,7 +27,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
     const snapshot =
       listAwaited(first).length === 0
         ? first
-        : await awaitAnswers(cluster, listAwaited, endMs - performance.now());
+        : await waitForSilentNodes(cluster, listAwaited, endMs - performance.now());
     const answer = await cluster.request('promote', { ...asked, node, shard }, relayProgress(context));
     const losses = await findLosses(cluster, snapshot);
     const discards = cluster.kind.rules.losses !== null;

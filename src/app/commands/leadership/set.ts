@@ -19,7 +19,7 @@ import { engines, findEngine } from '../../../engines/engines.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { addressSettings, isAddressSetting } from '../../../model/address.ts';
-import { awaitAnswers } from '../../../cluster/client/await-answers.ts';
+import { waitForSilentNodes } from '../../../cluster/client/await-answers.ts';
 
 const presetPrefix = 'preset=';
 
@@ -102,7 +102,7 @@ async function changeSettings(
     });
   // The built-in nodes with one leader keep their settings in its log.
   if (ofNodes !== undefined && cluster.kind.engine.logsEntries && cluster.kind.rules.leader !== null)
-    await awaitAnswers(cluster);
+    await waitForSilentNodes(cluster);
   const result: Methods['set']['result'] =
     ofNodes === undefined
       ? { changed: false, event: 0, settings: {}, before: {}, at: null, positions: [] }

@@ -31,7 +31,7 @@ import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-lin
 import { advise } from '../../../lib/advice.ts';
 import { describeBody } from '../shared/entry-line.ts';
 import { formatEventNumber } from '../shared/event-number.ts';
-import { awaitAnswers, listOnlyWriters } from '../../../cluster/client/await-answers.ts';
+import { waitForSilentNodes, listSilentSoleWriters } from '../../../cluster/client/await-answers.ts';
 
 export const nodeCommand = defineCommand({
   name: 'node',
@@ -95,7 +95,7 @@ async function add(
 ): Promise<DocumentResult> {
   const { name, spec } = cluster;
   const beganMs = performance.now();
-  await awaitAnswers(cluster, listOnlyWriters);
+  await waitForSilentNodes(cluster, listSilentSoleWriters);
   const answer = await cluster.request('node-add', asked, relayProgress(context));
   const { node, nodes, region, fault, event } = answer;
   const { hasCommonLog } = cluster.kind.rules;
@@ -167,7 +167,7 @@ async function remove(
   const { name, spec } = cluster;
   const before = await snapshotToSelect([word], cluster);
   const node = selectNode(word, before, context);
-  if (!force) await awaitAnswers(cluster, listOnlyWriters);
+  if (!force) await waitForSilentNodes(cluster, listSilentSoleWriters);
   const kept = await findKeptOnlyBy(node, before, cluster, context);
   const answer = await cluster.request('node-rm', { node, force }, relayProgress(context));
   const losses = await findLosses(cluster, before);

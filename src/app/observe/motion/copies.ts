@@ -1,7 +1,7 @@
 /**
  * The nodes are read only before and after a step. In between, a copy follows from the writes that have reached its
  * node. A log applies them as they are. Other modes may merge or discard a write, so only the state after the last one
- * is known, and the others are `reached`. Where nothing follows, a node keeps its last known value, marked as old.
+ * is known. Before that, and wherever nothing follows, a node has its last known value, marked as `old`.
  */
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
@@ -109,13 +109,14 @@ export function inferCopy(
 function proveCopy(key: SeenKey, node: NodeId, done: number, evidence: CopyEvidence): SeenCopy | undefined {
   const { now, deliveries, happenings } = evidence;
   const [first, final] = [findInitial(key, node, evidence), key.copies[node]];
-  const isSteady = first !== undefined && final !== undefined && identifyCopy(first) === identifyCopy(final);
+  const isSameAtBothEnds =
+    first !== undefined && final !== undefined && identifyCopy(first) === identifyCopy(final);
   // replab does not know which messages of a user's program change a value.
-  if (now.kind.access.readKnown !== undefined) return isSteady ? first : undefined;
+  if (now.kind.access.readKnown !== undefined) return isSameAtBothEnds ? first : undefined;
   const applying = findApplying(evidence, node);
   const own = deliveries.filter((one) => one.node === node && one.shard === key.shard);
   const touches = own.filter((one) => mayChange(one, key.key));
-  if (evidence.isLoaded) return isSteady || isUnreached(node, done, evidence) ? first : undefined;
+  if (evidence.isLoaded) return isSameAtBothEnds || isUnreached(node, done, evidence) ? first : undefined;
   // Messages do not name the rows of tables, so a row is known only before and after all that a node gets.
   if (key.isRow === true) {
     const isOver = done >= (own.at(-1)?.done ?? 0) && applying !== 'late' && applying !== 'deferred';
@@ -128,7 +129,7 @@ function proveCopy(key: SeenKey, node: NodeId, done: number, evidence: CopyEvide
     const hasHeard = happenings
       .slice(0, done)
       .some((one) => one.kind === 'arrive' && one.message.to === node);
-    return hasHeard && first && final && !isSteady ? undefined : (first ?? final);
+    return hasHeard && first && final && !isSameAtBothEnds ? undefined : (first ?? final);
   }
 
   const past = touches.filter((one) => one.done <= done);
@@ -145,7 +146,7 @@ function proveCopy(key: SeenKey, node: NodeId, done: number, evidence: CopyEvide
   if (last === undefined) return first;
 
   const value = last.isWhole ? last.writes.findLast((one) => one.key === key.key)?.value : undefined;
-  const reached: SeenCopy | undefined = value == null ? undefined : { state: 'reached', values: [value] };
+  const reached: SeenCopy | undefined = value == null ? undefined : { state: 'old', values: [value] };
   if (applying === 'deferred' || (applying === 'late' && cause.kind !== 'store')) return reached;
   // A log stores the write as it is. The final copy can differ, because a rewind may follow.
   if (now.kind.rules.hasCommonLog && value !== undefined)

@@ -17,7 +17,7 @@ import { withLeaders } from '../../../modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ProgramCluster } from '../host.ts';
 import { ScenarioStop, type LostWrites } from './verdicts.ts';
-import { awaitAnswers } from '../../../cluster/client/await-answers.ts';
+import { waitForSilentNodes } from '../../../cluster/client/await-answers.ts';
 
 /** Sentinels need more than 10 s to turn an old leader into a follower. */
 const settleMs = 60_000;
@@ -267,7 +267,7 @@ export class DrilledCluster {
   /** The end of the leader's log; null without a leader. */
   async readPosition(): Promise<{ readonly epoch: string; readonly index: number } | null> {
     const freshSnapshot = (): Promise<Snapshot> => takeSnapshot(this.#cluster);
-    const snapshot = withLeaders(await awaitAnswers({ ...this.#cluster, freshSnapshot }), 'drill');
+    const snapshot = withLeaders(await waitForSilentNodes({ ...this.#cluster, freshSnapshot }), 'drill');
     const leader = snapshot.nodes.find(({ id }) => id === listWriters(snapshot)[0]);
     return leader?.received && leader.epoch
       ? { epoch: leader.epoch.text, index: leader.received.index }

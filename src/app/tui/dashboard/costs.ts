@@ -2,10 +2,10 @@
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
-import { isBusy } from '../history.ts';
 import type { Line, Span } from '../line.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
+import { writesPerSecond } from '../write-history.ts';
 import { findSilentLeader, formatLagTime, lagUnitOf, measureLag, sketchOf } from './lag.ts';
 import { describeLastEqual, freshComparisonMs, measureComparisonAge, measureEqualAge } from './node-cells.ts';
 
@@ -30,13 +30,13 @@ export function listCosts(scene: Scene): readonly Line[] {
 
 /** Only replab's own clients record their reads. For other clients, the lag says how old an answer can be. */
 function describeReads(scene: Scene): readonly Span[] {
-  const { observed, glyphs, snapshot, history } = scene;
+  const { observed, glyphs, snapshot, nowMs } = scene;
   const [worst] = snapshot.nodes
     .filter(({ behind }) => (behind ?? 0) > 0)
     .map((node) => ({ id: node.id, ...measureLag(node, scene) }))
     .toSorted((a, b) => b.ms - a.ms);
   const reads = observed?.now.loadReads;
-  if (reads !== undefined && history.writes.at(-1)!.tMs - reads.lastMs < readsLastMs) {
+  if (reads !== undefined && nowMs - reads.lastMs < readsLastMs) {
     const { stale, siblings, total } = reads;
     // Followers of a healthy cluster give some stale reads too, and that is no warning.
     const isFaulty = snapshot.faults.length > 0 || (worst?.ms ?? 0) >= ordinaryLagMs;
@@ -75,7 +75,9 @@ function describeFailover(scene: Scene): readonly Span[] {
     const text = `to ${node.id} ${verb}${lacks === 0 ? 'only writes in flight' : `~${formatCount(lacks, scene)}`}`;
     return measureLag(node, scene).ms < ordinaryLagMs || lacks === 0 ? text : ['caution', text];
   };
-  return [describe(best, 'would lose '), ...(worst.lacks > best.lacks ? [describe(worst, '')] : [])];
+  const losses = [describe(best, 'would lose '), ...(worst.lacks > best.lacks ? [describe(worst, '')] : [])];
+  const pending = snapshot.nodes.find(({ id }) => id === writers[0])?.pending ?? 0;
+  return pending === 0 || worst.lacks === 0 ? losses : [...losses, ['dim', `${pending} not acknowledged`]];
 }
 
 /** With several leaders: the node that has the most changes of which no other node has a copy. */
@@ -105,8 +107,9 @@ function describeRepairs(scene: Scene): readonly Span[] {
 /** Empty where the nodes are compared under writes too, because their rows have the results. */
 function describeComparison(scene: Scene): readonly Span[] {
   const { compared = {}, contents } = scene.snapshot.health.shards[0]!;
+  const isWriting = writesPerSecond(scene.history.writes, scene.nowMs) > 0;
   const ages = Object.values(compared).map((one) => measureComparisonAge(one, scene));
-  if (!isBusy(scene) || contents === 'diverged' || ages.some((ageMs) => ageMs < freshComparisonMs)) return [];
+  if (!isWriting || contents === 'diverged' || ages.some((ageMs) => ageMs < freshComparisonMs)) return [];
   const ageMs = Math.min(measureEqualAge(scene), ages.length === 0 ? Infinity : Math.max(...ages));
   return ['not compared while writes go on', ...(ageMs === Infinity ? [] : [describeLastEqual(ageMs)])];
 }

@@ -4,7 +4,7 @@ import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts'
 import { shortBytes } from '../node-words.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
-import { findOldestLacked, positionsOf } from '../write-history.ts';
+import { findOldestMissingWrite, positionsOf } from '../write-history.ts';
 
 /** How far a node is behind, in the unit of the log and in time. Without a log: the writes that it has missed. */
 export interface NodeLag {
@@ -39,7 +39,7 @@ export function measureLag(node: NodeView, scene: Scene): NodeLag {
   if (amount === null || amount === 0) return { amount, ms: 0, isLowerBound: false };
 
   const sketch = sketchOf(node, scene)!;
-  const oldest = findOldestLacked(history.writes, positionsOf(sketch));
+  const oldest = findOldestMissingWrite(history.writes, positionsOf(sketch));
   // The lag belongs to the moment of the probe. Only if no snapshot follows has it grown since.
   const probedMs = Math.max(snapshot.tMs - (node.seenMs ?? 0), nowMs - ordinaryLagMs);
   const ms = oldest === null ? 0 : Math.max(0, probedMs - oldest.tMs);

@@ -4,7 +4,7 @@ import { count } from '../../../lib/text.ts';
 import { describeSilence, type NodeView } from '../../../model/snapshot.ts';
 import type { Comparison } from '../../../replication/status/observer.ts';
 import { textOfCell } from '../../commands/shared/replica-columns.ts';
-import { isBusy } from '../history.ts';
+import { hasSteadyWrites } from '../history.ts';
 import { safe, spanText, type Span } from '../line.ts';
 import { roleOf } from '../node-words.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
@@ -40,7 +40,7 @@ export function describeLag(node: NodeView, scene: Scene): string {
 
 /** The one thing to know about a node, for a cell of ten characters: `○ ◄ 366`, `✕ killed` or `≠ DIVERGED`. */
 export function summarizeNode(node: NodeView, scene: Scene): Span {
-  const damage = findDamage(node, scene);
+  const damage = describeForkOrDivergence(node, scene);
   if (damage !== null) return ['bad', damage];
   const state = describeState(node, scene);
   const isLagging = measureLag(node, scene).ms >= ordinaryLagMs;
@@ -52,8 +52,7 @@ export function summarizeNode(node: NodeView, scene: Scene): Span {
   return isLagging ? ['caution', text] : text;
 }
 
-/** A divergence or a fork. Unlike a lag, neither ends by waiting. */
-function findDamage(node: NodeView, scene: Scene): string | null {
+function describeForkOrDivergence(node: NodeView, scene: Scene): string | null {
   const { glyphs, snapshot } = scene;
   if (snapshot.health.shards[0]!.compared?.[node.id]?.result === 'diverged')
     return `${glyphs.differs} DIVERGED`;
@@ -62,7 +61,7 @@ function findDamage(node: NodeView, scene: Scene): string | null {
 
 /** What is known about the data of a node, the most important first. There is always at least one fact. */
 export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
-  const damage = findDamage(node, scene);
+  const damage = describeForkOrDivergence(node, scene);
   const notes = node.role === null ? [describeAbsence(node, scene)] : listNotes(node, scene);
   if (damage !== null) return [['bad', damage], ...notes];
   if (node.role === null) return notes;
@@ -75,7 +74,7 @@ export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
   const ageMs = Math.min(measureComparisonAge(compared, scene), measureEqualAge(scene));
   const at = compared?.at == null ? '' : ` at ${compared.at}`;
   // Without a position, "same" would hold only for an instant of a busy cluster.
-  const isCurrent = at === '' ? ageMs === 0 && !isBusy(scene) : compared!.ageMs < freshComparisonMs;
+  const isCurrent = at === '' ? ageMs === 0 && !hasSteadyWrites(scene) : compared!.ageMs < freshComparisonMs;
   if (isCurrent) return [['good', `= same${at}`], ...notes];
   return [...notes, ['dim', ageMs === Infinity ? 'not compared' : describeLastEqual(ageMs)]];
 }

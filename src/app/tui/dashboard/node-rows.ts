@@ -1,6 +1,6 @@
 /**
- * The table of nodes. It gives each follower's distance from the leader, and never its position: the nodes are probed
- * one after the other, so a follower's position can be ahead of that which the leader reported a moment before.
+ * The table of nodes. It gives each follower's distance from the leader, and not the end of its log: the nodes are probed
+ * one after the other, so that end can be ahead of that which the leader reported a moment before.
  *
  *     ›n1  ★ leader                                       log ends at 1362
  *      n2  ○ follower              0         ▁▁▁▁▁▁▁▁▁▁▁  = same at 1359

@@ -27,8 +27,6 @@ export function describeCopy(
 ): Line {
   const copy = key.copies[node.id];
   if (copy === undefined || copy.state === 'old') return describeLastKnown(key, node, width, story);
-  if (copy.state === 'reached')
-    return copy.values.length === 0 ? describeUnknown(node) : bracketValues(copy.values, width, story);
   if (copy.state === 'answered') return describeLastAnswer(copy, width, story);
   if (copy.state === 'elsewhere') return firstFitting(width, [['dim', 'not a home']], [['dim', '-']]);
   if (copy.state === 'hint') return [['caution', `hint ${showSiblings(copy.values, width - 5, story)}`]];

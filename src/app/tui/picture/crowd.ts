@@ -23,12 +23,11 @@ export function describeCrowd(
   }
   return kinds.map(({ same, kind }, i): Line => {
     const behind = Math.max(...same.map(({ view }) => view.behind ?? 0));
-    const unit = same[0]!.sketch.log?.unit;
-    const lag = `${same.length > 1 ? 'up to ' : ''}${unit === 'byte' ? shortBytes(behind) : behind}`;
+    const lag = same[0]!.sketch.log?.unit === 'byte' ? shortBytes(behind) : behind;
     return [
       ['dim', i === 0 ? head : ' '.repeat(widthOf(head))],
       [kind[0], `${glyphs[same[0]!.state.sign]} ${kind[1]}`],
-      ['caution', behind === 0 ? '' : `, ${lag} behind`],
+      ['caution', behind === 0 ? '' : `, ${same.length > 1 ? 'up to ' : ''}${lag} behind`],
       `  ${listRanges(same)}`,
     ];
   });

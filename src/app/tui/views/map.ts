@@ -3,7 +3,7 @@ import { isUnchanged } from '../../observe/motion/compare-snapshots.ts';
 import { stampContents } from '../../observe/observe-cluster.ts';
 import { markOldValues } from '../../observe/old-values.ts';
 import type { Observation } from '../../observe/observation.ts';
-import { isBusy } from '../history.ts';
+import { hasSteadyWrites } from '../history.ts';
 import type { Line } from '../line.ts';
 import { drawPicture } from '../picture/picture.ts';
 import type { Scene } from '../scene.ts';
@@ -48,7 +48,7 @@ export const mapView: View = (scene, { columns, rows }) => {
 };
 
 function describeKeys(scene: Scene): string {
-  if (isBusy(scene)) return 'd: dashboard';
+  if (hasSteadyWrites(scene)) return 'd: dashboard';
   return scene.replay === undefined ? 'arrows select a node' : '';
 }
 

@@ -106,7 +106,7 @@ export function findDivergence(answered: readonly RegionNode[]): NodeDifference 
   return null;
 }
 
-/** The point of a sample is the node's version vector, and its number is the count of all changes. */
+/** Nodes are compared at equal version vectors. `at` counts their changes. */
 export function sampleRegions(answered: readonly RegionNode[]): RoundSamples {
   const samples = new Map<NodeId, readonly DigestSample[]>();
   for (const { id, status } of answered.filter(isComparable)) {
