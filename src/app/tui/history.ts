@@ -2,7 +2,7 @@ import { connectivityOf, type Connectivity } from '../../faults/connectivity.ts'
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModePicture } from '../../replication/status/mode-picture.ts';
-import { countMissed, type MissedWrites } from './missed-writes.ts';
+import { countMissed, roundMissed, type MissedWrites } from './missed-writes.ts';
 import {
   addWriteSample,
   areWritesSteady,
@@ -71,7 +71,7 @@ export function remember(history: ScreenHistory, snapshot: Snapshot, picture: Mo
   const hasLog = picture.lagUnit !== undefined;
   const missed = hasLog ? before.missed : countMissed(before.missed, snapshot, network.wires, writes);
   const newestLag = new Map(
-    nodes.map(({ id, behind }) => [id, hasLog ? behind : Math.round(missed.get(id)?.count ?? 0)]),
+    nodes.map(({ id, behind }) => [id, hasLog ? behind : roundMissed(missed.get(id))]),
   );
   const wasEqualMs = history.equalMs === Infinity ? tMs : history.equalMs;
   return {

@@ -39,3 +39,9 @@ export function countMissed(
   }
   return missed;
 }
+
+/** 0 for a node that all others reach; null if the number is not known. */
+export function roundMissed(missed: MissedWrites | undefined): number | null {
+  if (missed === undefined) return 0;
+  return missed.count === null ? null : Math.round(missed.count);
+}

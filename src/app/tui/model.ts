@@ -97,7 +97,12 @@ export class ScreenModel {
     this.#skewMs = nowMs - snapshot.tMs;
     const history = remember(this.#seen.history, snapshot, this.#options.kind.descriptor.fields.picture);
     const { wires } = history.network!;
-    if (hasSteadyWrites({ history, nowMs: snapshot.tMs })) this.#motion.forget();
+    if (hasSteadyWrites({ history, nowMs: snapshot.tMs })) {
+      this.#motion.forget();
+      // The long answer to an earlier command would take the rows of the graphs.
+      if (!hasSteadyWrites(this.#seen) && this.#state.said?.text.includes('\n'))
+        this.#state = { ...this.#state, said: null };
+    }
     const nowSeen = { snapshot, others, whole, history, wires, nowMs: snapshot.tMs, silentMs: null };
     this.#seen = { ...this.#seen, ...nowSeen, ...this.#motion.stateAt(nowMs) };
   }

@@ -116,8 +116,8 @@ describe('a single leader', () => {
     const model = watch(load(6000, 300).map((one) => withComparisons(one, compared)));
     expect(rowOf(model, 'n2')).toBe('n2 ○ follower 0 = same at 1590');
     expect(rowOf(model, 'n3')).toBe('n3 ○ follower ◄ 30 behind ~0.3s ≠ DIVERGED');
-    expect(rowOf(watch([...load(4000), twoLeaders(3, 1410, 4200)]), 'n1')).toMatch(
-      /^n1 ★ leader OLD .* ╠ FORKED/,
+    expect(rowOf(watch([...load(4000), twoLeaders(3, 1410, 4200)]), 'n1')).toBe(
+      'n1 ★ leader OLD ╠ FORKED, 7 to discard',
     );
   });
 

@@ -17,6 +17,7 @@ export function listCosts(scene: Scene): readonly Line[] {
     ['reads', describeReads(scene)],
     ['failover', describeFailover(scene)],
     ['at risk', describeSoleCopies(scene)],
+    ['conflicts', describeConflicts(scene)],
     ['repairs', describeRepairs(scene)],
     ['data', describeComparison(scene)],
   ];
@@ -43,13 +44,13 @@ function describeReads(scene: Scene): readonly Span[] {
     const text =
       stale === 0
         ? `none of the last ${total} was found stale`
-        : `at least ${stale} of the last ${total} were stale`;
+        : `at least ${stale} of the last ${total} ${stale === 1 ? 'was' : 'were'} stale`;
     const found: Span = stale > 0 && isFaulty ? ['caution', `! ${text}`] : text;
     return siblings === 0 ? [found] : [found, `${glyphs.conflict} ${siblings} showed a conflict`];
   }
-  const unchecked: Span = ['dim', 'only reads of `load` are checked'];
+  const unchecked: Span = ['dim', 'none to check: that needs `load register`'];
   if (worst === undefined || worst.ms < ordinaryLagMs) return [unchecked];
-  return [['caution', `at ${worst.id} they can be ${formatLagTime(worst)} old`], unchecked];
+  return [['caution', `at ${worst.id} they can be ${formatLagTime(worst)} old`]];
 }
 
 /** Names the best and the worst successor. The leader has gone on since its probe, so each number is a lower bound. */
@@ -63,7 +64,7 @@ function describeFailover(scene: Scene): readonly Span[] {
 
   const { writers } = snapshot.health.shards[0]!;
   const heirs = snapshot.nodes
-    .filter(({ id, behind }) => behind !== null && !writers.includes(id))
+    .filter((node) => measureLag(node, scene).amount !== null && !writers.includes(node.id))
     .map((node) => ({ node, lacks: sketchOf(node, scene)?.unreceived ?? node.behind! }))
     .toSorted((a, b) => a.lacks - b.lacks);
   const [best, worst] = [heirs[0], heirs.at(-1)!];
@@ -95,6 +96,14 @@ function describeSoleCopies(scene: Scene): readonly Span[] {
   return [`~${formatCount(changes, scene)} that ${node.id} has, and no other running node`];
 }
 
+function describeConflicts(scene: Scene): readonly Span[] {
+  const counts = scene.snapshot.nodes.flatMap((node) => {
+    const conflicts = sketchOf(node, scene)?.conflicts ?? 0;
+    return conflicts === 0 ? [] : `${conflicts} at ${node.id}`;
+  });
+  return counts.length === 0 ? [] : [`${scene.glyphs.conflict} ${counts.join(', ')}`];
+}
+
 function describeRepairs(scene: Scene): readonly Span[] {
   const sketches = scene.snapshot.nodes.flatMap((node) => sketchOf(node, scene) ?? []);
   if (sketches.every(({ repairs }) => repairs === undefined)) return [];
@@ -111,6 +120,10 @@ function describeComparison(scene: Scene): readonly Span[] {
   const ages = Object.values(compared).map((one) => measureComparisonAge(one, scene));
   if (!isWriting || contents === 'diverged' || ages.some((ageMs) => ageMs < freshComparisonMs)) return [];
   const ageMs = Math.min(measureEqualAge(scene), ages.length === 0 ? Infinity : Math.max(...ages));
+  // Without a log, the nodes are compared in each round, and are equal whenever no write is under way.
+  if (ageMs < freshComparisonMs && lagUnitOf(scene) === undefined) return ['equal a moment ago'];
+  if (scene.snapshot.nodes.every(({ pid }) => pid === null))
+    return ['attached servers are compared only by `diff`'];
   return ['not compared while writes go on', ...(ageMs === Infinity ? [] : [describeLastEqual(ageMs)])];
 }
 

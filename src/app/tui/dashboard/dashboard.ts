@@ -42,7 +42,7 @@ export const dashboardView: View = (scene, { columns, rows }) => {
   return body([...top, ...graphs, ...costs, ...events], table.note || 'd: boxes with values');
 };
 
-/** Leaves out conflicts, which come by the hundred and are counted in the rows of the nodes. */
+/** Leaves out conflicts, which come by the hundred and have a count among the costs. */
 function drawEvents(scene: Scene, { columns, rows }: Size): readonly Line[] {
   if (rows < 2) return [];
   const events = scene.events.filter(({ name }) => name !== 'conflict');

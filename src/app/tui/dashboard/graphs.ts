@@ -7,6 +7,7 @@
  */
 import { pluralOf } from '../../../lib/text.ts';
 import { findMark, placeMarks } from '../event-marks.ts';
+import type { Glyphs } from '../glyphs.ts';
 import { bucketMs, maxBuckets } from '../history.ts';
 import type { Line, Paint, Span } from '../line.ts';
 import type { Scene, Size } from '../scene.ts';
@@ -68,23 +69,27 @@ function listRates({ history: { writes, bucket }, nowMs }: Scene, buckets: numbe
   });
 }
 
-/** The scale is linear. The lowest bar stands only for 0. */
-function drawBars(values: Series, rows: number, paint: Paint, scene: Scene): readonly Line[] {
-  const { bars, box } = scene.glyphs;
-  const top = Math.max(minScaleOf(scene), peakOf([values]));
-  const heights = values.map((value) => {
-    if (value === null) return 0;
-    return value === 0 ? 1 : Math.max(2, Math.round((value / top) * rows * bars.length));
-  });
+/** One row of a graph of `rows` rows, from 0 at the bottom. The scale is linear, and the lowest bar stands only for 0. */
+export function drawBarRow(values: Series, top: number, { bars }: Glyphs, row = 0, rows = 1): string {
+  let text = '';
+  for (const value of values) {
+    const height =
+      value === null ? 0 : value === 0 ? 1 : Math.max(2, Math.round((value / top) * rows * bars.length));
+    text += bars[Math.min(bars.length, height - row * bars.length) - 1] ?? ' ';
+  }
+  return text;
+}
 
+function drawBars(values: Series, rows: number, paint: Paint, scene: Scene): readonly Line[] {
+  const { glyphs } = scene;
+  const top = Math.max(minScaleOf(scene), peakOf([values]));
   const lines: Line[] = [];
   for (let row = rows - 1; row >= 0; row -= 1) {
     const label = row === rows - 1 ? formatAmount(top, scene) : row === 0 ? '0' : '';
-    const cells = heights.map((height) => bars[Math.min(bars.length, height - row * bars.length) - 1] ?? ' ');
-    const edge = label === '' ? box.vertical : box.branchLeft;
+    const edge = label === '' ? glyphs.box.vertical : glyphs.box.branchLeft;
     lines.push([
       ['dim', `${label.padStart(labelWidth)} ${edge}`],
-      [paint, cells.join('')],
+      [paint, drawBarRow(values, top, glyphs, row, rows)],
     ]);
   }
   return lines;

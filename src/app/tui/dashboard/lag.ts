@@ -1,6 +1,7 @@
 import { shortDuration } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
+import { roundMissed } from '../missed-writes.ts';
 import { shortBytes } from '../node-words.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
@@ -31,14 +32,16 @@ export function findSilentLeader({ kind, snapshot }: Scene): string | undefined 
 export function measureLag(node: NodeView, scene: Scene): NodeLag {
   const { history, snapshot, nowMs } = scene;
   if (lagUnitOf(scene) === undefined) {
-    const { count = 0, sinceMs = nowMs } = history.missed.get(node.id) ?? {};
-    return { amount: count && Math.round(count), ms: nowMs - sinceMs, isLowerBound: false };
+    const missed = history.missed.get(node.id);
+    return { amount: roundMissed(missed), ms: nowMs - (missed?.sinceMs ?? nowMs), isLowerBound: false };
   }
   // Without an answer of the leader, `behind` compares only the followers with each other.
   const amount = findSilentLeader(scene) === undefined ? node.behind : null;
   if (amount === null || amount === 0) return { amount, ms: 0, isLowerBound: false };
 
   const sketch = sketchOf(node, scene)!;
+  // The positions of a forked log say nothing about those of the leader.
+  if (sketch.log?.isForked === true) return { amount: null, ms: 0, isLowerBound: false };
   const oldest = findOldestMissingWrite(history.writes, positionsOf(sketch));
   // The lag belongs to the moment of the probe. Only if no snapshot follows has it grown since.
   const probedMs = Math.max(snapshot.tMs - (node.seenMs ?? 0), nowMs - ordinaryLagMs);

@@ -1,6 +1,5 @@
-/** The words for a node on the dashboard. Behind, forked, diverged and in conflict each have their own word and sign. */
+/** The words for a node on the dashboard. Behind, forked and diverged each have their own word and sign. */
 import { wholeUnits } from '../../../lib/duration.ts';
-import { count } from '../../../lib/text.ts';
 import { describeSilence, type NodeView } from '../../../model/snapshot.ts';
 import type { Comparison } from '../../../replication/status/observer.ts';
 import { textOfCell } from '../../commands/shared/replica-columns.ts';
@@ -40,8 +39,8 @@ export function describeLag(node: NodeView, scene: Scene): string {
 
 /** The one thing to know about a node, for a cell of ten characters: `○ ◄ 366`, `✕ killed` or `≠ DIVERGED`. */
 export function summarizeNode(node: NodeView, scene: Scene): Span {
-  const damage = describeForkOrDivergence(node, scene);
-  if (damage !== null) return ['bad', damage];
+  const mismatch = describeForkOrDivergence(node, scene);
+  if (mismatch !== null) return ['bad', mismatch];
   const state = describeState(node, scene);
   const isLagging = measureLag(node, scene).ms >= ordinaryLagMs;
   // A state without a colour is that of a follower that works. With several leaders, the lag says more than the role.
@@ -61,22 +60,34 @@ function describeForkOrDivergence(node: NodeView, scene: Scene): string | null {
 
 /** What is known about the data of a node, the most important first. There is always at least one fact. */
 export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
-  const damage = describeForkOrDivergence(node, scene);
+  const mismatch = describeForkOrDivergence(node, scene);
   const notes = node.role === null ? [describeAbsence(node, scene)] : listNotes(node, scene);
-  if (damage !== null) return [['bad', damage], ...notes];
+  if (mismatch !== null) return [['bad', mismatch + describeExcess(node, scene)], ...notes];
   if (node.role === null) return notes;
-  if (node.id === findLeader(scene)) {
-    const end = (sketchOf(node, scene)!.log?.length ?? 0) + (node.behind ?? 0);
-    return [`log ends at ${end}`, ...notes];
-  }
+  if (node.id === findLeader(scene)) return [`log ends at ${findLogEnd(node, scene)}`, ...notes];
 
   const compared = scene.snapshot.health.shards[0]!.compared?.[node.id];
   const ageMs = Math.min(measureComparisonAge(compared, scene), measureEqualAge(scene));
   const at = compared?.at == null ? '' : ` at ${compared.at}`;
   // Without a position, "same" would hold only for an instant of a busy cluster.
   const isCurrent = at === '' ? ageMs === 0 && !hasSteadyWrites(scene) : compared!.ageMs < freshComparisonMs;
-  if (isCurrent) return [['good', `= same${at}`], ...notes];
+  const paint = measureLag(node, scene).ms < ordinaryLagMs ? 'good' : 'dim';
+  if (isCurrent) return [[paint, `= same${at}`], ...notes];
   return [...notes, ['dim', ageMs === Infinity ? 'not compared' : describeLastEqual(ageMs)]];
+}
+
+/** A leader can have entries that it has not applied yet. */
+function findLogEnd(leader: NodeView, scene: Scene): number {
+  return (sketchOf(leader, scene)!.log?.length ?? 0) + (leader.behind ?? 0);
+}
+
+/** The part of a forked log after the fork. `behind` of such a node counts from the fork too. */
+function describeExcess(node: NodeView, scene: Scene): string {
+  const log = sketchOf(node, scene)?.log;
+  const leader = scene.snapshot.nodes.find(({ id }) => id === findLeader(scene));
+  if (log?.isForked !== true || leader === undefined || node.behind === null) return '';
+  const excess = log.length - (findLogEnd(leader, scene) - node.behind);
+  return excess > 0 ? `, ${formatAmount(excess, scene)} to discard` : '';
 }
 
 /** A growing age causes no new snapshot. A fresh comparison is renewed without one too, as long as nothing changes. */
@@ -101,10 +112,9 @@ function describeAbsence(node: NodeView, { history, nowMs, ascii }: Scene): Span
 }
 
 function listNotes(node: NodeView, scene: Scene): readonly Span[] {
-  const { glyphs, snapshot } = scene;
-  const { conflicts, notes: ofMode } = sketchOf(node, scene)!;
+  const { snapshot } = scene;
+  const { notes: ofMode } = sketchOf(node, scene)!;
   const notes: Span[] = [];
-  if (conflicts) notes.push(['caution', `${glyphs.conflict} ${count(conflicts, 'conflict')}`]);
   const { length: all } = snapshot.nodes;
   if (lagUnitOf(scene) === undefined && node.suspects?.length)
     notes.push(['caution', `reaches ${all - node.suspects.length} of ${all} nodes`]);

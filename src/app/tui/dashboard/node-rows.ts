@@ -15,7 +15,8 @@ import { beside, fit, safe, spanText, widthOf, widthOfLine, type Line, type Span
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene, Size } from '../scene.ts';
 import { visibleNodes, windowAround } from '../selection.ts';
-import { peakOf, sparkline } from '../sparkline.ts';
+import { peakOf } from '../sparkline.ts';
+import { drawBarRow } from './graphs.ts';
 import { formatLagTime, lagUnitOf, measureLag, minScaleOf } from './lag.ts';
 import { describeLag, describeState, listDataFacts, summarizeNode } from './node-cells.ts';
 
@@ -119,7 +120,7 @@ function createGraph(scene: Scene, buckets: number): Graph {
   const lagsOf = ({ id }: NodeView): readonly (number | null)[] =>
     buckets === 0 ? [] : (scene.history.lag.get(id) ?? []).slice(-buckets);
   const peak = Math.max(minScaleOf(scene), peakOf(scene.snapshot.nodes.map(lagsOf)));
-  return { buckets, draw: (node) => sparkline(lagsOf(node), peak, scene.glyphs).padStart(buckets) };
+  return { buckets, draw: (node) => drawBarRow(lagsOf(node), peak, scene.glyphs).padStart(buckets) };
 }
 
 function drawNode(node: NodeView, width: number, graph: Graph, scene: Scene): Line {
