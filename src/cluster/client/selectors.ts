@@ -68,13 +68,24 @@ export function snapshotToSelect(
   words: readonly (string | null)[],
   cluster: ClusterConnection,
 ): Promise<Snapshot> {
-  const text = words.join();
-  const needsWriters = /@(leader|minority|majority|lagging|replica)/.test(text);
-  const needsFollowers = /@(follower|lagging|leader\.old)/.test(text);
-  return waitForSilentNodes(cluster, (snapshot) => {
-    const writers = listSilentWriters(snapshot);
-    return listSilent(snapshot).filter((node) => (writers.includes(node) ? needsWriters : needsFollowers));
-  });
+  const names = words.join().match(/@[a-z]+(?:\.[a-z0-9]+)?/g) ?? [];
+  return waitForSilentNodes(cluster, (snapshot) => names.flatMap((name) => listAwaited(name, snapshot)));
+}
+
+/** The selectors whose nodes follow from the writers alone. */
+const ofWriters = /^@(leaders?|minority|majority)$/;
+
+function listAwaited(name: string, snapshot: Snapshot): readonly NodeView[] {
+  const [, role, which] = oneOfRole.exec(name) ?? [];
+  if (role === undefined && !Object.hasOwn(roleSelectors, name)) return [];
+  // Any node of the role will do for `@follower.0`, so it waits only if too few answer.
+  const needed = which === 'random' ? 1 : Number(which) + 1;
+  if (role !== undefined && snapshot.health.shards.every(({ roles }) => (roles[role] ?? []).length >= needed))
+    return [];
+
+  const writers = listSilentWriters(snapshot);
+  if (ofWriters.test(name)) return writers;
+  return listSilent(snapshot).filter((node) => !(name.startsWith('@follower') && writers.includes(node)));
 }
 
 /**

@@ -46,7 +46,7 @@ export async function judgeExpectation(
   let verdict: ExpectationVerdict | null = null;
   const findReason = async (snapshot: Snapshot): Promise<string | null> => {
     verdict = await expectation.judge(snapshot);
-    const [silent] = listUndecided(expectation.text, verdict, snapshot);
+    const [silent] = listAwaited(expectation.text, snapshot);
     if (silent === undefined) return verdict.truth === true || performance.now() >= dueMs ? null : 'not true';
     verdict = { ...verdict, truth: null, unknown: `${silent.id} ${describeSilence(silent)}` };
     return 'not decided';
@@ -60,16 +60,30 @@ export async function judgeExpectation(
   return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs };
 }
 
-/** The fields of a snapshot that the supervisor knows without an answer of any node. */
-const unprobedFields: readonly string[] = ['faults', 'links', 'events', 'addressConnections'];
+/** The fields of a snapshot that the supervisor knows without the answer of a particular node. */
+const unprobedFields: ReadonlySet<string> = new Set([
+  ...['schema', 'cluster', 'mode', 'engine', 'phase', 'options', 'seq', 'tMs', 'events', 'faults', 'links'],
+  ...['address', 'addresses', 'replicaAddresses', 'addressConnections'],
+]);
 
-/** The silent nodes whose answers could change a verdict. A silent follower does not hold up one that is true. */
-function listUndecided(text: string, { truth }: ExpectationVerdict, snapshot: Snapshot): readonly NodeView[] {
-  const asksAboutSilence = /\b(busyMs|seenMs|isSilent|silentWriters)\b/.test(text);
-  const probed = [...fieldsIn(text)].filter((name) => name in snapshot && !unprobedFields.includes(name));
-  if (asksAboutSilence || probed.length === 0) return [];
-  const needsOnlyLeaders = truth === true || probed.every((name) => name === 'leaders');
-  return needsOnlyLeaders ? listSilentWriters(snapshot) : listSilent(snapshot);
+/**
+ * The silent nodes whose answers could change a verdict, also a true one: `$count(nodes[behind > 0]) = 0` overlooks a
+ * silent follower. `nodes[id="n2"].keys = 7` depends only on n2, and `$count(nodes) = 3` on no answer at all.
+ */
+function listAwaited(text: string, snapshot: Snapshot): readonly NodeView[] {
+  if (/\b(busyMs|seenMs|isSilent|silentWriters)\b/.test(text)) return [];
+  const probed = [...fieldsIn(text)].filter((name) => name in snapshot && !unprobedFields.has(name));
+  const awaited = probed.includes('leaders') ? [...listSilentWriters(snapshot)] : [];
+  if (probed.some((name) => name !== 'leaders' && name !== 'nodes')) return listSilent(snapshot);
+
+  const uses = text
+    .replaceAll(/\$count\(nodes\)/g, '')
+    .matchAll(/\bnodes\b(?:\[(?:id\s*=\s*["'](n\d+)["']|(\d+))\])?/g);
+  for (const [, id, index] of probed.includes('nodes') ? uses : []) {
+    const named = index === undefined ? id : snapshot.nodes[Number(index)]?.id;
+    awaited.push(...listSilent(snapshot).filter((node) => node.id === (named ?? node.id)));
+  }
+  return awaited;
 }
 
 /** `mode`: the mode of the cluster; null without a cluster. */

@@ -72,7 +72,7 @@ export const logCommand = defineCommand({
       for (const name of ['cdc', 'discarded', 'totals', 'sizes'] as const)
         if (options[name] && !engine.logsEntries)
           throw unsupportedByEngine(cluster, `--${name}`, `Leave out \`--${name}\`.`);
-      const snapshot = await snapshotToSelect([args.node ?? '@leader'], cluster);
+      const snapshot = await snapshotToSelect([args.node], cluster);
       if (rules.chooseLog === undefined) throw unsupportedWithoutLeader(snapshot, 'single log of all writes');
       const node = args.node === null ? null : selectNode(args.node, snapshot, context);
       const shard = descriptor.hasShards
