@@ -19,8 +19,10 @@ export interface StatusDependencies extends RunningCluster {
  */
 export async function takeSnapshot(world: StatusDependencies, fresh: boolean): Promise<Snapshot> {
   const { sampler } = world;
-  const round = fresh ? await sampler.fresh() : sampler.latest;
-  const snapshot = buildWithCounters(world, round, await world.proxy.counters());
+  if (fresh) await sampler.fresh();
+  const counters = await world.proxy.counters();
+  // A round may have ended meanwhile. The observer knows it, and would take what an older round lacks for lost.
+  const snapshot = buildWithCounters(world, sampler.latest, counters);
   // So every state that a command has seen is in the recording.
   world.recorder.offer(snapshot, world.nowMs());
   return snapshot;

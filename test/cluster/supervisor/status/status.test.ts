@@ -48,3 +48,10 @@ test.for([
   state.probed.silentSince = () => silentSince;
   expect((await takeSnapshot(world, false)).nodes).toMatchObject([{ busyMs, seenMs: 400 }]);
 });
+
+test('a snapshot has the round that ended while it waited for the proxy, because the observer knows that one', async () => {
+  const { world, state } = createWorld();
+  const taking = takeSnapshot(world, false);
+  state.rounds += 1;
+  expect(await taking).toMatchObject({ seq: 1 });
+});
