@@ -204,6 +204,21 @@ export function listSilentWriters({ nodes, health }: Snapshot): readonly NodeVie
   return nodes.filter(({ id }) => health.shards.some(({ silentWriters }) => silentWriters?.includes(id)));
 }
 
+/** Where nodes are compared under writes, that happens several times a second. An older comparison has stopped. */
+export const freshComparisonMs = 2000;
+
+/**
+ * The age of the oldest comparison among the nodes that answer; Infinity if there is none. With several leaders, a node
+ * without a comparison counts too, because the others may match only each other.
+ */
+export function measureComparisonAge({ nodes, health }: Snapshot): number {
+  const ages: number[] = [];
+  for (const { compared = {}, roles } of health.shards)
+    for (const { id, role } of nodes)
+      if (role !== null && (id in compared || 'leaders' in roles)) ages.push(compared[id]?.ageMs ?? Infinity);
+  return ages.length === 0 ? Infinity : Math.max(...ages);
+}
+
 /** A clause for each server that gives an error in place of its status. */
 export function listProbeErrors(nodes: readonly NodeView[]): readonly string[] {
   return nodes

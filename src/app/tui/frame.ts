@@ -90,7 +90,7 @@ function about(scene: Scene, columns: number): Line {
   const writes = writesPerSecond(history.writes, nowMs);
   const rate = countsBytes(snapshot)
     ? `log grows ${describeBytes(Math.round(writes))}/s`
-    : `${Math.round(writes)} writes/s`;
+    : `${count(Math.round(writes), 'write')}/s`;
   const facts = [
     ...listDatabase(scene.kind.engine),
     count(snapshot.nodes.length, 'node'),

@@ -19,6 +19,8 @@ export interface DigestSample {
   readonly point: string;
   readonly at: Comparison['at'];
   readonly value: string;
+  /** Only with several regions. The nodes of one region copy one log, so their match says nothing about the others. */
+  readonly region?: string | undefined;
 }
 
 /** The samples of each node in one round, the newest first. A node whose data cannot be compared now is left out. */
@@ -132,12 +134,22 @@ export class Comparisons {
     }
     for (const { point, value } of reference?.samples.toReversed() ?? []) expected.set(point, value);
 
-    for (const node of nodes) {
+    const compared = nodes.flatMap((node) => {
       const sample = node.samples.find(({ point }) => expected.has(point));
-      if (node === reference || sample === undefined) continue;
-      const result = expected.get(sample.point) === sample.value ? 'same' : 'diverged';
-      this.#record(node, sample, result, atMs);
-      if (result === 'same' && reference !== undefined) this.#record(reference, sample, result, atMs);
+      return node === reference || sample === undefined ? [] : { node, sample };
+    });
+    const isMatch = ({ point, value }: DigestSample): boolean => expected.get(point) === value;
+    const home = reference?.samples[0]?.region;
+    const spansRegions = (point: string): boolean =>
+      home === undefined ||
+      compared.some(({ sample }) => sample.point === point && sample.region !== home && isMatch(sample));
+    for (const { node, sample } of compared) {
+      const wasSuspect = (this.#outcomes.get(node.disk)?.result ?? 'same') !== 'same';
+      if (!isMatch(sample)) this.#record(node, sample, 'diverged', atMs);
+      else if (wasSuspect || spansRegions(sample.point)) {
+        this.#record(node, sample, 'same', atMs);
+        if (reference !== undefined) this.#record(reference, sample, 'same', atMs);
+      }
     }
   }
 

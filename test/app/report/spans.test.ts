@@ -140,7 +140,10 @@ test('a running node that misses probes has not answered; a pause or one missed 
 describe('a divergence', () => {
   test('of an old recording lasts while the followers lag, until the contents are equal', () => {
     const diverged: Snapshot = { ...healthy(3, 5, 100), divergence: { state: 'diverged' } };
-    const snapshots = [behind(3, 4, 1, 0), diverged, behind(3, 9, 2, 200), healthy(3, 9, 300)];
+    const snapshots = [behind(3, 4, 1, 0), diverged, behind(3, 9, 2, 200), healthy(3, 9, 300)].map((one) => {
+      const { compared: _, ...shard } = one.health.shards[0]!;
+      return { ...one, health: { ...one.health, shards: [shard] } };
+    });
     expect(listDivergences({ snapshots, endMs: 900 })).toEqual([
       { fromMs: 100, toMs: 300, text: 'the nodes diverged' },
     ]);

@@ -1,4 +1,9 @@
-import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import {
+  freshComparisonMs,
+  measureComparisonAge,
+  type NodeView,
+  type Snapshot,
+} from '../../../model/snapshot.ts';
 import { clientAt } from '../../../model/link-endpoint.ts';
 import { eachShard, shardCount } from '../../../model/shard-view.ts';
 import { exactDuration, formatDuration } from '../../../lib/duration.ts';
@@ -68,22 +73,20 @@ function aboutLine({ engine, descriptor }: ClusterKind, snapshot: Snapshot, styl
   ].join(' · ');
 }
 
-/** A comparison counts as current for this long, so that a single write causes no line about it. */
-const currentForMs = 2000;
-
 /** Says when the data were last compared, if that is not possible now. Attached servers have no pid, and no digests. */
-function comparisonLine({ nodes, health, divergence }: Snapshot): readonly string[] {
+function comparisonLine(snapshot: Snapshot): readonly string[] {
+  const { nodes, health, divergence } = snapshot;
   const answering = nodes.filter(({ role, pid }) => role !== null && pid !== null);
-  if (answering.length < 2 || health.shards[0]?.compared === undefined) return [];
-  const results = health.shards.flatMap(({ compared }) =>
-    answering.flatMap(({ id }) => compared?.[id] ?? []),
-  );
-  if (results.some(({ ageMs }) => ageMs < currentForMs)) return [];
+  if (answering.length < 2 || health.shards[0]?.compared === undefined || divergence.state === 'equal')
+    return [];
+  const ageMs = measureComparisonAge(snapshot);
+  if (ageMs < freshComparisonMs) return [];
 
   const reason = 'data are not compared while writes go on or nodes lag';
-  if (results.length === 0) return divergence.state === 'equal' ? [] : [`${reason}; no comparison yet`];
-  const last = divergence.state === 'diverged' ? 'compared' : 'equal';
-  return [`${reason}; last ${last} ${formatSeconds(Math.max(...results.map(({ ageMs }) => ageMs)))} ago`];
+  if (ageMs === Infinity) return [`${reason}; no comparison yet`];
+  return [
+    `${reason}; last ${divergence.state === 'diverged' ? 'compared' : 'equal'} ${formatSeconds(ageMs)} ago`,
+  ];
 }
 
 /** The line about a cluster begins with its database, if it has one. */

@@ -1,13 +1,18 @@
 /** What the lag costs now: stale reads, the writes that a failure would lose, and data that nobody can compare. */
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
-import type { NodeView } from '../../../model/snapshot.ts';
+import {
+  freshComparisonMs,
+  listSilent,
+  measureComparisonAge,
+  type NodeView,
+} from '../../../model/snapshot.ts';
 import type { Line, Span } from '../line.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
 import { writesPerSecond } from '../write-history.ts';
 import { findSilentLeader, formatLagTime, lagUnitOf, measureLag, sketchOf } from './lag.ts';
-import { describeLastEqual, freshComparisonMs, measureComparisonAge, measureEqualAge } from './node-cells.ts';
+import { describeLastEqual, measureEqualAge } from './node-cells.ts';
 
 /** The reads of a load that has ended are no news after this time. */
 const readsLastMs = 5000;
@@ -84,6 +89,8 @@ function describeFailover(scene: Scene): readonly Span[] {
 /** With several leaders: the node that has the most changes of which no other node has a copy. */
 function describeSoleCopies(scene: Scene): readonly Span[] {
   if (scene.kind.descriptor.leaderPer !== 'region') return [];
+  const [silent] = listSilent(scene.snapshot);
+  if (silent !== undefined) return [['dim', `not known until ${silent.id} answers`]];
   const holders = scene.snapshot.nodes.map((node) => ({ node, have: sketchOf(node, scene)?.have ?? {} }));
   const sole = new Map<NodeView, number>();
   for (const origin of Object.keys(scene.history.writes.at(-1)!.ends)) {
@@ -92,7 +99,8 @@ function describeSoleCopies(scene: Scene): readonly Span[] {
     sole.set(first!.node, (sole.get(first!.node) ?? 0) + lead);
   }
   const [node, changes = 0] = [...sole].toSorted((a, b) => b[1] - a[1])[0] ?? [];
-  if (node === undefined || changes === 0) return ['only writes in flight'];
+  if (node === undefined) return [];
+  if (changes === 0) return ['only writes in flight'];
   return [`~${formatCount(changes, scene)} that ${node.id} has, and no other running node`];
 }
 
@@ -115,16 +123,18 @@ function describeRepairs(scene: Scene): readonly Span[] {
 
 /** Empty where the nodes are compared under writes too, because their rows have the results. */
 function describeComparison(scene: Scene): readonly Span[] {
-  const { compared = {}, contents } = scene.snapshot.health.shards[0]!;
-  const isWriting = writesPerSecond(scene.history.writes, scene.nowMs) > 0;
-  const ages = Object.values(compared).map((one) => measureComparisonAge(one, scene));
-  if (!isWriting || contents === 'diverged' || ages.some((ageMs) => ageMs < freshComparisonMs)) return [];
-  const ageMs = Math.min(measureEqualAge(scene), ages.length === 0 ? Infinity : Math.max(...ages));
-  // Without a log, the nodes are compared in each round, and are equal whenever no write is under way.
-  if (ageMs < freshComparisonMs && lagUnitOf(scene) === undefined) return ['equal a moment ago'];
-  if (scene.snapshot.nodes.every(({ pid }) => pid === null))
+  const { snapshot, history, nowMs } = scene;
+  const comparedMs = measureComparisonAge(snapshot);
+  if (writesPerSecond(history.writes, nowMs) === 0 || comparedMs < freshComparisonMs) return [];
+  if (snapshot.nodes.every(({ pid }) => pid === null))
     return ['attached servers are compared only by `diff`'];
-  return ['not compared while writes go on', ...(ageMs === Infinity ? [] : [describeLastEqual(ageMs)])];
+
+  const reason = 'not compared while writes go on';
+  if (snapshot.divergence.state === 'diverged') return [reason];
+  const ageMs = Math.min(measureEqualAge(scene), comparedMs);
+  // Nodes can be equal between two writes.
+  if (ageMs < freshComparisonMs) return ['equal a moment ago'];
+  return ageMs === Infinity ? [reason] : [reason, describeLastEqual(ageMs)];
 }
 
 function formatCount(amount: number, scene: Scene): string {

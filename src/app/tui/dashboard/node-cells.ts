@@ -1,6 +1,6 @@
 /** The words for a node on the dashboard. Behind, forked and diverged each have their own word and sign. */
 import { wholeUnits } from '../../../lib/duration.ts';
-import { describeSilence, type NodeView } from '../../../model/snapshot.ts';
+import { describeSilence, freshComparisonMs, type NodeView } from '../../../model/snapshot.ts';
 import type { Comparison } from '../../../replication/status/observer.ts';
 import { textOfCell } from '../../commands/shared/replica-columns.ts';
 import { hasSteadyWrites } from '../history.ts';
@@ -9,9 +9,6 @@ import { roleOf } from '../node-words.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
 import { formatAmount, lagUnitOf, measureLag, sketchOf } from './lag.ts';
-
-/** Where nodes are compared under writes, that happens several times a second. An older comparison has stopped. */
-export const freshComparisonMs = 2000;
 
 /** The node that takes all writes; undefined if there is none, or the mode has several. */
 function findLeader({ kind, snapshot }: Scene): string | undefined {
@@ -67,7 +64,7 @@ export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
   if (node.id === findLeader(scene)) return [`log ends at ${findLogEnd(node, scene)}`, ...notes];
 
   const compared = scene.snapshot.health.shards[0]!.compared?.[node.id];
-  const ageMs = Math.min(measureComparisonAge(compared, scene), measureEqualAge(scene));
+  const ageMs = Math.min(ageComparison(compared, scene), measureEqualAge(scene));
   const at = compared?.at == null ? '' : ` at ${compared.at}`;
   // Without a position, "same" would hold only for an instant of a busy cluster.
   const isCurrent = at === '' ? ageMs === 0 && !hasSteadyWrites(scene) : compared!.ageMs < freshComparisonMs;
@@ -91,7 +88,7 @@ function describeExcess(node: NodeView, scene: Scene): string {
 }
 
 /** A growing age causes no new snapshot. A fresh comparison is renewed without one too, as long as nothing changes. */
-export function measureComparisonAge(compared: Comparison | undefined, { snapshot, nowMs }: Scene): number {
+function ageComparison(compared: Comparison | undefined, { snapshot, nowMs }: Scene): number {
   if (compared === undefined) return Infinity;
   return compared.ageMs < freshComparisonMs ? compared.ageMs : compared.ageMs + nowMs - snapshot.tMs;
 }

@@ -118,7 +118,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     for (const name of Object.keys(traffic) as (keyof ChangeTraffic)[]) {
       for (const { status } of answered) traffic[name] += status.traffic[name];
     }
-    const data = this.#comparisons.compare(nodes, null, sampleRegions(answered), nowMs);
+    const data = this.#comparisons.compare(nodes, null, sampleRegions(round), nowMs);
     const shard = reportRegions(nodes, round, this.#findOutdated(nodes, round), data);
     const lost = answered.length < nodes.length ? null : countLostChanges(round, this.#seen);
     const open = countOpen(round);

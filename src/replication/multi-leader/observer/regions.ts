@@ -107,11 +107,14 @@ export function findDivergence(answered: readonly RegionNode[]): NodeDifference 
 }
 
 /** Nodes are compared at equal version vectors. `at` counts their changes. */
-export function sampleRegions(answered: readonly RegionNode[]): RoundSamples {
+export function sampleRegions({ answered, regions }: RegionRound): RoundSamples {
   const samples = new Map<NodeId, readonly DigestSample[]>();
   for (const { id, status } of answered.filter(isComparable)) {
     const { have, digest, answers } = status.totals;
-    samples.set(id, [{ point: String(have), at: countLacking([], have), value: `${digest} ${answers}` }]);
+    const region = regions.length > 1 ? regions.find(({ nodes }) => nodes.includes(id))?.name : undefined;
+    samples.set(id, [
+      { point: String(have), at: countLacking([], have), value: `${digest} ${answers}`, region },
+    ]);
   }
   return samples;
 }

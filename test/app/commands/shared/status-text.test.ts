@@ -44,8 +44,8 @@ test('status of a cluster in regions: where each node stands, and how far apart 
 });
 
 test.for([
-  [[0, 12_000], null],
-  [[3000, 12_000], 'last equal 12s ago'],
+  [[0, 300], null],
+  [[0, 12_000], 'last equal 12s ago'],
   [[], 'no comparison yet'],
 ] as const)('after comparisons of the ages %j, status adds: %s', ([ages, said]) => {
   const busy = n3Says(at(6));

@@ -174,11 +174,17 @@ test('a node is compared with the past of another, and its divergence stays unti
     const shard = look({ n1: ahead, n2: ahead, n3 }).shards[0]!;
     expect(shard).toMatchObject({
       contents: 'diverged',
-      compared: { n1: { result: 'same', at: 6 }, n3: { result: 'diverged', at: 4 } },
+      compared: { n1: { result: 'same', at: 3 }, n3: { result: 'diverged', at: 4 } },
     });
     expect(shard.findings[0]!.text).toBe('diverged: n3 had different data with the same changes');
   }
   expect(look({ n1: ahead, n2: ahead, n3: ahead, n4: ahead }).shards[0]!.contents).toBe('equal');
+});
+
+test('a leader that matches only its own follower is not called the same as the others', () => {
+  const own = (have: string) => ({ totals: { have: clockOf(have) } });
+  expect(judge({ n3: own('n3/2'), n4: own('n4/1') }).compared).toEqual({});
+  expect(Object.keys(judge({ n4: own('n4/1') }).compared!)).toEqual(['n1', 'n2', 'n3']);
 });
 
 test('the node that differs from the most others is the one that has diverged', () => {

@@ -22,6 +22,16 @@ test.for([
   expect(describeConfig(texts)).toBe(text);
 });
 
+const health = { shards: [] };
+
+test('nobody is asked for a failover while the leader is only silent', () => {
+  const failovers = { count: 0, unnecessary: 0, list: [] };
+  const silent = { shards: [{ silentWriters: ['n1'] }] };
+  expect(
+    recountFailovers({ failovers, leaders: [], options: { failover: 'manual' }, health: silent }),
+  ).toEqual([]);
+});
+
 test.for([
   [[], { failover: 'manual' }, true],
   [['n1'], { failover: 'manual' }, false],
@@ -30,7 +40,9 @@ test.for([
 ] as const)(
   'with the leaders %j and %j, the user is asked for a failover: %s',
   ([leaders, options, isAsked]) => {
-    expect(recountFailovers({ failovers: { count: 0, unnecessary: 0, list: [] }, leaders, options })).toEqual(
+    expect(
+      recountFailovers({ failovers: { count: 0, unnecessary: 0, list: [] }, leaders, options, health }),
+    ).toEqual(
       isAsked ? ['failover is manual: no follower takes over until you run `failover` or `promote`'] : [],
     );
   },
@@ -50,7 +62,12 @@ test.for([
       reconfigurationMs: null,
     } as FailoverView;
     expect(
-      recountFailovers({ failovers: { count: 2, unnecessary, list: [last] }, leaders: [], options: {} }),
+      recountFailovers({
+        failovers: { count: 2, unnecessary, list: [last] },
+        leaders: [],
+        options: {},
+        health,
+      }),
     ).toEqual([line, 'the last one, from n1 to n2: detection 1.5s, choice 20ms, reconfiguration ?']);
   },
 );

@@ -43,6 +43,11 @@ test.for([
   ['wal', 1],
   ['logical', 0],
 ] as const)('a failover is suggested only if a follower can take over: log %s', ([log, lines]) => {
-  const snapshot = { failovers: { list: [] }, leaders: [], options: { failover: 'manual', log } };
+  const snapshot = {
+    failovers: { list: [] },
+    leaders: [],
+    options: { failover: 'manual', log },
+    health: { shards: [] },
+  };
   expect(createServerFields('byte', []).recount!(snapshot)).toHaveLength(lines);
 });
