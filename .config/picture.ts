@@ -35,7 +35,7 @@ const busySteps: readonly (readonly [line: string, frames: number])[] = [
   ['load register --read follower --background', 4],
   ['isolate n3', 8],
   ['heal', 3],
-  ['kill n2', 3],
+  ['kill n1', 3],
   ['failover', 5],
 ];
 const size = { columns: 96, rows: 24 };
@@ -60,8 +60,8 @@ try {
   rmSync(stateHome, { recursive: true, force: true });
 }
 
-async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScreen[]> {
-  const model = new ScreenModel({
+async function openScreen(cluster: ClusterConnection): Promise<ScreenModel> {
+  return new ScreenModel({
     kind: cluster.kind,
     snapshot: await cluster.freshSnapshot(),
     view: 'map',
@@ -72,6 +72,10 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
     nowMs: performance.now(),
     hasMotion: true,
   });
+}
+
+async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScreen[]> {
+  const model = await openScreen(cluster);
   const traffic = new TrafficReader(cluster.dir, 'live');
   model.observed(await observeCluster(cluster, { traffic }), performance.now());
   const screens: TimedScreen[] = [];
@@ -86,14 +90,14 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
       screens.push({ lines: frameOf(model.scene(), size).lines, seconds: frameMs / 1000 });
     screens.push({ lines: frameOf(model.scene(), size).lines, seconds: stillSeconds });
   }
-  return [...screens, ...(await playBusySteps(cluster, model))];
+  return [...screens, ...(await playBusySteps(cluster))];
 }
 
 /** These frames pass in real time, because the graphs show it. */
-async function playBusySteps(
-  cluster: ClusterConnection,
-  model: ScreenModel,
-): Promise<readonly TimedScreen[]> {
+async function playBusySteps(cluster: ClusterConnection): Promise<readonly TimedScreen[]> {
+  replab('reset');
+  // The slow motion has moved the clock of the first screen ahead.
+  const model = await openScreen(cluster);
   const observer = new ClusterObserver(cluster, {});
   const screens: TimedScreen[] = [];
   let shownEvents = (await cluster.freshSnapshot()).events;
