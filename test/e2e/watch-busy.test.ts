@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { prepareReplay, type ReplayedRun } from '../../src/app/commands/status/replayed-run.ts';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
 import { replayEvent, type NodeStates } from '../../src/model/node-states.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
 import { openAt } from '../app/tui/replayed.ts';
 import { kindOf } from '../support/kinds.ts';
 import { clusterDirIn } from './remains.ts';
@@ -27,19 +28,11 @@ function listUntruths(run: ReplayedRun, nowMs: number, lines: readonly string[])
   const check = (holds: boolean, what: string) => holds || untruths.push(what);
 
   for (const [id, row] of rows) {
-    const { process, roles } = states.get(id)!;
-    // The event `started` comes at the end of a start.
-    check(/^(✕ killed|~ starting)/.test(row) === (process === 'killed'), `${id} is ${process}`);
+    const { process } = states.get(id)!;
+    check(row.startsWith('✕ killed') === (process === 'killed'), `${id} is ${process}`);
     check(process !== 'killed' || !lines[0]!.includes(`${id} leads`), `${id} is dead, and leads`);
     const isPromoted = past.some((event) => event.name === 'promoted' && event.node === id);
-    // The role comes from a probe, which can be a moment ahead of the event.
-    const willLead = run.events.some(
-      (one) => one.name === 'promoted' && one.node === id && one.tMs > nowMs - 1000,
-    );
-    check(
-      !row.startsWith('★') || isPromoted || willLead || roles.get(0)?.leads === true,
-      `${id} has never led`,
-    );
+    check(!row.startsWith('★') || isPromoted, `${id} has never led`);
     const behind = /(\d+) behind/.exec(row)?.[1] ?? '0';
     const headline = new RegExp(`${id} is (\\d+) entr`).exec(lines[0]!)?.[1] ?? behind;
     check(headline === behind, `${id} has two lags`);
@@ -58,17 +51,25 @@ test('under a load and a failover, the dashboard is live, and every frame of the
   const { terminal: calm } = watch(own, '--every 1m --view overview');
   const { terminal } = watch(own);
   await Promise.all([calm.shows('n1'), terminal.shows('n1')]);
+  // While a command runs, its effect can be in a snapshot before it is in the events. Those rounds are not judged.
+  const changes: (readonly [fromRound: number, toRound: number])[] = [];
+  const probe = async () => (JSON.parse(await own.ok('status', '--json')) as Snapshot).seq;
+  const change = async (...words: readonly string[]) => {
+    const fromRound = await probe();
+    await own.ok(...words);
+    changes.push([fromRound, await probe()]);
+  };
   await own.ok('load', 'register', '--read', 'follower', '--background');
   await terminal.shows('what it costs');
-  await own.ok('partition', 'n1,n2/n3');
+  await change('partition', 'n1,n2/n3');
   await terminal.shows(/n3 +○ follower +◄ \d\d+ behind/);
   await terminal.shows(/! at least \d+ of the last \d+ were stale/);
-  await own.ok('heal');
-  await own.ok('kill', 'n1');
+  await change('heal');
+  await change('kill', 'n1');
   await Promise.all([calm.shows(/n1 +✕ killed/), terminal.shows(/n1 +✕ killed/)]);
-  await own.ok('promote', 'n2', '--force');
+  await change('promote', 'n2', '--force');
   await Promise.all([calm.shows(/n2 +★ leader/), terminal.shows(/n2 +★ leader/)]);
-  await own.ok('start', 'n1');
+  await change('start', 'n1');
   await terminal.shows(/n1 +○ follower .* = same at \d+/);
   await own.ok('load', 'stop');
   await own.ok('down', '--keep');
@@ -77,6 +78,7 @@ test('under a load and a failover, the dashboard is live, and every frame of the
   const run = prepareReplay(kindOf(recording.snapshots[0]), recording, 0, recording.endMs);
   const timeOf = (name: string) => run.events.find((event) => event.name === name)!.tMs;
   const times = run.snapshots
+    .filter(({ seq }) => changes.every(([from, to]) => seq < from || seq >= to))
     .map(({ tMs }) => tMs)
     .filter((tMs) => tMs >= timeOf('partition') && tMs < timeOf('load-stopped'));
   const frames = times.map((tMs) => ({
