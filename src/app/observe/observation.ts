@@ -97,9 +97,9 @@ export interface SeenKey {
 
 /**
  * A key at one node. `stored`: the node keeps the key. `deleted`: it keeps only a tombstone. `elsewhere`: it is no
- * home of the key. `hint`: it holds the values for a home.
- * `answered`: the last answer to a client, which says nothing about what
- * the node stores now. `old`: the last values that were read or have arrived, but the node may have others by now.
+ * home of the key. `hint`: it holds the values for a home. `answered`: the last answer to a client, which says nothing
+ * about what the node stores now. `old`: the last values that were read or have arrived, but the node may have others
+ * by now.
  */
 export interface SeenCopy {
   readonly state: 'stored' | 'deleted' | 'elsewhere' | 'hint' | 'answered' | 'old';

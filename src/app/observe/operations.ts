@@ -11,7 +11,10 @@ import { customMode } from '../../replication/custom/mode.ts';
 
 type Fields = Readonly<Record<string, Value>>;
 
-/** How many of the last single commands, and of the last operations of loads, an observation has, and how many of the latter are searched for stale reads. */
+/**
+ * How many of the last single commands, and of the last operations of loads, an observation has. `judged`: how many of a
+ * load's last operations are searched for stale reads.
+ */
 export const keptOperations = { single: 200, load: 4, judged: 200 } as const;
 /** A history can have gigabytes, so only its end is read. A single value can have a megabyte. */
 const tailBytes = { single: 4 << 20, load: 64 << 10 } as const;

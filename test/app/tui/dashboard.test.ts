@@ -129,7 +129,7 @@ describe('a single leader', () => {
   });
 
   test('a leader that misses a probe keeps its role in brackets', () => {
-    const nodes = [node('n1', { ...silent, silentSince: -2000, isLate: true }), node('n2'), node('n3')];
+    const nodes = [node('n1', { ...silent, silentSince: -2000, hasTimedOut: true }), node('n2'), node('n3')];
     const model = watch([...load(3000), sample({ nodes, tMs: 6000 })]);
     expect(rowOf(model, 'n1')).toBe('n1 ? (leader) has not answered for 3s');
     expect(rowOf(model, 'n2')).not.toContain(' 0 ');

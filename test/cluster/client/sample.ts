@@ -22,7 +22,7 @@ export function at(index: number, over: Over = {}): SingleLeaderStatus {
 export const silent = { report: null } as const;
 
 /** A running node whose probes have timed out for 3.2 s. */
-export const busy = { report: null, isLate: true, silentSince: -2200 } as const;
+export const busy = { report: null, hasTimedOut: true, silentSince: -2200 } as const;
 
 export type ClusterSample = Partial<Omit<Observations, 'look'>> & Past;
 

@@ -41,7 +41,7 @@ export function observed(
     report: replicas === null ? null : reportOf(id, [replicas].flat()),
     seenAt: 990,
     silentSince: null,
-    isLate: false,
+    hasTimedOut: false,
     ...over,
   };
 }

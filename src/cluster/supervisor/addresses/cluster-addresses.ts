@@ -188,7 +188,7 @@ export class ClusterAddresses {
     const placed = [...states].map(([id, state]) => ({
       id,
       region: regionOf(spec.regions, id),
-      isSilent: state === 'running' && round.late.has(id),
+      isSilent: state === 'running' && round.timedOut.has(id),
     }));
     const nowMs = performance.now();
     const facts = judgeRound(this.#world, round).shards.map((report, shard) => {

@@ -19,7 +19,7 @@ export interface Round {
   /** The process that each node had when its turn came. The round says nothing about a later one. */
   readonly processes: ReadonlyMap<NodeId, NodeProcess>;
   /** The nodes whose probe timed out, as opposed to one that failed at once. */
-  readonly late: ReadonlySet<NodeId>;
+  readonly timedOut: ReadonlySet<NodeId>;
 }
 
 /** A node that takes longer to answer has missed the probe. */
@@ -45,7 +45,7 @@ export class Sampler {
   readonly #options: SamplerOptions;
   readonly #shards: readonly number[];
   readonly #seenAt = new Map<NodeId, number>();
-  #latest: Round = { seq: 0, reports: new Map(), processes: new Map(), late: new Set() };
+  #latest: Round = { seq: 0, reports: new Map(), processes: new Map(), timedOut: new Set() };
   /** The reference of each shard: the replica that the others are compared with. */
   #references: readonly (NodeId | null)[];
   /** When the latest round ended (`performance.now`). */
@@ -171,7 +171,7 @@ export class Sampler {
     const before = this.#references;
     const isReference: Takes = (id, shard) => before[shard] === id;
     const answers: Answers = new Map();
-    const probes: Probes = { answers, processes: new Map(), late: new Set() };
+    const probes: Probes = { answers, processes: new Map(), timedOut: new Set() };
     await this.#probe(
       nodes.filter(({ id }) => this.#shards.some((shard) => isReference(id, shard))),
       probes,
@@ -192,7 +192,12 @@ export class Sampler {
     );
     this.#references = this.#findReferences(answers);
     const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
-    this.#latest = { seq: this.#latest.seq + 1, reports, processes: probes.processes, late: probes.late };
+    this.#latest = {
+      seq: this.#latest.seq + 1,
+      reports,
+      processes: probes.processes,
+      timedOut: probes.timedOut,
+    };
     this.#latestAtMs = performance.now();
     if (beginnings === this.#beginnings) {
       observer.note([...answers].map(answerOf));
@@ -212,7 +217,7 @@ export class Sampler {
    */
   async #probe(
     nodes: readonly ManagedNode[],
-    { answers, processes, late }: Probes,
+    { answers, processes, timedOut }: Probes,
     takes: Takes,
   ): Promise<void> {
     const ask = async (node: ManagedNode): Promise<void> => {
@@ -229,7 +234,8 @@ export class Sampler {
       const report = await process.probe(probeMs);
       const atMs = performance.now();
       if (report === null) {
-        if (state === 'running' && atMs - askedAtMs > probeMs / 2) late.add(node.id);
+        // A runner does not say why it has no report. A refused connection fails at once.
+        if (state === 'running' && atMs - askedAtMs > probeMs / 2) timedOut.add(node.id);
         return;
       }
       if (process.identity !== null) this.#options.hits.note(process.identity, report.hits);
@@ -264,7 +270,7 @@ type Answers = Map<NodeId, TimedReport>;
 interface Probes {
   readonly answers: Answers;
   readonly processes: Map<NodeId, NodeProcess>;
-  readonly late: Set<NodeId>;
+  readonly timedOut: Set<NodeId>;
 }
 
 function answerOf([id, { report, atMs }]: readonly [NodeId, TimedReport]): ProbeAnswer {

@@ -19,15 +19,15 @@ const attachedPatienceMs = 10_000;
 /** Redis replies with this error to every command while a long script runs. */
 const busyReply = /^BUSY\b/;
 
-/** `isLate`: the probe timed out. An error or a refused connection is an answer, and a cut explains a missing one. */
+/** `hasTimedOut` is about the probe. An error or a refused connection is an answer, and a cut explains a missing one. */
 export function judgeSilence(
   node: NodeView,
-  isLate: boolean,
+  hasTimedOut: boolean,
   cluster: Pick<Snapshot, 'nodes' | 'faults' | 'engine'>,
 ): boolean {
   if (node.state !== 'running' || node.role !== null) return false;
   if (node.probeError != null) return busyReply.test(node.probeError);
-  if (!isLate || (node.pid === null && node.busyMs >= attachedPatienceMs)) return false;
+  if (!hasTimedOut || (node.pid === null && node.busyMs >= attachedPatienceMs)) return false;
 
   const side = connectivityOf(cluster).groups.find((group) => group.includes(node.id))!;
   return side.length > cluster.nodes.length / 2;

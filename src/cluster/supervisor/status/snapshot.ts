@@ -43,7 +43,7 @@ export interface NodeObservation extends Pick<
   /** Since when the process has not answered; null if it answered in this round, or if there is none. */
   readonly silentSince: number | null;
   /** Its probe in this round timed out. */
-  readonly isLate: boolean;
+  readonly hasTimedOut: boolean;
   readonly probeError?: string | null | undefined;
 }
 
@@ -58,7 +58,7 @@ export function buildSnapshot(seen: Observations): Snapshot {
   const views = observed.map((node) => nodeView(node, report.shards, unknown, seen.nowMs));
   const nodes = views.map((view, i) => ({
     ...view,
-    isSilent: judgeSilence(view, observed[i]!.isLate, { nodes: views, faults, engine }),
+    isSilent: judgeSilence(view, observed[i]!.hasTimedOut, { nodes: views, faults, engine }),
   }));
   return {
     schema: 'replab.snapshot/1',

@@ -119,7 +119,7 @@ function observe(
     report,
     seenAt,
     silentSince: wasProbed && report === null ? (process?.silentSince() ?? seenAt) : null,
-    isLate: wasProbed && round.late.has(id),
+    hasTimedOut: wasProbed && round.timedOut.has(id),
     probeError: process?.probeError?.(),
   };
 }

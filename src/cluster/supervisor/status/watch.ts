@@ -49,8 +49,8 @@ export async function watchCluster(
 
 /**
  * The parts of a snapshot that count as a change. Left out are values that change in an idle cluster too (traffic of
- * heartbeats, memory, the age of an answer or a comparison) and links without a fault. A new field counts, because the function names
- * only the exceptions.
+ * heartbeats, memory, the age of an answer or a comparison) and links without a fault. A new field counts,
+ * because the function names only the exceptions.
  */
 export function gistOf(snapshot: Snapshot): string {
   const odd = snapshot.links.filter(

@@ -18,7 +18,7 @@ test.for<readonly [string, NodeSample, string]>([
   ['has stalled for under a second', { ...busy, silentSince: 400 }, 'n1 has not answered yet'],
   [
     'runs a Redis script',
-    { ...busy, isLate: false, probeError: 'BUSY Redis is busy' },
+    { ...busy, hasTimedOut: false, probeError: 'BUSY Redis is busy' },
     'n1 has not answered for 3s',
   ],
   ['is attached', { ...busy, pid: null }, 'n1 has not answered for 3s'],
@@ -38,7 +38,7 @@ test.for<readonly [string, NodeSample, (readonly FaultView[])?]>([
   ['is killed', { ...silent, state: 'killed' }],
   ['is cut off', busy, [isolated]],
   ['gives an error', { ...busy, probeError: 'LOADING' }],
-  ['refuses the connection', { ...busy, isLate: false }],
+  ['refuses the connection', { ...busy, hasTimedOut: false }],
   ['is attached, and has not answered for 10 s', { ...busy, pid: null, silentSince: -9000 }],
 ])('a leader that %s is missing', ([, n1, faults]) => {
   const { findings, silentWriters } = withLeader(n1, faults).health.shards[0]!;

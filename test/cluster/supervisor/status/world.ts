@@ -33,7 +33,7 @@ export function createWorld() {
     seq,
     reports: state.reports,
     processes: new Map([['n1', state.probed]]),
-    late: new Set(state.reports.has('n1') ? [] : ['n1']),
+    timedOut: new Set(state.reports.has('n1') ? [] : ['n1']),
   });
   const counters = { links: [], addressConnections: noAddressConnections };
   const world = {
