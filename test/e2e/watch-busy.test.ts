@@ -77,8 +77,10 @@ test('under a load and a failover, the dashboard is live, and every frame of the
   const recording = readRecording(clusterDirIn(own.env, 'c1'));
   const run = prepareReplay(kindOf(recording.snapshots[0]), recording, 0, recording.endMs);
   const timeOf = (name: string) => run.events.find((event) => event.name === name)!.tMs;
+  // A round that changes nothing is not recorded, so an earlier snapshot may be the one that shows a command's result.
+  const results = changes.map(([, to]) => run.snapshots.findLast(({ seq }) => seq <= to));
   const times = run.snapshots
-    .filter(({ seq }) => changes.every(([from, to]) => seq < from || seq >= to))
+    .filter((one) => results.includes(one) || changes.every(([from, to]) => one.seq < from || one.seq >= to))
     .map(({ tMs }) => tMs)
     .filter((tMs) => tMs >= timeOf('partition') && tMs < timeOf('load-stopped'));
   const frames = times.map((tMs) => ({
@@ -87,5 +89,8 @@ test('under a load and a failover, the dashboard is live, and every frame of the
   }));
   const dashboards = frames.filter(({ lines }) => readRows(lines).size === 3);
   expect(dashboards.length).toBeGreaterThan(0.9 * frames.length);
+  const judged = dashboards.flatMap(({ lines }) => lines).join('\n');
+  for (const phase of [/^╌╌ ✕/m, /n1 +✕ killed/, /n2 +★ leader/, /n1 +○ follower/])
+    expect(judged).toMatch(phase);
   expect(dashboards.flatMap(({ tMs, lines }) => listUntruths(run, tMs, lines))).toEqual([]);
 });
