@@ -43,6 +43,17 @@ async function expectIndexToDiffer({ ok, say }: Shell): Promise<void> {
   await ok('expect', 'divergence.state = "equal"', '--within', longLimit);
 }
 
+/** `watch` takes a node without a digest for one that clients write to. */
+async function expectDigestsToOutlastRetries({ json }: Shell): Promise<void> {
+  const positions = new Set<string>();
+  await until('the WAL to grow six times, with digests all the while', async () => {
+    const { nodes } = await json<{ nodes: readonly { have: unknown; digest: string | null }[] }>('status');
+    if (nodes.some(({ digest }) => digest === null)) positions.clear();
+    else positions.add(JSON.stringify(nodes[0]!.have));
+    return positions.size > 6;
+  });
+}
+
 const otherSettings = [
   "timezone = 'Asia/Tokyo'",
   'datestyle = german',
@@ -155,6 +166,7 @@ describe.skipIf(version === 0)('PostgreSQL with a logical log', () => {
     await writeApart("insert into t values (2, 'NODE')");
     await awaitStatus(replab, /halted.*halted/);
     expect(await replab.json('conflicts')).toMatchObject({ open: 2 });
+    await expectDigestsToOutlastRetries(replab);
     for (const node of nodes) await ok('skip', node);
     await ok('wait', 'caught-up', '--timeout', longLimit);
     expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2 2n1', '1n1 2n2']);

@@ -24,14 +24,28 @@ export interface LogicalState {
   readonly subscriptions: readonly SubscriptionState[];
   /** Null before PostgreSQL 18. */
   readonly conflicts: Readonly<Record<string, number>> | null;
+  /** See `selectDataVersion`. Absent if the user has turned `track_commit_timestamp` off. */
+  readonly dataVersion?: string;
 }
 
-type StateRow = Record<'standby' | 'lsn' | 'newest' | 'pending' | 'unflushed' | 'subscriptions', string>;
+interface StateRow extends Record<
+  'standby' | 'lsn' | 'newest' | 'pending' | 'unflushed' | 'subscriptions',
+  string
+> {
+  readonly version: string | null;
+}
 
 interface SubscriptionRow extends Record<'oid' | 'name' | 'shown' | 'reached', string> {
   readonly isHeard: boolean;
   readonly stats: Readonly<Record<string, unknown>> | null;
 }
+
+/**
+ * Each retry of a halted worker writes WAL and is rolled back, so the position does not tell whether the data have changed.
+ * The last commit does. It is the last column, so that it is never older than the positions.
+ */
+const selectDataVersion = `case when current_setting('track_commit_timestamp')::bool
+  then pg_last_committed_xact()::text end`;
 
 const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn, pg_current_wal_insert_lsn() as newest,
   (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
@@ -40,7 +54,8 @@ const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn,
     select oid::text, subname as name, replab.shown(oid) as shown, replab.reached(oid) as reached,
       exists (select from pg_stat_subscription where subid = s.oid and received_lsn is not null) as "isHeard",
       (select to_json(stats) from pg_stat_subscription_stats as stats where subid = s.oid) as stats
-    from pg_subscription s where subname ~ '^${subscriptionPrefix}n\\d+$') as one) as subscriptions`;
+    from pg_subscription s where subname ~ '^${subscriptionPrefix}n\\d+$') as one) as subscriptions,
+  ${selectDataVersion} as version`;
 
 const schemaError = /^logical replication target relation .* (?:does not exist|is missing replicated column)/;
 /** These kinds halt the worker, so their counters count its attempts. */
@@ -74,6 +89,7 @@ export class LogicalProbe {
       losesAtKill: row!.unflushed === 't',
       subscriptions: rows.map((one) => this.#describe(one, errors?.get(one.oid))),
       conflicts: countConflicts(rows),
+      ...(row!.version !== null && { dataVersion: row!.version }),
     };
   }
 
