@@ -78,14 +78,19 @@ const ofWriters = /^@(leaders?|minority|majority)$/;
 function listAwaited(name: string, snapshot: Snapshot): readonly NodeView[] {
   const [, role, which] = oneOfRole.exec(name) ?? [];
   if (role === undefined && !Object.hasOwn(roleSelectors, name)) return [];
-  // Any node of the role will do for `@follower.0`, so it waits only if too few answer.
-  const needed = which === 'random' ? 1 : Number(which) + 1;
-  if (role !== undefined && snapshot.health.shards.every(({ roles }) => (roles[role] ?? []).length >= needed))
-    return [];
-
   const writers = listSilentWriters(snapshot);
   if (ofWriters.test(name)) return writers;
-  return listSilent(snapshot).filter((node) => !(name.startsWith('@follower') && writers.includes(node)));
+
+  const silent = listSilent(snapshot).filter(
+    (node) => !(name.startsWith('@follower') && writers.includes(node)),
+  );
+  if (role === undefined) return silent;
+  // Any follower that answers will do for `@follower.random`. `@follower.1` changes only if a silent node comes before it.
+  const index = which === 'random' ? 0 : Number(which);
+  const matches = snapshot.health.shards.map(({ roles }) => roles[role]?.[index]);
+  return silent.filter(({ id }) =>
+    matches.some((match) => match === undefined || (which !== 'random' && compareNodes(id, match) < 0)),
+  );
 }
 
 /**

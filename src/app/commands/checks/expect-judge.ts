@@ -9,14 +9,8 @@ import type { ExpectationVerdict } from '../../../cluster/client/expectation/jud
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ModeFields } from '../../../replication/status/observer.ts';
-import {
-  describeSilence,
-  listSilent,
-  listSilentWriters,
-  type NodeView,
-  type Snapshot,
-} from '../../../model/snapshot.ts';
-import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
+import { describeSilence, type Snapshot } from '../../../model/snapshot.ts';
+import { listAwaitedNodes } from '../../../cluster/client/expectation/awaited-nodes.ts';
 
 /**
  * The result of an expectation. This file is separate from the command, so that the command can be declared without
@@ -46,7 +40,7 @@ export async function judgeExpectation(
   let verdict: ExpectationVerdict | null = null;
   const findReason = async (snapshot: Snapshot): Promise<string | null> => {
     verdict = await expectation.judge(snapshot);
-    const [silent] = listAwaited(expectation.text, snapshot);
+    const [silent] = listAwaitedNodes(expectation.text, snapshot);
     if (silent === undefined) return verdict.truth === true || performance.now() >= dueMs ? null : 'not true';
     verdict = { ...verdict, truth: null, unknown: `${silent.id} ${describeSilence(silent)}` };
     return 'not decided';
@@ -58,32 +52,6 @@ export async function judgeExpectation(
     cutoffAtMs,
   });
   return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs };
-}
-
-/** The fields of a snapshot that the supervisor knows without the answer of a particular node. */
-const unprobedFields: ReadonlySet<string> = new Set([
-  ...['schema', 'cluster', 'mode', 'engine', 'phase', 'options', 'seq', 'tMs', 'events', 'faults', 'links'],
-  ...['address', 'addresses', 'replicaAddresses', 'addressConnections'],
-]);
-
-/**
- * The silent nodes whose answers could change a verdict, also a true one: `$count(nodes[behind > 0]) = 0` overlooks a
- * silent follower. `nodes[id="n2"].keys = 7` depends only on n2, and `$count(nodes) = 3` on no answer at all.
- */
-function listAwaited(text: string, snapshot: Snapshot): readonly NodeView[] {
-  if (/\b(busyMs|seenMs|isSilent|silentWriters)\b/.test(text)) return [];
-  const probed = [...fieldsIn(text)].filter((name) => name in snapshot && !unprobedFields.has(name));
-  const awaited = probed.includes('leaders') ? [...listSilentWriters(snapshot)] : [];
-  if (probed.some((name) => name !== 'leaders' && name !== 'nodes')) return listSilent(snapshot);
-
-  const uses = text
-    .replaceAll(/\$count\(nodes\)/g, '')
-    .matchAll(/\bnodes\b(?:\[(?:id\s*=\s*["'](n\d+)["']|(\d+))\])?/g);
-  for (const [, id, index] of probed.includes('nodes') ? uses : []) {
-    const named = index === undefined ? id : snapshot.nodes[Number(index)]?.id;
-    awaited.push(...listSilent(snapshot).filter((node) => node.id === (named ?? node.id)));
-  }
-  return awaited;
 }
 
 /** `mode`: the mode of the cluster; null without a cluster. */

@@ -8,6 +8,16 @@ export function fieldsIn(text: string): ReadonlySet<string> {
   return new Set(fieldsOf(parse(text), true));
 }
 
+/** The names of all fields that an expression reads, at any depth. */
+export function namesIn(text: string): ReadonlySet<string> {
+  return new Set(namesOf(parse(text)));
+}
+
+function namesOf(node: Node): readonly string[] {
+  const parts = [...partsOf(node), ...(node.group?.lhs.flat() ?? [])];
+  return [...(node.type === 'name' ? [String(node.value)] : []), ...parts.flatMap(namesOf)];
+}
+
 /** `isInput`: a name here is a field of the input, and not of a value inside it. */
 function fieldsOf(node: Node, isInput: boolean): readonly string[] {
   const { steps = [], stages = [], predicate = [], group, ...rest } = node;
