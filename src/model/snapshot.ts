@@ -209,13 +209,17 @@ export const freshComparisonMs = 2000;
 
 /**
  * The age of the oldest comparison among the nodes that answer; Infinity if there is none. With several leaders, a node
- * without a comparison counts too, because the others may match only each other.
+ * without a comparison counts too, because the others may match only each other. A forked node is not compared.
  */
 export function measureComparisonAge({ nodes, health }: Snapshot): number {
   const ages: number[] = [];
-  for (const { compared = {}, roles } of health.shards)
-    for (const { id, role } of nodes)
-      if (role !== null && (id in compared || 'leaders' in roles)) ages.push(compared[id]?.ageMs ?? Infinity);
+  for (const [shard, { compared = {}, roles }] of health.shards.entries()) {
+    const comparable = nodes.filter(
+      ({ role, replicas }) => role !== null && replicas[shard]?.troubles?.includes('forked') !== true,
+    );
+    for (const { id } of comparable)
+      if (id in compared || 'leaders' in roles) ages.push(compared[id]?.ageMs ?? Infinity);
+  }
   return ages.length === 0 ? Infinity : Math.max(...ages);
 }
 

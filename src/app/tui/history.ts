@@ -70,8 +70,11 @@ export function remember(history: ScreenHistory, snapshot: Snapshot, picture: Mo
   const network = followNetwork(history, snapshot);
   const hasLog = picture.lagUnit !== undefined;
   const missed = hasLog ? before.missed : countMissed(before.missed, snapshot, network.wires, writes);
+  const { forkedEnds } = writes.at(-1)!;
+  // A forked node is not behind: waiting does not help it.
+  const lagOf = ({ id, behind }: NodeView): number | null => (id in forkedEnds ? null : behind);
   const newestLag = new Map(
-    nodes.map(({ id, behind }) => [id, hasLog ? behind : roundMissed(missed.get(id))]),
+    nodes.map((node) => [node.id, hasLog ? lagOf(node) : roundMissed(missed.get(node.id))]),
   );
   const wasEqualMs = history.equalMs === Infinity ? tMs : history.equalMs;
   return {

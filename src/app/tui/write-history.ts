@@ -8,6 +8,7 @@
  * the cluster takes 100 writes a second, and a follower at 110 lacks a write of about 1.1s, so its lag is 0.5 s.
  */
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import type { ModePicture, ReplicaSketch } from '../../replication/status/mode-picture.ts';
 
 /** A position in the writes of each origin. Where all nodes copy one log, that log is the only origin. */
@@ -18,6 +19,8 @@ export interface WriteSample {
   readonly tMs: number;
   /** The furthest position of each origin, among the nodes that answered. */
   readonly ends: Positions;
+  /** The end of each log that has forked. Clients that stay with an old leader go on writing there. */
+  readonly forkedEnds: Readonly<Record<NodeId, number>>;
   /** The last known count of the cluster itself, which a failover or a restart can lower. */
   readonly count: number | null;
   readonly answered: number;
@@ -47,10 +50,12 @@ export function positionsOf({ have, log }: ReplicaSketch): Positions {
 export function addWriteSample(writes: WriteHistory, snapshot: Snapshot, picture: ModePicture): WriteHistory {
   const answering = snapshot.nodes.filter(({ role }) => role !== null);
   const ends: Record<string, number> = {};
+  const forkedEnds: Record<NodeId, number> = {};
   for (const node of answering) {
-    const positions = positionsOf(picture.sketch({ ...node }, snapshot.options));
-    for (const [origin, position] of Object.entries(positions))
+    const sketch = picture.sketch({ ...node }, snapshot.options);
+    for (const [origin, position] of Object.entries(positionsOf(sketch)))
       ends[origin] = Math.max(ends[origin] ?? 0, position);
+    if (sketch.log?.isForked === true) forkedEnds[node.id] = sketch.log.length;
   }
 
   const last = writes.at(-1);
@@ -60,14 +65,19 @@ export function addWriteSample(writes: WriteHistory, snapshot: Snapshot, picture
   // Without a log, the count is a sum over the nodes. One that answers again brings its earlier writes into it.
   const isComparable =
     last?.count != null && (picture.lagUnit !== undefined || answering.length <= last.answered);
-  const growth = isComparable ? Math.max(0, count! - last.count) : 0;
+  const growth = (isComparable ? Math.max(0, count! - last.count) : 0) + measureForkGrowth(last, forkedEnds);
   // Pings and checkpoints let a log of bytes grow too. A server has a digest only while its data stay the same.
   const hasWrites = growth > 0 && !(isBytes && answering.every(hasDigest));
 
   const tMs = Math.max(last?.tMs ?? 0, snapshot.tMs - (answering[0]?.seenMs ?? 0));
   const total = (last?.total ?? 0) + growth;
-  const sample = { tMs, ends, count, answered: answering.length, total, hasWrites };
+  const sample = { tMs, ends, forkedEnds, count, answered: answering.length, total, hasWrites };
   return [...writes.filter((one) => one === last || one.tMs > tMs - keptMs), sample];
+}
+
+/** The followers of an old leader copy its writes, so the largest growth counts, and not the sum. */
+function measureForkGrowth(last: WriteSample | undefined, forkedEnds: WriteSample['forkedEnds']): number {
+  return Math.max(0, ...Object.entries(forkedEnds).map(([id, end]) => end - (last?.forkedEnds[id] ?? end)));
 }
 
 function countBytes({ health }: Snapshot, ends: Positions): number | null {

@@ -62,6 +62,17 @@ describe('dashboard or boxes', () => {
     expect(isDashboard(watch(written))).toBe(true);
   });
 
+  test('writes that only a forked old leader takes keep it too', () => {
+    const split = until(20_000, (tMs) => {
+      const snapshot = twoLeaders(3, 1400, 3000 + tMs);
+      const [old] = twoLeaders(3, 1400 + tMs / 10, 0).nodes;
+      return { ...snapshot, nodes: snapshot.nodes.with(0, old!) };
+    });
+    const model = watch([...load(3800), ...split]);
+    expect(isDashboard(model)).toBe(true);
+    expect(textOf(model)).toContain('100 writes/s');
+  });
+
   test('it stays while no node takes the writes, however long that lasts', () => {
     const model = watch([...load(3000), noLeader(3, 1300, 3200)]);
     model.tick(60_000);
@@ -126,6 +137,16 @@ describe('a single leader', () => {
     const model = watch(load(6000, 300).map((one) => withComparisons(one, { n2: old, n3: old })));
     expect(rowOf(model, 'n2')).toBe('n2 ○ follower 0 last equal 12s ago');
     expect(textOf(model)).toContain('not compared while writes go on · last equal 12s ago');
+  });
+
+  test('the last match of a forked node is not the time at which the data were equal', () => {
+    const compared = {
+      n1: { result: 'same', at: 1000, ageMs: 3000 },
+      n3: { result: 'same', at: 1410, ageMs: 0 },
+    } as const;
+    const model = watch([...load(4000), withComparisons(twoLeaders(3, 1410, 4200), compared)]);
+    expect(rowOf(model, 'n3')).toContain('= same at 1410');
+    expect(textOf(model)).not.toMatch(/last equal|not compared/);
   });
 
   test('a leader that misses a probe keeps its role in brackets', () => {

@@ -84,9 +84,8 @@ function comparisonLine(snapshot: Snapshot): readonly string[] {
 
   const reason = 'data are not compared while writes go on or nodes lag';
   if (ageMs === Infinity) return [`${reason}; no comparison yet`];
-  return [
-    `${reason}; last ${divergence.state === 'diverged' ? 'compared' : 'equal'} ${formatSeconds(ageMs)} ago`,
-  ];
+  const differs = divergence.state === 'diverged' || divergence.state === 'forked';
+  return [`${reason}; last ${differs ? 'compared' : 'equal'} ${formatSeconds(ageMs)} ago`];
 }
 
 /** The line about a cluster begins with its database, if it has one. */

@@ -130,7 +130,7 @@ function describeComparison(scene: Scene): readonly Span[] {
     return ['attached servers are compared only by `diff`'];
 
   const reason = 'not compared while writes go on';
-  if (snapshot.divergence.state === 'diverged') return [reason];
+  if (['diverged', 'forked'].includes(snapshot.divergence.state)) return [reason];
   const ageMs = Math.min(measureEqualAge(scene), comparedMs);
   // Nodes can be equal between two writes.
   if (ageMs < freshComparisonMs) return ['equal a moment ago'];
