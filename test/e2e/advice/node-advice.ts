@@ -26,6 +26,13 @@ async function depose(user: User): Promise<void> {
   n1.close();
 }
 
+/** n1 is busy with one commit for ten seconds. */
+async function keepBusy(user: User): Promise<void> {
+  await user.ok('disk n1 slow 10s');
+  const write = user.ok(`put x 1 --timeout ${longLimit}`);
+  await Promise.race([write, user.ok(`expect nodes[0].isSilent --within ${longLimit}`)]);
+}
+
 const otherPages = '--log wal --page-size n3=8192';
 
 const quorum = ['set failover=quorum', 'wait caught-up'];
@@ -38,6 +45,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   ],
   'no-such-copy': [{ line: 'disk n2 restore monday' }],
   'node-silent': [{ before: ['pause n2'], line: 'promote n2' }],
+  'still-silent': [{ up: oneNode, before: keepBusy, line: 'url @leader --timeout 1s' }],
   'no-such-shard': { forPeople: 'which shard is meant' },
   'wrong-type': { forPeople: 'what the other client is to do' },
   'login-refused': { forPeople: 'the password of the server' },
