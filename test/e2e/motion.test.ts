@@ -247,5 +247,5 @@ test('a write that loses at once is not called stored, and a tombstone is not ca
   expect(late.told).toContain('n3 compares "late" with its own value, and then has "early".');
   expect(late.end).toMatch(/Gone: "late".* have "early", stamped [\w ]+ later \([\d:.]+ against [\d:.]+\)/);
   await step('del x --at n1 --w all');
-  expect((await step('get x --r all --at n1')).told).toContain('n2 tells n1 that it has a tombstone.');
+  expect((await step('get x --r all --at n1')).told).toContain('n2 tells n1 that it has a tombstone');
 });
