@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { applyOptionsFile } from '../../src/app/cli/options-file.ts';
 import { parseWords } from '../../src/app/cli/parse.ts';
 import { drillCommand } from '../../src/app/commands/testing/drill.ts';
-import { exampleNames } from '../../src/app/commands/testing/examples.ts';
+import { exampleNames } from '../../src/app/commands/testing/init/examples.ts';
 import { Cluster } from '../../src/app/library/index.ts';
 import { foldersIn, read } from '../house/sources.ts';
 import { root } from '../support/root.ts';

@@ -1,5 +1,5 @@
-import { defineCommand } from '../command.ts';
-import { choice } from '../params.ts';
+import { defineCommand } from '../../command.ts';
+import { choice } from '../../params.ts';
 import { copyExample, exampleNames, examples } from './examples.ts';
 
 export const initCommand = defineCommand({

@@ -1,17 +1,17 @@
 /** Writes the replab.yaml of `init`: a line for each detected value, and a commented line for each other. */
 import { lstatSync } from 'node:fs';
 import { stringify } from 'yaml';
-import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { matchExtension } from '../../../cluster/user-files/read.ts';
-import { replaceUserFile } from '../../../cluster/user-files/replace.ts';
-import { advise } from '../../../lib/advice.ts';
-import { escapeControls } from '../../../lib/controls.ts';
-import { fold, textWidth } from '../../../lib/fold.ts';
-import { joinWithAnd } from '../../../lib/text.ts';
-import type { DocumentResult } from '../command.ts';
-import { secondStoreWords } from '../clusters/second-store.ts';
-import { findEngineOf } from '../shared/engine-names.ts';
-import { table } from '../shared/table.ts';
+import { usageError } from '../../../../cluster/control/errors/errors.ts';
+import { matchExtension } from '../../../../cluster/user-files/read.ts';
+import { replaceUserFile } from '../../../../cluster/user-files/replace.ts';
+import { advise } from '../../../../lib/advice.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
+import { fold, textWidth } from '../../../../lib/fold.ts';
+import { joinWithAnd } from '../../../../lib/text.ts';
+import type { DocumentResult } from '../../command.ts';
+import { secondStoreWords } from '../../clusters/second-store.ts';
+import { findEngineOf } from '../../shared/engine-names.ts';
+import { table } from '../../shared/table.ts';
 import { detectProject, type Detected, type ProjectKey } from './detect-project.ts';
 
 const path = 'replab.yaml';

@@ -1,10 +1,10 @@
 /** The projects in `docs/examples/`, which `init --example` copies. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { usageError, userFileError } from '../../../cluster/control/errors/errors.ts';
-import { ownFile } from '../../../cluster/os/own-files.ts';
-import { quoteWord } from '../../../lib/shell-words.ts';
-import type { DocumentResult } from '../command.ts';
+import { usageError, userFileError } from '../../../../cluster/control/errors/errors.ts';
+import { ownFile } from '../../../../cluster/os/own-files.ts';
+import { quoteWord } from '../../../../lib/shell-words.ts';
+import type { DocumentResult } from '../../command.ts';
 
 interface ExampleProject {
   readonly summary: string;

@@ -2,16 +2,16 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isScalar, visit } from 'yaml';
-import { MigrationRefusal } from '../../../cluster/init/migrations/folder.ts';
-import { findMigrationLayout } from '../../../cluster/init/migrations/layouts.ts';
-import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { readUserFile } from '../../../cluster/user-files/read.ts';
-import { readUserYaml } from '../../../cluster/user-files/yaml.ts';
-import { formatChoice } from '../../../cluster/servers/server-choice.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
-import { messageOf } from '../../../lib/text.ts';
-import { tryOr } from '../../../lib/try-or.ts';
-import { engineWords, findEngineByAlias, findEngineOf } from '../shared/engine-names.ts';
+import { MigrationRefusal } from '../../../../cluster/init/migrations/folder.ts';
+import { findMigrationLayout } from '../../../../cluster/init/migrations/layouts.ts';
+import { describeError, ReplabError } from '../../../../cluster/control/errors/errors.ts';
+import { readUserFile } from '../../../../cluster/user-files/read.ts';
+import { readUserYaml } from '../../../../cluster/user-files/yaml.ts';
+import { formatChoice } from '../../../../cluster/servers/server-choice.ts';
+import { inputLimits } from '../../../../lib/input-limits.ts';
+import { messageOf } from '../../../../lib/text.ts';
+import { tryOr } from '../../../../lib/try-or.ts';
+import { engineWords, findEngineByAlias, findEngineOf } from '../../shared/engine-names.ts';
 import { isSensitiveCommand } from './sensitive-command.ts';
 
 export type ProjectKey = 'engine' | 'with' | 'init' | 'setup' | 'env' | 'serve' | 'probe' | 'test';
