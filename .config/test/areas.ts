@@ -22,10 +22,10 @@ const areas: Readonly<Record<string, Area>> = {
   },
   programs: {
     files: [
-      '{app/library,app/programs,statements,verify/datasets,verify/traces,wire}/**/*',
+      '{app/commands/testing,app/library,app/programs,statements,verify/datasets,verify/traces,wire}/**/*',
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
-      'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores}',
+      'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores,wrong-database}',
       'e2e/engines/{**/stale-reads,row-reset}',
       'releases/{accepted-results,interface}',
     ],

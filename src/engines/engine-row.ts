@@ -26,7 +26,7 @@ export function defineServerEngine(
   const engine: ServerEngine = { ...row, find: (env) => findDefaultInstallation(row, env) };
   return {
     namesSuspects: 'followers',
-    variables: { url: 'DATABASE_URL' },
+    variables: { url: 'DATABASE_URL', words: [engine.name] },
     ...engine,
     database: engine,
     productTitle: engine.title,

@@ -32,7 +32,7 @@ export const inputLimits = {
   lab: { what: 'A lab', bytes: mib, depth: 32 },
   options: { what: 'An options file', bytes: 64 * kib, depth: 8 },
   optionValues: { what: 'The command line that an options file stands for', bytes: mib },
-  project: { what: 'A Compose file, package.json or Procfile', bytes: 256 * kib, depth: 32 },
+  project: { what: 'A Compose file, .env file, package.json or Procfile', bytes: 256 * kib, depth: 32 },
   accepted: { what: 'A file of accepted results', bytes: 4 * mib, depth: 8 },
   expression: { what: 'An expression', bytes: 64 * kib, depth: 200 },
   script: { what: 'A shell script', bytes: 64 * mib },

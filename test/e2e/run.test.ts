@@ -122,7 +122,7 @@ test.for([
   [['--nodes=1', '-q', '--timeout=1ms', '--', 'sleep', '100'], 5, 'reached --timeout'],
   [['split-brain'], 3, 'replab lab run split-brain'],
   [['--report', 'notes.md', '--', 'true'], 3, 'ends in .html'],
-  [['--env', 'DEBUG=1', '--', 'true'], 3, 'inherits your other variables'],
+  [['--env', 'READ_URL=replcas', '--', 'true'], 3, 'READ_URL==replcas'],
 ] as const)('run %j fails, and says why', async ([words, exit, text]) => {
   const said = await shell().say(['run', ...words]);
   expect(said.stderr).toContain(text);

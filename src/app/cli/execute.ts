@@ -233,6 +233,7 @@ class Line {
         logLine: (cluster) => void (this.running && appendLine(this.running, this.root(), () => cluster)),
         progress: progress.say,
         announce: this.output.json ? () => {} : progress.announce,
+        warn: (sentence) => progress.announce(`warning: ${sentence}`, true),
         show: (text) => {
           const { output } = this;
           progress.say('');

@@ -47,6 +47,13 @@ export async function applyOptionsFile(
     throw mistakeInFile(path, twice.line, `${twice.name} takes only one value. ${advice}`.trimEnd());
   }
   const used = all.filter((entry) => entry.takers.includes(command) && !isOverridden(run, entry, typed));
+  const unchosen = used.find(({ name, value }) => name === 'engine' && value === '');
+  if (unchosen !== undefined)
+    throw mistakeInFile(
+      path,
+      unchosen.line,
+      'engine has no value. Name the database of your project, as in `engine: postgres`. `replab engines` lists the choices.',
+    );
   const names = [...new Set(used.map(({ name }) => name))];
   const program = used.find(({ name }) => programKeys.includes(name));
   if (program !== undefined && typed.words.at(-1) === '--')
@@ -94,6 +101,8 @@ function checkEntry(run: Command, readers: readonly Command[], path: string, ent
   const having = readers.filter(
     ({ options }) => Object.hasOwn(options, name) && !options[name]!.isCommandLineOnly,
   );
+  // `init` leaves the engine empty if it cannot tell, and a flag may still choose one.
+  if (entry.value === '' && name === 'engine') return { ...entry, name, takers: having, words: [] };
   if (entry.value === '') throw refuse(`${name} has no value.`);
   if (run.options[name]!.placeholder === null) {
     const state = respellAs(entry.value, ['on', 'off']);
@@ -157,6 +166,7 @@ function anchorValue(run: Command, name: string, value: string, folder: string):
 /** A flag replaces the file's values of its option. In a list of `NAME=VALUE`, it replaces only that name. */
 function isOverridden(run: Command, { name, value }: FileEntry, { given, input }: ParsedCommand): boolean {
   if (programKeys.includes(name)) return (input.args['command'] as readonly string[]).length > 0;
+  if (run.options[name]!.addsToFile) return false;
   const flags = given[name] ?? [];
   if (run.options[name]!.repeats && run.options[name]!.placeholder!.includes('='))
     return flags.some((flag) => flag.split('=')[0] === value.split('=')[0]);

@@ -100,6 +100,8 @@ export interface Option<T> {
   readonly repeats?: true;
   /** Without `repeats`, the last value wins. If the values differ, the user gets a warning with this advice. */
   readonly repeatAdvice?: string;
+  /** Its values on the command line follow those of replab.yaml, and do not replace them. */
+  readonly addsToFile?: true;
   /** Ignored in replab.yaml, because existing files set a key of this name for other commands. */
   readonly isCommandLineOnly?: true;
   /** `text`: undefined if the option is absent, and `''` for a flag that is present. */
@@ -148,6 +150,8 @@ export interface Context extends InputSource {
   progress(line: string): void;
   /** Prints text on standard error at once, for facts that the user needs before the result. `--json` hides it, and so does `--quiet` unless it is essential. */
   announce(text: string, isEssential?: boolean): void;
+  /** Prints a warning on standard error at once, also with `--json` and `--quiet`, because the user's data are at risk. */
+  warn(sentence: string): void;
   /** Prints a finished part of the result on standard output. With `--json`, only the result itself is printed. */
   show(text: DocumentResult['text']): void;
   /** Runs another command line in this process, for this command's cluster unless it names another. */

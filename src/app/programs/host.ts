@@ -7,6 +7,8 @@ import type { Style } from '../../lib/style.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 import type { PageRun } from '../page/page-data.ts';
 
+export type CheckName = 'wrong-database' | 'stale-reads';
+
 /** The members before `cluster` are those of a command's `Context`. */
 export interface ProgramHost {
   readonly root: string;
@@ -27,6 +29,8 @@ export interface ProgramHost {
   readonly command: readonly string[];
   /** The words that start it. They differ from `command` only if it comes from replab.yaml. */
   readonly argv: readonly string[];
+  /** Whether `--check` has enabled this check. */
+  isChecked(name: CheckName): boolean;
   /** The caller ends the cluster. `stop` ends only the start. */
   start(name: string, prepare?: PrepareData, stop?: AbortSignal): Promise<ProgramCluster>;
 }

@@ -1,4 +1,5 @@
 /** A program has a main store, and with `--with` a second, which is always Redis. Each is a cluster, and options and results name it by its engine. */
+import type { Engine } from '../../cluster/servers/kind.ts';
 import { findEngine } from '../../engines/engines.ts';
 import { advise, type Advice } from '../../lib/advice.ts';
 import { joinWithAnd } from '../../lib/text.ts';
@@ -24,6 +25,11 @@ export function nameSecondCluster(main: string): string {
 /** Such as `PostgreSQL`. */
 export function titleStore(store: string): string {
   return findEngine(store)!.title;
+}
+
+/** The fix for a program that has not connected, as clauses. */
+export function adviseOnConnecting({ variables }: Engine): string {
+  return `let the program read ${variables.url}, or map its own variables with \`env\`; look for an address in its configuration, and for a .env that overrides the environment`;
 }
 
 /** Such as `redis:crash`, which `--only` takes. */

@@ -5,6 +5,8 @@ export type Variables = Readonly<Record<string, string | null>>;
 export interface ClientVariables {
   /** The name of the one that holds the URL. */
   readonly url: string;
+  /** The words for the engine in the names of variables and in the schemes of URLs, also those that only a driver uses. */
+  readonly words: readonly string[];
   /** Those of the engine's own client. `saveFile` keeps a file with the cluster, and returns its folder. */
   list?(login: ClientLogin, saveFile: (name: string, text: string) => string): Variables;
 }
@@ -14,6 +16,7 @@ type ClientLogin = Readonly<Record<'url' | 'host' | 'port' | 'user' | 'password'
 
 export const respVariables: ClientVariables = {
   url: 'REDIS_URL',
+  words: ['redis', 'rediss', 'valkey', 'valkeys'],
   list: ({ host, port, password }) => ({
     REDIS_HOST: host,
     REDIS_PORT: port,

@@ -91,6 +91,7 @@ export const couchdbEngine = defineServerEngine({
   },
   variables: {
     url: 'COUCHDB_URL',
+    words: ['couchdb', 'couch'],
     list: ({ user, password }) => ({ COUCHDB_USER: user, COUCHDB_PASSWORD: password }),
   },
   lacks: {

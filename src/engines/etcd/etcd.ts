@@ -74,6 +74,7 @@ export const etcdEngine = defineServerEngine({
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
   variables: {
     url: 'ETCD_ENDPOINTS',
+    words: ['etcd'],
     list: ({ url }) => ({
       ETCDCTL_ENDPOINTS: url,
       // These lead to other servers, or demand TLS.

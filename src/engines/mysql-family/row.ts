@@ -37,6 +37,7 @@ export const familyFacts: Pick<
   adminUser: 'root',
   variables: {
     url: 'DATABASE_URL',
+    words: ['mysql', 'mariadb', 'mysql2', 'trilogy'],
     list: ({ host, port, user, password, database }, saveFile) => ({
       MYSQL_HOST: host,
       MYSQL_TCP_PORT: port,

@@ -32,6 +32,7 @@ export const postgresEngine = defineServerEngine({
   },
   variables: {
     url: 'DATABASE_URL',
+    words: ['postgres', 'postgresql', 'pg', 'pgsql', 'psql', 'postgis'],
     list: ({ host, port, user, password, database }) => ({
       PGHOST: host,
       PGPORT: port,

@@ -30,7 +30,7 @@ export const programEngine: EngineRow = {
     },
   },
   namesSuspects: 'none',
-  variables: { url: 'DATABASE_URL' },
+  variables: { url: 'DATABASE_URL', words: [] },
   sql: {},
   steering: 'programs',
   loadHosting: async () => (await import('./hosting.ts')).programHosting,

@@ -128,6 +128,9 @@ export const clusterAdvice: Readonly<
   'server-not-kept': { forPeople: 'the server has to change' },
   'before-each-failed': { forPeople: 'the output of the command says what is wrong' },
   'setup-failed': { forPeople: 'the output of the command says what is wrong' },
+  'wrong-database': {
+    forPeople: 'whether the program needs that database; wrong-database.test.ts follows the advice',
+  },
   'reader-failed': { forPeople: 'the log says what is wrong' },
   'supervisor-failed': { forPeople: 'the log says what is wrong' },
   'node-failed': { notMade: 'a node that ends by itself while it starts' },

@@ -1,6 +1,7 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Engine } from '../../../cluster/servers/kind.ts';
 import { engines } from '../../../engines/engines.ts';
+import { closestWord } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { parsedOption, repeated, UsageError } from '../params.ts';
 import { secondStoreWords } from './second-store.ts';
@@ -14,11 +15,15 @@ export interface NamedUrl {
   /** Replaces the scheme, such as `mysql+pymysql://`. */
   readonly scheme: string | null;
   /** The variable gets only this part of the URL. */
-  readonly part: UrlPart | null;
+  readonly part: UrlPart | 'host:port' | null;
   /** Stands between the URLs of Sentinels. */
   readonly separator: string;
   /** `second`: the store of `--with`. `any`: that too, but the main store if there is no other. Absent: the main store. */
   readonly store?: 'second' | 'any';
+  /** The variable gets this text instead of a URL. */
+  readonly constant?: string;
+  /** The variable keeps the user's own value, and the check `wrong-database` allows it. */
+  readonly isKept?: true;
 }
 
 const meanings = new Map<string, Partial<NamedUrl>>([
@@ -28,7 +33,7 @@ const meanings = new Map<string, Partial<NamedUrl>>([
     .filter((format) => format !== 'url')
     .map((format) => [format, { options: { format } }] as const),
   ['celery', { options: { sentinel: '' }, scheme: 'sentinel://', separator: ';' }],
-  ...urlParts.map((part) => [part, { part }] as const),
+  ...[...urlParts, 'host:port' as const].map((part) => [part, { part }] as const),
   ...secondStoreWords.map((word) => [word, { store: 'second' }] as const),
 ]);
 
@@ -41,10 +46,13 @@ const otherWords = new Map<string, string>([
   ['followers', 'replicas'],
 ]);
 
+const keywords = [...meanings.keys(), 'keep'];
+const schemeWord = /^[a-z][\w+.:-]*:\/\/$/;
+
 export const envOption = repeated(
   parsedOption(
     'NAME[=WHICH]',
-    'also pass a URL in this environment variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port, or a scheme such as postgresql://',
+    'also pass a URL in this environment variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port or host:port, a scheme such as postgresql://, keep (your own value), or a constant',
     parseNamedUrl,
   ),
 );
@@ -61,6 +69,7 @@ export function checkNamedUrls(urls: readonly NamedUrl[], engine: Engine, nodes:
 
 /** The value of a variable, from the lines that `replab url` prints. */
 export function writeNamedUrl({ scheme, part, separator }: NamedUrl, lines: readonly string[]): string {
+  if (part === 'host:port') return lines.map((url) => new URL(url).host).join(separator);
   if (part !== null && part !== 'host' && part !== 'port') return splitLogin(lines[0]!)[part];
   if (part !== null) return lines.map((url) => splitLogin(url)[part]).join(separator);
   const urls = lines.join(separator);
@@ -71,7 +80,7 @@ export function writeNamedUrl({ scheme, part, separator }: NamedUrl, lines: read
 }
 
 export function parseNamedUrl(given: string): NamedUrl {
-  const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.+))?$/.exec(given) ?? [];
+  const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.+))?$/s.exec(given) ?? [];
   if (name === undefined) throw new UsageError('the name of a variable, such as DB_URL or READ_URL=replicas');
   if (name === 'PATH' || name.startsWith('REPLAB_'))
     throw new UsageError('another name, because replab needs this variable');
@@ -83,7 +92,12 @@ export function parseNamedUrl(given: string): NamedUrl {
     part: null,
     separator: ',',
   };
+  if (which.toLowerCase() === 'keep') return { ...url, isKept: true };
+  // `CACHE==redis` is the text `redis`, and not the keyword.
+  if (which.startsWith('=')) return { ...url, constant: which.slice(1) };
   const words = which.toLowerCase().split(',');
+  if (!words.some(resemblesKeyword)) return { ...url, constant: which };
+
   if (words.includes('go') && /hosts|jdbc|:\/\//i.test(which))
     throw new UsageError('go without another format or a scheme');
   for (const word of words) {
@@ -91,11 +105,11 @@ export function parseNamedUrl(given: string): NamedUrl {
     if (meaning?.part !== undefined && url.part !== null) throw new UsageError('only one part of the URL');
     if (meaning !== undefined)
       Object.assign(url, meaning, { options: { ...url.options, ...meaning.options } });
-    else if (/^[a-z][\w+.:-]*:\/\/$/.test(word)) url.scheme = word;
+    else if (schemeWord.test(word)) url.scheme = word;
     else if (isNodeId(word) && url.node === null) url.node = word;
     else
       throw new UsageError(
-        `${[...meanings.keys()].join(', ')}, one node, or a scheme such as postgresql:// after the =. The command inherits your other variables`,
+        `${keywords.join(', ')}, one node, or a scheme such as postgresql:// after the =. Begin a constant that resembles these with another =, as in ${name}==${which}`,
       );
   }
   // Such a variable is meant for a Redis client, so it must not get the address of the SQL database.
@@ -103,4 +117,14 @@ export function parseNamedUrl(given: string): NamedUrl {
   if (url.part !== null && (url.scheme !== null || 'format' in url.options))
     throw new UsageError(`${url.part} without a format or a scheme`);
   return url;
+}
+
+/** A typo such as `replcas` must not become a constant. */
+function resemblesKeyword(word: string): boolean {
+  const trimmed = word.trim();
+  return (
+    closestWord(trimmed, [...keywords, ...otherWords.keys()]) !== null ||
+    schemeWord.test(trimmed) ||
+    isNodeId(trimmed)
+  );
 }

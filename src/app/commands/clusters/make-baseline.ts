@@ -39,11 +39,12 @@ export interface BaselinePlan {
 /** Checks `--init` and `--setup` before the cluster starts. */
 export async function planBaseline(
   context: Context,
-  { init, setup, env, prepare, awaitSecond, isResetOften }: StartValues,
+  options: StartValues,
   kind: ClusterKind,
   kept: ClusterRecord | null,
   config: DumpSetting['config'],
 ): Promise<BaselinePlan> {
+  const { init, setup, prepare, awaitSecond, isResetOften } = options;
   if (setup !== null) refuseProgramInLab(context, 'up', '--setup');
   if (kept !== null) {
     const skipped = [...(init.length > 0 ? ['--init'] : []), ...(setup === null ? [] : ['--setup'])].join(
@@ -82,7 +83,7 @@ export async function planBaseline(
       // The command may read from a follower.
       if (init.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
       const second = await awaitSecond?.();
-      if (setup !== null) await runSetupCommand(own, cluster, setup, env, second);
+      if (setup !== null) await runSetupCommand(own, cluster, setup, options, second);
       if (prepare !== undefined) await awaitAllNodes(own, cluster).then(() => prepare(cluster));
       await saveBaseline(own, cluster, isResetOften);
       return await cluster.freshSnapshot();

@@ -4,6 +4,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { hasErrorCode, summarizeError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { makePrivateDir } from '../../../cluster/state/state-dir.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
+import type { Engine } from '../../../cluster/servers/kind.ts';
 import type { AddressView } from '../../../model/snapshot.ts';
 import type { Context } from '../command.ts';
 import { callCommand } from '../shared/call-command.ts';
@@ -29,9 +30,21 @@ export async function buildProgramEnv(
   };
   for (const url of named) {
     const source = { main: cluster.name, any: second ?? cluster.name, second }[url.store ?? 'main'];
-    if (source !== undefined) variables[url.name] = await findNamedUrl({ ...context, cluster: source }, url);
+    if (url.isKept) delete variables[url.name];
+    else if (url.constant !== undefined) variables[url.name] = url.constant;
+    else if (source !== undefined)
+      variables[url.name] = await findNamedUrl({ ...context, cluster: source }, url);
   }
   return variables;
+}
+
+/** The variables that `buildProgramEnv` sets or unsets for these stores without `--env`. No cluster has to run. */
+export function listDefaultNames(stores: readonly Engine[]): readonly string[] {
+  const noLogin = { url: '', host: '', port: '', user: '', password: '', database: '' };
+  const names = stores.length > 1 ? ['REPLICA_URL', 'REDIS_REPLICA_URL'] : ['REPLICA_URL'];
+  for (const { variables } of stores)
+    names.push(variables.url, ...Object.keys(variables.list?.(noLogin, () => '') ?? {}));
+  return names;
 }
 
 async function findUrls(

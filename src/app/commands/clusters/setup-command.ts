@@ -1,9 +1,13 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { capitalize } from '../../../lib/text.ts';
+import { hasConnected } from '../../../model/address.ts';
+import { adviseOnConnecting } from '../../programs/stores.ts';
 import { awaitUserProgram, startUserProgram } from '../../programs/user-program.ts';
 import type { Context } from '../command.ts';
-import type { NamedUrl } from './env-option.ts';
 import { buildProgramEnv } from './program-env.ts';
+import type { StartValues } from './up-options.ts';
+import { reportWrongDatabase } from './wrong-database.ts';
 
 /** `what`: the command or the option that would start a program. */
 export function refuseProgramInLab({ startsPrograms }: Context, command: string, what: string): void {
@@ -16,15 +20,23 @@ export async function runSetupCommand(
   context: Context,
   cluster: ClusterConnection,
   line: string,
-  named: readonly NamedUrl[],
+  options: StartValues,
   second?: string,
 ): Promise<void> {
   refuseProgramInLab(context, 'up', '--setup');
-  const variables = await buildProgramEnv(context, cluster, named, second);
+  const variables = await buildProgramEnv(context, cluster, options.env, second);
+  const before = await cluster.recentSnapshot();
   context.progress('');
   const program = startUserProgram(['/bin/sh', '-c', line], variables, ['ignore', 2, 2]);
   const code = await awaitUserProgram(program, context.signal);
   await program.end();
   context.signal.throwIfAborted();
   if (code !== 0) throw new ReplabError('setup-failed', { exitCode: code });
+
+  if (hasConnected(before.addressConnections, (await cluster.recentSnapshot()).addressConnections)) return;
+  const error = new ReplabError('wrong-database', {
+    detail: 'The command of --setup made no connection to the cluster',
+    advice: `${capitalize(adviseOnConnecting(cluster.kind.engine))}. A step that needs no database, such as a build, can run before replab.`,
+  });
+  reportWrongDatabase(context, options, error);
 }

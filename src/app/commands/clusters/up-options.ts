@@ -12,6 +12,7 @@ import { engineNames, engines } from '../../../engines/engines.ts';
 import { listDownloadWords, listEngineWords, parseEngineWord } from '../shared/engine-names.ts';
 import { addressOptions } from './address-options.ts';
 import { lagOption } from './start-lag.ts';
+import { defineCheckOption } from './check-option.ts';
 import { configOption } from './config-option.ts';
 
 /** `--engine`, with these names in help and completion. It parses all engines, so that a command can say why it refuses one. */
@@ -82,6 +83,7 @@ export const startOptions = {
   lag: lagOption,
   config: configOption,
   env: envOption,
+  check: defineCheckOption('up'),
   file: withCompletion(
     files,
     text('FILE', 'read options from this file instead of ./replab.yaml; `none` reads no file'),

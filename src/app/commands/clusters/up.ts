@@ -71,7 +71,10 @@ export const upCommand = defineCommand({
   waitMs: ({ options }) => (asksForBaseline(options) ? Infinity : 30_000 + (readLagMs(options.lag) ?? 0)),
   unwindMs: 5000,
   async run(context, { options }): Promise<CommandResult> {
-    const launched = await startCluster(context, context.cluster ?? defaultName, options);
+    const cluster = context.cluster ?? defaultName;
+    if (options.setup !== null && context.startsPrograms)
+      (await import('./wrong-database.ts')).guardVariables(context, cluster, options);
+    const launched = await startCluster(context, cluster, options);
     const { kind, snapshot } = launched;
     const { name } = launched.spec;
     if (options.foreground) return { kind: 'stream', items: foreground(context, launched) };

@@ -19,6 +19,7 @@ import { findEngineOf } from '../shared/engine-names.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
+import { defineCheckOption } from '../clusters/check-option.ts';
 import { secondStoreWords, splitStore } from '../clusters/second-store.ts';
 import { offerEngines, startOptions, type StartValues } from '../clusters/up-options.ts';
 
@@ -90,6 +91,7 @@ export const drillCommand = defineCommand({
       // Completion still offers every engine, because its words are a released interface.
       engine: { ...startOptions.engine, summary: offerEngines(drilledEngines).summary },
       nodes: seriesNodesOption,
+      check: defineCheckOption('drill'),
     },
     mode,
   ),

@@ -30,6 +30,8 @@ import { refuseProgramInLab } from '../clusters/setup-command.ts';
 import { asksForBaseline, endStarted, type StartedCluster } from '../clusters/start-cluster.ts';
 import type { StartValues } from '../clusters/up-options.ts';
 import { listStores } from '../clusters/second-store.ts';
+import { isChecked } from '../clusters/check-option.ts';
+import { guardVariables } from '../clusters/wrong-database.ts';
 import { startStores } from './start-stores.ts';
 
 type ProgramValues = StartValues &
@@ -57,13 +59,17 @@ export async function hostProgram(
     throw usageError(command, `--junit would replace the accepted results in ${junit}.`);
   if (junit !== null) beginJunitFile(command, junit);
   await checkProgram(context, command, argv[0]!, options);
+  const stores = requireStores(command, options);
+  // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
+  const cluster = context.typedCluster ?? `${command}-${randomBytes(3).toString('hex')}`;
+  guardVariables(context, cluster, options);
   return {
     ...context,
     command: fileCommand === undefined ? typed : toTypedWords(dropFolder(fileCommand).trim()),
     argv,
-    stores: requireStores(command, options),
-    // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
-    cluster: context.typedCluster ?? `${command}-${randomBytes(3).toString('hex')}`,
+    stores,
+    cluster,
+    isChecked: (name) => isChecked(options, name),
     start: (name, prepare, stop) =>
       startForProgram({ ...context, cluster: name }, command, options, prepare, stop),
   };

@@ -5,6 +5,7 @@ import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption } from './series-options.ts';
 import { programArgument } from './serve-options.ts';
 import { requireSweepable, sweepOptions, sweptEngines } from './sweep-options.ts';
+import { defineCheckOption } from '../clusters/check-option.ts';
 import { offerEngines, startOptions } from '../clusters/up-options.ts';
 
 export const sweepCommand = defineCommand({
@@ -24,6 +25,7 @@ export const sweepCommand = defineCommand({
     ...startOptions,
     engine: offerEngines(sweptEngines),
     nodes: seriesNodesOption,
+    check: defineCheckOption('sweep'),
   }),
   mainOptions: ['engine', 'with', 'init', 'setup', 'strict', 'only', 'accept', 'jobs', 'junit'],
   examples: [

@@ -5,8 +5,9 @@ import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { requestEvents } from '../../../cluster/control/client.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeAction } from '../../../cluster/control/message.ts';
+import type { Engine } from '../../../cluster/servers/kind.ts';
 import { messageOf } from '../../../lib/text.ts';
-import type { AddressBehaviour, AddressConnections } from '../../../model/address.ts';
+import { hasConnected, type AddressBehaviour, type AddressConnections } from '../../../model/address.ts';
 import type { FailoverDrop } from '../../../model/dropped-rows.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
@@ -57,6 +58,7 @@ export class DrilledCluster {
   readonly elects: boolean;
   readonly isAsynchronous: boolean;
   readonly dropsPackets: boolean;
+  readonly engine: Engine;
   /** Each method that changes a node or the address calls this first. */
   onStep: (text: string) => void = () => {};
   readonly #cluster: ClusterConnection;
@@ -66,6 +68,7 @@ export class DrilledCluster {
   private constructor(cluster: ClusterConnection, before: Snapshot, plan: ClusterPlan) {
     this.#cluster = cluster;
     this.#before = before;
+    this.engine = cluster.kind.engine;
     this.#findDrops = plan.findDrops;
     this.leader = listWriters(before)[0]!;
     this.followers = cluster.spec.nodes.filter((id) => id !== this.leader);
@@ -291,6 +294,11 @@ export class DrilledCluster {
         ...listClientLinks(now, this.#cluster.spec.nodes).map(({ connections }) => connections),
       ),
     };
+  }
+
+  /** Whether the program has connected since the start of its server. */
+  async hasConnected(): Promise<boolean> {
+    return hasConnected(this.#before.addressConnections, await this.countConnections());
   }
 
   async listLiveNodes(): Promise<readonly NodeId[]> {

@@ -1,6 +1,8 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readRecordedEvents } from '../../../cluster/recording/read-events.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
+import { capitalize } from '../../../lib/text.ts';
 import { readerFailure } from '../../../model/commit.ts';
 import { isReaderFailure } from '../../../model/trap-outcomes.ts';
 import type { ProgramCluster } from '../host.ts';
@@ -70,21 +72,31 @@ export class Driller {
       const [{ storeIndex, ...names }, beganMs] = [task, performance.now()];
       const { outcome, output, course } = await runner.run(task);
       signal.throwIfAborted();
+      const isUnconnected = outcome instanceof ScenarioStop && outcome.kind === 'unconnected';
+      if (isUnconnected && this.#parts.host.isChecked('wrong-database')) throw refuseUnconnected(outcome);
       const judgement = outcome instanceof ScenarioStop ? outcome.toJudgement() : outcome;
       const run = { ...names, ...judgement, tookMs: Math.round(performance.now() - beganMs), output, course };
       this.#parts.addRun(run);
       const isBadProbe = outcome instanceof ScenarioStop && outcome.kind === 'bad-probe';
-      if (mayStayUp && (isBadProbe || this.#parts.isNewFailure(run))) {
+      if (mayStayUp && (isBadProbe || isUnconnected || this.#parts.isNewFailure(run))) {
         this.failedCluster ??= this.#parts.series.clusters[job]!;
         // The gate would hold the queries with which the user inspects the cluster.
         await connections[storeIndex]!.request('gate', { rule: null });
         this.#stop.abort();
       }
       if (isBadProbe) return this.#refuseProbe();
+      if (isUnconnected) return this.#stopUnconnected();
       if (this.failedCluster !== null) break;
     }
     if (connections.some(({ dir }) => readRecordedEvents(dir, []).some(isReaderFailure)))
       this.#parts.result.doubts.add(`The drill may have disturbed a connection, because ${readerFailure}.`);
+  }
+
+  #stopUnconnected(): void {
+    this.#parts.result.doubts.add(
+      'The drill has stopped, because further probes could write to another database.',
+    );
+    this.#stop.abort();
   }
 
   #refuseProbe(): void {
@@ -104,4 +116,9 @@ export class Driller {
     );
     this.#stop.abort();
   }
+}
+
+function refuseUnconnected({ message, details: { errors = [], fix } }: ScenarioStop): ReplabError {
+  const detail = [capitalize(message), ...errors.map((line) => `"${line}"`)].join('. ');
+  return new ReplabError('wrong-database', { detail, advice: `${capitalize(fix!)}.` });
 }

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { findLastError } from '../output.ts';
+import { adviseOnConnecting } from '../stores.ts';
 import type { UserServer } from '../user-server.ts';
 import type { DrilledCluster } from './drilled-cluster.ts';
 import type { HolderParts } from './hold-queries.ts';
@@ -17,8 +18,8 @@ const largestBurst = 32;
 const timeoutExits = { curl: 28, timeout: 124 };
 
 const fixes = {
-  start:
-    'the database has tables only after --init or --setup; $PORT needs `sh -c` and single quotes; a slow server needs --ready',
+  tables: 'the database has tables only after --init or --setup',
+  request: '$PORT needs `sh -c` and single quotes; a slow server needs --ready',
   write:
     'let each probe make the server write something new, such as $REPLAB_PROBE, and fail if that write fails (curl needs -f)',
   repeat: 'put $REPLAB_PROBE into each name that has to be unique, and turn off rate limits',
@@ -48,7 +49,8 @@ export class ProbeChecks {
     const single = await this.tryWrites(firstProbeMs);
     if (single !== null && (hasPassedBefore || prober.probes.length > 1))
       throw this.#blame(single, 'the probe cannot be repeated', fixes.repeat);
-    if (single !== null) throw this.#blame(single, 'the probe fails without a fault', fixes.start);
+    if (single !== null)
+      throw this.#blame(single, 'the probe fails without a fault', `${fixes.tables}; ${fixes.request}`);
     // The burst delays requests, which can open a circuit breaker.
     await usage?.learn();
     const { connections } = await this.#cluster.readUse();
@@ -76,6 +78,7 @@ export class ProbeChecks {
     };
     for (let done = 0, needed = 3; done < needed; done += 1) {
       const probe = await this.#probeWhileUp(withinMs);
+      if (this.#prober.probes.length === 1) await this.#requireConnection(probe);
       if (probe.exit !== 0) return probe;
       if (await hasMoved()) continue;
       // A later move may be a heartbeat, so it needs more proof.
@@ -150,6 +153,21 @@ export class ProbeChecks {
         errors: [findLastError(this.#server.output.read()) ?? []].flat(),
         fix: 'correct the server, and keep it in the foreground',
       });
+  }
+
+  /** Without a connection to the cluster, the server may be writing to the user's own database, so no further probe may follow. */
+  async #requireConnection(first: ProbeRun): Promise<void> {
+    const hasConnected = async (): Promise<boolean> =>
+      (await Promise.all(this.#stores.map((store) => store.hasConnected()))).includes(true);
+    if (await this.#prober.until(hasConnected, lateLogMs)) return;
+
+    const problem = 'the server made no connection to the cluster';
+    const fix = adviseOnConnecting(this.#cluster.engine);
+    if (first.exit === 0)
+      throw new ScenarioStop('unconnected', `${problem}, although a probe passed`, { fix });
+    // The request may also have failed before it needed the database.
+    const { message, details } = this.#blame(first, problem, `${fix}; or else ${fixes.request}`);
+    throw new ScenarioStop('unconnected', message, details);
   }
 
   /** The probe of a worker that has ended would wait in vain. */

@@ -58,8 +58,8 @@ export function isReadOnlyError(line: string): boolean {
 /** Ends a scenario without a verdict on the server. */
 export class ScenarioStop extends Error {
   override name = 'ScenarioStop';
-  /** `bad-probe` also ends the drill, and takes back each recovery that the probe has shown. */
-  readonly kind: 'bad-probe' | 'not-decided' | 'does-not-apply';
+  /** `bad-probe` and `unconnected` also end the drill, and `bad-probe` takes back each recovery that the probe has shown. */
+  readonly kind: 'bad-probe' | 'unconnected' | 'not-decided' | 'does-not-apply';
   readonly details: Pick<ScenarioJudgement, 'errors' | 'fix' | 'notes'>;
 
   constructor(kind: ScenarioStop['kind'], reason: string, details: ScenarioStop['details'] = {}) {
@@ -69,7 +69,7 @@ export class ScenarioStop extends Error {
   }
 
   toJudgement(): ScenarioJudgement {
-    const verdict = this.kind === 'bad-probe' ? 'not-decided' : this.kind;
+    const verdict = this.kind === 'does-not-apply' ? this.kind : 'not-decided';
     return { verdict, summary: `${drillVerdicts[verdict].label}: ${this.message}`, ...this.details };
   }
 }

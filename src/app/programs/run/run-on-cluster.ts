@@ -10,6 +10,7 @@ import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-c
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { capitalize } from '../../../lib/text.ts';
+import { hasConnected, noAddressConnections } from '../../../model/address.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { plain, type Style } from '../../../lib/style.ts';
 import { awaitUserProgram, isSignalExit, startUserProgram } from '../user-program.ts';
@@ -51,6 +52,8 @@ interface Review {
   readonly second?: SecondStore & { readonly summary: ProgramSummary | null };
   /** Only with `--check stale-reads`. Null if the cluster could not give it. */
   readonly staleReads?: ReviewedReads | null;
+  /** Only with `--check wrong-database`: the program has passed without a connection to the main store. */
+  readonly isUnconnected?: true;
   /** The last of `pages`, which are the files of `--report` that were written. */
   readonly report: string | null;
   readonly pages: readonly string[];
@@ -64,7 +67,7 @@ type Findings = Pick<Review, 'summary' | 'second' | 'staleReads'>;
 
 export async function runOnNewCluster(host: ProgramHost, options: RunValues): Promise<ProgramResult> {
   const { cluster, command } = host;
-  const known = options.check === 'stale-reads' ? await openAcceptedReads(host, command, options) : null;
+  const known = host.isChecked('stale-reads') ? await openAcceptedReads(host, command, options) : null;
   const started = await host.start(cluster);
   try {
     const { before, ...ended } = await runUntilEnd(host, started, options);
@@ -82,7 +85,8 @@ export async function runOnNewCluster(host: ProgramHost, options: RunValues): Pr
     );
     const verdict = review.staleReads === undefined ? null : judgeReadReport(review.staleReads);
     const isUndecided = isSpoiled(review);
-    const checked = isUndecided ? exitCodes.inconclusive : (verdict?.exit ?? exitCodes.ok);
+    const checked =
+      isUndecided || review.isUnconnected ? exitCodes.inconclusive : (verdict?.exit ?? exitCodes.ok);
     const exit = chooseExit(ended, checked, isUndecided, unwritten);
     const leftUp =
       (ended.exit !== 0 || checked === exitCodes.violated) &&
@@ -151,7 +155,7 @@ async function runUntilEnd(
 ): Promise<Ended & { readonly before: readonly Snapshot[] }> {
   const [variables, before, dir] = await started.useAll(async (clusters) => {
     const main = clusters[0]!;
-    await startCheck(main, options);
+    if (host.isChecked('stale-reads')) await startCheck(main, options);
     return [
       await started.buildEnv(main),
       await Promise.all(clusters.map((cluster) => cluster.recentSnapshot())),
@@ -229,6 +233,15 @@ async function reviewRun(
     }
   };
   const found = { ...summaries, problems, ...(known !== null && { staleReads: await stopCheck(known) }) };
+  const isUnconnected =
+    host.isChecked('wrong-database') &&
+    exit === 0 &&
+    found.summary !== null &&
+    !hasConnected(noAddressConnections, found.summary.connections);
+  if (isUnconnected)
+    problems.push(
+      'The check wrong-database is not decided, because the program may have used another database. Map its variables with `env`, or pass `--check none`.',
+    );
   const pages: string[] = [];
   for (const file of files) {
     try {
@@ -238,7 +251,7 @@ async function reviewRun(
         ...(found.staleReads !== undefined && {
           verdict: addReadVerdict(heading.verdict!, found.staleReads),
         }),
-        ...(isSpoiled(found) && { verdict: { text: 'not decided', tone: 'warn' } }),
+        ...((isSpoiled(found) || isUnconnected) && { verdict: { text: 'not decided', tone: 'warn' } }),
         ...(lines.length > 0 && { summary: lines.join('\n') }),
       });
       pages.push(resolve(file));
@@ -246,7 +259,13 @@ async function reviewRun(
       unwritten = addProblem(`replab did not write ${file}.`, error);
     }
   }
-  return { ...found, report: pages.at(-1) ?? null, pages, unwritten };
+  return {
+    ...found,
+    ...(isUnconnected && { isUnconnected }),
+    report: pages.at(-1) ?? null,
+    pages,
+    unwritten,
+  };
 }
 
 async function summarizeStores(

@@ -6,14 +6,12 @@ import { engines } from '../../../engines/engines.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 
 export interface CheckOptions {
-  readonly check: 'stale-reads' | 'none' | null;
   readonly allow: readonly string[];
 }
 
-export const checkedEngines = engines.filter(inAnyMode((mode) => mode.repeatsReads !== undefined));
+const checkedEngines = engines.filter(inAnyMode((mode) => mode.repeatsReads !== undefined));
 
-export async function startCheck(cluster: ClusterConnection, { check, allow }: CheckOptions): Promise<void> {
-  if (check !== 'stale-reads') return;
+export async function startCheck(cluster: ClusterConnection, { allow }: CheckOptions): Promise<void> {
   requireStandbys(cluster.kind, cluster.spec.options);
   await cluster.request('reads-start', { allow });
 }

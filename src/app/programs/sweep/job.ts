@@ -159,7 +159,7 @@ export function explainIdleRun(run: TracedRun, { kind }: ClusterConnection): str
     return `Its writes were rolled back, failed or changed nothing. ${advice}`;
   return sent.length > 0
     ? null
-    : `Does it connect to ${kind.engine.variables.url}? Commands of replab count only with --as-app.`;
+    : `Does it connect to ${kind.engine.variables.url}? If it reads other variables, map them with \`env\`. Commands of replab count only with --as-app.`;
 }
 
 function describeServerChoice(): string {

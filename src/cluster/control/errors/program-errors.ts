@@ -90,4 +90,10 @@ export const programErrors = {
     'Its own output, above on standard error, may say why.',
     'Correct the command, and start again. The cluster is down.',
   ),
+  'wrong-database': row<'advice'>(
+    exitCodes.refused,
+    'Your program may use your own database instead of the cluster.',
+    (f) => (f.detail ? `${f.detail}.` : 'It does not get the address of the cluster.'),
+    (f) => f.advice ?? 'Map its variables with --env.',
+  ),
 };

@@ -1,0 +1,65 @@
+/** Finds and reads the `.env` files of a project. Their values are secrets, so no caller may print or store one. */
+import { existsSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { explainUnreadable, readUserFile } from '../../../cluster/user-files/read.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { tryOr } from '../../../lib/try-or.ts';
+import { listProjectPaths, listRepositoryParents } from './project-paths.ts';
+
+export interface ProjectVariable {
+  readonly name: string;
+  /** Empty if only the name is known. */
+  readonly value: string;
+  /** Its file, or another place that completes "in …". */
+  readonly source: string;
+}
+
+/** `.env`, `.env.local`, `app.env`, or a file in `.envs/`. */
+const envFile = /(?:^|\/)(?:\.env(?:[._-][^/]+)?|[^/]+\.env|\.envs\/.*[^/])$/;
+/** A template for such a file, which no program loads: `.env.example`, `env-example` or `sample.env`. */
+const exampleFile =
+  /^(?=(?:.*\W)?env\b)(?:.*\W)?(?:example|sample|template|dist)\b(?!.*\.(?:[cm]?[jt]s|md)$)/;
+
+/** Far enough for `apps/web/.env`. */
+const projectDepth = 2;
+
+/**
+ * The files that a program in `directory` may load, and their templates. Only in a repository or beside a replab.yaml are the
+ * subdirectories a part of the project. Many loaders also search the parents.
+ */
+export function listEnvFiles(
+  directory: string,
+  isProject = existsSync(join(directory, 'replab.yaml')),
+): Readonly<Record<'loaded' | 'examples', readonly string[]>> {
+  const [own, ...parents] = listRepositoryParents(directory);
+  const paths = [
+    ...listProjectPaths(directory, isProject || own !== undefined ? projectDepth : 0),
+    ...parents.flatMap((parent) => listProjectPaths(parent, 0)),
+  ];
+  const examples = paths.filter((path) => !path.endsWith('/') && exampleFile.test(basename(path)));
+  const loaded = paths.filter((path) => envFile.test(path) && !examples.includes(path));
+  return { loaded, examples };
+}
+
+/**
+ * Loaders differ in their syntax, so each line that looks like an assignment counts. A strict parser would drop all lines
+ * after a quote that does not close.
+ */
+export function readEnvFile(path: string, warn: (sentence: string) => void): readonly ProjectVariable[] {
+  // A broken link has no variables, and `.env` is also a usual name for a virtual environment of Python.
+  if (tryOr(() => statSync(path).isDirectory(), true)) return [];
+  let text = '';
+  try {
+    text = readUserFile(path, inputLimits.project);
+  } catch (error) {
+    warn(`replab cannot see which databases ${path} names. ${explainUnreadable(error, path)}`);
+  }
+
+  const variables: ProjectVariable[] = [];
+  for (const [, name, rest] of text.matchAll(/^[ \t]*(?:export[ \t]+)?([a-z_]\w*)[ \t]*[=:](.*)/gim)) {
+    const quoted = /^(["'`])(.*?)\1/.exec(rest!.trim())?.[2];
+    const value = quoted ?? rest!.split(/\s#/)[0]!.trim();
+    variables.push({ name: name!, value, source: path });
+  }
+  return variables;
+}

@@ -1,0 +1,44 @@
+/** Lists the files of a user's project, for `init` and for the check `wrong-database`. */
+import { existsSync, readdirSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { tryOr } from '../../../lib/try-or.ts';
+
+/** Directories with dependencies, build output or the data of tests. */
+const ignoredDirectory =
+  /^(?:\.(?!devcontainer$|docker$|envs$|local$).*|node_modules|vendor|venv|deps|site-packages|target|_?build|dist|testdata|fixtures|examples?)$/;
+/** Bounds the time in a huge tree, such as a home directory. */
+const maxDirectories = 5000;
+
+/**
+ * The paths in `root` and in up to `maxDepth` levels of directories below it, the nearest first. That of a directory ends with a
+ * slash. It follows no symbolic link to a directory.
+ */
+export function listProjectPaths(root: string, maxDepth: number): readonly string[] {
+  const directories = [{ path: join(root, '/'), depth: 0 }];
+  const paths: string[] = [];
+  for (const { path: directory, depth } of directories) {
+    for (const entry of tryOr(() => readdirSync(directory, { withFileTypes: true }), [])) {
+      const path = join(directory, entry.name);
+      if (!entry.isDirectory()) paths.push(path);
+      else if (
+        depth < maxDepth &&
+        !ignoredDirectory.test(entry.name) &&
+        directories.length < maxDirectories
+      ) {
+        paths.push(`${path}/`);
+        directories.push({ path: `${path}/`, depth: depth + 1 });
+      }
+    }
+  }
+  return paths;
+}
+
+/** `start` and its parents, up to the root of its git repository. Empty outside a repository. */
+export function listRepositoryParents(start: string): readonly string[] {
+  const parents = [start];
+  for (let directory = start; !existsSync(join(directory, '.git')); parents.push(directory)) {
+    if (dirname(resolve(directory)) === resolve(directory)) return [];
+    directory = join(directory, '..');
+  }
+  return parents;
+}

@@ -1,0 +1,109 @@
+import { once } from 'node:events';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { describe, expect, test } from 'vitest';
+import { enterProject } from '../support/project.ts';
+import { atEnd } from '../support/until.ts';
+import { shell } from './replab.ts';
+import { hasClients, sendRequest, serveLine } from './served.ts';
+
+const own = shell();
+const secret = 'postgres://me:hunter2@db.invalid/mine';
+
+test.for(['run', 'drill', 'sweep', 'up'])(
+  '%s refuses a variable before it starts anything',
+  async (command) => {
+    enterProject({
+      'replab.yaml': `engine: postgres\ncheck: [stale-reads, wrong-database]\nsetup: touch ran\nserve: a\nprobe: b\ntest: c`,
+      'api/.env': `POSTGRES_URL=${secret}\nDATABASE_URL=${secret}\nCACHE=redis://db.invalid`,
+    });
+    const { exit, stdout, stderr } = await own.run([command, '--json'], { env: { DB_HOST: 'db.invalid' } });
+    expect([exit, existsSync('ran')]).toEqual([8, false]);
+    expect(stdout).toContain('DB_HOST (in the environment), or POSTGRES_URL (in api/.env).');
+    expect(stdout).toContain('env: { DB_HOST: host, POSTGRES_URL: leader, DB_PORT: port }');
+    expect(stdout + stderr).not.toMatch(/hunter2|db\.invalid/);
+  },
+);
+
+test.for([
+  [
+    'a flag adds to the checks of the file',
+    ['--engine', 'postgres', '--check', 'stale-reads'],
+    'DB_URL (in .env)',
+  ],
+  ['the default engine is no choice', [], 'Choose its engine'],
+  [
+    'a constant can be an address',
+    ['--engine', 'postgres', '--env', `DATABASE_URL=${secret}`],
+    'DATABASE_URL (in `env`',
+  ],
+] as const)('%s', async ([, flags, sentence]) => {
+  enterProject({ 'replab.yaml': 'check: wrong-database', '.env': `DB_URL=${secret}` });
+  expect(await own.run(['run', ...flags, '--', 'true'])).toMatchObject({
+    exit: 8,
+    stderr: expect.stringContaining(sentence),
+  });
+});
+
+test('without the check, a variable and a setup only get warnings, also with --json', async () => {
+  enterProject({
+    'replab.yaml': 'nodes: 1\ncheck: wrong-database\nsetup: "true"',
+    '.env': 'QUEUE=redis://db.invalid',
+  });
+  const { exit, stderr } = await own.run(['run', '--check', 'none', '--json', '--', 'true']);
+  expect(stderr).toMatch(/warning: .*QUEUE \(in \.env\)[^]*warning: .*--setup made no connection/);
+  expect(exit).toBe(0);
+});
+
+test('the advised line, `keep` and constants reach the program', async () => {
+  enterProject({ 'replab.yaml': 'nodes: 1\ncheck: wrong-database\n', '.env': 'REDIS_ADDR=db.invalid:1' });
+  const { stderr } = await own.run(['run', '--', 'true']);
+  appendFileSync('replab.yaml', /`(env: \{.*?\})`/.exec(stderr)![1]!);
+  const flags = ['QUEUE=keep', 'MODE=Fast, please', 'CACHE==redis'].flatMap((entry) => ['--env', entry]);
+  const script = 'replab put x 1 --as-app >&2; echo "$REDIS_ADDR|$QUEUE|$MODE|$CACHE"';
+  expect(
+    await own.run(['run', ...flags, '--', 'sh', '-c', script], { env: { QUEUE: 'redis://mine' } }),
+  ).toMatchObject({
+    exit: 0,
+    stdout: expect.stringMatching(/^127\.0\.0\.1:\d+\|redis:\/\/mine\|Fast, please\|redis\n$/),
+  });
+});
+
+test('with the check, nothing follows a setup that made no connection, and tests without one do not pass', async () => {
+  enterProject({ 'replab.yaml': 'nodes: 1\ncheck: wrong-database' });
+  const { exit, stderr } = await own.run(['run', '--setup', 'true', '--', 'touch', 'ran']);
+  expect([exit, existsSync('ran')]).toEqual([8, false]);
+  expect(stderr).toContain('--setup made no connection');
+  expect(await own.run(['run', '--quiet', '--setup', 'replab put x 1 --as-app', '--', 'true'])).toMatchObject(
+    {
+      exit: 2,
+      stderr: expect.stringContaining('wrong-database is not decided'),
+    },
+  );
+});
+
+describe.runIf(hasClients())('a server with the address of its database in its source', () => {
+  test.for([
+    ['none', 2],
+    ['wrong-database', 8],
+  ] as const)('gets one probe with --check %s, which is not blamed', async ([check, code]) => {
+    enterProject({});
+    let connections = 0;
+    const mine = createServer((socket) => {
+      connections += 1;
+      socket
+        .on('error', () => {})
+        .resume()
+        .end();
+    }).listen(0, '127.0.0.1');
+    atEnd(() => void mine.close());
+    await once(mine, 'listening');
+    const write = `bash -c "echo INSERT > /dev/tcp/127.0.0.1/${(mine.address() as AddressInfo).port}" && echo >> probes`;
+
+    const flags = ['--check', check, '--serve', serveLine(write)];
+    const { exit, stdout, stderr } = await own.run(['drill', ...flags, '--', 'sh', '-c', sendRequest]);
+    expect(stdout + stderr).toMatch(/server made no connection to the cluster[^]*`env`/);
+    expect(stdout + stderr).not.toMatch(/REPLAB_PROBE|proves nothing/);
+    expect([exit, connections, readFileSync('probes', 'utf8')]).toEqual([code, 1, '\n']);
+  });
+});
