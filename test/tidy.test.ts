@@ -180,7 +180,10 @@ describe('registries', () => {
   const endToEnd = [...tests].filter(([path]) => path.startsWith('test/e2e/')).map(([, text]) => text);
 
   test.for(commandNames)('command %s: a file, and an end-to-end test that runs it', (name) => {
-    const paths = foldersIn('src/app/commands').map((group) => `src/app/commands/${group}/${name}.ts`);
+    const paths = foldersIn('src/app/commands').flatMap((group) => [
+      `src/app/commands/${group}/${name}.ts`,
+      `src/app/commands/${group}/${name}/${name}.ts`,
+    ]);
     expect(paths.filter((path) => source.has(path))).toHaveLength(1);
     const run = new RegExp(String.raw`(?:\[|\b(?:ok|json|run)(?:<[^>]*>)?\()\s*'${name}'`);
     expect(endToEnd.some((text) => run.test(text))).toBe(true);

@@ -1,5 +1,5 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { applyOptionsFile } from '../../src/app/cli/options-file.ts';
@@ -8,25 +8,26 @@ import { drillCommand } from '../../src/app/commands/testing/drill.ts';
 import { exampleNames } from '../../src/app/commands/testing/init/examples.ts';
 import { Cluster } from '../../src/app/library/index.ts';
 import { foldersIn, read } from '../house/sources.ts';
+import { enterProject } from '../support/project.ts';
 import { root } from '../support/root.ts';
 import { enterTempDir, tempDir, until } from '../support/until.ts';
 import { shell } from './replab.ts';
 
 const own = shell();
 
-function enterProject(files: Record<string, string>) {
-  enterTempDir();
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
-  }
-}
-
 async function init(files: Record<string, string>) {
   enterProject(files);
   const { warnings } = await own.json<{ warnings: string[] }>('init');
   const text = readFileSync('replab.yaml', 'utf8');
-  return { text, values: (parse(text) ?? {}) as Record<string, string>, warnings: warnings.join('\n') };
+  const { check, engine, ...rest } = parse(text) as Record<string, unknown>;
+  expect(check).toEqual(['wrong-database']);
+  // These two warnings depend on the machine, and on an engine that most tests leave out.
+  const others = warnings.filter((line) => !/is not installed|cannot tell the database\.$/.test(line));
+  return {
+    text,
+    values: { ...(engine !== null && { engine }), ...rest } as Record<string, unknown>,
+    warnings: others.join('\n'),
+  };
 }
 
 const compose = (...images: string[]) =>
@@ -88,14 +89,21 @@ test.for([
   ['./server postgres://db.example/hunter2', false],
   ['./server --db hunter2.example', false],
   ['./server -phunter2', false],
+  ['node server.js --services=web,sockets --log-level debug', true],
+  ['./server --db-host primary', false],
 ] as const)('the Procfile command %s is copied: %s', async ([line, isCopied]) => {
   const { values, warnings } = await init({
-    Procfile: `release: migrate\r\nweb: ${line}\r\n`,
+    Procfile: `worker: jobs\r\nweb: ${line}\r\n`,
     'package.json': '{"scripts": {"start": "vite"}}',
   });
   expect(values['serve']).toBe(isCopied ? line : undefined);
   expect(warnings).toMatch(isCopied ? /^$/ : /may contain a password/);
 });
+
+const prisma = {
+  'prisma/migrations/1_a/migration.sql': '',
+  'prisma/migrations/migration_lock.toml': 'provider = "postgresql"',
+};
 
 test.for<[Record<string, string>, object, RegExp]>([
   [{ 'package.json': '{"scripts": {"test": "echo no test specified"}}' }, {}, /^$/],
@@ -119,7 +127,88 @@ test.for<[Record<string, string>, object, RegExp]>([
     { engine: 'mysql', init: 'migrations/mysql' },
     /^$/,
   ],
-  [{ 'compose.yml': compose('redis'), 'migrations/1_a.sql': '' }, { engine: 'redis' }, /cannot tell/],
+  [
+    { 'compose.yml': compose('redis'), 'migrations/1_a.sql': '' },
+    { engine: 'redis' },
+    /cannot load into Redis/,
+  ],
+  [
+    { 'compose.yml': compose('mysql'), 'migrations/postgres/1_a.sql': '' },
+    { engine: 'mysql' },
+    /cannot load into MySQL/,
+  ],
+  [
+    {
+      'compose.yml': compose('postgres'),
+      'db/migrations/1_a.sql': '',
+      'ops/postgres-exporter/migrations/1_a.sql': '',
+    },
+    { engine: 'postgres' },
+    /cannot tell which migrations/,
+  ],
+  [
+    {
+      'compose.yml': compose('postgres'),
+      'migrations/1_a.sql': '',
+      'migrations/postgres_archive/1_a.sql': '',
+    },
+    { engine: 'postgres', init: 'migrations' },
+    /^$/,
+  ],
+  [{ ...prisma, 'compose.yml': compose('mysql') }, { engine: 'mysql' }, /cannot load into MySQL/],
+  [
+    { ...prisma, 'db/clickhouse/migrations/1_a.sql': '' },
+    { engine: 'postgres', init: 'prisma/migrations' },
+    /^$/,
+  ],
+  [
+    { 'package.json': '{"scripts": {"start": "node . --no-migrate"}}', 'migrations/1_a.sql': '' },
+    { serve: 'npm start', init: 'migrations' },
+    /^$/,
+  ],
+  [
+    { 'compose.yml': compose('mysql', 'postgres') },
+    {},
+    /cannot tell the database. The project has mysql and postgres/,
+  ],
+  [
+    { 'compose.yml': compose('mysql', 'postgres'), '.env': 'DATABASE_URL=postgres://h' },
+    { engine: 'postgres' },
+    /also has mysql/,
+  ],
+  [
+    { 'compose.yml': compose('redis'), 'compose.ci.yml': compose('mysql') },
+    { engine: 'redis' },
+    /also has mysql/,
+  ],
+  [
+    { 'compose.yml': compose('redis'), ...prisma },
+    { engine: 'postgres', with: 'redis', init: 'prisma/migrations' },
+    /^$/,
+  ],
+  [
+    { 'compose.yml': compose('redis'), '.env': 'DB_URL=x' },
+    { with: 'redis', env: { DB_URL: 'leader' } },
+    /^$/,
+  ],
+  [{ 'compose.yml': `include: [gone.yml]\n${compose('redis')}` }, {}, /gone.yml cannot be read/],
+  [{ 'compose.yml': compose('postgres:12') }, { engine: 'postgres' }, /postgres@12 is too old/],
+  [{ 'compose.yml': compose('postgis/postgis') }, { engine: 'postgres' }, /extension postgis/],
+  [{ Procfile: 'release: ./migrate' }, {}, /commented out setup/],
+  [{ 'go.mod': '', 'package.json': '{"scripts": {"test": "jest"}}' }, {}, /front end/],
+  [
+    {
+      'package.json':
+        '{"scripts": {"start": "npm run go", "go": "env-cmd node .", "test": "dotenv -- jest"}}',
+    },
+    { test: 'npm test' },
+    /override the variables[^]*commented out serve,/,
+  ],
+  [
+    { 'mix.exs': '', 'config/dev.exs': 'hostname: "localhost"', 'config/test.exs': '' },
+    {},
+    /config.dev.exs seems to read no variable/,
+  ],
 ])('init guesses nothing in %j', async ([files, values, warning]) => {
   expect(await init(files)).toEqual({
     text: expect.any(String),
@@ -128,10 +217,57 @@ test.for<[Record<string, string>, object, RegExp]>([
   });
 });
 
+test.for<[Record<string, string>, object]>([
+  [
+    {
+      'app/manage.py': '',
+      'app/shop/settings.py': 'os.getenv("DB_HOST")',
+      '.env.example': 'DB=mysql\nDB_USER=hunter2',
+    },
+    {
+      setup: 'cd ./app && python3 manage.py migrate',
+      env: { DB: 'mysql', DB_HOST: 'host', DB_PORT: 'port', DB_USER: 'user' },
+    },
+  ],
+  [{ 'alembic.ini': '' }, { setup: 'alembic upgrade head', test: 'pytest' }],
+  [
+    { 'bin/rails': '', 'spec/rails_helper.rb': '' },
+    { test: 'bundle exec rspec', env: { DATABASE_URL: 'mysql2://' } },
+  ],
+  [{ artisan: '', 'package.json': '{"scripts": {"test": "jest"}}' }, { test: 'php artisan test' }],
+  [{ 'mix.exs': '', 'config/dev.exs': 'System.get_env("DATABASE_URL")' }, { setup: 'mix ecto.migrate' }],
+  [
+    { 'prisma/schema.prisma': 'url = env("SHOP_DB_URL")' },
+    { setup: 'npx prisma db push', env: { SHOP_DB_URL: 'leader' } },
+  ],
+])('init knows the framework in %j', async ([files, expected]) => {
+  const { text, values } = await init({ ...files, 'compose.yml': compose('mysql') });
+  expect(values).toMatchObject(expected);
+  expect(text).not.toContain('hunter2');
+});
+
+test('a file without an engine is refused until the user chooses one', async () => {
+  await init({});
+  expect(await own.run(['run', '--', 'true'])).toMatchObject({
+    exit: 3,
+    stderr: expect.stringContaining('engine has no value. Name the database'),
+  });
+  const flags = ['--engine', 'replab', '--nodes', '1'];
+  expect(await own.run(['run', ...flags, '--', 'replab', 'put', 'x', '1'])).toMatchObject({ exit: 0 });
+});
+
+test('init says if a version is not installed, and keeps only one that can be downloaded', async () => {
+  enterProject({ 'compose.yml': compose('mariadb:99.1', 'redis:99') });
+  const { stdout } = await own.run(['init']);
+  expect(parse(readFileSync('replab.yaml', 'utf8'))).toMatchObject({ engine: 'mariadb', with: 'redis@99' });
+  expect(stdout).toMatch(/mariadb@99.1 is not installed[^]*redis@99 is not installed/);
+});
+
 test('each commented line is valid when uncommented', async () => {
-  writeFileSync('replab.yaml', (await init({})).text.replaceAll(/^# (?=[a-z]+: | )/gm, ''));
+  const { text } = await init({ 'compose.yml': compose('postgres') });
+  writeFileSync('replab.yaml', text.replaceAll(/^# (?=[a-z]+: | )/gm, ''));
   const { sentence } = await applyOptionsFile(drillCommand, parseWords(drillCommand, []), 'replab.yaml');
-  expect(sentence).toContain(': engine, with, init, setup, env, serve, probe.');
+  expect(sentence).toContain(': engine, with, check, init, setup, env, serve, probe.');
 });
 
 test.for(['replab.yaml', 'replab.yml', 'orders'])(

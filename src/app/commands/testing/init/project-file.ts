@@ -9,10 +9,9 @@ import { escapeControls } from '../../../../lib/controls.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
 import type { DocumentResult } from '../../command.ts';
-import { secondStoreWords } from '../../clusters/second-store.ts';
-import { findEngineOf } from '../../shared/engine-names.ts';
 import { table } from '../../shared/table.ts';
-import { detectProject, type Detected, type ProjectKey } from './detect-project.ts';
+import { detectProject } from './detect-project.ts';
+import type { Detected, ProjectKey } from './project.ts';
 
 const path = 'replab.yaml';
 
@@ -20,19 +19,27 @@ interface TemplateEntry {
   readonly key: ProjectKey;
   readonly comment: string;
   /** The YAML value in the commented line, if no value was detected. */
-  readonly sample: string;
+  readonly sample?: string;
+  /** An active line instead. */
+  readonly fallback?: string;
 }
 
 const template: readonly TemplateEntry[] = [
   {
     key: 'engine',
     comment: 'The database: postgres, mysql, mariadb, redis or etcd. @VERSION is optional.',
-    sample: 'postgres',
+    // An empty value is refused. Without the key, replab would start its built-in nodes, and leave DATABASE_URL as it is.
+    fallback: 'engine:\n',
   },
   {
     key: 'with',
     comment: 'A queue, cache or lock beside the SQL database: redis or valkey.',
     sample: 'redis',
+  },
+  {
+    key: 'check',
+    comment: 'wrong-database refuses a program that may use your own database.',
+    fallback: 'check: [wrong-database]\n',
   },
   {
     key: 'init',
@@ -48,7 +55,7 @@ const template: readonly TemplateEntry[] = [
   {
     key: 'env',
     comment:
-      'Your program gets DATABASE_URL, REDIS_URL or both. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, user, password or database. For the store of `with`, write QUEUE_URL: redis, or QUEUE_HOST: "redis,host". Set constants in your shell.',
+      'Your program gets DATABASE_URL, REDIS_URL or both. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, host:port, user, password, database, or keep (your own value). For the store of `with`, write QUEUE_URL: redis, or QUEUE_HOST: "redis,host". Any other value is a constant.',
     sample: '{ DB_URL: leader, DB_HOST: host, DB_PORT: port }',
   },
   {
@@ -66,7 +73,7 @@ const template: readonly TemplateEntry[] = [
   { key: 'test', comment: 'For `replab run` and `replab sweep`: your tests.', sample: 'pytest' },
 ];
 
-export function writeProjectFile(): DocumentResult {
+export async function writeProjectFile(): Promise<DocumentResult> {
   const existing = [path, 'replab.yml']
     .map(matchExtension)
     .find((name) => lstatSync(name, { throwIfNoEntry: false }));
@@ -75,17 +82,20 @@ export function writeProjectFile(): DocumentResult {
       'init',
       `${existing} already exists, and init overwrites nothing. Edit it, or remove it first.`,
     );
-  const warnings: string[] = [];
-  const warn = (sentence: string): void => void warnings.push(sentence);
-  const detected = chooseValues(detectProject(warn), warn);
-  replaceUserFile('init', path, formatFile(detected));
+  const { values, warnings: found, downloads } = await detectProject();
+  replaceUserFile('init', path, formatFile(values));
+
+  const detected = template.flatMap(({ key }) => values.filter((one) => one.key === key && !one.risk));
+  const warnings = [...found, ...describeRisks(values)];
   const isKnown = (key: string): boolean => detected.some((entry) => entry.key === key);
   const missing = ['engine', 'serve', 'probe'].filter((key) => !isKnown(key));
   const sentences = [
     ...warnings.map((warning) => `warning: ${escapeControls(warning)}`),
-    `For a drill, fill in ${joinWithAnd(missing)}.${isKnown('init') ? ' If your server runs its migrations at startup, remove the init line.' : ' Unless your server creates its own schema, also fill in init or setup.'}`,
-    `If your program does not read DATABASE_URL ${isKnown('with') ? 'and' : 'or'} REDIS_URL, fill in env, or it will connect to its usual database.`,
+    ...(isKnown('engine') ? [] : ['replab refuses the file until you fill in engine.']),
+    `For a drill, fill in ${joinWithAnd(missing)}.${adviseOnSchema(isKnown)}`,
+    `If your program has the address of its database in other variables, add them to env. replab cannot see an address in its source or configuration.`,
   ];
+
   const rows = detected.map(({ key, value, source }) => [key, value, source]);
   // Most test suites start the application themselves, and would find its port taken.
   const runTests = advise('run', null, [], { serve: isKnown('serve') && 'none' });
@@ -99,66 +109,45 @@ export function writeProjectFile(): DocumentResult {
         ...(rows.length === 0 ? [] : ['', table(['KEY', 'VALUE', 'FROM'], rows, style), '']),
         ...sentences.flatMap((sentence) => fold(sentence, textWidth(columns))),
       ].join('\n'),
-    next: [advise('drill', null), ...(isKnown('engine') && isKnown('test') ? [runTests] : [])],
+    next: [
+      ...downloads.map((word) => advise('engines', null, ['install', word])),
+      advise('drill', null),
+      ...(isKnown('engine') && isKnown('test') ? [runTests] : []),
+    ],
   };
 }
 
-/** At most one value for each key. */
-function chooseValues(found: readonly Detected[], warn: (sentence: string) => void): readonly Detected[] {
-  const { engine: engines = [], init = [], serve = [] } = Object.groupBy(found, ({ key }) => key);
-  const engine = engines.find(hasSql) ?? engines[0];
-  const second = engines.find((other) => hasSql(engine!) && secondStoreWords.includes(nameEngine(other)));
-  const started = [engine, second].filter((store) => store !== undefined).map(nameEngine);
-  const others = new Set(engines.map(nameEngine).filter((name) => !started.includes(name)));
-  if (others.size > 0)
-    warn(`The project also has ${joinWithAnd([...others])}, but replab starts only ${joinWithAnd(started)}.`);
-  // `web: npm start` in a Procfile migrates if that script does.
-  const migratesItself = serve.some(({ value, migrates }) => migrates && value === serve[0]!.value);
-  const migrations = migratesItself ? [] : narrowMigrations(init, engine);
-  const isClear = migrations.length === 1 && (engine === undefined || hasSql(engine));
-  if (!isClear && migrations.length > 0)
-    warn(
-      `init cannot tell which migrations to load. It has found ${joinWithAnd(migrations.map(({ value }) => value))}.`,
-    );
-  const chosen: Partial<Record<ProjectKey, Detected | undefined>> = {
-    engine,
-    with: second && { ...second, key: 'with' },
-    init: isClear ? migrations[0] : undefined,
-  };
-  return template.flatMap(({ key }) => {
-    const entry = key in chosen ? chosen[key] : found.find((candidate) => candidate.key === key);
-    if (entry?.isSensitive !== true) return entry ?? [];
-    warn(
-      `The command for ${key} in ${entry.source} may contain a password or an address, so copy it yourself.`,
-    );
-    return [];
-  });
+function describeRisks(values: readonly Detected[]): readonly string[] {
+  const sentences: string[] = [];
+  for (const [risk, group] of Map.groupBy(values, (value) => value.risk))
+    if (risk !== undefined)
+      sentences.push(`init has commented out ${joinWithAnd(group.map(({ key }) => key))}, because ${risk}.`);
+  return sentences;
 }
 
-/** A project for several databases has a directory for each. Otherwise, a subdirectory is a part of its parent. */
-function narrowMigrations(found: readonly Detected[], engine: Detected | undefined): readonly Detected[] {
-  const named = found.filter(({ value }) => engine !== undefined && value.includes(nameEngine(engine)));
-  const candidates = named.length > 0 ? named : found;
-  return candidates.filter(({ value }) => !candidates.some((outer) => value.startsWith(`${outer.value}/`)));
+function adviseOnSchema(isKnown: (key: ProjectKey) => boolean): string {
+  if (isKnown('init')) return ' If your server runs its migrations at startup, remove the init line.';
+  return isKnown('setup') ? '' : ' Unless your server creates its own schema, also fill in init or setup.';
 }
 
-function nameEngine({ value }: Detected): string {
-  return findEngineOf(value).name;
-}
-
-function hasSql({ value }: Detected): boolean {
-  return findEngineOf(value).sql.grammar !== undefined;
-}
-
-function formatFile(detected: readonly Detected[]): string {
-  const commentOut = (lines: readonly string[]): string => lines.map((line) => `# ${line}\n`).join('');
-  const blocks = template.map(({ key, comment, sample }) => {
-    const value = detected.find((entry) => entry.key === key)?.value;
-    const setting =
-      value === undefined
-        ? commentOut(`${key}: ${sample}`.split('\n'))
-        : stringify({ [key]: value }, { lineWidth: 0 });
-    return commentOut(fold(comment, 78)) + setting;
+function formatFile(values: readonly Detected[]): string {
+  const blocks = template.map(({ key, comment, sample, fallback }) => {
+    const own = values.filter((entry) => entry.key === key);
+    const risk = own[0]?.risk;
+    const notes =
+      risk === undefined ? comment : `${comment} Check this guess first: ${escapeControls(risk)}.`;
+    const head = commentOut(fold(notes, 78).join('\n'));
+    if (own.length === 0) return head + (fallback ?? commentOut(`${key}: ${sample}`));
+    const setting = stringify({ [key]: key === 'env' ? toMap(own) : own[0]!.value }, { lineWidth: 0 });
+    return head + (risk === undefined ? setting : commentOut(setting));
   });
   return ['# Options for replab. `replab help running` describes this file.\n', ...blocks].join('\n');
+}
+
+function toMap(entries: readonly Detected[]): ReadonlyMap<string, string> {
+  return new Map(entries.map(({ value }) => value.split('=') as [string, string]));
+}
+
+function commentOut(text: string): string {
+  return `${text.trimEnd().replaceAll(/^/gm, '# ')}\n`;
 }

@@ -16,17 +16,23 @@ const sensitivePatterns: Readonly<Record<string, RegExp>> = {
 const knownServer =
   /^(?:bundle exec |bin\/|python3? -m )?(?:gunicorn|uvicorn|daphne|hypercorn|puma|unicorn|passenger|rails) [^;&|]*$/;
 
+/** Plain words after a long option, as in `--services=web,sockets`, unless the option may name a server or a login. */
+const wordOption =
+  /\s--(?![\w-]*(?:db|data|sql|pg|postgres|redis|host|server|addr|user|auth|cred|login))[a-z-]+[= ][a-z][a-z,-]*(?=\s|$)/g;
+
 /** Further signs in any other command, whose arguments may mean anything. */
 const unknownArgumentPatterns: Readonly<Record<string, RegExp>> = {
   dottedName: /\s[\w-]+(?:\.[\w-]+){2,}(?:\s|$)/,
   variableDefault: /\$\{\w+:?[-=]/,
   hostOrPasswordFlag: /\s-[hp]\S/,
-  // The value of an option, unless it is a Python module, a variable, a small number or a file of the project.
+  // The value of any other option, unless it is a Python module, a variable, a small number or a file of the project.
   optionValue: /\s-(?!m )[\w.-]+(?:=|\s+)(?![-:$\s]|(?:\d{1,3}|\S+\.(?:rb|py|js|jar|ini|ya?ml))(?:\s|$))/,
 };
 
 export function isSensitiveCommand(command: string): boolean {
   const rest = command.replaceAll(listenOptions, '').trim();
-  const patterns = { ...sensitivePatterns, ...(!knownServer.test(rest) && unknownArgumentPatterns) };
-  return Object.values(patterns).some((pattern) => pattern.test(rest));
+  if (Object.values(sensitivePatterns).some((pattern) => pattern.test(rest))) return true;
+  if (knownServer.test(rest)) return false;
+  const unexplained = rest.replaceAll(wordOption, '');
+  return Object.values(unknownArgumentPatterns).some((pattern) => pattern.test(unexplained));
 }

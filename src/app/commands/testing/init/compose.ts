@@ -1,0 +1,193 @@
+/**
+ * Finds the services that `docker compose up` would start, by the rules of the Compose specification. The first `image:` of a
+ * file often is not the one that counts:
+ *
+ *     compose.yaml            db: { image: "postgres:${TAG:-15}" }    legacy: { image: mysql, profiles: [import] }
+ *     compose.override.yaml   db: { image: "postgis/postgis:${TAG}" }
+ *     .env                    TAG=17-3.5
+ *
+ * This starts only postgis/postgis:17-3.5. Of a service, only the fields that `init` needs are merged.
+ */
+import { existsSync } from 'node:fs';
+import { dirname, isAbsolute, join } from 'node:path';
+import { readUserYaml } from '../../../../cluster/user-files/yaml.ts';
+import { inputLimits } from '../../../../lib/input-limits.ts';
+import { readEnvFile, type ProjectVariable } from '../../../programs/project/env-files.ts';
+
+export interface ComposeService {
+  readonly image: string;
+  /** The file that names the image. */
+  readonly source: string;
+  readonly profiles: readonly string[];
+  readonly environment: readonly ProjectVariable[];
+}
+
+type Services = Map<string, ComposeService>;
+type Variables = Readonly<Record<string, string | undefined>>;
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Compose takes the first of each list that exists. */
+const mainNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+const overrideNames = [
+  'compose.override.yml',
+  'compose.override.yaml',
+  'docker-compose.override.yml',
+  'docker-compose.override.yaml',
+];
+
+const noService: ComposeService = { image: '', source: '', profiles: [], environment: [] };
+/** Ends a cycle of `include` or `extends`. */
+const maxReferences = 500;
+
+/** The files that Compose reads in a directory without `-f`. */
+export function listDefaultFiles(directory: string): readonly string[] {
+  const chosen = loadVariables([join(directory, '.env')], process.env)['COMPOSE_FILE'];
+  if (chosen) return chosen.split(':').map((path) => locate(directory, path));
+  const [main] = mainNames.map((name) => join(directory, name)).filter((path) => existsSync(path));
+  const overrides = overrideNames.map((name) => join(directory, name)).filter((path) => existsSync(path));
+  return main === undefined ? [] : [main, ...overrides.slice(0, 1)];
+}
+
+/** Later files override earlier ones. `directory` has the `.env`. Throws if Compose could not read the files either. */
+export function readServices(
+  files: readonly string[],
+  directory: string,
+): Readonly<Record<'started' | 'inactive', readonly ComposeService[]>> {
+  const variables = loadVariables([join(directory, '.env')], process.env);
+  const services = new ComposeReader().merge(files, variables);
+
+  const active = (variables['COMPOSE_PROFILES'] ?? '').split(',').map((name) => name.trim());
+  const isStarted = ({ profiles }: ComposeService): boolean =>
+    profiles.length === 0 || active.includes('*') || profiles.some((name) => active.includes(name));
+  const all = [...services.values()];
+  return { started: all.filter(isStarted), inactive: all.filter((service) => !isStarted(service)) };
+}
+
+class ComposeReader {
+  readonly #documents = new Map<string, Fields>();
+  #references = 0;
+
+  /** The paths in all of these files begin in the directory of the first. */
+  merge(files: readonly string[], variables: Variables): Services {
+    const directory = dirname(files[0]!);
+    const services: Services = new Map();
+    for (const file of files) {
+      const document = this.#load(file);
+      for (const entry of asList(document['include']))
+        for (const [name, service] of this.#include(entry, directory, variables)) services.set(name, service);
+
+      for (const [name, fields] of Object.entries(asFields(document['services']))) {
+        // Only `!reset` makes a service a scalar.
+        if (typeof fields === 'string') services.delete(name);
+        else services.set(name, this.#apply(services.get(name), { file, name, directory }, variables));
+      }
+    }
+    return services;
+  }
+
+  /** An included project has a `.env` of its own, but the variables of the outer one win. */
+  #include(entry: unknown, directory: string, variables: Variables): Services {
+    const fields = typeof entry === 'string' ? { path: entry } : asFields(entry);
+    const listPaths = (key: string): readonly string[] =>
+      asTexts(fields[key]).map((path) => locate(directory, interpolate(path, variables)));
+    const files = listPaths('path');
+    const usualEnv = join(listPaths('project_directory')[0] ?? dirname(files[0]!), '.env');
+    return this.merge(
+      files,
+      loadVariables('env_file' in fields ? listPaths('env_file') : [usualEnv], variables),
+    );
+  }
+
+  /** Lays a service of a file over `base`: first the service that it extends, and then its own fields. */
+  #apply(
+    base = noService,
+    { file, name, directory }: Readonly<Record<'file' | 'name' | 'directory', string>>,
+    variables: Variables,
+  ): ComposeService {
+    const fields = asFields(asFields(this.#load(file)['services'])[name]);
+    const expand = (text: unknown): string => interpolate(String(text), variables);
+
+    const { extends: parent, image, profiles, environment } = fields;
+    if (parent !== undefined) {
+      const { file: other, service = parent } = asFields(parent);
+      const parentFile = other === undefined ? file : locate(directory, expand(other));
+      const at = { file: parentFile, name: expand(service), directory: dirname(parentFile) };
+      base = this.#apply(base, at, variables);
+    }
+
+    // Lists are appended, so an empty one comes with `!reset` or `!override`.
+    const ownProfiles = asList(profiles).map(expand);
+    const isReset = profiles !== undefined && ownProfiles.length === 0;
+    return {
+      ...base,
+      ...(image !== undefined && { image: expand(image), source: file }),
+      profiles: isReset ? [] : [...base.profiles, ...ownProfiles],
+      environment: [...base.environment, ...readEnvironment(environment, file)],
+    };
+  }
+
+  #load(file: string): Fields {
+    this.#references += 1;
+    if (this.#references > maxReferences) throw new Error('Its `include` or `extends` has a cycle');
+    if (!this.#documents.has(file)) {
+      const { document } = readUserYaml('init', file, inputLimits.project);
+      document.setSchema('1.2', { schema: 'failsafe', merge: true });
+      this.#documents.set(file, asFields(document.toJS({ maxAliasCount: 10_000 })));
+    }
+    return this.#documents.get(file)!;
+  }
+}
+
+/** A map, or a list of `NAME=VALUE`. Only the form of a value matters, so it is interpolated with its defaults alone. */
+function readEnvironment(environment: unknown, source: string): readonly ProjectVariable[] {
+  const lines = Array.isArray(environment)
+    ? asTexts(environment)
+    : Object.entries(asFields(environment)).map(([name, value]) => `${name}=${String(value)}`);
+  return lines.map((line) => {
+    const [name = '', ...rest] = line.split('=');
+    return { name, value: interpolate(rest.join('='), {}), source };
+  });
+}
+
+/** `outer` wins over the files, and a later line over an earlier one. */
+function loadVariables(files: readonly string[], outer: Variables): Variables {
+  const loaded: Record<string, string> = {};
+  // The check `wrong-database` warns of a file that cannot be read.
+  for (const { name, value } of files.flatMap((file) => readEnvFile(file, () => {})))
+    loaded[name] = interpolate(value, { ...loaded, ...outer }).slice(0, maxValueLength);
+  return { ...loaded, ...outer };
+}
+
+/** Lines such as `A=$A$A` double a value each time. */
+const maxValueLength = 4096;
+
+/** Expands `$NAME`, `${NAME}`, `${NAME:-default}` and `${NAME:+other}`, the innermost first. `$$` is a dollar sign. */
+function interpolate(text: string, variables: Variables): string {
+  const reference = /\$(?:(\w+)|\{(\w+)(?:(:?)([-+?])([^${}]*))?\})/g;
+  const resolve = (_: string, ...[bare, braced, colon, operator, word]: (string | undefined)[]): string => {
+    const value = Object.hasOwn(variables, (bare ?? braced)!) ? variables[(bare ?? braced)!] : undefined;
+    const isSet = value !== undefined && (colon !== ':' || value !== '');
+    if (operator === '+') return isSet ? word! : '';
+    return operator === '-' && !isSet ? word! : (value ?? '').replaceAll('$', '\0');
+  };
+  // NUL protects a literal dollar sign until the end.
+  let expanded = text.slice(0, maxValueLength).replaceAll('$$', '\0');
+  while (expanded.search(reference) >= 0) expanded = expanded.replaceAll(reference, resolve);
+  return expanded.replaceAll('\0', '$');
+}
+
+function locate(directory: string, path: string): string {
+  return isAbsolute(path) ? path : join(directory, path);
+}
+
+function asFields(value: unknown): Fields {
+  return typeof value === 'object' && value !== null ? (value as Fields) : {};
+}
+
+function asList(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
+}
+
+function asTexts(value: unknown): readonly string[] {
+  return [value].flat().filter((item) => typeof item === 'string');
+}

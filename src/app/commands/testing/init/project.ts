@@ -1,0 +1,46 @@
+/** What the parts of `init` share: the files of the project, and the values that they find in them. */
+import { describeError, ReplabError } from '../../../../cluster/control/errors/errors.ts';
+import { readUserFile } from '../../../../cluster/user-files/read.ts';
+import { inputLimits } from '../../../../lib/input-limits.ts';
+import { messageOf } from '../../../../lib/text.ts';
+import { listProjectPaths } from '../../../programs/project/project-paths.ts';
+
+export type ProjectKey = 'engine' | 'with' | 'check' | 'init' | 'setup' | 'env' | 'serve' | 'probe' | 'test';
+
+export interface Detected {
+  readonly key: ProjectKey;
+  /** For `env`: one entry, as `--env` takes it. */
+  readonly value: string;
+  /** The file that gave the value, or the tool whose migrations it names. */
+  readonly source: string;
+  /** The value could do harm, so it becomes a comment. This clause says why. */
+  readonly risk?: string;
+}
+
+/** The project in the current directory. `init` only reads it. */
+export class Project {
+  /** The nearest to the top come first. That of a directory ends with a slash. */
+  readonly paths = listProjectPaths('.', Infinity);
+  readonly warnings = new Set<string>();
+  readonly warn = (sentence: string): void => void this.warnings.add(sentence);
+
+  find(pattern: RegExp): readonly string[] {
+    return this.paths.filter((path) => pattern.test(path));
+  }
+
+  /** Empty, with a warning, if the file cannot be read. */
+  read(path: string): string {
+    return this.tryOr(path, () => readUserFile(path, inputLimits.project), '');
+  }
+
+  /** A file that cannot be used costs only its own values. */
+  tryOr<T>(path: string, read: () => T, fallback: T): T {
+    try {
+      return read();
+    } catch (error) {
+      const why = error instanceof ReplabError ? describeError(error).what : `${messageOf(error)}.`;
+      this.warn(`init skips ${path}: ${why}`);
+      return fallback;
+    }
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * Chooses `engine` and `with`. A wrong engine would test another database than the project uses, so doubt leaves the choice
+ * to the user. The SQL database is, in this order:
+ *
+ * 1. the one that `docker compose up` starts;
+ * 2. the one of another Compose file, or of an inactive profile;
+ * 3. the one that Prisma, Drizzle or the URLs of the project name. They also decide between several images.
+ */
+import { dirname } from 'node:path';
+import { formatChoice } from '../../../../cluster/servers/server-choice.ts';
+import type { EngineRow } from '../../../../engines/engine-row.ts';
+import { engines } from '../../../../engines/engines.ts';
+import { joinWithAnd } from '../../../../lib/text.ts';
+import {
+  hasSql,
+  isSchemeOf,
+  mapVariables,
+  readScheme,
+} from '../../../programs/project/database-variables.ts';
+import type { ProjectVariable } from '../../../programs/project/env-files.ts';
+import { listRepositoryParents } from '../../../programs/project/project-paths.ts';
+import { secondStoreWords } from '../../clusters/second-store.ts';
+import { engineWords, findEngineByAlias, findEngineOf } from '../../shared/engine-names.ts';
+import { listDefaultFiles, readServices, type ComposeService } from './compose.ts';
+import { readDialect } from './migrations.ts';
+import type { Project } from './project.ts';
+
+export interface Store {
+  /** As `--engine` takes it, such as `postgres@16`. */
+  readonly word: string;
+  readonly engine: EngineRow;
+  readonly source: string;
+  /** An extension of the image, which a plain server lacks. */
+  readonly extension?: string | undefined;
+}
+
+/** The services of `docker compose up`, those of other Compose files, and those of inactive profiles. */
+export type ServiceTiers = readonly [
+  started: ComposeService[],
+  others: ComposeService[],
+  inactive: ComposeService[],
+];
+
+export function readServiceTiers(project: Project): ServiceTiers {
+  const [started, others, inactive]: ServiceTiers = [[], [], []];
+  const seen = new Set<string>();
+  const read = (files: readonly string[], directory: string, tier: ComposeService[]): void => {
+    if (files.length === 0 || seen.has(files[0]!)) return;
+    for (const file of files) seen.add(file);
+    const services = project.tryOr(files[0]!, () => readServices(files, directory), null);
+    tier.push(...(services?.started ?? []));
+    inactive.push(...(services?.inactive ?? []));
+  };
+
+  const home = listRepositoryParents('.').find((parent) => listDefaultFiles(parent).length > 0) ?? '.';
+  read(listDefaultFiles(home), home, started);
+  for (const path of project.find(/^(?:[^/]+\/){0,2}(?:docker-)?compose[^/]*\.ya?ml$/i)) {
+    read(listDefaultFiles(dirname(path)), dirname(path), others);
+    // Such a file only loses against one that was read.
+    if (!/(?:^|\/)(?:docker-)?compose(?:\.override)?\.ya?ml$/.test(path)) read([path], dirname(path), others);
+  }
+  return [started, others, inactive];
+}
+
+interface Evidence {
+  readonly tiers: ServiceTiers;
+  readonly variables: readonly ProjectVariable[];
+  readonly hasFramework: boolean;
+}
+
+/** `main` is undefined if the user has to choose. */
+export function chooseStores(
+  project: Project,
+  { tiers, variables, hasFramework }: Evidence,
+): Readonly<Record<'main' | 'second', Store | undefined>> {
+  const [started = [], ...optional] = tiers.map((tier) => tier.flatMap((one) => parseImage(one) ?? []));
+  const all = [started, ...optional].flat();
+  const named = findNamedStore(project, variables);
+  const needsSql =
+    named !== undefined ||
+    hasFramework ||
+    engines.filter(hasSql).some((engine) => mapVariables(variables, engine).length > 0);
+
+  // A project whose Compose file has only Redis often keeps its SQL database elsewhere.
+  const usable = started.length > 0 && !needsSql ? [started] : [started, ...optional];
+  const candidates = usable.map((tier) => tier.filter(isSql)).find((tier) => tier.length > 0) ?? [];
+  const main =
+    candidates.length > 0 || needsSql
+      ? chooseSqlStore(candidates, named, started.some(isSql))
+      : pickIfAlike(usable.find((tier) => tier.length > 0) ?? []);
+
+  // Beside a database that Compose starts, a Redis of another file or profile is optional.
+  const neighbours = started.some(isSql) ? started : all;
+  const second = neighbours.find(({ engine }) => secondStoreWords.includes(engine.name));
+  const chosen = { main, second: main === undefined || isSql(main) ? second : undefined };
+  warnOfOthers(project, chosen, all, started);
+  return chosen;
+}
+
+function chooseSqlStore(
+  candidates: readonly Store[],
+  named: Store | undefined,
+  areStarted: boolean,
+): Store | undefined {
+  if (named === undefined) return pickIfAlike(candidates);
+  // MariaDB and MySQL share their words, so the image tells more than a URL.
+  const agreeing = candidates.filter(({ engine }) => isSchemeOf(named.word, engine));
+  if (agreeing.length > 0) return pickIfAlike(agreeing);
+  return areStarted ? pickIfAlike(candidates) : named;
+}
+
+function warnOfOthers(
+  { warn }: Project,
+  { main, second }: Readonly<Record<'main' | 'second', Store | undefined>>,
+  all: readonly Store[],
+  started: readonly Store[],
+): void {
+  const chosen = [main, second].filter((store) => store !== undefined);
+  // Another version matters only if Compose starts it too.
+  const isOther = (store: Store): boolean =>
+    !chosen.some(({ word, engine }) =>
+      started.includes(store) ? word === store.word : engine === store.engine,
+    );
+  const others = joinWithAnd([...new Set(all.filter(isOther).map(({ word }) => word))]);
+  if (main === undefined) warn(`init cannot tell the database${others && `. The project has ${others}`}.`);
+  else if (others !== '')
+    warn(
+      `The project also has ${others}, but replab starts only ${joinWithAnd(chosen.map(({ word }) => word))}.`,
+    );
+
+  for (const { source, word, extension } of chosen)
+    if (extension !== undefined)
+      warn(
+        `The image in ${source} has the extension ${extension}, which a plain ${word} lacks. \`replab help projects\` says how to use a server that has it.`,
+      );
+}
+
+/** Undefined unless the files of Prisma and Drizzle agree on one engine, or else the URLs do. */
+function findNamedStore(project: Project, variables: readonly ProjectVariable[]): Store | undefined {
+  const files = project.find(
+    /(?:^|\/)(?:migration_lock\.toml|schema\.prisma|_journal\.json|drizzle\.config\.\w+)$/,
+  );
+  const dialects = files.map((source) => ({ scheme: readDialect(project.read(source)), source }));
+  const schemes = variables.map(({ value, source }) => ({ scheme: readScheme(value), source }));
+
+  const stores: Store[] = [];
+  for (const { scheme, source } of dialects.some((one) => one.scheme !== null) ? dialects : schemes) {
+    const fitting = engines.filter((engine) => hasSql(engine) && isSchemeOf(scheme ?? '', engine));
+    const engine = fitting.find(({ name }) => name === scheme) ?? fitting.at(-1);
+    if (engine !== undefined) stores.push({ word: engine.name, engine, source });
+  }
+  return pickIfAlike(stores);
+}
+
+/** The first store, if all have its engine. */
+function pickIfAlike(stores: readonly Store[]): Store | undefined {
+  return stores.every(({ engine }) => engine === stores[0]!.engine) ? stores[0] : undefined;
+}
+
+function isSql({ engine }: Store): boolean {
+  return hasSql(engine);
+}
+
+/** Images of PostgreSQL that are named after their extension. */
+const postgresImage = /postgis|pgvector|pgvecto[.-]?rs|vectorchord|vchord|timescaledb|paradedb|citus/;
+
+/** `docker.io/bitnami/postgresql:16.4` is `postgres@16`. Null for an image that is no engine. */
+export function parseImage({ image, source }: ComposeService): Store | null {
+  const [name = '', tag = ''] = image.split('@')[0]!.split('/').at(-1)!.split(':');
+  const isExtended = new RegExp(`^(?:${postgresImage.source})(?:-ha|-postgres)?$`).test(name);
+  const plain = isExtended ? 'postgres' : name.replace(/(?:-stack)?(?:-server)?$/, '');
+  const product = engineWords.includes(plain) ? plain : findEngineByAlias(plain);
+  const engine = findEngineOf(product);
+  if (product === null || engine.database === null) return null;
+
+  // The tag of most extensions begins with their own version, as in `0.8.0-pg16`.
+  const version = (isExtended && name !== 'postgis' ? /pg(\d+)/ : /^v?(\d+(?:\.\d+)*)/).exec(tag)?.[1];
+  const major = version?.split('.', engine.database.majorParts).join('.') ?? null;
+  const extension = (postgresImage.exec(image) ?? /redis-stack|supabase/.exec(image))?.[0];
+  return { word: formatChoice({ product, version: major }), engine, source, extension };
+}
