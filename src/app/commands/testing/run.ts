@@ -4,7 +4,7 @@ import { files } from '../shared/completes.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { programArgument, serveOptions } from './serve-options.ts';
 import { startOptions } from '../clusters/up-options.ts';
-import { readCheckOptions, requireCheckable } from './check-options.ts';
+import { readCheckOptions, requireCheckable } from './stale-read-options.ts';
 
 const runOptions = {
   ...serveOptions,
