@@ -10,8 +10,10 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
+import { isNode, isScalar, Pair, Scalar, visit, type Document } from 'yaml';
 import { readUserYaml } from '../../../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../../../lib/input-limits.ts';
+import { tryOr } from '../../../../lib/try-or.ts';
 import { readEnvFile, type ProjectVariable } from '../../../programs/project/env-files.ts';
 
 export interface ComposeService {
@@ -43,9 +45,10 @@ const maxReferences = 500;
 export function listDefaultFiles(directory: string): readonly string[] {
   const chosen = loadVariables([join(directory, '.env')], process.env)['COMPOSE_FILE'];
   if (chosen) return chosen.split(':').map((path) => locate(directory, path));
-  const [main] = mainNames.map((name) => join(directory, name)).filter((path) => existsSync(path));
-  const overrides = overrideNames.map((name) => join(directory, name)).filter((path) => existsSync(path));
-  return main === undefined ? [] : [main, ...overrides.slice(0, 1)];
+  const findFirst = (names: readonly string[]): string | undefined =>
+    names.map((name) => join(directory, name)).find((path) => existsSync(path));
+  const main = findFirst(mainNames);
+  return main === undefined ? [] : [main, findFirst(overrideNames)].filter((path) => path !== undefined);
 }
 
 /** Later files override earlier ones. `directory` has the `.env`. Throws if Compose could not read the files either. */
@@ -76,11 +79,11 @@ class ComposeReader {
       for (const entry of asList(document['include']))
         for (const [name, service] of this.#include(entry, directory, variables)) services.set(name, service);
 
-      for (const [name, fields] of Object.entries(asFields(document['services']))) {
-        // Only `!reset` makes a service a scalar.
-        if (typeof fields === 'string') services.delete(name);
-        else services.set(name, this.#apply(services.get(name), { file, name, directory }, variables));
-      }
+      const own = asFields(document['services']);
+      const names = Object.keys(own);
+      for (const name of names) if (name.startsWith('!')) services.delete(name.slice(1));
+      for (const name of names.filter((one) => !one.startsWith('!')))
+        services.set(name, this.#apply(services.get(name), { file, name, directory }, variables));
     }
     return services;
   }
@@ -108,21 +111,20 @@ class ComposeReader {
     const expand = (text: unknown): string => interpolate(String(text), variables);
 
     const { extends: parent, image, profiles, environment } = fields;
+    let below = base;
     if (parent !== undefined) {
       const { file: other, service = parent } = asFields(parent);
       const parentFile = other === undefined ? file : locate(directory, expand(other));
       const at = { file: parentFile, name: expand(service), directory: dirname(parentFile) };
-      base = this.#apply(base, at, variables);
+      below = this.#apply(base, at, variables);
     }
 
-    // Lists are appended, so an empty one comes with `!reset` or `!override`.
-    const ownProfiles = asList(profiles).map(expand);
-    const isReset = profiles !== undefined && ownProfiles.length === 0;
     return {
-      ...base,
+      ...below,
+      ...('!image' in fields && { image: '' }),
       ...(image !== undefined && { image: expand(image), source: file }),
-      profiles: isReset ? [] : [...base.profiles, ...ownProfiles],
-      environment: [...base.environment, ...readEnvironment(environment, file)],
+      profiles: [...('!profiles' in fields ? [] : below.profiles), ...asList(profiles).map(expand)],
+      environment: [...below.environment, ...readEnvironment(environment, file)],
     };
   }
 
@@ -131,11 +133,35 @@ class ComposeReader {
     if (this.#references > maxReferences) throw new Error('Its `include` or `extends` has a cycle');
     if (!this.#documents.has(file)) {
       const { document } = readUserYaml('init', file, inputLimits.project);
+      markReplacements(document);
       document.setSchema('1.2', { schema: 'failsafe', merge: true });
-      this.#documents.set(file, asFields(document.toJS({ maxAliasCount: 10_000 })));
+      // The library's message quotes the alias, which may be a password that begins with a star.
+      const contents = tryOr<unknown>(() => document.toJS({ maxAliasCount: 10_000 }), undefined);
+      if (contents === undefined) throw new Error(`${file} has an alias that cannot be resolved`);
+      this.#documents.set(file, asFields(contents));
     }
     return this.#documents.get(file)!;
   }
+}
+
+/**
+ * `db: !override …` replaces the earlier value instead of merging with it, and `db: !reset …` removes it. Plain objects
+ * have no tags, so each such key gets a sibling `!db`, which means: forget the earlier value.
+ */
+function markReplacements(document: Document): void {
+  visit(document, {
+    Map(_, map) {
+      const marks: Pair[] = [];
+      for (const { key, value } of map.items)
+        if (isScalar(key) && ['!reset', '!override'].includes(readTag(value)))
+          marks.push(new Pair(new Scalar(`!${String(key.value)}`), new Scalar('')));
+      map.items = [...map.items.filter(({ value }) => readTag(value) !== '!reset'), ...marks];
+    },
+  });
+}
+
+function readTag(node: unknown): string {
+  return (isNode(node) && node.tag) || '';
 }
 
 /** A map, or a list of `NAME=VALUE`. Only the form of a value matters, so it is interpolated with its defaults alone. */

@@ -55,6 +55,15 @@ const projects: [string, Record<string, string>, string[]][] = [
     ['mysql'],
   ],
   [
+    'the tags of an override',
+    {
+      'compose.yaml': `services:\n  a: { image: mysql }\n  b: { image: etcd, profiles: [x] }\n  c: { image: redis, profiles: [x] }`,
+      'compose.override.yml':
+        'services:\n  a: !reset {}\n  b: !override { image: postgres }\n  c: { profiles: [] }',
+    },
+    ['postgres'],
+  ],
+  [
     'variables',
     {
       'compose.yaml': image('${REGISTRY}${NAME:-postgres}:${TAG:-${MAJOR-15}}${SLIM:+-alpine}'),
