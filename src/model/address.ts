@@ -100,14 +100,7 @@ export function parseAddressBehaviour(text: string): AddressBehaviour | null {
   return forMs === null || forMs > longestTimerMs ? null : { kind: 'stale', forMs };
 }
 
-/** Whether a program has connected to the cluster between two counts, by any address. */
-export function hasConnected(
-  before: AddressConnections = noAddressConnections,
-  after: AddressConnections = noAddressConnections,
-): boolean {
-  return countOpened(after) > countOpened(before);
-}
-
-function countOpened({ opened, openedToReplicas, openedToNodes = 0 }: AddressConnections): number {
+/** The connections that programs have opened, by any address. */
+export function countOpened({ opened, openedToReplicas, openedToNodes = 0 }: AddressConnections): number {
   return opened + openedToReplicas + openedToNodes;
 }

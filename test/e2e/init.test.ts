@@ -39,7 +39,7 @@ test('init reads each sign, and copies no password or address', async () => {
     'compose.ci.yaml': compose('postgres:13'),
     'my: db/migrations/1_a/migration.sql': 'select 1',
     'node_modules/x/migrations/1_a.sql': 'select 1',
-    'package.json': '{"scripts": {"start": "DB=postgres://u:hunter2@db.example node .", "test": "jest"}}',
+    'package.json': '{"scripts": {"start": "KEY=hunter2 node . db.example", "test": "jest"}}',
   });
   expect(values).toEqual({
     engine: 'postgres@16',
@@ -91,6 +91,7 @@ test.for([
   ['./server -phunter2', false],
   ['node server.js --services=web,sockets --log-level debug', true],
   ['./server --db-host primary', false],
+  ['./server --pw hunter', false],
 ] as const)('the Procfile command %s is copied: %s', async ([line, isCopied]) => {
   const { values, warnings } = await init({
     Procfile: `worker: jobs\r\nweb: ${line}\r\n`,
@@ -207,8 +208,33 @@ test.for<[Record<string, string>, object, RegExp]>([
   [
     { 'mix.exs': '', 'config/dev.exs': 'hostname: "localhost"', 'config/test.exs': '' },
     {},
-    /config.dev.exs seems to read no variable/,
+    /config.dev.exs has a fixed address/,
   ],
+  [
+    { 'manage.py': '', 'a/b/c/settings.py': '# DATABASE_URL', Procfile: 'web: gunicorn a' },
+    {},
+    /seems to read no variable/,
+  ],
+  [
+    { 'alembic.ini': 'sqlalchemy.url = postgresql://localhost/a', 'db.py': 'getenv("DATABASE_URL")' },
+    {},
+    /alembic.ini has a fixed address/,
+  ],
+  [{ 'package.json': '{"scripts": {"test": "DB_HOST=localhost jest"}}' }, {}, /commented out test/],
+  [{ 'package.json': '{"scripts": {"migrate": "knex"}}' }, {}, /commented out setup/],
+  [
+    { 'package.json': '{"scripts": {"migrate": "knex"}}', '.env': 'DATABASE_URL=' },
+    { setup: 'npm run migrate' },
+    /^$/,
+  ],
+  [{ '.env': 'DB_HOST=h' }, { env: { DB_HOST: 'host', DB_PORT: 'port' } }, /DB_PORT is a guess/],
+  [{ 'compose.yml': compose('mongo', 'redis') }, { with: 'redis' }, /^$/],
+  [
+    { 'compose.yml': compose('nginx'), 'compose.ci.yml': compose('mysql') },
+    { engine: 'mysql' },
+    /does not start the mysql/,
+  ],
+  [{ 'compose.yml': 'a: *hunter2' }, {}, /has an alias that cannot be resolved.$/],
 ])('init guesses nothing in %j', async ([files, values, warning]) => {
   expect(await init(files)).toEqual({
     text: expect.any(String),
@@ -229,7 +255,10 @@ test.for<[Record<string, string>, object]>([
       env: { DB: 'mysql', DB_HOST: 'host', DB_PORT: 'port', DB_USER: 'user' },
     },
   ],
-  [{ 'alembic.ini': '' }, { setup: 'alembic upgrade head', test: 'pytest' }],
+  [
+    { 'alembic.ini': '', 'alembic/env.py': 'environ["DATABASE_URL"]' },
+    { setup: 'alembic upgrade head', test: 'pytest' },
+  ],
   [
     { 'bin/rails': '', 'spec/rails_helper.rb': '' },
     { test: 'bundle exec rspec', env: { DATABASE_URL: 'mysql2://' } },
@@ -253,7 +282,9 @@ test('a file without an engine is refused until the user chooses one', async () 
     stderr: expect.stringContaining('engine has no value. Name the database'),
   });
   const flags = ['--engine', 'replab', '--nodes', '1'];
-  expect(await own.run(['run', ...flags, '--', 'replab', 'put', 'x', '1'])).toMatchObject({ exit: 0 });
+  expect(await own.run(['run', ...flags, '--check', 'none', '--', 'true'])).toMatchObject({
+    exit: 0,
+  });
 });
 
 test('init says if a version is not installed, and keeps only one that can be downloaded', async () => {

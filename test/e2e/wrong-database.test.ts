@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { Cluster } from '../../src/app/library/index.ts';
 import { enterProject } from '../support/project.ts';
 import { atEnd } from '../support/until.ts';
 import { shell } from './replab.ts';
-import { hasClients, sendRequest, serveLine } from './served.ts';
+import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
 
 const own = shell();
 const secret = 'postgres://me:hunter2@db.invalid/mine';
@@ -32,6 +33,12 @@ test.for([
     'DB_URL (in .env)',
   ],
   ['the default engine is no choice', [], 'Choose its engine'],
+  ['a host needs its port', ['--engine', 'postgres', '--env', 'DB_URL', '--env', 'H=host'], 'but no port'],
+  [
+    'a loader can override `env`',
+    ['--engine', 'postgres', '--env', 'DB_URL', '--setup', '. ./.env'],
+    'loader such as',
+  ],
   [
     'a constant can be an address',
     ['--engine', 'postgres', '--env', `DATABASE_URL=${secret}`],
@@ -55,12 +62,32 @@ test('without the check, a variable and a setup only get warnings, also with --j
   expect(exit).toBe(0);
 });
 
-test('the advised line, `keep` and constants reach the program', async () => {
+test('`up` starts no second store, so it refuses a variable for that', async () => {
+  enterProject({
+    'replab.yaml':
+      'engine: postgres\nwith: redis\ncheck: wrong-database\nsetup: "true"\nenv: { QUEUE: redis }',
+    '.env': 'QUEUE=redis://db.invalid',
+  });
+  expect(await own.run(['up'])).toMatchObject({
+    exit: 8,
+    stderr: expect.stringContaining('QUEUE (in .env)'),
+  });
+});
+
+test('the library warns of a setup that fails without a connection', async () => {
+  enterProject({});
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  atEnd(() => warn.mockRestore());
+  await expect(Cluster.up({ nodes: 1, setup: 'false' })).rejects.toMatchObject({ code: 'setup-failed' });
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('made no connection'), 'ReplabWarning');
+});
+
+test.runIf(hasClients())('the advised line, `keep` and constants reach the program', async () => {
   enterProject({ 'replab.yaml': 'nodes: 1\ncheck: wrong-database\n', '.env': 'REDIS_ADDR=db.invalid:1' });
   const { stderr } = await own.run(['run', '--', 'true']);
   appendFileSync('replab.yaml', /`(env: \{.*?\})`/.exec(stderr)![1]!);
   const flags = ['QUEUE=keep', 'MODE=Fast, please', 'CACHE==redis'].flatMap((entry) => ['--env', entry]);
-  const script = 'replab put x 1 --as-app >&2; echo "$REDIS_ADDR|$QUEUE|$MODE|$CACHE"';
+  const script = `${redisCli} ping >&2; echo "$REDIS_ADDR|$QUEUE|$MODE|$CACHE"`;
   expect(
     await own.run(['run', ...flags, '--', 'sh', '-c', script], { env: { QUEUE: 'redis://mine' } }),
   ).toMatchObject({
@@ -74,12 +101,12 @@ test('with the check, nothing follows a setup that made no connection, and tests
   const { exit, stderr } = await own.run(['run', '--setup', 'true', '--', 'touch', 'ran']);
   expect([exit, existsSync('ran')]).toEqual([8, false]);
   expect(stderr).toContain('--setup made no connection');
-  expect(await own.run(['run', '--quiet', '--setup', 'replab put x 1 --as-app', '--', 'true'])).toMatchObject(
-    {
-      exit: 2,
-      stderr: expect.stringContaining('wrong-database is not decided'),
-    },
-  );
+  expect(
+    await own.run(['run', '--quiet', '--setup', 'replab put x 1 --as-app', '--', 'replab', 'put', 'x', '2']),
+  ).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('wrong-database is not decided'),
+  });
 });
 
 describe.runIf(hasClients())('a server with the address of its database in its source', () => {

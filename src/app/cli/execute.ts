@@ -220,6 +220,7 @@ class Line {
         typed: { calledAs: () => this.called(), options: this.given },
         optionsFile: file?.path,
         fileCommand: file?.command,
+        ignoresSecondStore: file?.ignoresSecondStore,
         root: this.root(),
         timeoutMs: waitMs,
         hasDefaultTimeout: timeoutMs === null,
@@ -233,7 +234,7 @@ class Line {
         logLine: (cluster) => void (this.running && appendLine(this.running, this.root(), () => cluster)),
         progress: progress.say,
         announce: this.output.json ? () => {} : progress.announce,
-        warn: (sentence) => progress.announce(`warning: ${sentence}`, true),
+        warn: this.host.warn ?? ((sentence) => progress.announce(`warning: ${sentence}`, true)),
         show: (text) => {
           const { output } = this;
           progress.say('');

@@ -57,6 +57,8 @@ export interface Host extends OutputStreams {
   readonly inherited: Globals;
   /** Called with the result as one document, also without `--json`. */
   onDocument?(document: ResultDocument): void;
+  /** Takes the warnings of `Context.warn`, which otherwise go to the progress line. */
+  readonly warn?: (sentence: string) => void;
   /** Called with an error that was printed as text. */
   onError?(error: PrintedError): void;
 }

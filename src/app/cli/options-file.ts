@@ -22,6 +22,8 @@ export interface UsedOptionsFile {
   readonly command: string | undefined;
   /** Tells the user what came from the file; empty if nothing did. */
   readonly sentence: string;
+  /** See `Context.ignoresSecondStore`. */
+  readonly ignoresSecondStore: boolean;
   readonly warnings: readonly string[];
   /** Adds the line of the file to an error about one of its options, which only the command could find. */
   locate(error: ReplabError): ReplabError;
@@ -61,17 +63,20 @@ export async function applyOptionsFile(
       command.name,
       `The command after -- is empty. Perhaps a variable in your script is not set. To use \`${program.name}:\` in ${path}, leave out the --.`,
     );
+  const ignoresSecondStore = all.some(
+    ({ name, value, takers }) => name === 'with' && value !== 'none' && !takers.includes(command),
+  );
   return {
     path,
     parsed: parseWords(command, [...used.flatMap(({ words }) => words), ...typed.words]),
     command: program?.value,
     sentence: names.length === 0 ? '' : `replab takes these options from ${path}: ${names.join(', ')}.`,
-    warnings: all
-      .filter(({ name, value, takers }) => name === 'with' && value !== 'none' && !takers.includes(command))
-      .map(
-        () =>
+    ignoresSecondStore,
+    warnings: ignoresSecondStore
+      ? [
           `\`${command.name}\` ignores \`with\` in ${path}, so REDIS_URL is not set. See \`replab help two-stores\`.`,
-      ),
+        ]
+      : [],
     locate: (error) =>
       locateError(
         error,

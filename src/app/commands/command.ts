@@ -127,6 +127,8 @@ export interface Context extends InputSource {
   readonly optionsFile?: string | undefined;
   /** The shell command under `probe:` or `test:` in that file, unless the user has typed a command after `--`. */
   readonly fileCommand?: string | undefined;
+  /** That file has `with`, but this command starts no second store. */
+  readonly ignoresSecondStore?: boolean | undefined;
   /** The state directory, which contains the clusters of this user. */
   readonly root: string;
   /** The global `--timeout` in ms. It limits every wait. */

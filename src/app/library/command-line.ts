@@ -54,6 +54,7 @@ export function startCommandLine(words: readonly string[], { cluster, signal, on
     interrupts,
     stdin: () => Promise.resolve(Buffer.alloc(0)),
     progress: () => ({ say: () => {}, announce: () => {}, end: () => {} }),
+    warn: (sentence) => process.emitWarning(sentence, 'ReplabWarning'),
     show: null,
     shell: null,
     inherited: { cluster, json: '', quiet: '' },

@@ -8,7 +8,7 @@ export interface UpOptions extends Settings, ClusterFields {}
 
 /** As `UpOptions`, with lists for the options that may occur several times. */
 export interface ClusterOptions extends ListSettings, ClusterFields {
-  /** More variables with a URL, for a program or for `setup`: `['READ_URL=replicas']`. */
+  /** More variables for a program or for `setup`, with a URL, a part of one or a constant: `['READ_URL=replicas']`. */
   readonly env?: string | readonly string[];
   /** Settings of the database server, for all nodes or one: `['work_mem=64MB', 'n2:hot_standby_feedback=on']`. */
   readonly config?: string | readonly string[];

@@ -29,6 +29,8 @@ export interface ProgramHost {
   readonly command: readonly string[];
   /** The words that start it. They differ from `command` only if it comes from replab.yaml. */
   readonly argv: readonly string[];
+  /** `--env` gives the program the address of a single node or a Sentinel. */
+  readonly givesNodeAddresses: boolean;
   /** Whether `--check` has enabled this check. */
   isChecked(name: CheckName): boolean;
   /** The caller ends the cluster. `stop` ends only the start. */

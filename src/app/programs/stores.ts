@@ -29,7 +29,7 @@ export function titleStore(store: string): string {
 
 /** The fix for a program that has not connected, as clauses. */
 export function adviseOnConnecting({ variables }: Engine): string {
-  return `let the program read ${variables.url}, or map its own variables with \`env\`; look for an address in its configuration, and for a .env that overrides the environment`;
+  return `let the program read ${variables.url}, or map its own variables with \`env\`; look for an address in its configuration, and for a loader or task runner that overrides the environment`;
 }
 
 /** Such as `redis:crash`, which `--only` takes. */

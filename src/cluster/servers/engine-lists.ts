@@ -17,6 +17,11 @@ export function findsCommits({ wire }: Pick<Engine, 'wire'>): boolean {
   return wire !== undefined;
 }
 
+/** An SQL server. The built-in nodes have tables too, but no grammar of a client protocol. */
+export function hasSql({ sql }: Pick<Engine, 'sql'>): boolean {
+  return sql.grammar !== undefined;
+}
+
 /** An engine has an ability if one of its modes has it. */
 export function inAnyMode(has: (mode: EngineMode) => boolean): (engine: Engine) => boolean {
   return ({ modes }) => Object.values(modes).some(has);

@@ -54,7 +54,7 @@ test.for([
   ['nodes:\n  - 1\n  - 2', 'line 3: nodes takes only one value'],
   ['nodes: 1\nnodes: 2', 'line 2: This is not valid YAML'],
   ['nodes: 1\nlag:', 'line 2: lag has no value'],
-  ['env:\n  A: replicas\n  B: 1', 'line 3: --env is "B=1"'],
+  ['env:\n  A: replicas\n  B: prot', 'line 3: --env is "B=prot"'],
   ['leave-up: perhaps', 'line 1: leave-up is "perhaps"'],
   ['nodes:\u00A01\nlag: 1s', 'line 1: Replace the no-break space'],
   ['```yaml\nnodes: 1\n```', 'line 1: Remove this fence'],

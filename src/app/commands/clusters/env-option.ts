@@ -47,6 +47,10 @@ const otherWords = new Map<string, string>([
 ]);
 
 const keywords = [...meanings.keys(), 'keep'];
+/** Words that users try for a keyword. */
+const likelyWords = 'primary master writer standby url uri dsn hostname username pass dbname db name'.split(
+  ' ',
+);
 const schemeWord = /^[a-z][\w+.:-]*:\/\/$/;
 
 export const envOption = repeated(
@@ -67,6 +71,11 @@ export function checkNamedUrls(urls: readonly NamedUrl[], engine: Engine, nodes:
   }
 }
 
+/** Whether the URL leads to single nodes or Sentinels, and not to an address of the cluster. */
+export function namesNodes({ node, options }: NamedUrl): boolean {
+  return node !== null || 'sentinel' in options || options['format']?.endsWith('hosts') === true;
+}
+
 /** The value of a variable, from the lines that `replab url` prints. */
 export function writeNamedUrl({ scheme, part, separator }: NamedUrl, lines: readonly string[]): string {
   if (part === 'host:port') return lines.map((url) => new URL(url).host).join(separator);
@@ -80,8 +89,12 @@ export function writeNamedUrl({ scheme, part, separator }: NamedUrl, lines: read
 }
 
 export function parseNamedUrl(given: string): NamedUrl {
-  const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.+))?$/s.exec(given) ?? [];
+  const [, name, which = 'leader'] = /^([A-Za-z_]\w*)(?:=(.*))?$/s.exec(given) ?? [];
   if (name === undefined) throw new UsageError('the name of a variable, such as DB_URL or READ_URL=replicas');
+  if (which === '')
+    throw new UsageError(
+      `a value after the =. An empty constant is ${name}==, or \`${name}: =\` in replab.yaml`,
+    );
   if (name === 'PATH' || name.startsWith('REPLAB_'))
     throw new UsageError('another name, because replab needs this variable');
   const url: { -readonly [Field in keyof NamedUrl]: NamedUrl[Field] } = {
@@ -122,9 +135,8 @@ export function parseNamedUrl(given: string): NamedUrl {
 /** A typo such as `replcas` must not become a constant. */
 function resemblesKeyword(word: string): boolean {
   const trimmed = word.trim();
-  return (
-    closestWord(trimmed, [...keywords, ...otherWords.keys()]) !== null ||
-    schemeWord.test(trimmed) ||
-    isNodeId(trimmed)
-  );
+  if (schemeWord.test(trimmed) || isNodeId(trimmed) || likelyWords.includes(trimmed)) return true;
+  // `no` is too short to be a typo for `go`.
+  const closest = closestWord(trimmed, [...keywords, ...otherWords.keys()]);
+  return closest === trimmed || (closest !== null && trimmed.length > 2);
 }

@@ -1,7 +1,7 @@
 /** `--with` gives a program a second store: an ordinary Redis cluster beside its SQL database, which is the main store. */
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { respVariables } from '../../../cluster/servers/client-variables.ts';
-import { formatEngineFlags } from '../../../cluster/servers/engine-lists.ts';
+import { formatEngineFlags, hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { readChoice } from '../../../cluster/servers/server-choice.ts';
 import { engines } from '../../../engines/engines.ts';
 import { parsedOption, UsageError, withCompletion } from '../params.ts';
@@ -15,7 +15,7 @@ import {
 } from '../shared/engine-names.ts';
 
 const servers = engines.filter(({ database }) => database !== null);
-const mainEngines = servers.filter(({ sql }) => sql.grammar !== undefined);
+const mainEngines = servers.filter(hasSql);
 
 export const secondStoreWords: readonly string[] = servers
   .filter(({ variables }) => variables === respVariables)

@@ -1,10 +1,11 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { capitalize } from '../../../lib/text.ts';
-import { hasConnected } from '../../../model/address.ts';
+import { countOpened } from '../../../model/address.ts';
 import { adviseOnConnecting } from '../../programs/stores.ts';
 import { awaitUserProgram, startUserProgram } from '../../programs/user-program.ts';
 import type { Context } from '../command.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';
 import type { StartValues } from './up-options.ts';
 import { reportWrongDatabase } from './wrong-database.ts';
@@ -25,18 +26,40 @@ export async function runSetupCommand(
 ): Promise<void> {
   refuseProgramInLab(context, 'up', '--setup');
   const variables = await buildProgramEnv(context, cluster, options.env, second);
-  const before = await cluster.recentSnapshot();
+  // Beside a schema from --init, a setup may only seed the second store.
+  const otherStore = options.init.length > 0 ? second : undefined;
+  const before = await countConnections(context, cluster, otherStore);
   context.progress('');
   const program = startUserProgram(['/bin/sh', '-c', line], variables, ['ignore', 2, 2]);
   const code = await awaitUserProgram(program, context.signal);
   await program.end();
   context.signal.throwIfAborted();
-  if (code !== 0) throw new ReplabError('setup-failed', { exitCode: code });
 
-  if (hasConnected(before.addressConnections, (await cluster.recentSnapshot()).addressConnections)) return;
-  const error = new ReplabError('wrong-database', {
-    detail: 'The command of --setup made no connection to the cluster',
-    advice: `${capitalize(adviseOnConnecting(cluster.kind.engine))}. A step that needs no database, such as a build, can run before replab.`,
-  });
-  reportWrongDatabase(context, options, error);
+  // A setup may take its cluster down, and its own failure then says more.
+  const after = await countConnections(context, cluster, otherStore).catch(() => null);
+  if (after === before) {
+    const error = new ReplabError('wrong-database', {
+      detail: 'The command of --setup made no connection to the cluster',
+      advice: `${capitalize(adviseOnConnecting(cluster.kind.engine))}. A step that needs no database, such as a build, can run before replab.`,
+    });
+    if (code === 0) reportWrongDatabase(context, options, error);
+    else
+      context.warn(
+        'The command of --setup made no connection to the cluster. If it has tried your own database, map its variables with `env` before you try again.',
+      );
+  }
+  if (code !== 0) throw new ReplabError('setup-failed', { exitCode: code });
+}
+
+/** All that programs have opened so far, also to the cluster named `other`. */
+async function countConnections(
+  context: Context,
+  cluster: ClusterConnection,
+  other?: string,
+): Promise<number> {
+  const own = countOpened((await cluster.recentSnapshot()).addressConnections!);
+  if (other === undefined) return own;
+  return (
+    own + (await withCluster({ ...context, cluster: other }, (second) => countConnections(context, second)))
+  );
 }

@@ -3,55 +3,126 @@
  * user's own database. So replab looks for such variables before it starts anything. It warns, and with `--check wrong-database`
  * it refuses. It cannot see an address in source or configuration; only a missing connection shows that, afterwards.
  */
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
+import { readUserFile } from '../../../cluster/user-files/read.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines, findEngine } from '../../../engines/engines.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import { hasSql, mapVariables, type EnvEntry } from '../../programs/project/database-variables.ts';
+import { tryOr } from '../../../lib/try-or.ts';
+import { addKeyword, type EnvEntry, mapVariables } from '../../programs/project/database-variables.ts';
 import { listEnvFiles, readEnvFile, type ProjectVariable } from '../../programs/project/env-files.ts';
+import { expandScripts, letsEnvFileWin, parseScripts } from '../../programs/project/scripts.ts';
 import type { Context } from '../command.ts';
 import { findEngineOf } from '../shared/engine-names.ts';
 import { isChecked, type CheckValues } from './check-option.ts';
 import { listDefaultNames } from './program-env.ts';
 import type { StartValues } from './up-options.ts';
 
-type GuardedValues = StartValues & { readonly with?: string | null };
+type GuardedValues = StartValues & { readonly with?: string | null; readonly serve?: string | null };
 
-/** `cluster`: the name for the new cluster, whose kept data may decide the engine. */
-export function guardVariables(context: Context, cluster: string, options: GuardedValues): void {
+/** What each rule below needs. */
+interface Guard {
+  readonly context: Context;
+  readonly options: GuardedValues;
+  /** The main store, and that of `--with`. */
+  readonly stores: readonly EngineRow[];
+  /** The variables of the project's `.env` files. */
+  readonly inFiles: readonly ProjectVariable[];
+  readonly report: (detail: string, advice: string) => void;
+}
+
+/** `cluster`: the name for the new cluster, whose kept data may decide the engine. `argv`: the user's command, if any. */
+export function guardVariables(
+  context: Context,
+  cluster: string,
+  options: GuardedValues,
+  argv: readonly string[] = [],
+): void {
+  const report: Guard['report'] = (detail, advice) =>
+    reportWrongDatabase(context, options, new ReplabError('wrong-database', { detail, advice }));
   const kept = readRecord(clusterDir(context.root, cluster));
   const keptEngine = kept.type === 'record' ? findEngine(kept.record.spec.engine) : null;
   const stores = [keptEngine ?? findEngineOf(options.engine)];
   if (typeof options.with === 'string') stores.push(findEngineOf(options.with));
 
-  const variables = listSeenVariables(context, options);
-  const isOpen = ({ name }: EnvEntry): boolean =>
-    !options.env.some((set) => set.name === name && set.constant === undefined);
-  const refuse = (entries: readonly EnvEntry[], advice: string): void => {
-    const found = entries.filter(({ hasAddress }) => hasAddress);
+  const projectDirectory = dirname(context.optionsFile ?? '.');
+  const files = new Set(
+    [...new Set(['.', projectDirectory])].flatMap((directory) => listEnvFiles(directory).loaded),
+  );
+  const reportFile = (sentences: string): void => report(sentences.slice(0, -1), 'Make it a readable file.');
+  const inFiles = [...files].flatMap((path) => readEnvFile(path, reportFile));
+
+  const guard = { context, options, stores, inFiles, report };
+  guardUnmapped(guard, options.engine !== null || keptEngine !== null);
+  guardPort(guard);
+  guardLoaders(guard, projectDirectory, argv);
+}
+
+function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isEngineChosen: boolean): void {
+  const variables = listSeenVariables(inFiles, options);
+  const defaults = listDefaultNames(stores);
+  const isUnmapped = ({ name }: EnvEntry): boolean => {
+    const set = options.env.findLast((one) => one.name === name);
+    if (set === undefined) return !defaults.includes(name);
+    // Without a second store, `QUEUE_URL: redis` sets nothing.
+    return set.constant !== undefined || (set.store === 'second' && stores.length === 1);
+  };
+  const reportUnmapped = (entries: readonly EnvEntry[], advice?: string): void => {
+    const unmapped = entries.filter(isUnmapped);
+    const found = unmapped.filter(({ hasAddress }) => hasAddress);
     if (found.length === 0) return;
-    const detail = `replab does not replace ${describeVariables(found)}`;
     const keep = formatEntry(context, { name: found[0]!.name, which: 'keep' });
-    const facts = { detail, advice: `${advice} If the program needs such a database too, use \`${keep}\`.` };
-    reportWrongDatabase(context, options, new ReplabError('wrong-database', facts));
+    report(
+      `replab does not replace ${describeVariables(found)}`,
+      `${advice ?? adviseEntries(context, unmapped)} If the program needs such a database too, use \`${keep}\`.`,
+    );
   };
 
   // The built-in nodes are only a default, so a user with an SQL database has probably forgotten the engine.
-  if (options.engine === null && keptEngine === null) {
+  if (!isEngineChosen) {
     const ofSql = engines.filter(hasSql).flatMap((engine) => mapVariables(variables, engine));
-    refuse(ofSql.filter(isOpen), 'Choose its engine, such as `--engine postgres`.');
+    reportUnmapped(ofSql, 'Choose its engine, such as `--engine postgres`.');
   }
+  if (context.ignoresSecondStore) {
+    const ofRedis = mapVariables(variables, findEngineOf('redis'));
+    reportUnmapped(ofRedis, '`up` starts no second store, so use `replab run`.');
+  }
+  reportUnmapped(mapStoreVariables(variables, stores));
+}
 
-  const defaults = listDefaultNames(stores);
-  const isConstant = (name: string): boolean => options.env.some((set) => set.name === name);
-  const entries = mapStoreVariables(variables, stores).filter(
-    (entry) => isOpen(entry) && (isConstant(entry.name) || !defaults.includes(entry.name)),
+/** replab's host is 127.0.0.1, so with the default port it is the user's own server. */
+function guardPort({ options: { env }, stores, report }: Guard): void {
+  const host = env.find(({ name, part }) => part === 'host' && !listDefaultNames(stores).includes(name));
+  if (host !== undefined && !env.some(({ part }) => part === 'port'))
+    report(`\`env\` gives it the host in ${host.name}, but no port`, 'Map a variable to `port` too.');
+}
+
+/** Under a loader that lets `.env` win, even a variable that replab sets leads to the user's database. */
+function guardLoaders(
+  { options, stores, inFiles, report }: Guard,
+  directory: string,
+  argv: readonly string[],
+): void {
+  const keptNames = options.env.filter(({ isKept }) => isKept).map(({ name }) => name);
+  const exposed = mapStoreVariables(inFiles, stores).filter(
+    ({ name, hasAddress }) => hasAddress && !keptNames.includes(name),
   );
-  refuse(entries, adviseEntries(context, entries));
+  if (exposed.length === 0) return;
+
+  const manifest = join(directory, 'package.json');
+  const scripts = tryOr(() => parseScripts(readUserFile(manifest, inputLimits.project)), new Map());
+  const commands = [options.setup ?? '', options.serve ?? '', argv.join(' ')];
+  if (commands.some((command) => letsEnvFileWin(expandScripts(command, scripts))))
+    report(
+      `A command uses a loader such as env-cmd, which prefers ${describeVariables(exposed)} to the cluster's address`,
+      'Run the command without that loader, or give the loader an option such as --no-override.',
+    );
 }
 
 /** Throws the error with `--check wrong-database`, and else prints it as a warning. */
@@ -66,25 +137,24 @@ export function mapStoreVariables(
   variables: readonly ProjectVariable[],
   [main, second]: readonly EngineRow[],
 ): readonly EnvEntry[] {
-  const entries = [...mapVariables(variables, main!)];
-  for (const entry of second === undefined ? [] : mapVariables(variables, second))
-    entries.push({ ...entry, which: `redis,${entry.which}`.replace(',leader', '') });
-  return entries;
+  const ofSecond = second === undefined ? [] : mapVariables(variables, second);
+  return [...mapVariables(variables, main!), ...ofSecond.map((entry) => addKeyword('redis', entry))];
 }
 
 /** A constant of `env` hides the other values of its variable, but may itself be an address. */
-function listSeenVariables({ optionsFile, warn }: Context, { env }: StartValues): readonly ProjectVariable[] {
-  const directories = new Set(['.', dirname(optionsFile ?? '.')]);
-  const files = new Set([...directories].flatMap((directory) => listEnvFiles(directory).loaded));
+function listSeenVariables(
+  inFiles: readonly ProjectVariable[],
+  { env }: StartValues,
+): readonly ProjectVariable[] {
   const inherited = [
     ...Object.entries(process.env).map(([name, value = '']) => ({ name, value, source: 'the environment' })),
-    ...[...files].flatMap((path) => readEnvFile(path, warn)),
+    ...inFiles,
   ];
   const constants = env.flatMap(({ name, constant: value }) =>
     value === undefined ? [] : { name, value, source: '`env`, as a constant' },
   );
   const isHidden = ({ name }: ProjectVariable): boolean => constants.some((one) => one.name === name);
-  return [...constants, ...inherited.filter((one) => /^\w+$/.test(one.name) && !isHidden(one))];
+  return [...constants, ...inherited.filter((one) => /^\w{1,200}$/.test(one.name) && !isHidden(one))];
 }
 
 /** `DB_HOST and DB_PORT (in .env)`. */

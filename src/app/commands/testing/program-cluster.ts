@@ -20,6 +20,7 @@ import type { PageRun } from '../../page/page-data.ts';
 import type { PrepareData, ProgramCluster, ProgramHost, HostedOptions } from '../../programs/host.ts';
 import { nameSecondCluster } from '../../programs/stores.ts';
 import { requireUserProgram } from '../../programs/user-program.ts';
+import { namesNodes } from '../clusters/env-option.ts';
 import type { Context } from '../command.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { commandKeys, type ProgramCommand } from '../shared/program-commands.ts';
@@ -62,13 +63,14 @@ export async function hostProgram(
   const stores = requireStores(command, options);
   // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
   const cluster = context.typedCluster ?? `${command}-${randomBytes(3).toString('hex')}`;
-  guardVariables(context, cluster, options);
+  guardVariables(context, cluster, options, argv);
   return {
     ...context,
     command: fileCommand === undefined ? typed : toTypedWords(dropFolder(fileCommand).trim()),
     argv,
     stores,
     cluster,
+    givesNodeAddresses: options.env.some(namesNodes),
     isChecked: (name) => isChecked(options, name),
     start: (name, prepare, stop) =>
       startForProgram({ ...context, cluster: name }, command, options, prepare, stop),

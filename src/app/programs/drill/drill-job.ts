@@ -179,6 +179,7 @@ export class DrillJob {
         cluster,
         otherStore: clusters.find((other) => other !== cluster),
         isSecondStore: task.storeIndex > 0,
+        needsMainStore: host.isChecked('wrong-database'),
       };
       // A list of URLs begins with the present leader, so each scenario needs new variables.
       const setting = {

@@ -7,7 +7,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeAction } from '../../../cluster/control/message.ts';
 import type { Engine } from '../../../cluster/servers/kind.ts';
 import { messageOf } from '../../../lib/text.ts';
-import { hasConnected, type AddressBehaviour, type AddressConnections } from '../../../model/address.ts';
+import { countOpened, type AddressBehaviour, type AddressConnections } from '../../../model/address.ts';
 import type { FailoverDrop } from '../../../model/dropped-rows.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
@@ -298,7 +298,7 @@ export class DrilledCluster {
 
   /** Whether the program has connected since the start of its server. */
   async hasConnected(): Promise<boolean> {
-    return hasConnected(this.#before.addressConnections, await this.countConnections());
+    return countOpened(await this.countConnections()) > countOpened(this.#before.addressConnections!);
   }
 
   async listLiveNodes(): Promise<readonly NodeId[]> {

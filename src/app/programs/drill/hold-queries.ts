@@ -44,6 +44,8 @@ export interface HolderParts {
   readonly isSecondStore: boolean;
   /** With `--with`: the store that the scenario leaves alone. */
   readonly otherStore: DrilledCluster | undefined;
+  /** With `--check wrong-database`: the server has to connect to the main store in the scenarios of the second too. */
+  readonly needsMainStore?: boolean;
   /** It is ready. */
   readonly server: UserServer;
   readonly withinMs: number;

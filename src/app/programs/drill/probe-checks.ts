@@ -31,12 +31,15 @@ export class ProbeChecks {
   readonly #cluster: DrilledCluster;
   /** A probe has to write to one of these, and to fail without all of them. */
   readonly #stores: readonly DrilledCluster[];
+  /** The server has to connect to one of these. */
+  readonly #expected: readonly DrilledCluster[];
   readonly #server: UserServer;
   /** The size of the server's output when it became ready. */
   #readyAt: number;
 
-  constructor({ prober, cluster, isSecondStore, otherStore, server }: HolderParts) {
+  constructor({ prober, cluster, isSecondStore, otherStore, needsMainStore, server }: HolderParts) {
     this.#stores = isSecondStore ? [cluster, otherStore!] : [cluster];
+    this.#expected = isSecondStore && needsMainStore ? [otherStore!] : this.#stores;
     this.#prober = prober;
     this.#cluster = cluster;
     this.#server = server;
@@ -158,11 +161,11 @@ export class ProbeChecks {
   /** Without a connection to the cluster, the server may be writing to the user's own database, so no further probe may follow. */
   async #requireConnection(first: ProbeRun): Promise<void> {
     const hasConnected = async (): Promise<boolean> =>
-      (await Promise.all(this.#stores.map((store) => store.hasConnected()))).includes(true);
+      (await Promise.all(this.#expected.map((store) => store.hasConnected()))).includes(true);
     if (await this.#prober.until(hasConnected, lateLogMs)) return;
 
     const problem = 'the server made no connection to the cluster';
-    const fix = adviseOnConnecting(this.#cluster.engine);
+    const fix = adviseOnConnecting(this.#expected[0]!.engine);
     if (first.exit === 0)
       throw new ScenarioStop('unconnected', `${problem}, although a probe passed`, { fix });
     // The request may also have failed before it needed the database.

@@ -50,7 +50,7 @@ export class StoreUsage {
     }
     if (this.#usual.length === 0)
       throw new ScenarioStop('not-decided', 'the server does not use Redis during each probe', {
-        fix: 'let the server connect to REDIS_URL, and choose a probe that makes it read or write a key each time',
+        fix: 'let the server connect to REDIS_URL, and choose a probe that makes it read or write a key each time; without Redis, remove `with`',
       });
   }
 

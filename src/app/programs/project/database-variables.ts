@@ -9,6 +9,7 @@
  *
  * Of a value, only its scheme gets into the result.
  */
+import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines } from '../../../engines/engines.ts';
 import type { ProjectVariable } from './env-files.ts';
@@ -33,7 +34,8 @@ const sqlWords = ['db', 'database', 'datasource', 'sql', 'rds', 'typeorm'];
 const addressSuffixes: Readonly<Record<string, RegExp>> = {
   leader: /_*(?:url|uri|dsn|connection_?string)$/,
   'host:port': /_*addr(?:ess)?$/,
-  host: /_*(?:host(?:name)?|server)$/,
+  host: /_*(?:host(?:name)?|server|endpoint)$/,
+  socket: /_*(?:unix_?)?socket$/,
   port: /_*(?<!re|im|ex|sup|trans|pass)port$/,
 };
 /** The rest of a name after the prefix of an address. */
@@ -42,8 +44,11 @@ const loginSuffixes: Readonly<Record<string, RegExp>> = {
   password: /^_*(?:pass(?:word|wd)?|pwd)$/,
   database: /^_*(?:name|(?:db|database)(?:_?name)?)$/,
 };
-/** It may follow that word, as in `DB_HOST_TEST`. */
-const qualifier = /_(?:test|dev|prod|local|read|write|replica|\d)$/i;
+/** A suffix that is ignored, such as `_TEST` in `DB_HOST_TEST`. */
+const qualifier = /_(?:test|dev|prod|local|read|write|replica|primary|master|r[ow]|\d)$/i;
+
+const emptyConstant = '=';
+export const guessedSource = 'a guess';
 
 interface SplitName {
   /** `db` for `DB_HOST`. The variables of one connection share it. */
@@ -52,7 +57,7 @@ interface SplitName {
   readonly part: string | null;
 }
 
-/** One entry for each name, also for those that replab sets anyway. */
+/** One entry for each name, also for those that replab sets anyway. Of several values, the first address counts. */
 export function mapVariables(variables: readonly ProjectVariable[], engine: EngineRow): readonly EnvEntry[] {
   const entries = new Map<string, EnvEntry>();
   const add = (entry: EnvEntry): void => {
@@ -64,14 +69,20 @@ export function mapVariables(variables: readonly ProjectVariable[], engine: Engi
   for (const { name, value, source } of variables) {
     const which = chooseAddressForm(name, value, engine);
     if (which === null) continue;
-    add({ name, which, source, hasAddress: value !== '' });
+    // `DB_URL=${DATABASE_URL}` follows that variable. A port without a host usually only configures Compose.
+    const hasAddress = !/^(?:\$\{?\w+\}?)?$/.test(value) && which !== 'port';
+    add({ name, which, source, hasAddress });
     if (/^(?:host|port|jdbc)/.test(which)) needingLogin.add(splitName(name).prefix);
   }
 
-  // Without its port, the program would look for replab's host at the default port, where the user's own server listens.
-  for (const { name, which, source } of Array.from(entries.values())) {
-    const port = name.replace(/(?:HOST(?:NAME)?|SERVER)(?!.*(?:HOST|SERVER))/, 'PORT');
-    if (which === 'host' && !entries.has(port)) add({ name: port, which: 'port', source, hasAddress: false });
+  // Without its port, the program would look for replab's host at the usual port, where the user's own server listens.
+  for (const host of Array.from(entries.values()).filter(({ which }) => which === 'host')) {
+    const name = host.name.replace(/(?:HOST(?:NAME)?|SERVER|ENDPOINT)(?!.*(?:HOST|SERVER))/i, (word) =>
+      word === word.toLowerCase() ? 'port' : 'PORT',
+    );
+    const port = variables.find((one) => one.name === name && one.value !== '');
+    const source = port?.source ?? entries.get(name)?.source ?? guessedSource;
+    add({ name, which: 'port', source, hasAddress: port !== undefined });
   }
 
   for (const { name, source } of variables) {
@@ -83,13 +94,9 @@ export function mapVariables(variables: readonly ProjectVariable[], engine: Engi
   return Array.from(entries.values(), aimAtReplicas);
 }
 
-export function hasSql({ sql }: EngineRow): boolean {
-  return sql.grammar !== undefined;
-}
-
-/** `postgresql` for `jdbc:postgresql://…`, `postgresql+psycopg` for SQLAlchemy, and `pgsql` for PDO's `pgsql:host=…`. */
+/** The first scheme in a value: `postgresql` for `jdbc:postgresql://…`, `postgresql+psycopg` for SQLAlchemy, and `pgsql` for PDO's `pgsql:host=…`. */
 export function readScheme(value: string): string | null {
-  return /^(?:(?:jdbc|r2dbc):)?([a-z][a-z\d+]{0,30}):(?:\/\/|host=)/i.exec(value)?.[1]?.toLowerCase() ?? null;
+  return /\b([a-z][\w+]{0,30}):(?:\/\/|host=)/i.exec(value)?.[1]?.toLowerCase() ?? null;
 }
 
 export function isSchemeOf(scheme: string, engine: EngineRow): boolean {
@@ -103,9 +110,9 @@ function chooseAddressForm(name: string, value: string, engine: EngineRow): stri
 
   const scheme = readScheme(value);
   if (scheme !== null && isSchemeOf(scheme, engine)) return chooseUrlForm(scheme, value, engine);
-  // These schemes do not tell the engine.
-  if (scheme === 'ecto' || scheme?.startsWith('http'))
-    return isNamed && hasSql(engine) === (scheme === 'ecto') ? 'leader' : null;
+  // Ecto has one scheme for all SQL engines, and etcd and CouchDB speak HTTP. So the name decides.
+  const neutralSchemes = hasSql(engine) ? ['ecto'] : ['http', 'https'];
+  if (isNamed && neutralSchemes.includes(scheme!)) return 'leader';
   if (scheme !== null || /^(?:jdbc|file|sqlite3?):/.test(value)) return null;
 
   if (value.includes('@tcp(')) return engine.urlForms?.hasGoForm === true ? 'go' : null;
@@ -114,6 +121,8 @@ function chooseAddressForm(name: string, value: string, engine: EngineRow): stri
   if (hasKeywords && hasSql(engine)) return 'leader';
 
   if (!isNamed) return null;
+  // A socket wins over the host, and the cluster has none, so the variable has to become empty.
+  if (part === 'socket') return value === '' ? null : emptyConstant;
   return part !== 'port' && /^[\w.-]*:\d+$/.test(value) ? 'host:port' : part;
 }
 
@@ -135,14 +144,14 @@ function isNamedAfter(name: string, engine: EngineRow): boolean {
 }
 
 function splitName(name: string): SplitName {
-  const core = name.replace(qualifier, '').toLowerCase();
+  const core = toCore(name);
   for (const [part, suffix] of Object.entries(addressSuffixes))
     if (suffix.test(core)) return { prefix: core.replace(suffix, ''), part };
   return { prefix: core, part: null };
 }
 
 function findLoginPart(name: string, prefixes: ReadonlySet<string>): string | null {
-  const core = name.replace(qualifier, '').toLowerCase();
+  const core = toCore(name);
   for (const prefix of prefixes) {
     const rest = core.startsWith(prefix) ? core.slice(prefix.length) : '';
     for (const [part, suffix] of Object.entries(loginSuffixes)) if (suffix.test(rest)) return part;
@@ -150,7 +159,16 @@ function findLoginPart(name: string, prefixes: ReadonlySet<string>): string | nu
   return null;
 }
 
+function toCore(name: string): string {
+  return name.replace(qualifier, '').toLowerCase();
+}
+
 function aimAtReplicas(entry: EnvEntry): EnvEntry {
-  if (!/(?:^|_)(?:read|replica|readonly)(?:_|$)/i.test(entry.name)) return entry;
-  return { ...entry, which: entry.which === 'leader' ? 'replicas' : `replicas,${entry.which}` };
+  return /(?:^|_)(?:read|replica|readonly)(?:_|$)/i.test(entry.name) ? addKeyword('replicas', entry) : entry;
+}
+
+/** `redis` turns `host` into `redis,host`, and `leader` into `redis`. */
+export function addKeyword(keyword: string, entry: EnvEntry): EnvEntry {
+  if (entry.which === emptyConstant) return entry;
+  return { ...entry, which: entry.which === 'leader' ? keyword : `${keyword},${entry.which}` };
 }

@@ -1,10 +1,11 @@
 /** Finds and reads the `.env` files of a project. Their values are secrets, so no caller may print or store one. */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import { explainUnreadable, readUserFile } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { tryOr } from '../../../lib/try-or.ts';
-import { listProjectPaths, listRepositoryParents } from './project-paths.ts';
+import { listProjectPaths, listDirectoriesUpToRoot } from './project-paths.ts';
 
 export interface ProjectVariable {
   readonly name: string;
@@ -31,7 +32,7 @@ export function listEnvFiles(
   directory: string,
   isProject = existsSync(join(directory, 'replab.yaml')),
 ): Readonly<Record<'loaded' | 'examples', readonly string[]>> {
-  const [own, ...parents] = listRepositoryParents(directory);
+  const [own, ...parents] = listDirectoriesUpToRoot(directory);
   const paths = [
     ...listProjectPaths(directory, isProject || own !== undefined ? projectDepth : 0),
     ...parents.flatMap((parent) => listProjectPaths(parent, 0)),
@@ -52,11 +53,14 @@ export function readEnvFile(path: string, warn: (sentence: string) => void): rea
   try {
     text = readUserFile(path, inputLimits.project);
   } catch (error) {
-    warn(`replab cannot see which databases ${path} names. ${explainUnreadable(error, path)}`);
+    // One comment in Latin-1 must not hide the variables.
+    const isMisencoded = hasErrorCode(error, 'usage') && statSync(path).isFile();
+    if (isMisencoded) text = readFileSync(path, 'latin1');
+    else warn(`replab cannot see which databases ${path} names. ${explainUnreadable(error, path)}`);
   }
 
   const variables: ProjectVariable[] = [];
-  for (const [, name, rest] of text.matchAll(/^[ \t]*(?:export[ \t]+)?([a-z_]\w*)[ \t]*[=:](.*)/gim)) {
+  for (const [, name, rest] of text.matchAll(/^[ \t]*(?:export[ \t]+)?([a-z_]\w{0,200})[ \t]*[=:](.*)/gim)) {
     const quoted = /^(["'`])(.*?)\1/.exec(rest!.trim())?.[2];
     const value = quoted ?? rest!.split(/\s#/)[0]!.trim();
     variables.push({ name: name!, value, source: path });

@@ -1,6 +1,6 @@
 /** Lists the files of a user's project, for `init` and for the check `wrong-database`. */
 import { existsSync, readdirSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { tryOr } from '../../../lib/try-or.ts';
 
 /** Directories with dependencies, build output or the data of tests. */
@@ -34,11 +34,14 @@ export function listProjectPaths(root: string, maxDepth: number): readonly strin
 }
 
 /** `start` and its parents, up to the root of its git repository. Empty outside a repository. */
-export function listRepositoryParents(start: string): readonly string[] {
-  const parents = [start];
-  for (let directory = start; !existsSync(join(directory, '.git')); parents.push(directory)) {
-    if (dirname(resolve(directory)) === resolve(directory)) return [];
-    directory = join(directory, '..');
+export function listDirectoriesUpToRoot(start: string): readonly string[] {
+  const directories = [start];
+  let directory = start;
+  while (!existsSync(join(directory, '.git'))) {
+    const parent = join(directory, '..');
+    if (resolve(parent) === resolve(directory)) return [];
+    directories.push(parent);
+    directory = parent;
   }
-  return parents;
+  return directories;
 }

@@ -10,7 +10,7 @@ import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-c
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { capitalize } from '../../../lib/text.ts';
-import { hasConnected, noAddressConnections } from '../../../model/address.ts';
+import { countOpened } from '../../../model/address.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import { plain, type Style } from '../../../lib/style.ts';
 import { awaitUserProgram, isSignalExit, startUserProgram } from '../user-program.ts';
@@ -234,13 +234,10 @@ async function reviewRun(
   };
   const found = { ...summaries, problems, ...(known !== null && { staleReads: await stopCheck(known) }) };
   const isUnconnected =
-    host.isChecked('wrong-database') &&
-    exit === 0 &&
-    found.summary !== null &&
-    !hasConnected(noAddressConnections, found.summary.connections);
+    host.isChecked('wrong-database') && exit === 0 && !showsConnection(found.summary, host);
   if (isUnconnected)
     problems.push(
-      'The check wrong-database is not decided, because the program may have used another database. Map its variables with `env`, or pass `--check none`.',
+      'The check wrong-database is not decided, because replab saw no connection of the program, which may have used another database. Map its variables with `env`, or pass `--check none`.',
     );
   const pages: string[] = [];
   for (const file of files) {
@@ -266,6 +263,12 @@ async function reviewRun(
     pages,
     unwritten,
   };
+}
+
+/** The connections to single nodes include those of commands such as `replab sql`, which say nothing about the program. */
+function showsConnection(summary: ProgramSummary | null, { givesNodeAddresses }: ProgramHost): boolean {
+  if (summary === null) return false;
+  return countOpened({ ...summary.connections, ...(!givesNodeAddresses && { openedToNodes: 0 }) }) > 0;
 }
 
 async function summarizeStores(

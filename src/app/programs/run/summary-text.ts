@@ -1,6 +1,7 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { foldWords } from '../../../lib/fold.ts';
 import { count } from '../../../lib/text.ts';
+import { countOpened } from '../../../model/address.ts';
 import { describeDrops } from '../../../model/drops-text.ts';
 import type { Style } from '../../../lib/style.ts';
 import type { FaultCount } from './count-faults.ts';
@@ -105,8 +106,7 @@ function describeConnections(
 ): readonly string[] {
   const { opened, openedToReplicas, stayed, stuck, sentToOldLeader, silenced } = connections;
   const { openedToNodes = 0, readersStayed = 0, readersAtLeader = 0, readersSilenced = 0 } = connections;
-  if (opened + openedToReplicas + openedToNodes === 0)
-    return [style.caution(`the program never connected to ${addresses}`)];
+  if (countOpened(connections) === 0) return [style.caution(`the program never connected to ${addresses}`)];
   const old = [
     ...(stayed > 0 ? [`${stayed} stayed at an old leader`] : []),
     ...(stuck > 0 ? [`${stuck} even after the address had moved on`] : []),

@@ -81,7 +81,7 @@ async function runJob(tasks: string, trials: readonly Trial[], options: object =
   const request = async (method: string) => method === 'reset' && log.push('reset');
   const stores = tasks.includes(':') ? 2 : 1;
   const parts = {
-    host: { progress() {}, announce() {} },
+    host: { isChecked: () => false, progress() {}, announce() {} },
     options: { 'leave-up': false, verify: null, ready: null, ...options },
     series: { clusters: [{ buildEnv: async () => ({}) }], buildSetting: () => ({ variables: {}, dir }) },
     result: { warnings },

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ProbeChecks } from '../../../../src/app/programs/drill/probe-checks.ts';
+import { findEngine } from '../../../../src/engines/engines.ts';
 import { describeStop, hang, onStage, request, stopOf, type Probe, type StageOptions } from './stage.ts';
 import { after, elapse, nowMs } from './virtual-time.ts';
 
@@ -19,6 +20,26 @@ function warmUp(options: StageOptions, hasPassedBefore = false) {
 }
 
 describe('before the fault', () => {
+  test.for([
+    [0, ', although a probe passed'],
+    [7, ': probe 1 ended with exit 7'],
+  ] as const)('no probe follows one that exits with %s without a connection', async ([exit, end]) => {
+    const cluster = { hasConnected: async () => false, engine: findEngine('postgres') };
+    expect(await warmUp({ probe: () => exit, cluster })).toMatchObject({
+      stop: `unconnected: the server made no connection to the cluster${end}`,
+      singles: 1,
+      inBursts: 0,
+    });
+  });
+
+  test.for([false, true])('a scenario of the second store needs the main one: %s', async (needsMainStore) => {
+    const stop = await onStage({ store: 'second' }, (stage) => {
+      Object.assign(stage.otherStore!, { hasConnected: async () => false, engine: findEngine('postgres') });
+      return stopOf(new ProbeChecks({ ...stage, needsMainStore }).warmUp(false, null));
+    });
+    expect(String(stop).startsWith('unconnected')).toBe(needsMainStore);
+  });
+
   test.for<[string, StageOptions, boolean?]>([
     ['fails without a fault: probe 1 ended with exit 7', { probe: () => 7 }],
     ['fails without a fault: probe 1 was still running after 30s', { probe: hang }],

@@ -306,6 +306,7 @@ class FakeCluster {
   setGate = async (rule: GateRule) => this.gate.set(rule);
   viewGate = async () => Object.assign({}, this.gate, { kinds: [...this.gate.kinds] });
   readPosition = async () => (this.writer === null ? null : { ...this.position });
+  hasConnected = async () => true;
   readUse = async () => this.use;
   countConnections = async () => this.connections;
   listLiveNodes = async () => [this.leader, ...this.followers];

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseNamedUrl } from '../../../../src/app/commands/clusters/env-option.ts';
 import { findEngineOf } from '../../../../src/app/commands/shared/engine-names.ts';
@@ -35,13 +36,46 @@ test.for([
     'BROKER=rediss://h REDIS_ADDR=redis:6379 REDIS_DB=1 DB_HOST=h',
     'BROKER=leader REDIS_ADDR=host:port',
   ],
+  [
+    'mysql',
+    'DB_SOCKET=/tmp/s STORE=${X:-mysql://h} DB_HOST_RO=h',
+    'DB_SOCKET== STORE=leader DB_HOST_RO=host DB_PORT_RO=port',
+  ],
   ['couchdb', 'COUCH_URL=http://h API_URL=http://h', 'COUCH_URL=leader'],
 ])('on %s, %s needs the entries "%s"', ([engine, lines, expected]) => {
   enterProject({ '.env': lines!.replaceAll(' ', '\n') });
   const entries = mapVariables(readEnvFile('.env', expect.fail), findEngineOf(engine!));
   const words = entries.map(({ name, which }) => `${name}=${which}`);
   expect(words.join(' ')).toBe(expected);
-  expect(words.filter((word) => 'constant' in parseNamedUrl(word))).toEqual([]);
+  expect(words.filter((word) => parseNamedUrl(word).constant)).toEqual([]);
+});
+
+test('a reference, and a port without a host, hold no address', () => {
+  enterProject({ '.env': 'DB_URL=${DATABASE_URL}\nFORWARD_DB_PORT=1\nPG_HOST=h\nPG_PORT=1' });
+  const entries = mapVariables(readEnvFile('.env', expect.fail), findEngineOf('postgres'));
+  expect(entries.filter(({ hasAddress }) => hasAddress).map(({ name }) => name)).toEqual([
+    'PG_HOST',
+    'PG_PORT',
+  ]);
+});
+
+test('a comment in Latin-1 hides no variable', () => {
+  enterProject({});
+  writeFileSync('.env', '# café\nA=1', 'latin1');
+  expect(readEnvFile('.env', expect.fail)).toEqual([{ name: 'A', value: '1', source: '.env' }]);
+});
+
+test.for([
+  ['no', 'no'],
+  ['=url', 'url'],
+  ['=', ''],
+  ['a=b, C', 'a=b, C'],
+])('the value %s is a constant', ([which, constant]) => {
+  expect(parseNamedUrl(`A=${which}`)).toMatchObject({ constant });
+});
+
+test.for(['url', 'primary', 'replcas', 'replicas,jbdc', ''])('the value "%s" is a mistake', (which) => {
+  expect(() => parseNamedUrl(`A=${which}`)).toThrow('A==');
 });
 
 test('a quote that does not close hides no later line', () => {

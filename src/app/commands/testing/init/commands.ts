@@ -1,68 +1,83 @@
 /** Finds `setup`, `serve` and `test`: in a Procfile, else by the framework, else in package.json. */
-import { joinWithAnd } from '../../../../lib/text.ts';
-import { tryOr } from '../../../../lib/try-or.ts';
-import type { FoundFramework } from './frameworks.ts';
+import {
+  expandScripts,
+  letsEnvFileWin,
+  parseScripts,
+  type Scripts,
+} from '../../../programs/project/scripts.ts';
+import { findConfigRisk, type FoundFramework } from './frameworks.ts';
 import type { Detected, Project } from './project.ts';
 import { isSensitiveCommand } from './sensitive-command.ts';
 
+export interface Command extends Detected {
+  /** A `setup` that counts only if the project has no migrations that `init:` can load. */
+  readonly isFallback?: boolean | undefined;
+}
+
 export interface ProjectCommands {
-  readonly commands: readonly Detected[];
+  readonly commands: readonly Command[];
   /** The server runs its migrations at startup, which would fail on a schema that `init:` has loaded. */
   readonly serverMigrates: boolean;
 }
 
-type Scripts = ReadonlyMap<string, string>;
-
-/** Unlike most loaders, these let `.env` replace the variables that replab has set. */
-const overridingLoaders = [
-  /\benv-cmd\b(?!.* --no-override)/,
-  /\bdotenvx?\b.* (?:-o|--override|--overload)\b|dotenv_config_override/i,
-  /\b(?:dotenv(?: -f \S+)?|pipenv|foreman|honcho) (?:run|start)\b(?! --no-override)/,
-  /(?:\bsource|(?:^|\s)\.) +\S*\.env\b|\b(?:export|env|eval) +"?\$\(.*\.env\b/,
-];
+/** `DATABASE_URL=postgres://localhost/test jest`, or `DB_HOST=localhost node .`. */
+const inlineAddress =
+  /=["']?(?:postgres|mysql|mariadb|redis)[\w+]*:\/\/(?!\S*\$)|(?:DB|DATABASE|PG|POSTGRES|MYSQL)_?HOST=["']?\w/;
+const maxNamed = 8;
 const backEndMarker =
   /^(?:composer\.json|pyproject\.toml|requirements\.txt|Gemfile|go\.mod|Cargo\.toml|pom\.xml|build\.gradle(?:\.kts)?)$/;
 const databaseClient =
   /"(?:pg|postgres|mysql2?|mariadb|(?:io)?redis|prisma|@prisma\/client|drizzle-orm)"\s*:/;
 
-/** `setNames`: the variables that the program will get from replab. */
+/** `setNames`: the database variables that the project is known to read, and that replab will set. */
 export function detectCommands(
   project: Project,
   frameworks: readonly FoundFramework[],
   setNames: readonly string[],
 ): ProjectCommands {
   const manifest = project.paths.includes('package.json') ? project.read('package.json') : '';
-  const scripts = project.tryOr('package.json', () => parseScripts(manifest), new Map());
+  const scripts = project.readOrWarn('package.json', () => parseScripts(manifest), new Map());
   const backEnd = databaseClient.test(manifest)
     ? undefined
     : (project.find(backEndMarker)[0] ?? frameworks.find(({ test }) => test !== undefined)?.marker);
+  const configRisks = frameworks.map((framework) => findConfigRisk(framework, ['DATABASE_URL', ...setNames]));
+  const configRisk = configRisks.find((risk) => risk !== undefined);
   const { release, processes } = readProcfile(project);
-  const candidates = [
+  const candidates: readonly Command[] = [
     ...processes,
-    ...frameworks.flatMap((framework) => listFrameworkCommands(framework, setNames)),
+    ...frameworks.flatMap(listFrameworkCommands),
+    ...listScriptCommands(scripts, backEnd, setNames.length > 0),
     ...release,
-    ...listScriptCommands(scripts, backEnd),
   ];
 
-  const overriding = [...scripts].filter(([, script]) => letsEnvFileWin(script)).map(([name]) => name);
-  if (overriding.length > 0)
-    project.warn(
-      `In package.json, ${joinWithAnd(overriding.slice(0, 3))}${overriding.length > 3 ? ' (among others)' : ''} let .env override the variables of replab, so they would use your own database.`,
-    );
+  warnOfOverrides(project, scripts);
 
-  const commands: Detected[] = [];
+  const commands: Command[] = [];
   for (const [key, [first]] of Map.groupBy(candidates, (candidate) => candidate.key)) {
     const command = first!;
     if (command.source === 'Procfile' && isSensitiveCommand(command.value))
       project.warn(
         `The command for ${key} in Procfile may contain a password or an address, so copy it yourself.`,
       );
-    else if (letsEnvFileWin(expandScripts(command.value, scripts)))
-      commands.push({ ...command, risk: 'it lets .env override the variables of replab' });
-    else commands.push(command);
+    else if (command.risk === undefined && overridesVariables(command.value, scripts))
+      commands.push({
+        ...command,
+        risk: 'a loader such as env-cmd, or a fixed address, overrides the variables of replab',
+      });
+    else commands.push({ ...command, risk: command.risk ?? configRisk });
   }
   const serve = candidates.find(({ key }) => key === 'serve')?.value ?? '';
   return { commands, serverMigrates: runsMigrations(expandScripts(serve, scripts)) };
+}
+
+/** The user may choose any script for replab.yaml, so all of them count. */
+function warnOfOverrides({ warn }: Project, scripts: Scripts): void {
+  const names = [...scripts.keys()].filter((name) => overridesVariables(scripts.get(name)!, scripts));
+  const list = names.slice(0, maxNamed).join(', ') + (names.length > maxNamed ? ' and others' : '');
+  if (names.length > 0)
+    warn(
+      `These scripts of package.json override the variables of replab with .env or a fixed address, and would use your own database: ${list}.`,
+    );
 }
 
 function readProcfile(project: Project): Readonly<Record<'release' | 'processes', readonly Detected[]>> {
@@ -78,52 +93,44 @@ function readProcfile(project: Project): Readonly<Record<'release' | 'processes'
   };
 }
 
-/** With its address in a configuration file, each command of a framework would reach the user's own database. */
-function listFrameworkCommands(framework: FoundFramework, setNames: readonly string[]): readonly Detected[] {
-  const { marker: source, configs, obeysEnv } = framework;
-  // django-environ reads DATABASE_URL in `env.db()`, without naming it.
-  const readsEnv = new RegExp(`${setNames.join('|')}|env\\.db\\b`, 'i');
-  const isSafe = obeysEnv || configs.size === 0 || [...configs.values()].some((text) => readsEnv.test(text));
-  const risk = `${[...configs.keys()][0]} seems to read no variable for the database, so it would use your own`;
+function listFrameworkCommands(framework: FoundFramework): readonly Command[] {
+  const { marker: source, isFallback } = framework;
   return (['setup', 'serve', 'test'] as const).flatMap((key) => {
     const value = framework[key];
-    return value === undefined ? [] : { key, value, source, ...(!isSafe && { risk }) };
+    return value === undefined ? [] : { key, value, source, ...(key === 'setup' && { isFallback }) };
   });
 }
 
 /** replab.yaml gets only the name of a script, because its text may hold a secret. */
-function listScriptCommands(scripts: Scripts, backEnd: string | undefined): readonly Detected[] {
-  const risk = `beside ${backEnd}, package.json probably belongs to the front end`;
-  const commands: Detected[] = [];
-  for (const [name, key] of [
-    ['start', 'serve'],
-    ['test', 'test'],
-  ] as const) {
-    // `npm init` writes a test script that only fails.
-    if (/^\s*$|no test specified/.test(scripts.get(name) ?? '')) continue;
-    commands.push({ key, value: `npm ${name}`, source: 'package.json', ...(backEnd && { risk }) });
-  }
+function listScriptCommands(
+  scripts: Scripts,
+  backEnd: string | undefined,
+  readsVariable: boolean,
+): readonly Command[] {
+  const source = 'package.json';
+  const risk = backEnd && `beside ${backEnd}, package.json probably belongs to the front end`;
+  // `npm init` writes a test script that only fails.
+  const has = (name: string): boolean => !/^\s*$|no test specified/.test(scripts.get(name) ?? '');
+
+  const commands: Command[] = [];
+  if (has('start')) commands.push({ key: 'serve', value: 'npm start', source, risk });
+  if (has('test')) commands.push({ key: 'test', value: 'npm test', source, risk });
+  const migrate = ['migrate', 'db:migrate', 'migration:run'].find(has);
+  const unknown = readsVariable ? undefined : 'no file names the variable from which it takes its database';
+  if (migrate !== undefined)
+    commands.push({
+      key: 'setup',
+      value: `npm run ${migrate}`,
+      source,
+      risk: risk ?? unknown,
+      isFallback: true,
+    });
   return commands;
 }
 
-function parseScripts(text: string): Scripts {
-  const manifest = tryOr(() => JSON.parse(text || '{}') as { scripts?: object } | null, null);
-  if (manifest === null) throw new Error('It is not valid JSON');
-  return new Map(Object.entries(manifest.scripts ?? {}).filter(([, script]) => typeof script === 'string'));
-}
-
-/** The command, followed by each script that it runs, one in a line. */
-function expandScripts(command: string, scripts: Scripts): string {
-  const lines = new Set([command]);
-  for (const line of lines) {
-    for (const [, name] of line.matchAll(/\b(?:npm|pnpm|yarn|bun) (?:run )?([\w:.-]+)/g))
-      for (const hook of [`pre${name}`, name!]) lines.add(scripts.get(hook) ?? '');
-  }
-  return [...lines].join('\n');
-}
-
-function letsEnvFileWin(command: string): boolean {
-  return overridingLoaders.some((loader) => loader.test(command));
+function overridesVariables(command: string, scripts: Scripts): boolean {
+  const text = expandScripts(command, scripts);
+  return letsEnvFileWin(text) || inlineAddress.test(text);
 }
 
 /** `--no-migrate`, `SKIP_MIGRATIONS=1` and `--migrate=false` say the opposite. */

@@ -1,11 +1,12 @@
 /** Detects the values for replab.yaml in the files of the current directory. */
 import type { EngineRow } from '../../../../engines/engine-row.ts';
-import { detectCommands } from './commands.ts';
+import { mapVariables } from '../../../programs/project/database-variables.ts';
+import { detectCommands, type Command } from './commands.ts';
 import { findFrameworks } from './frameworks.ts';
 import { chooseMigrations } from './migrations.ts';
 import { Project, type Detected } from './project.ts';
 import { chooseStores, readServiceTiers } from './stores.ts';
-import { detectEnv, listProjectVariables } from './variables.ts';
+import { anySqlEngine, detectEnv, listProjectVariables } from './variables.ts';
 import { checkVersion } from './versions.ts';
 
 export interface Detection {
@@ -36,8 +37,8 @@ export async function detectProject(): Promise<Detection> {
   }
 
   const env = detectEnv(project, variables, { main: main?.engine, second: second?.engine }, frameworks);
-  const setNames = ['DATABASE_URL', ...env.map(({ value }) => value.split('=')[0]!)];
-  const { commands, serverMigrates } = detectCommands(project, frameworks, setNames);
+  const read = mapVariables(variables, main?.engine ?? anySqlEngine).map(({ name }) => name);
+  const { commands, serverMigrates } = detectCommands(project, frameworks, read);
 
   const setup = commands.find(({ key }) => key === 'setup');
   const schema = chooseSchema(project, main?.engine, setup, serverMigrates);
@@ -49,16 +50,14 @@ export async function detectProject(): Promise<Detection> {
 function chooseSchema(
   project: Project,
   engine: EngineRow | undefined,
-  setup: Detected | undefined,
+  setup: Command | undefined,
   serverMigrates: boolean,
 ): readonly Detected[] {
-  if (setup === undefined) return serverMigrates ? [] : chooseMigrations(project, engine);
-  // `prisma db push` ignores migrations, so it is only for a project without any.
-  if (setup.source.endsWith('.prisma')) {
-    if (serverMigrates) return [];
-    const migrations = chooseMigrations(project, engine);
-    return migrations.length > 0 ? migrations : [setup];
-  }
-  if (setup.risk === undefined || serverMigrates) return [setup];
-  return [...chooseMigrations(project, engine), setup];
+  const isPreferred = setup !== undefined && setup.isFallback !== true;
+  if (isPreferred && setup.risk === undefined) return [setup];
+  if (serverMigrates) return isPreferred ? [setup] : [];
+
+  const migrations = chooseMigrations(project, engine);
+  const isSetupShown = setup !== undefined && (isPreferred || migrations.length === 0);
+  return isSetupShown ? [...migrations, setup] : migrations;
 }

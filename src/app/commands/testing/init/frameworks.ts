@@ -2,25 +2,26 @@
 import { quoteWord } from '../../../../lib/shell-words.ts';
 import type { Project } from './project.ts';
 
-interface Framework {
+type CommandKey = 'setup' | 'serve' | 'test';
+
+interface Framework extends Readonly<Partial<Record<CommandKey, string>>> {
   readonly marker: string;
-  readonly setup?: string;
-  readonly serve?: string;
-  readonly test?: string;
-  /** The files that say where the database is, relative to the framework's directory. Their variables go into `env`. */
+  /** The files that say where the database is, relative to the framework's directory. The variables that they read go into `env`. */
   readonly config: RegExp;
-  /** The framework takes its database from the environment, whatever these files say. */
-  readonly obeysEnv?: true;
+  /** The variables that the framework reads by itself. */
+  readonly variables?: readonly string[];
   /** The scheme that its driver needs in DATABASE_URL, by the scheme that replab would give. */
   readonly schemes?: Readonly<Record<string, string>>;
+  /** `setup` counts only if the project has no migrations that `init:` can load. */
+  readonly isFallback?: true;
 }
 
 const pythonConfig =
-  /^(?:[^/]+\/){0,2}(?:(?:\w*settings|config|env|db|database)\.py|(?:settings|config)\/\w+\.py)$/;
+  /(?:^|\/)(?:\w*settings\.py|settings\/\w+\.py|alembic\.ini)$|^(?:[^/]+\/){0,2}(?:config|env|db|database|conf(?:ig)?\/\w+)\.py$/;
 const sqlAlchemy = { test: 'pytest', config: pythonConfig, schemes: { postgres: 'postgresql' } };
-const rails = { config: /^config\/database\.yml/, obeysEnv: true, schemes: { mysql: 'mysql2' } } as const;
+const rails = { config: /^config\/database\.yml/, variables: ['DATABASE_URL'], schemes: { mysql: 'mysql2' } };
 
-/** For each key, the first row that has it wins. No command here drops a table by itself. */
+/** For each key, the first row that has it wins. `findConfigRisk` decides whether the commands are active. */
 const frameworks: readonly Framework[] = [
   {
     marker: 'manage.py',
@@ -51,17 +52,25 @@ const frameworks: readonly Framework[] = [
     serve: 'php artisan serve --no-reload --host 127.0.0.1 --port $PORT',
     test: 'php artisan test',
     config: /config\/database\.php$/i,
-    obeysEnv: true,
+    variables: ['DB_HOST', 'DB_PORT', 'DB_DATABASE', 'DB_USERNAME', 'DB_PASSWORD'],
   },
-  { marker: 'mix.exs', setup: 'mix ecto.migrate', serve: 'mix phx.server', config: /^config\/dev\.exs$/ },
-  { marker: 'mix.exs', test: 'mix test', config: /^config\/test\.exs$/ },
-  // Its variables usually count only in production, so they make no command safe.
-  { marker: 'mix.exs', config: /^config\/runtime\.exs$/ },
-  { marker: 'prisma/schema.prisma', setup: 'npx prisma db push', config: /^prisma(?:\/schema|\.config)\./ },
+  {
+    marker: 'mix.exs',
+    setup: 'mix ecto.migrate',
+    serve: 'mix phx.server',
+    test: 'mix test',
+    config: /^config\/(?:dev|test|runtime)\.exs$/,
+  },
+  {
+    marker: 'prisma/schema.prisma',
+    setup: 'npx prisma db push',
+    config: /^prisma(?:\/schema|\.config)\./,
+    isFallback: true,
+  },
 ];
 
 export interface FoundFramework extends Omit<Framework, 'config'> {
-  /** The text of each configuration file, by its path. */
+  /** The lines of each configuration file without its comments, by its path. */
   readonly configs: ReadonlyMap<string, string>;
 }
 
@@ -74,15 +83,40 @@ export function findFrameworks(project: Project): readonly FoundFramework[] {
 
   const enter = directory === '' ? '' : `cd ${quoteWord(`./${directory.slice(0, -1)}`)} && `;
   const inside = project.paths.filter((path) => path.startsWith(directory));
+  const readCode = (path: string): string => project.read(path).replaceAll(/^[ \t]*(?:#|;|\/\/).*/gm, '');
   return listRows(directory).map(({ config, marker, setup, serve, test, ...rest }) => {
     const files = inside.filter((path) => config.test(path.slice(directory.length)));
     return {
       ...rest,
       marker: directory + marker,
-      configs: new Map(files.map((path) => [path, project.read(path)])),
+      configs: new Map(files.map((path) => [path, readCode(path)])),
       ...(setup && { setup: enter + setup }),
       ...(serve && { serve: enter + serve }),
       ...(test && { test: enter + test }),
     };
   });
+}
+
+/** A URL or a host that is written out, as in `'HOST': 'localhost'`. */
+const literalAddress = /\b(?:postgres|mysql|mariadb|ecto)[\w+]*:\/\/\w|(?:["']HOST["']|\bhostname): *["']\w/;
+/** Such a line only has a default, or a template. */
+const computedLine = /env|default|[$%{][({\w]|<%/i;
+
+/**
+ * Says why the program would reach the user's own database in spite of replab's variables; undefined if nothing suggests that.
+ * `setNames`: the variables that the program will get.
+ */
+export function findConfigRisk(
+  { configs, variables }: FoundFramework,
+  setNames: readonly string[],
+): string | undefined {
+  for (const [path, text] of configs)
+    if (text.split('\n').some((line) => literalAddress.test(line) && !computedLine.test(line)))
+      return `${path} has a fixed address, which may be your own database`;
+
+  if (variables !== undefined || configs.size === 0) return undefined;
+  // django-environ reads DATABASE_URL in `env.db()`, without naming it.
+  const readsVariable = new RegExp(`${setNames.join('|')}|env\\.db\\b`, 'i');
+  if ([...configs.values()].some((text) => readsVariable.test(text))) return undefined;
+  return `${[...configs.keys()][0]} seems to read no variable for the database, so your own may be used`;
 }

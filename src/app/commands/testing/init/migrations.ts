@@ -3,10 +3,11 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { MigrationRefusal } from '../../../../cluster/init/migrations/folder.ts';
 import { findMigrationLayout } from '../../../../cluster/init/migrations/layouts.ts';
+import { hasSql } from '../../../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../../../engines/engine-row.ts';
 import { engines } from '../../../../engines/engines.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
-import { foreignWords, hasSql } from '../../../programs/project/database-variables.ts';
+import { foreignWords } from '../../../programs/project/database-variables.ts';
 import type { Detected, Project } from './project.ts';
 
 const databaseWords = [
@@ -17,7 +18,7 @@ const databaseWords = [
 export function chooseMigrations(project: Project, engine: EngineRow | undefined): readonly Detected[] {
   const found = project
     .find(/(?:migrat[^/]*(?:\/[^/]+)?|drizzle|schema)\/$/i)
-    .flatMap((path) => project.tryOr(path, () => readMigrations(path), []));
+    .flatMap((path) => project.readOrWarn(path, () => readMigrations(path), []));
   const list = (some: readonly Detected[]): string => joinWithAnd(some.map(({ value }) => value));
 
   const ofEngine = found.filter(({ value }) => engine === undefined || suitsEngine(project, value, engine));
@@ -39,7 +40,7 @@ export function readDialect(text: string): string | null {
   return words[0]?.[1] ?? null;
 }
 
-/** A name can only exclude a directory, because `ops/postgres-exporter/migrations` is not the schema of the project. */
+/** A database in the path rules a directory out, as in `clickhouse/migrations`. It selects none: `postgres-exporter/migrations` is no schema. */
 function suitsEngine(project: Project, path: string, engine: EngineRow): boolean {
   const lock = [`${path}/migration_lock.toml`, `${path}/meta/_journal.json`].find((file) => existsSync(file));
   const dialect = lock && readDialect(project.read(lock));

@@ -5,6 +5,7 @@ import { usageError } from '../../../../cluster/control/errors/errors.ts';
 import { matchExtension } from '../../../../cluster/user-files/read.ts';
 import { replaceUserFile } from '../../../../cluster/user-files/replace.ts';
 import { advise } from '../../../../lib/advice.ts';
+import { shortenToCells } from '../../../../lib/cells.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
@@ -55,7 +56,7 @@ const template: readonly TemplateEntry[] = [
   {
     key: 'env',
     comment:
-      'Your program gets DATABASE_URL, REDIS_URL or both. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, host:port, user, password, database, or keep (your own value). For the store of `with`, write QUEUE_URL: redis, or QUEUE_HOST: "redis,host". Any other value is a constant.',
+      'Your program gets DATABASE_URL, REDIS_URL or both. If it reads other variables, map them here, or it will connect to its usual database. The values are keywords: leader (the whole URL), replicas, host, port, host:port, user, password, database, a scheme such as postgresql:// (the URL with that scheme), or keep (your own value). For the store of `with`, write QUEUE_URL: redis, or QUEUE_HOST: "redis,host". Any other value is a constant.',
     sample: '{ DB_URL: leader, DB_HOST: host, DB_PORT: port }',
   },
   {
@@ -85,7 +86,8 @@ export async function writeProjectFile(): Promise<DocumentResult> {
   const { values, warnings: found, downloads } = await detectProject();
   replaceUserFile('init', path, formatFile(values));
 
-  const detected = template.flatMap(({ key }) => values.filter((one) => one.key === key && !one.risk));
+  const active = template.flatMap(({ key }) => values.filter((one) => one.key === key && !one.risk));
+  const detected = active.map(({ key, value, source }) => ({ key, value, source }));
   const warnings = [...found, ...describeRisks(values)];
   const isKnown = (key: string): boolean => detected.some((entry) => entry.key === key);
   const missing = ['engine', 'serve', 'probe'].filter((key) => !isKnown(key));
@@ -96,7 +98,6 @@ export async function writeProjectFile(): Promise<DocumentResult> {
     `If your program has the address of its database in other variables, add them to env. replab cannot see an address in its source or configuration.`,
   ];
 
-  const rows = detected.map(({ key, value, source }) => [key, value, source]);
   // Most test suites start the application themselves, and would find its port taken.
   const runTests = advise('run', null, [], { serve: isKnown('serve') && 'none' });
   const json = { schema: 'replab.init/1', path, detected, missing, warnings };
@@ -106,7 +107,9 @@ export async function writeProjectFile(): Promise<DocumentResult> {
     text: (style, columns) =>
       [
         `Wrote ${path}.`,
-        ...(rows.length === 0 ? [] : ['', table(['KEY', 'VALUE', 'FROM'], rows, style), '']),
+        ...(detected.length === 0
+          ? []
+          : ['', table(['KEY', 'VALUE', 'FROM'], listRows(detected, columns), style), '']),
         ...sentences.flatMap((sentence) => fold(sentence, textWidth(columns))),
       ].join('\n'),
     next: [
@@ -115,6 +118,16 @@ export async function writeProjectFile(): Promise<DocumentResult> {
       ...(isKnown('engine') && isKnown('test') ? [runTests] : []),
     ],
   };
+}
+
+/** A long value is truncated to fit a terminal, because the file has all of it. */
+function listRows(detected: readonly Detected[], columns = Infinity): readonly (readonly string[])[] {
+  const others = Math.max(...detected.map(({ source }) => source.length)) + 'engine'.length + 4;
+  return detected.map(({ key, value, source }) => [
+    key,
+    shortenToCells(value, Math.max(20, columns - others)),
+    source,
+  ]);
 }
 
 function describeRisks(values: readonly Detected[]): readonly string[] {
@@ -145,7 +158,7 @@ function formatFile(values: readonly Detected[]): string {
 }
 
 function toMap(entries: readonly Detected[]): ReadonlyMap<string, string> {
-  return new Map(entries.map(({ value }) => value.split('=') as [string, string]));
+  return new Map(entries.map(({ value }) => value.split(/=(.*)/, 2) as [string, string]));
 }
 
 function commentOut(text: string): string {

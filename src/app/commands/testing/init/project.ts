@@ -14,7 +14,7 @@ export interface Detected {
   /** The file that gave the value, or the tool whose migrations it names. */
   readonly source: string;
   /** The value could do harm, so it becomes a comment. This clause says why. */
-  readonly risk?: string;
+  readonly risk?: string | undefined;
 }
 
 /** The project in the current directory. `init` only reads it. */
@@ -30,11 +30,11 @@ export class Project {
 
   /** Empty, with a warning, if the file cannot be read. */
   read(path: string): string {
-    return this.tryOr(path, () => readUserFile(path, inputLimits.project), '');
+    return this.readOrWarn(path, () => readUserFile(path, inputLimits.project), '');
   }
 
   /** A file that cannot be used costs only its own values. */
-  tryOr<T>(path: string, read: () => T, fallback: T): T {
+  readOrWarn<T>(path: string, read: () => T, fallback: T): T {
     try {
       return read();
     } catch (error) {

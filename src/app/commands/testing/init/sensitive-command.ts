@@ -18,7 +18,7 @@ const knownServer =
 
 /** Plain words after a long option, as in `--services=web,sockets`, unless the option may name a server or a login. */
 const wordOption =
-  /\s--(?![\w-]*(?:db|data|sql|pg|postgres|redis|host|server|addr|user|auth|cred|login))[a-z-]+[= ][a-z][a-z,-]*(?=\s|$)/g;
+  /\s--(?![\w-]*(?:db|data|sql|pg|postgres|redis|host|server|addr|user|auth|cred|login|pw|backend|upstream|target|endpoint))[a-z-]+[= ][a-z][a-z,-]*(?=\s|$)/g;
 
 /** Further signs in any other command, whose arguments may mean anything. */
 const unknownArgumentPatterns: Readonly<Record<string, RegExp>> = {

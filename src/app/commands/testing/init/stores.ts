@@ -7,18 +7,19 @@
  * 3. the one that Prisma, Drizzle or the URLs of the project name. They also decide between several images.
  */
 import { dirname } from 'node:path';
+import { hasSql } from '../../../../cluster/servers/engine-lists.ts';
 import { formatChoice } from '../../../../cluster/servers/server-choice.ts';
 import type { EngineRow } from '../../../../engines/engine-row.ts';
 import { engines } from '../../../../engines/engines.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
 import {
-  hasSql,
+  foreignWords,
   isSchemeOf,
   mapVariables,
   readScheme,
 } from '../../../programs/project/database-variables.ts';
 import type { ProjectVariable } from '../../../programs/project/env-files.ts';
-import { listRepositoryParents } from '../../../programs/project/project-paths.ts';
+import { listDirectoriesUpToRoot } from '../../../programs/project/project-paths.ts';
 import { secondStoreWords } from '../../clusters/second-store.ts';
 import { engineWords, findEngineByAlias, findEngineOf } from '../../shared/engine-names.ts';
 import { listDefaultFiles, readServices, type ComposeService } from './compose.ts';
@@ -47,16 +48,16 @@ export function readServiceTiers(project: Project): ServiceTiers {
   const read = (files: readonly string[], directory: string, tier: ComposeService[]): void => {
     if (files.length === 0 || seen.has(files[0]!)) return;
     for (const file of files) seen.add(file);
-    const services = project.tryOr(files[0]!, () => readServices(files, directory), null);
+    const services = project.readOrWarn(files[0]!, () => readServices(files, directory), null);
     tier.push(...(services?.started ?? []));
     inactive.push(...(services?.inactive ?? []));
   };
 
-  const home = listRepositoryParents('.').find((parent) => listDefaultFiles(parent).length > 0) ?? '.';
+  const home = listDirectoriesUpToRoot('.').find((parent) => listDefaultFiles(parent).length > 0) ?? '.';
   read(listDefaultFiles(home), home, started);
   for (const path of project.find(/^(?:[^/]+\/){0,2}(?:docker-)?compose[^/]*\.ya?ml$/i)) {
     read(listDefaultFiles(dirname(path)), dirname(path), others);
-    // Such a file only loses against one that was read.
+    // A file with a default name was just read, or Compose ignores it. That leaves variants such as compose.dev.yaml.
     if (!/(?:^|\/)(?:docker-)?compose(?:\.override)?\.ya?ml$/.test(path)) read([path], dirname(path), others);
   }
   return [started, others, inactive];
@@ -75,38 +76,44 @@ export function chooseStores(
 ): Readonly<Record<'main' | 'second', Store | undefined>> {
   const [started = [], ...optional] = tiers.map((tier) => tier.flatMap((one) => parseImage(one) ?? []));
   const all = [started, ...optional].flat();
-  const named = findNamedStore(project, variables);
-  const needsSql =
-    named !== undefined ||
+  const declared = findDeclaredStore(project, variables);
+  // Redis is the main store only if nothing suggests another.
+  const hasOtherDatabase =
+    declared !== undefined ||
     hasFramework ||
+    tiers[0].some(({ image }) => image.split(/[^a-z\d]+/).some((word) => foreignWords.includes(word))) ||
     engines.filter(hasSql).some((engine) => mapVariables(variables, engine).length > 0);
 
-  // A project whose Compose file has only Redis often keeps its SQL database elsewhere.
-  const usable = started.length > 0 && !needsSql ? [started] : [started, ...optional];
+  const usable = started.length > 0 && !hasOtherDatabase ? [started] : [started, ...optional];
   const candidates = usable.map((tier) => tier.filter(isSql)).find((tier) => tier.length > 0) ?? [];
   const main =
-    candidates.length > 0 || needsSql
-      ? chooseSqlStore(candidates, named, started.some(isSql))
-      : pickIfAlike(usable.find((tier) => tier.length > 0) ?? []);
+    candidates.length > 0 || hasOtherDatabase
+      ? chooseSqlStore(candidates, declared, started.some(isSql))
+      : pickIfSameEngine(usable.find((tier) => tier.length > 0) ?? []);
 
   // Beside a database that Compose starts, a Redis of another file or profile is optional.
   const neighbours = started.some(isSql) ? started : all;
   const second = neighbours.find(({ engine }) => secondStoreWords.includes(engine.name));
   const chosen = { main, second: main === undefined || isSql(main) ? second : undefined };
   warnOfOthers(project, chosen, all, started);
+  // The service that Compose does start may build its image, which init cannot read.
+  if (main !== undefined && optional.flat().includes(main) && tiers[0].length > 0)
+    project.warn(
+      `\`docker compose up\` does not start the ${main.word} of ${main.source}. Check that it is your database.`,
+    );
   return chosen;
 }
 
 function chooseSqlStore(
   candidates: readonly Store[],
-  named: Store | undefined,
-  areStarted: boolean,
+  declared: Store | undefined,
+  composeStartsSql: boolean,
 ): Store | undefined {
-  if (named === undefined) return pickIfAlike(candidates);
+  if (declared === undefined) return pickIfSameEngine(candidates);
   // MariaDB and MySQL share their words, so the image tells more than a URL.
-  const agreeing = candidates.filter(({ engine }) => isSchemeOf(named.word, engine));
-  if (agreeing.length > 0) return pickIfAlike(agreeing);
-  return areStarted ? pickIfAlike(candidates) : named;
+  const agreeing = candidates.filter(({ engine }) => isSchemeOf(declared.word, engine));
+  if (agreeing.length > 0) return pickIfSameEngine(agreeing);
+  return composeStartsSql ? pickIfSameEngine(candidates) : declared;
 }
 
 function warnOfOthers(
@@ -136,7 +143,7 @@ function warnOfOthers(
 }
 
 /** Undefined unless the files of Prisma and Drizzle agree on one engine, or else the URLs do. */
-function findNamedStore(project: Project, variables: readonly ProjectVariable[]): Store | undefined {
+function findDeclaredStore(project: Project, variables: readonly ProjectVariable[]): Store | undefined {
   const files = project.find(
     /(?:^|\/)(?:migration_lock\.toml|schema\.prisma|_journal\.json|drizzle\.config\.\w+)$/,
   );
@@ -146,14 +153,15 @@ function findNamedStore(project: Project, variables: readonly ProjectVariable[])
   const stores: Store[] = [];
   for (const { scheme, source } of dialects.some((one) => one.scheme !== null) ? dialects : schemes) {
     const fitting = engines.filter((engine) => hasSql(engine) && isSchemeOf(scheme ?? '', engine));
-    const engine = fitting.find(({ name }) => name === scheme) ?? fitting.at(-1);
+    // `mysql2://` suits MariaDB too, but is named after MySQL.
+    const engine = fitting.find(({ name }) => scheme!.startsWith(name)) ?? fitting[0];
     if (engine !== undefined) stores.push({ word: engine.name, engine, source });
   }
-  return pickIfAlike(stores);
+  return pickIfSameEngine(stores);
 }
 
 /** The first store, if all have its engine. */
-function pickIfAlike(stores: readonly Store[]): Store | undefined {
+function pickIfSameEngine(stores: readonly Store[]): Store | undefined {
   return stores.every(({ engine }) => engine === stores[0]!.engine) ? stores[0] : undefined;
 }
 

@@ -1,6 +1,7 @@
 /** Finds the entries of `env`, from the names in the project's `.env` files, their templates, Compose and the framework. */
+import { hasSql } from '../../../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../../../engines/engine-row.ts';
-import { hasSql, mapVariables } from '../../../programs/project/database-variables.ts';
+import { guessedSource, mapVariables } from '../../../programs/project/database-variables.ts';
 import { listEnvFiles, readEnvFile, type ProjectVariable } from '../../../programs/project/env-files.ts';
 import { listDefaultNames } from '../../clusters/program-env.ts';
 import { mapStoreVariables } from '../../clusters/wrong-database.ts';
@@ -10,30 +11,34 @@ import type { Detected, Project } from './project.ts';
 import { parseImage, type ServiceTiers } from './stores.ts';
 
 /** It selects the driver, as DB_CONNECTION does in Laravel. */
-const driverVariable = /(?:^|_)(?:db|database)(?:_(?:connection|type|engine|driver|dialect|client))?$/i;
+const driverVariable = /^db$|(?:db|database)_(?:connection|type|engine|driver|dialect|client)$/i;
 
-const anySqlEngine: EngineRow = {
+/** A stand-in without words of its own, so that only names such as DB_HOST match. */
+export const anySqlEngine: EngineRow = {
   ...findEngineOf('postgres'),
   variables: { url: 'DATABASE_URL', words: [] },
 };
 
-/** Of two values for a name, the later one counts, so the user's own files come last. */
+/** The user's own files come first, because the first address of a name decides its form. */
 export function listProjectVariables(
   project: Project,
   tiers: ServiceTiers,
   frameworks: readonly FoundFramework[],
 ): readonly ProjectVariable[] {
-  const variables: ProjectVariable[] = [];
-  for (const [source, text] of frameworks.flatMap(({ configs }) => [...configs]))
-    for (const [, name] of text.matchAll(/["']([A-Z][A-Z\d_]+)["']/g))
-      variables.push({ name: name!, value: '', source });
+  const { loaded, examples } = listEnvFiles('.', true);
+  const variables = [...loaded, ...examples].flatMap((path) => readEnvFile(path, project.warn));
 
   // The variables of a database's own container configure that server, and no program reads them.
   for (const service of tiers.flat())
     if (parseImage(service) === null) variables.push(...service.environment);
 
-  const { loaded, examples } = listEnvFiles('.', true);
-  for (const path of [...examples, ...loaded]) variables.push(...readEnvFile(path, project.warn));
+  for (const { marker, configs, variables: names = [] } of frameworks) {
+    variables.push(...names.map((name) => ({ name, value: '', source: marker })));
+    // `env("DB_HOST")`, or `process.env.DB_HOST`.
+    for (const [source, text] of configs)
+      for (const [, name] of text.matchAll(/(?:["']|\benv\.)([A-Z][A-Z\d_]+)\b/g))
+        variables.push({ name: name!, value: '', source });
+  }
   return variables.filter(({ name }) => /^[a-z_]\w*$/i.test(name) && !name.startsWith('REPLAB_'));
 }
 
@@ -55,21 +60,21 @@ export function detectEnv(
     if (scheme !== undefined) add(main.variables.url, `${scheme}://`, marker);
   }
 
-  // replab sets some variables anyway, but a driver may need another form of them.
   const defaults = listDefaultNames(stores);
-  for (const { name, which, source } of mapStoreVariables(variables, stores))
-    if (!defaults.includes(name) || /:|go$/.test(which)) add(name, which, source);
-
-  for (const { name, value, source } of variables) {
-    const namesEngine = hasSql(main) && main.variables.words.includes(value);
-    if (
-      namesEngine &&
-      driverVariable.test(name) &&
-      !/^(?:POSTGRES|MYSQL|MARIADB)_/.test(name) &&
-      !entries.has(name)
-    )
-      add(name, value, source);
+  for (const { name, which, source } of mapStoreVariables(variables, stores)) {
+    // replab sets DATABASE_URL anyway, but a driver may need it as `mysql2://`, or as Go's DSN.
+    const needsOtherForm = which.includes(':') || which === 'go';
+    if (!needsOtherForm && defaults.includes(name)) continue;
+    add(name, which, source);
+    if (source === guessedSource)
+      project.warn(
+        `No file names a variable for the port, so ${name} is a guess. Without one, your program would connect to the default port, where your own database may listen.`,
+      );
   }
+
+  for (const { name, value, source } of variables)
+    if (driverVariable.test(name) && main.variables.words.includes(value) && !entries.has(name))
+      add(name, value, source);
 
   const unserved = mapVariables(variables, findEngineOf('redis')).find(({ hasAddress }) => hasAddress);
   if (unserved !== undefined && stores.length === 1 && hasSql(main))
