@@ -227,6 +227,7 @@ test.for<[Record<string, string>, object, RegExp]>([
     { setup: 'npm run migrate' },
     /^$/,
   ],
+  [{ 'package.json': '{"scripts": {"migrate": "db reset"}}', '.env': 'DATABASE_URL=' }, {}, /drop tables/],
   [{ '.env': 'DB_HOST=h' }, { env: { DB_HOST: 'host', DB_PORT: 'port' } }, /DB_PORT is a guess/],
   [{ 'compose.yml': compose('mongo', 'redis') }, { with: 'redis' }, /^$/],
   [

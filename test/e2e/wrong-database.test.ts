@@ -33,7 +33,11 @@ test.for([
     'DB_URL (in .env)',
   ],
   ['the default engine is no choice', [], 'Choose its engine'],
-  ['a host needs its port', ['--engine', 'postgres', '--env', 'DB_URL', '--env', 'H=host'], 'but no port'],
+  [
+    'a host needs its port',
+    ['--engine', 'postgres', '--env', 'DB_URL', '--env', 'H=host', '--env', 'REDIS_PORT=port'],
+    'but no port',
+  ],
   [
     'a loader can override `env`',
     ['--engine', 'postgres', '--env', 'DB_URL', '--setup', '. ./.env'],
@@ -70,7 +74,7 @@ test('`up` starts no second store, so it refuses a variable for that', async () 
   });
   expect(await own.run(['up'])).toMatchObject({
     exit: 8,
-    stderr: expect.stringContaining('QUEUE (in .env)'),
+    stderr: expect.stringMatching(/QUEUE \(in \.env\)(?![^]*keep)/),
   });
 });
 

@@ -55,7 +55,8 @@ export function guardVariables(
   const files = new Set(
     [...new Set(['.', projectDirectory])].flatMap((directory) => listEnvFiles(directory).loaded),
   );
-  const reportFile = (sentences: string): void => report(sentences.slice(0, -1), 'Make it a readable file.');
+  const reportFile = (sentences: string): void =>
+    report(sentences.slice(0, -1), 'Make it a readable file, or pass `--check none`.');
   const inFiles = [...files].flatMap((path) => readEnvFile(path, reportFile));
 
   const guard = { context, options, stores, inFiles, report };
@@ -78,29 +79,37 @@ function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isE
     const found = unmapped.filter(({ hasAddress }) => hasAddress);
     if (found.length === 0) return;
     const keep = formatEntry(context, { name: found[0]!.name, which: 'keep' });
-    report(
-      `replab does not replace ${describeVariables(found)}`,
-      `${advice ?? adviseEntries(context, unmapped)} If the program needs such a database too, use \`${keep}\`.`,
-    );
+    const usual = `${adviseEntries(context, unmapped)} If the program needs such a database too, use \`${keep}\`.`;
+    report(`replab does not replace ${describeVariables(found)}`, advice ?? usual);
   };
 
   // The built-in nodes are only a default, so a user with an SQL database has probably forgotten the engine.
   if (!isEngineChosen) {
     const ofSql = engines.filter(hasSql).flatMap((engine) => mapVariables(variables, engine));
-    reportUnmapped(ofSql, 'Choose its engine, such as `--engine postgres`.');
+    reportUnmapped(
+      ofSql,
+      'Choose its engine, such as `--engine postgres`, or `--engine replab` for the built-in nodes.',
+    );
   }
   if (context.ignoresSecondStore) {
     const ofRedis = mapVariables(variables, findEngineOf('redis'));
-    reportUnmapped(ofRedis, '`up` starts no second store, so use `replab run`.');
+    // `keep` would be bad advice here, because `run` shares the file and would then use that Redis too.
+    reportUnmapped(
+      ofRedis,
+      '`up` starts no second store. Use `replab run`, or `up --check none` if the setup needs no Redis.',
+    );
   }
   reportUnmapped(mapStoreVariables(variables, stores));
 }
 
 /** replab's host is 127.0.0.1, so with the default port it is the user's own server. */
 function guardPort({ options: { env }, stores, report }: Guard): void {
-  const host = env.find(({ name, part }) => part === 'host' && !listDefaultNames(stores).includes(name));
-  if (host !== undefined && !env.some(({ part }) => part === 'port'))
-    report(`\`env\` gives it the host in ${host.name}, but no port`, 'Map a variable to `port` too.');
+  const defaults = listDefaultNames(stores);
+  for (const ofStore of Map.groupBy(env, ({ store }) => store === undefined).values()) {
+    const host = ofStore.find(({ name, part }) => part === 'host' && !defaults.includes(name));
+    if (host !== undefined && !ofStore.some(({ part }) => part === 'port'))
+      report(`\`env\` gives it the host in ${host.name}, but no port`, 'Map a variable to `port` too.');
+  }
 }
 
 /** Under a loader that lets `.env` win, even a variable that replab sets leads to the user's database. */
@@ -121,7 +130,7 @@ function guardLoaders(
   if (commands.some((command) => letsEnvFileWin(expandScripts(command, scripts))))
     report(
       `A command uses a loader such as env-cmd, which prefers ${describeVariables(exposed)} to the cluster's address`,
-      'Run the command without that loader, or give the loader an option such as --no-override.',
+      'Run the command without that loader, or give the loader an option such as --no-override. If it loads no such file, pass `--check none`.',
     );
 }
 

@@ -296,9 +296,12 @@ export class DrilledCluster {
     };
   }
 
-  /** Whether the program has connected since the start of its server. */
+  /** Whether the program has reached the cluster since the start of its server. A pooler may do so by an older connection. */
   async hasConnected(): Promise<boolean> {
-    return countOpened(await this.countConnections()) > countOpened(this.#before.addressConnections!);
+    const measure = (snapshot: Snapshot): number =>
+      countOpened(snapshot.addressConnections!) +
+      listClientLinks(snapshot, this.#cluster.spec.nodes).reduce((sum, { bytes }) => sum + bytes, 0);
+    return measure(await this.#cluster.recentSnapshot()) > measure(this.#before);
   }
 
   async listLiveNodes(): Promise<readonly NodeId[]> {

@@ -164,8 +164,10 @@ export class ProbeChecks {
       (await Promise.all(this.#expected.map((store) => store.hasConnected()))).includes(true);
     if (await this.#prober.until(hasConnected, lateLogMs)) return;
 
-    const problem = 'the server made no connection to the cluster';
-    const fix = adviseOnConnecting(this.#expected[0]!.engine);
+    const { engine } = this.#expected[0]!;
+    const isOtherStore = !this.#expected.includes(this.#cluster);
+    const problem = `the server made no connection to the ${isOtherStore ? `${engine.title} ` : ''}cluster`;
+    const fix = `${isOtherStore ? 'choose a probe that uses both stores; ' : ''}${adviseOnConnecting(engine)}`;
     if (first.exit === 0)
       throw new ScenarioStop('unconnected', `${problem}, although a probe passed`, { fix });
     // The request may also have failed before it needed the database.

@@ -69,8 +69,10 @@ export function mapVariables(variables: readonly ProjectVariable[], engine: Engi
   for (const { name, value, source } of variables) {
     const which = chooseAddressForm(name, value, engine);
     if (which === null) continue;
-    // `DB_URL=${DATABASE_URL}` follows that variable. A port without a host usually only configures Compose.
-    const hasAddress = !/^(?:\$\{?\w+\}?)?$/.test(value) && which !== 'port';
+    // `DB_URL=${DATABASE_URL}` follows a variable that is checked itself.
+    const followsAnother = chooseAddressForm(/^\$\{?(\w+)\}?$/.exec(value)?.[1] ?? '', '', engine) !== null;
+    // A port without a host usually only configures Compose.
+    const hasAddress = value !== '' && !followsAnother && which !== 'port';
     add({ name, which, source, hasAddress });
     if (/^(?:host|port|jdbc)/.test(which)) needingLogin.add(splitName(name).prefix);
   }
@@ -94,9 +96,12 @@ export function mapVariables(variables: readonly ProjectVariable[], engine: Engi
   return Array.from(entries.values(), aimAtReplicas);
 }
 
-/** The first scheme in a value: `postgresql` for `jdbc:postgresql://…`, `postgresql+psycopg` for SQLAlchemy, and `pgsql` for PDO's `pgsql:host=…`. */
+/**
+ * `postgresql` for `jdbc:postgresql://…`, `postgresql+psycopg` for SQLAlchemy, and `pgsql` for PDO's `pgsql:host=…`.
+ * Only the first word counts, because a commit message in the environment of a CI job may mention a URL.
+ */
 export function readScheme(value: string): string | null {
-  return /\b([a-z][\w+]{0,30}):(?:\/\/|host=)/i.exec(value)?.[1]?.toLowerCase() ?? null;
+  return /^\S*?\b([a-z][\w+]{0,30}):(?:\/\/|host=)/i.exec(value)?.[1]?.toLowerCase() ?? null;
 }
 
 export function isSchemeOf(scheme: string, engine: EngineRow): boolean {
@@ -115,9 +120,12 @@ function chooseAddressForm(name: string, value: string, engine: EngineRow): stri
   if (isNamed && neutralSchemes.includes(scheme!)) return 'leader';
   if (scheme !== null || /^(?:jdbc|file|sqlite3?):/.test(value)) return null;
 
-  if (value.includes('@tcp(')) return engine.urlForms?.hasGoForm === true ? 'go' : null;
+  if (/^\S*@tcp\(/.test(value)) return engine.urlForms?.hasGoForm === true ? 'go' : null;
   // The keywords of libpq or ADO.NET: `host=localhost dbname=shop`.
-  const hasKeywords = /\b(?:host|server)=/i.test(value) && /\b(?:dbname|database)=/i.test(value);
+  const hasKeywords =
+    /^\w+(?: id)?=/i.test(value) &&
+    /\b(?:host|server)=/i.test(value) &&
+    /\b(?:dbname|database)=/i.test(value);
   if (hasKeywords && hasSql(engine)) return 'leader';
 
   if (!isNamed) return null;

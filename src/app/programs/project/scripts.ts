@@ -8,7 +8,7 @@ import { tryOr } from '../../../lib/try-or.ts';
 export type Scripts = ReadonlyMap<string, string>;
 
 const overridingLoaders = [
-  /\benv-cmd\b(?!.* --no-override)/,
+  /\benv-cmd\b(?![^&;\n]* --no-override)/,
   /\bdotenvx?\b(?:(?! -- ).)* (?:-o|--override|--overload)\b|dotenv_config_override/i,
   /\b(?:dotenv(?: -f \S+)?|pipenv|foreman|honcho) (?:run|start)\b(?! --no-override)/,
   /(?:\bsource|(?:^|\s)\.) +\S*\.env\b(?!\/)|\b(?:export|env|eval) +"?\$\(.*\.env\b/,
@@ -27,14 +27,17 @@ export function parseScripts(text: string): Scripts {
 /** The command, followed by each script that it runs, one in a line. */
 export function expandScripts(command: string, scripts: Scripts): string {
   const lines = new Set([command]);
-  for (const line of lines) {
-    // Runners have many forms, such as `npm run -s a`, `run-s a:*` and `concurrently npm:a`. So each later word may be a script.
-    const rest = /\b(?:npm|pnpm|yarn|bun|run-[sp])\b:?(.*)/s.exec(line)?.[1] ?? '';
-    for (const [, word, star] of rest.replaceAll('npm:', ' ').matchAll(/([\w:.-]+)(\*)?/g)) {
-      const names = star ? [...scripts.keys()].filter((name) => name.startsWith(word!)) : [word!];
-      for (const name of names.flatMap((one) => [`pre${one}`, one, `post${one}`]))
-        lines.add(scripts.get(name) ?? '');
-    }
-  }
+  for (const line of lines)
+    for (const name of line.split(/[&;|\n]| -- /).flatMap((part) => listScriptNames(part, scripts)))
+      for (const hook of [`pre${name}`, name, `post${name}`]) lines.add(scripts.get(hook) ?? '');
   return [...lines].join('\n');
+}
+
+/** Runners have many forms, such as `npm run -s a`, `run-s a:*` and `concurrently npm:a`. So each later word may be a script. */
+function listScriptNames(command: string, scripts: Scripts): readonly string[] {
+  const rest = /\b(?:npm|pnpm|yarn|bun|run-[sp])\b(?! exec| dlx):?(.*)/.exec(command)?.[1] ?? '';
+  const names: string[] = [];
+  for (const [, word, star] of rest.replaceAll('npm:', ' ').matchAll(/([\w:.-]+)(\*)?/g))
+    names.push(...(star ? [...scripts.keys()].filter((name) => name.startsWith(word!)) : [word!]));
+  return names;
 }

@@ -350,11 +350,12 @@ describe('the program has used', () => {
       { links: [link('client', 'n1', 0, 1)] },
       {},
     ],
-  ])('%s', async ([, { nodes, leaders, health }, shown, use]) => {
+  ])('%s', async ([used, { nodes, leaders, health }, shown, use]) => {
     await withCluster(
       async (cluster, supervisor) => {
         supervisor.show(shown);
         expect(await cluster.readUse()).toEqual({ ...unused, ...use });
+        expect(await cluster.hasConnected()).toBe(used !== 'nothing');
       },
       { nodes, leaders, health, links: [link('client', 'n1', 0)] },
     );

@@ -50,8 +50,11 @@ test.for([
   expect(words.filter((word) => parseNamedUrl(word).constant)).toEqual([]);
 });
 
-test('a reference, and a port without a host, hold no address', () => {
-  enterProject({ '.env': 'DB_URL=${DATABASE_URL}\nFORWARD_DB_PORT=1\nPG_HOST=h\nPG_PORT=1' });
+test('a sentence, a reference, and a port without a host hold no address', () => {
+  enterProject({
+    '.env':
+      'TITLE=Accept postgres://h, host=h dbname=d\nDB_URL=${DATABASE_URL}\nFORWARD_DB_PORT=1\nPG_HOST=${REMOTE_HOST}\nPG_PORT=1',
+  });
   const entries = mapVariables(readEnvFile('.env', expect.fail), findEngineOf('postgres'));
   expect(entries.filter(({ hasAddress }) => hasAddress).map(({ name }) => name)).toEqual([
     'PG_HOST',

@@ -115,17 +115,14 @@ function listScriptCommands(
   const commands: Command[] = [];
   if (has('start')) commands.push({ key: 'serve', value: 'npm start', source, risk });
   if (has('test')) commands.push({ key: 'test', value: 'npm test', source, risk });
+
   const migrate = ['migrate', 'db:migrate', 'migration:run'].find(has);
-  const unknown = readsVariable ? undefined : 'no file names the variable from which it takes its database';
-  if (migrate !== undefined)
-    commands.push({
-      key: 'setup',
-      value: `npm run ${migrate}`,
-      source,
-      risk: risk ?? unknown,
-      isFallback: true,
-    });
-  return commands;
+  if (migrate === undefined) return commands;
+  const value = `npm run ${migrate}`;
+  let setupRisk = risk;
+  if (!readsVariable) setupRisk ??= 'no file names the variable from which it takes its database';
+  if (/reset|drop|fresh/.test(expandScripts(value, scripts))) setupRisk ??= 'it seems to drop tables';
+  return [...commands, { key: 'setup', value, source, risk: setupRisk, isFallback: true }];
 }
 
 function overridesVariables(command: string, scripts: Scripts): boolean {

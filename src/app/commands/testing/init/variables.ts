@@ -73,7 +73,12 @@ export function detectEnv(
   }
 
   for (const { name, value, source } of variables)
-    if (driverVariable.test(name) && main.variables.words.includes(value) && !entries.has(name))
+    if (
+      hasSql(main) &&
+      driverVariable.test(name) &&
+      main.variables.words.includes(value) &&
+      !entries.has(name)
+    )
       add(name, value, source);
 
   const unserved = mapVariables(variables, findEngineOf('redis')).find(({ hasAddress }) => hasAddress);
