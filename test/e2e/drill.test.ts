@@ -78,7 +78,8 @@ describe.skipIf(!hasClients())('a probe that proves nothing gives exit 2', { tag
   test.concurrent.for([
     ['does not write', 'crash', serveLine(`${redisCli} get n`), sendRequest],
     ['before the fault', 'crash', serveLine(`[ "$(${redisCli} incr n)" = 1 ] || kill -9 $PPID`), sendRequest],
-    ['fails without a fault', 'crash', writer, 'false'],
+    ['fails without a fault', 'crash', writer, `${sendRequest} && false`],
+    ['made no connection to the cluster: probe 1 ended with exit 1', 'crash', writer, 'false'],
     ['cannot be repeated', 'crash', serveLine(`[ "$(${redisCli} incr n)" = 1 ]`), sendRequest],
     ['passed while the address led to the old leader', 'stale-dns', writer, `${sendRequest} || true`],
     [
