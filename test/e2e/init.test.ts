@@ -276,6 +276,15 @@ test.for<[Record<string, string>, object]>([
   expect(text).not.toContain('hunter2');
 });
 
+test('the JSON of init marks a command that runs migrations', async () => {
+  enterProject({ 'package.json': '{"scripts": {"start": "knex migrate:latest && node .", "test": "jest"}}' });
+  const { detected } = await own.json<{ detected: object[] }>('init');
+  expect(detected).toEqual([
+    { key: 'serve', value: 'npm start', source: 'package.json', migrates: true },
+    { key: 'test', value: 'npm test', source: 'package.json' },
+  ]);
+});
+
 test('a file without an engine is refused until the user chooses one', async () => {
   await init({});
   expect(await own.run(['run', '--', 'true'])).toMatchObject({

@@ -43,12 +43,12 @@ export function detectCommands(
   const configRisks = frameworks.map((framework) => findConfigRisk(framework, ['DATABASE_URL', ...setNames]));
   const configRisk = configRisks.find((risk) => risk !== undefined);
   const { release, processes } = readProcfile(project);
-  const candidates: readonly Command[] = [
+  const candidates = [
     ...processes,
     ...frameworks.flatMap(listFrameworkCommands),
     ...listScriptCommands(scripts, backEnd, setNames.length > 0),
     ...release,
-  ];
+  ].map((command) => markIfMigrating(command, scripts));
 
   warnOfOverrides(project, scripts);
 
@@ -66,8 +66,8 @@ export function detectCommands(
       });
     else commands.push({ ...command, risk: command.risk ?? configRisk });
   }
-  const serve = candidates.find(({ key }) => key === 'serve')?.value ?? '';
-  return { commands, serverMigrates: runsMigrations(expandScripts(serve, scripts)) };
+  const serve = candidates.find(({ key }) => key === 'serve');
+  return { commands, serverMigrates: serve?.migrates === true };
 }
 
 /** The user may choose any script for replab.yaml, so all of them count. */
@@ -130,8 +130,11 @@ function overridesVariables(command: string, scripts: Scripts): boolean {
   return letsEnvFileWin(text) || inlineAddress.test(text);
 }
 
-/** `--no-migrate`, `SKIP_MIGRATIONS=1` and `--migrate=false` say the opposite. */
-function runsMigrations(command: string): boolean {
-  const mentions = command.split(/\s+/).filter((word) => /migrat/i.test(word));
-  return mentions.some((word) => !/(?:\b|_)(?:no|skip|without|disable)[-_]|=(?:false|0|no|off)$/i.test(word));
+/** `--no-migrate`, `SKIP_MIGRATIONS=1` and `--migrate=false` turn migrations off. */
+const negation = /(?:\b|_)(?:no|skip|without|disable)[-_]|=(?:false|0|no|off)$/i;
+
+function markIfMigrating(command: Command, scripts: Scripts): Command {
+  const words = expandScripts(command.value, scripts).split(/\s+/);
+  const migrates = words.some((word) => /migrat/i.test(word) && !negation.test(word));
+  return migrates ? { ...command, migrates } : command;
 }

@@ -87,7 +87,12 @@ export async function writeProjectFile(): Promise<DocumentResult> {
   replaceUserFile('init', path, formatFile(values));
 
   const active = template.flatMap(({ key }) => values.filter((one) => one.key === key && !one.risk));
-  const detected = active.map(({ key, value, source }) => ({ key, value, source }));
+  const detected = active.map(({ key, value, source, migrates }) => ({
+    key,
+    value,
+    source,
+    ...(migrates && { migrates }),
+  }));
   const warnings = [...found, ...describeRisks(values)];
   const isKnown = (key: string): boolean => detected.some((entry) => entry.key === key);
   const missing = ['engine', 'serve', 'probe'].filter((key) => !isKnown(key));
