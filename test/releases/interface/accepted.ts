@@ -49,8 +49,4 @@ export const accepted: readonly Accepted[] = [
     difference: /^56eacdda library: type SessionToken \.life: can now be undefined$/,
     why: 'Tokens of f0f1354 have no life. The result of `client.token()` always has one.',
   },
-  {
-    difference: /^53dd1ea8 declared: replab\.init\/1 \.detected\[\]\.isSensitive: gone$/,
-    why: '53dd1ea8 never printed this field, because it left out each entry that had it.',
-  },
 ];

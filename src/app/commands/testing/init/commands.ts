@@ -55,7 +55,7 @@ export function detectCommands(
   const commands: Command[] = [];
   for (const [key, [first]] of Map.groupBy(candidates, (candidate) => candidate.key)) {
     const command = first!;
-    if (command.source === 'Procfile' && isSensitiveCommand(command.value))
+    if (command.isSensitive)
       project.warn(
         `The command for ${key} in Procfile may contain a password or an address, so copy it yourself.`,
       );
@@ -84,7 +84,9 @@ function readProcfile(project: Project): Readonly<Record<'release' | 'processes'
   const text = project.paths.includes('Procfile') ? project.read('Procfile') : '';
   const find = (name: string, key: Detected['key']): readonly Detected[] => {
     const value = new RegExp(`^${name}:[ \\t]*(\\S.*)`, 'm').exec(text)?.[1]?.trim();
-    return value === undefined ? [] : [{ key, value, source: 'Procfile' }];
+    if (value === undefined) return [];
+    const isSensitive = isSensitiveCommand(value);
+    return [{ key, value, source: 'Procfile', ...(isSensitive && { isSensitive }) }];
   };
   const risk = 'a release process may do more than migrate';
   return {

@@ -87,7 +87,7 @@ export async function writeProjectFile(): Promise<DocumentResult> {
   replaceUserFile('init', path, formatFile(values));
 
   const active = template.flatMap(({ key }) => values.filter((one) => one.key === key && !one.risk));
-  const detected = active.map(({ key, value, source, migrates }) => ({
+  const detected: readonly Omit<Detected, 'risk'>[] = active.map(({ key, value, source, migrates }) => ({
     key,
     value,
     source,

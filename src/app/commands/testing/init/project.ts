@@ -15,6 +15,8 @@ export interface Detected {
   readonly source: string;
   /** The value could do harm, so it becomes a comment. This clause says why. */
   readonly risk?: string | undefined;
+  /** The value may contain a password or an address, so it must be neither written nor printed. */
+  readonly isSensitive?: true;
   /** The command runs migrations, itself or through the scripts of package.json. */
   readonly migrates?: true;
 }
