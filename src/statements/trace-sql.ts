@@ -1,7 +1,8 @@
 /** Builds the one description of an SQL statement that the rules of a sweep read. */
 import { sqlClauses, type StatementEffect, type TracedStatement } from '../model/commit.ts';
+import { isPureFunction } from './pure-functions.ts';
 import { readSqlTokens, type SqlDialect, type SqlExpression, type SqlToken } from './sql-tokens.ts';
-import { isPureFunction, sqlWords } from './sql-words.ts';
+import { sqlWords } from './sql-words.ts';
 
 /** A longer statement counts as cut, because the proxy serves no other connection while it reads one. */
 export const maxTracedBytes = 256 * 1024;
@@ -45,7 +46,9 @@ function classify(
   if (verb === 'create' && ['temp', 'temporary', 'local', 'global'].includes(object)) return 'other';
   if (sqlWords.schemaChanges.has(verb)) return 'schema';
   const mayCallWrite = isCut || !calls.every(isPureFunction);
-  if (sqlWords.utilities.has(verb)) return verb === 'declare' && mayCallWrite ? 'call' : 'other';
+  // Two utilities evaluate expressions: `declare c cursor for select f()`, and MySQL's `set @x = f()`.
+  if (sqlWords.utilities.has(verb))
+    return ['declare', 'set'].includes(verb) && mayCallWrite ? 'call' : 'other';
   const inserts = verbs.includes('insert') || (['copy', 'load'].includes(verb) && tables.length > 0);
   const movesRows = has('insert into') && verbs.indexOf('insert') > verbs.indexOf('delete');
   if (verbs.includes('delete'))

@@ -105,6 +105,12 @@ test.for([
   ['truncate table only a, s.b restart identity', 'erase', 'a,b'],
   ['drop schema if exists "A-1", b cascade', 'erase', 'a-1,b'],
   ['alter table a add n int, add m int', 'schema', 'a'],
+  ['select json_agg(n), jsonb_set(j), pg_advisory_lock(1), pg_catalog.format_type(1) from a', 'read', ''],
+  ['select json_import_order($1)', 'call', ''],
+  ['select json_api.delete_user(1)', 'call', ''],
+  ['select pg_charge(1)', 'call', ''],
+  ['select pg_temp.now()', 'call', ''],
+  ["select pg_catalog.setval('s', 1)", 'call', ''],
 ] as const)('%s is of the kind %s, and writes to: %s', ([sql, ...expected]) => {
   expect([trace(sql).kind, trace(sql).tables.join()]).toEqual(expected);
 });
@@ -114,6 +120,9 @@ test.for([
   ['insert a set n = 1 on duplicate key update m = "n + 1", `n` = `n` + 1', 'add', 'a'],
   ['update low_priority a join d.b x using (id) set x.n = x.n - 1.5', 'add', 'a,b'],
   ["load data local infile 'f' into table a (n, m)", 'add', 'a'],
+  ['set @x = charge(1)', 'call', ''],
+  ["set sql_mode = concat(@@sql_mode, ',STRICT_ALL_TABLES')", 'other', ''],
+  ["select json_unquote(json_extract(j, '$.a')) from a", 'read', ''],
   ['set statement max_statement_time = 1 for replace into a values (1)', 'set', 'a'],
 ] as const)('on MySQL, %s is of the kind %s, and writes to: %s', ([sql, ...expected]) => {
   const { kind, tables } = trace(sql, mysqlGrammar);
