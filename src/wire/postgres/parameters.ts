@@ -17,21 +17,32 @@ export function* splitPgBind(
   }
 }
 
-/** The first values of a Bind, as literals for people to read. */
+/** The sizes in bytes of smallint, integer and bigint, by their OIDs. */
+const integerSizes: Readonly<Record<number, number>> = { 21: 2, 23: 4, 20: 8 };
+
+/** The first values of a Bind, as literals for people to read. `types`: see `PgSql.parameterTypes`. */
 export function readPgParameters(
   bind: Uint8Array,
   encoding: string,
+  types: readonly number[] = [],
   maxParameters = 20,
   maxBytes = 200,
 ): readonly string[] {
-  return [...splitPgBind(bind)].slice(0, maxParameters).map((value) => {
+  return [...splitPgBind(bind)].slice(0, maxParameters).map((value, at) => {
     if (value === null) return 'null';
+    if (value.isBinary && value.bytes.length === integerSizes[types[at] ?? 0])
+      return formatInteger(value.bytes);
     const bytes = value.bytes.subarray(0, maxBytes);
     return formatParameter(bytes, value.isBinary, encoding) + (bytes.length < value.length ? '…' : '');
   });
 }
 
-/** A Bind does not have the types, so a binary value that is no text appears as its bytes. */
+function formatInteger(bigEndian: Uint8Array): string {
+  const unsigned = bigEndian.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
+  return String(BigInt.asIntN(8 * bigEndian.length, unsigned));
+}
+
+/** Without a known type, a binary value that is no text appears as its bytes. */
 function formatParameter(bytes: Uint8Array, isBinary: boolean, encoding: string): string {
   // Drivers send a small integer in two bytes, and no other common type has that size.
   if (isBinary && bytes.length === 2 && bytes[0]! < 32) return String((bytes[0]! << 8) | bytes[1]!);

@@ -122,7 +122,7 @@ export class PgReplies {
       this.#passHeld();
       this.#overflows = false;
     }
-    const isRead = type === 'C' || type === 'Z' || type === 'S' || type === 'E';
+    const isRead = 'CZSEt'.includes(type);
     this.frames.begin(type, this.#route === 'gather' ? maxPgGathered : isRead ? maxKept : 0);
   }
 

@@ -19,6 +19,8 @@ export class PgRequest {
   /** The statement of `sql` that the server answers next. */
   index = 0;
   bind: Uint8Array | null = null;
+  /** For the Describe of a prepared statement: its text. */
+  described: PgSql | null = null;
   /** The number of characters that the client's text has before this part. */
   shift = 0;
   /** Answered, or skipped. */

@@ -67,7 +67,7 @@ export class PgSessionState {
     const request = new PgRequest(type, view);
     if (view !== 'hidden' && view !== 'commit') {
       if (type === 'Q') request.sql = sql ?? new PgSql(message, pgHeaderBytes, this.lexing);
-      else if (type !== 'S' && type !== 'D') this.#followNames(request, message);
+      else if (type !== 'S') this.#followNames(request, message);
       if (type === 'Q' || type === 'E') this.#traceRequest(request);
     }
     if ('PBDESQCFcf'.includes(type)) this.requests.add(request);
@@ -77,6 +77,7 @@ export class PgSessionState {
   /** False if the reply fits no request. */
   noteReply(type: string, message: Uint8Array): boolean {
     if (type === 'S') this.#noteSetting(message);
+    else if (type === 't') this.requests.first?.described?.noteParameterTypes(message);
     else if (type === 'E') {
       this.requests.failFirst(message);
       if (this.status === 'I') this.transaction = null;
@@ -142,7 +143,9 @@ export class PgSessionState {
       request.sql = portal?.sql ?? null;
       request.index = portal?.index ?? 0;
       request.bind = portal?.bind ?? null;
-    } else if (request.type === 'C')
+    } else if (request.type === 'D' && name.startsWith('S'))
+      request.described = this.statements.get(name.slice(1))?.sql ?? null;
+    else if (request.type === 'C')
       request.undo = (name.startsWith('S') ? this.statements : this.portals).propose(name.slice(1));
   }
 

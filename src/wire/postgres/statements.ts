@@ -4,7 +4,7 @@ import type { TracedStatement } from '../../model/commit.ts';
 import { maxTracedBytes, traceSql } from '../../statements/trace-sql.ts';
 import { readLatin1 } from '../latin1.ts';
 import type { Wording } from '../wording.ts';
-import { decodePgText, slicePgText } from './messages.ts';
+import { decodePgText, pgHeaderBytes, readPgInt, slicePgText } from './messages.ts';
 import { wordPgStatement } from './wording.ts';
 
 /** `data` can read or write rows, and works the same inside a transaction. A `procedure` may commit by itself. */
@@ -86,6 +86,7 @@ export class PgSql {
   readonly #from: number;
   readonly #lexing: PgLexing;
   #statements: readonly PgStatement[] | undefined;
+  #describedTypes: readonly number[] | undefined;
 
   constructor(message: Uint8Array, from: number, lexing: PgLexing) {
     this.message = message;
@@ -106,10 +107,27 @@ export class PgSql {
     return this.#statements;
   }
 
+  /** The OID of each parameter's type. JDBC lists them in its Parse; pgx and asyncpg ask the server, which then tells. */
+  get parameterTypes(): readonly number[] {
+    return this.#describedTypes ?? readTypeList(this.message, this.#from + this.bytes.length + 1);
+  }
+
+  /** Takes the server's ParameterDescription. */
+  noteParameterTypes(description: Uint8Array): void {
+    this.#describedTypes = readTypeList(description, pgHeaderBytes);
+  }
+
   /** `statements` may lack the last ones. */
   get hasTooMany(): boolean {
     return this.statements.length >= maxStatements;
   }
+}
+
+/** The list is the end of its message: a count of two bytes, and then the OIDs. */
+function readTypeList(message: Uint8Array, from: number): readonly number[] {
+  const types: number[] = [];
+  for (let at = from + 2; at + 4 <= message.length; at += 4) types.push(readPgInt(message, at));
+  return types;
 }
 
 function splitStatements(bytes: Uint8Array, lexing: PgLexing): PgStatement[] {

@@ -142,7 +142,7 @@ export class PgTransaction {
         const { words, wording, kind } = statement;
         const prepared = words[0] === 'execute' ? this.#findPrepared(words[1] ?? '') : undefined;
         if (prepared !== undefined) this.#list(prepared, weigh(prepared.wording, tag));
-        this.#list(statement, prepared === undefined ? weigh(wording, tag) : evidence.data, run.bind);
+        this.#list(statement, prepared === undefined ? weigh(wording, tag) : evidence.data, run);
         this.#hasProcedure ||= kind === 'procedure';
         // The values decide what a DO does and where a long text is cut, and the name in an EXECUTE can get a new meaning.
         const isPlain = words[0] !== 'do' && words[0] !== 'execute' && !wording.text.endsWith('…');
@@ -164,24 +164,26 @@ export class PgTransaction {
   #spell({ sql, index, bind }: PgRun, encoding: string): void {
     const { text, pattern } = sql?.statements[index]?.wording ?? unknownWording;
     const parameters =
-      bind === null ? [] : readPgParameters(bind, encoding, Infinity, spellingLimits.valueBytes);
+      bind === null
+        ? []
+        : readPgParameters(bind, encoding, sql?.parameterTypes, Infinity, spellingLimits.valueBytes);
     this.#spelledWrites.add(text, mayBindSecret(pattern) ? parameters.map(hideParameter) : parameters);
   }
 
-  #readParameters({ pattern }: Wording, bind: Uint8Array | null): readonly string[] {
-    return bind === null || this.#traceEncoding === null || mayBindSecret(pattern)
+  #readParameters({ pattern }: Wording, run: PgRun | undefined): readonly string[] {
+    return !run?.bind || this.#traceEncoding === null || mayBindSecret(pattern)
       ? []
-      : readPgParameters(bind, this.#traceEncoding);
+      : readPgParameters(run.bind, this.#traceEncoding, run.sql?.parameterTypes);
   }
 
-  #list(statement: PgStatement | null, weight: number, bind: Uint8Array | null = null): void {
+  #list(statement: PgStatement | null, weight: number, run?: PgRun): void {
     const wording = statement?.wording ?? unknownWording;
     const { pattern } = wording;
     const key = this.#entries.length < limits.texts ? 'text' : 'pattern';
     const same = this.#entries.find((entry) => entry.wording[key] === wording[key]);
     if (same !== undefined) same.weight = Math.max(same.weight, weight);
     else if (this.#entries.length < limits.entries || weight > this.#weight) {
-      this.#entries.push({ wording, weight, parameters: this.#readParameters(wording, bind) });
+      this.#entries.push({ wording, weight, parameters: this.#readParameters(wording, run) });
       if (this.#traceEncoding !== null)
         this.#traced.set(pattern, statement?.traced ?? traceSql('', pgGrammar, { pattern, isCut: true }));
     }

@@ -24,7 +24,9 @@ export function namePgRead(statement: PgStatement, request: PgRequest, session: 
       findOrigin(
         [...splitPgTokens(text, lexing.hasEscapes)],
         pgDialect,
-        request.bind === null ? [] : readPgParameters(request.bind, lexing.encoding),
+        request.bind === null
+          ? []
+          : readPgParameters(request.bind, lexing.encoding, request.sql?.parameterTypes),
       ),
   };
 }
