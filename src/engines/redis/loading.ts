@@ -31,13 +31,22 @@ export const whileRedisLoads: WhileLoading = async (leader, followers, work) => 
     if ((await first.awaitInfo(() => true)).get('loading') !== '1') throw new Error(tooFast);
   } finally {
     try {
-      for (const server of [...others, first]) await server.end();
-      await first.callForFillers("'del', key");
+      await endLoading(first, others);
     } finally {
       for (const server of [...others, first]) server.close();
     }
   }
 };
+
+/** A follower that has died must not leave the other servers slow, nor the filler keys in the dataset. */
+async function endLoading(leader: ReloadedServer, followers: readonly ReloadedServer[]): Promise<void> {
+  try {
+    await awaitAll(followers.map((server) => server.end()));
+  } finally {
+    await leader.end();
+    await leader.callForFillers("'del', key");
+  }
+}
 
 class ReloadedServer {
   readonly #line: RedisLine;

@@ -1,6 +1,7 @@
 // @module-tag full
 import { describe, expect, test } from 'vitest';
 import { readScalar, listItems, RedisConnection } from '../../../src/engines/redis/connection.ts';
+import { whileRedisLoads } from '../../../src/engines/redis/loading.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { longLimit, longLimitMs } from '../../support/limits.ts';
 import { atEnd, until } from '../../support/until.ts';
@@ -23,6 +24,26 @@ async function readLeader({ json }: Shell): Promise<string | undefined> {
 }
 
 describe.skipIf(!(await isEngineInstalled('redis')))('Redis', () => {
+  test('a follower that dies while all load leaves no slow leader and no filler keys', async () => {
+    const { ok, json } = await redis('--nodes', '2');
+    const { username: user, password } = new URL((await ok('url')).trim());
+    const [leader, follower] = (await json<Snapshot>('status')).nodes.map(({ address }) => ({
+      host: '127.0.0.1',
+      port: Number(address.direct!.split(':').at(-1)),
+      user,
+      password,
+      database: null,
+    }));
+    const loading = whileRedisLoads(leader!, [follower!], async () => void (await ok('kill', 'n2')));
+    await expect(loading).rejects.toThrow(Error);
+
+    const connection = await connect(await ok('url', 'n1'));
+    expect(listItems(await connection.call(['CONFIG', 'GET', 'key-load-delay'])).map(readScalar)[1]).toBe(
+      '0',
+    );
+    expect(readScalar(await connection.call(['INFO', 'keyspace']))).not.toContain('db1');
+  });
+
   test('keys behave as at the built-in nodes, and diff knows all types and bytes', async () => {
     const { ok, say } = await redis('--nodes', '2');
     await ok('put', 'é', '');
