@@ -23,12 +23,14 @@ import {
 import { listFleetingExcess } from './fleeting-counters.ts';
 import { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, DataItems, type DataItem } from './items.ts';
-import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason } from './masks.ts';
+import { DataMasks, expiresSoon, leftOutReasons, type LeftOutReason, type MaskedItem } from './masks.ts';
 import { RandomValues, type RandomField } from './random-values.ts';
 import { isJobRetryRecord } from './job-records.ts';
 import { isRetryCount, mayRetryStamp } from './recovery.ts';
 import { MaskedChecks } from './masked-checks.ts';
+import type { RepeatedStep } from './repeated-steps.ts';
 import { findNewIds } from './sequences.ts';
+import { ValueLinks, type SplitValue } from './split-values.ts';
 import { timeMark } from './text-mask.ts';
 
 export interface Comparison {
@@ -42,11 +44,14 @@ export interface Comparison {
   readonly places?: readonly string[];
   /** Only values that may be random differ. */
   readonly needsStrict?: true;
+  /** With `twice`: the evidence is that of `repeated-steps.ts`. */
+  readonly hasRepeatedStep?: true;
 }
 
 export interface ComparedCommits extends CommitList {
   /** The repeated commits only assign values, so another value in a random field proves no double write. */
   readonly onlyOverwrites?: boolean;
+  readonly repeatedSteps?: readonly RepeatedStep[];
 }
 
 export interface LeftOut {
@@ -89,6 +94,7 @@ export class CleanRuns {
   readonly #maskedChecks: MaskedChecks;
   readonly #unread: Dataset['unread'];
   readonly #unreadNames: ReadonlySet<string>;
+  #links: ValueLinks | undefined;
 
   constructor({ start, ends, commits = [], ignore, cache, only }: CleanData) {
     this.#start = start;
@@ -155,6 +161,17 @@ export class CleanRuns {
     );
   }
 
+  /** Looks for a random value that has split in two, which `compare` cannot see. See `ValueLinks.findSplit` for `isWanted`. */
+  findSplit(data: Dataset, isWanted?: (owner: string) => boolean): SplitValue | undefined {
+    const listWritten = (end: Dataset): readonly MaskedItem[] => {
+      const [written] = cancelEqual(this.#list(end).contrast(this.#list(this.#start)), ({ text }) => text);
+      return this.#masks.maskUnequal([written, []])[0];
+    };
+    const [first, second] = this.#ends;
+    this.#links ??= new ValueLinks([listWritten(first), listWritten(second)], this.#start.readAtMs);
+    return this.#links.findSplit(listWritten(data), isWanted);
+  }
+
   /** `tookMs`: the time from the start of the program until its data were read. */
   compare(data: Dataset, effect: TrapEffect, commits?: ComparedCommits, tookMs = 0): Comparison {
     const unknown = this.#reportUnread([
@@ -190,10 +207,15 @@ export class CleanRuns {
       );
     const weighed = this.#changes.weigh(differences, evidence);
     const hasMore = weighed.has('more') || excess.length > 0;
-    const direction: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
+    const shown: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
+    const steps =
+      shown === null ? this.#changes.listRepeatedSteps(differences, commits?.repeatedSteps ?? []) : [];
+    const direction = steps.length > 0 ? 'more' : shown;
     // A harmless difference, which a user may accept, must not hide a finding.
     if (direction === null && random !== null && random.verdict !== 'differs') return random;
-    const ordered = alternateTables([...new Set([...(weighed.get(direction) ?? []), ...differences])]);
+    const ordered = alternateTables([
+      ...new Set([...steps, ...(weighed.get(direction) ?? []), ...differences]),
+    ]);
     const countPeers = (kind: 'row' | 'member', owner: string) =>
       [items.countOf(kind, this.#findPeers(owner)), this.#end.countOf(kind, this.#findPeers(owner))] as const;
     return {
@@ -203,6 +225,7 @@ export class CleanRuns {
         ...ordered.slice(0, maxSentences).map((one) => describeDifference(one, countPeers)),
       ].slice(0, maxSentences),
       count,
+      ...(steps.length > 0 && { hasRepeatedStep: true }),
       places: [...new Set([...excess.map(({ name }) => name), ...ordered.map(nameLocation)])].slice(
         0,
         maxSentences,

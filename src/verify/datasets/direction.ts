@@ -5,6 +5,7 @@ import type { DataDifference, FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import { identifyItem, joinLeaves, type MaskedItem, type MaskedLeaf } from './masks.ts';
 import { isAttemptCount, isNewCount } from './recovery.ts';
+import { isOneMoreStep, type RepeatedStep } from './repeated-steps.ts';
 
 /** Whether a run did more or less than the clean run. Null: the evidence does not tell. */
 export type WriteDirection = 'more' | 'less' | null;
@@ -111,6 +112,25 @@ export class CleanChanges {
     });
   }
 
+  /** The numbers that one of `steps` has moved once more than in the clean run. */
+  listRepeatedSteps(
+    differences: readonly DataDifference[],
+    steps: readonly RepeatedStep[],
+  ): readonly DataDifference[] {
+    return differences.filter((difference) => {
+      if (difference.kind !== 'changed' || isAttemptCount(difference)) return false;
+      const then = readNumber(difference.expected);
+      const before = readNumber(this.#findBefore(difference) ?? []);
+      return isOneMoreStep(difference, readNumber(difference.found) - then, then - before, steps);
+    });
+  }
+
+  /** The field as it was before the clean run. Undefined if its row is new, or if several rows fit. */
+  #findBefore({ clean, field }: FieldChange): readonly MaskedLeaf[] | undefined {
+    const [only, rival] = this.#before.get(identifyItem(clean.item)) ?? [];
+    return rival === undefined ? only?.leaves.filter((leaf) => leaf.field === field) : undefined;
+  }
+
   #isNovel(difference: DataDifference): boolean {
     return difference.kind === 'extra'
       ? this.#weighData(difference, null, false) === null
@@ -140,17 +160,13 @@ export class CleanChanges {
     return (this.#growth.get(one.family) ?? 0) < 0 ? 'more' : null;
   }
 
-  #weighChange(
-    { clean, field, found, expected }: FieldChange,
-    lean: WriteDirection,
-    isSure: boolean,
-  ): WriteDirection {
+  #weighChange(change: FieldChange, lean: WriteDirection, isSure: boolean): WriteDirection {
+    const { clean, found, expected } = change;
     const [now, then] = [readNumber(found), readNumber(expected)];
     const isNumeric = !Number.isNaN(now - then);
     if (isNumeric && isSure) return lean;
     if (!this.#written.has(clean.item.text)) return null;
-    const [only, rival] = this.#before.get(identifyItem(clean.item)) ?? [];
-    const before = rival === undefined ? only?.leaves.filter((leaf) => leaf.field === field) : undefined;
+    const before = this.#findBefore(change);
     if (isSure && lean === 'more' && before !== undefined && isNextStep(before, expected, found))
       return 'more';
     if (joinLeaves(before ?? []) === joinLeaves(found)) return 'less';

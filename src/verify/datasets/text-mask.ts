@@ -23,13 +23,22 @@ export function createTextMask(
   runs: readonly [start: DataItems, first: DataItems, second: DataItems] | readonly [],
 ): (text: string) => string {
   const fixed = createHashedSet(() => (runs.length === 0 ? [] : listFixedUuids(...runs)));
-  const isNear = (seconds: string): boolean => Math.abs(Number(seconds) - nowMs / 1000) < nearSeconds;
   return (text) =>
-    text
-      .replaceAll(webTokens, tokenMark)
-      .replaceAll(uuids, (uuid) => (fixed.has(uuid) ? uuid : uuidMark))
-      .replaceAll(writtenTimes, timeMark)
-      .replaceAll(epochTimes, (number, seconds: string) => (isNear(seconds) ? timeMark : number));
+    maskTimes(
+      text.replaceAll(webTokens, tokenMark).replaceAll(uuids, (uuid) => (fixed.has(uuid) ? uuid : uuidMark)),
+      nowMs,
+    );
+}
+
+export function maskTimes(text: string, nowMs: number): string {
+  const isNear = (seconds: string): boolean => Math.abs(Number(seconds) - nowMs / 1000) < nearSeconds;
+  return text
+    .replaceAll(writtenTimes, timeMark)
+    .replaceAll(epochTimes, (number, seconds: string) => (isNear(seconds) ? timeMark : number));
+}
+
+export function splitOffUuids(text: string): { readonly uuids: readonly string[]; readonly rest: string } {
+  return { uuids: text.match(uuids) ?? [], rest: text.replaceAll(uuids, ' ') };
 }
 
 function* listFixedUuids(start: DataItems, first: DataItems, second: DataItems): Generator<string> {

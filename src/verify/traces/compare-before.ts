@@ -3,8 +3,9 @@ import { addOwners, type Dataset } from '../../model/dataset.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
 import type { RandomField } from '../datasets/random-values.ts';
+import type { SplitValue } from '../datasets/split-values.ts';
 import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
-import { onlyOverwrites } from './repeats.ts';
+import { listRepeatedSteps, onlyOverwrites } from './repeats.ts';
 import { listPositions, nameCommitGroup, type TrapSite } from './traced-run.ts';
 
 export interface RunFacts {
@@ -73,9 +74,28 @@ export function compareBefore(
   if (clean.doubts.length > 0)
     return { verdict: 'unknown', differences: clean.doubts, count: clean.doubts.length, isBlind: true };
   return {
-    ...clean.compare(found, effect, { ...own!, onlyOverwrites: onlyOverwrites(site) }),
+    ...clean.compare(found, effect, {
+      ...own!,
+      onlyOverwrites: onlyOverwrites(site),
+      repeatedSteps: listRepeatedSteps(site),
+    }),
     isBlind: clean.isBlind,
   };
+}
+
+/** A fixture removes a split value too. Another worker may be in the middle of its test, so one end must be in the commit's tables. */
+export function findSplitBefore(
+  { trapped }: TrapSite,
+  pair: ErasureSite,
+  { start, ignore, cache }: RunFacts,
+): SplitValue | undefined {
+  const [found, first, second] = [pair.trapped, ...pair.clean].map(
+    (one) => start && completeSnapshot(one, start),
+  );
+  if (!start || !found || !first || !second) return undefined;
+  const written = new WrittenTables([trapped.commit]);
+  const clean = new CleanRuns({ start, ends: [first, second], ignore, cache });
+  return clean.findSplit(found, (owner) => written.mayHave(owner));
 }
 
 /** Like `compareBefore`, but it also hides the columns that differ between the clean runs in other tests. */

@@ -8,9 +8,10 @@ import { shortenStatement } from '../../model/trap-words.ts';
 import type { Comparison } from '../datasets/clean-runs.ts';
 import { showName } from '../datasets/differences.ts';
 import { IgnoreList } from '../datasets/ignore-list.ts';
+import type { SplitValue } from '../datasets/split-values.ts';
 import { isOptionalWrite } from './cache-writes.ts';
 import type { Deviation } from './changed-uses.ts';
-import { compareBefore, compareWithoutRandom, type RunFacts } from './compare-before.ts';
+import { compareBefore, compareWithoutRandom, findSplitBefore, type RunFacts } from './compare-before.ts';
 import { hasSameWrites, isEraserConcurrent, maySwapKeys } from './concurrency.ts';
 import { countAtErasure, type ErasureCounts } from './erasure-counts.ts';
 import { listErasures } from './erasures.ts';
@@ -40,6 +41,7 @@ export interface ErasedWrite {
   readonly places?: readonly string[] | undefined;
   /** A correct program can cause this too. */
   readonly needsStrict?: boolean;
+  readonly hasRepeatedStep?: true;
 }
 
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
@@ -63,6 +65,14 @@ export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly Era
     ({ places }) => places?.some((location) => !known.has(location)) ?? wouldPass,
   );
   return [...judged, ...further, ...masked];
+}
+
+/** Looks for a split value just before the erasure of what the trapped commit has written. */
+export function findErasedSplit(site: TrapSite, facts: RunFacts): SplitValue | undefined {
+  const pair = countAtErasure(site, facts)?.pair;
+  if (!pair || isEraserConcurrent(site, pair.trapped.commit)) return undefined;
+  const split = findSplitBefore(site, pair, facts);
+  return split && { ...split, details: [describeSnapshot(pair.trapped.commit), ...split.details] };
 }
 
 function judgeMaskedWrite(site: Deviation, facts: RunFacts): ErasedWrite | null {
@@ -212,6 +222,8 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
   const details = [describeSnapshot(counted.eraser), ...differences];
   if (ownWork === 'no' && ((verdict === 'twice' && repeats) || (verdict === 'absent' && lacks)))
     return { verdict, details, places };
+  if (ownWork === 'no' && compared.hasRepeatedStep)
+    return { verdict: 'twice', details, places, hasRepeatedStep: true };
   return {
     verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial',
     details,

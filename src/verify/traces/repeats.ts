@@ -1,8 +1,11 @@
 /** Tells a repeat that builds on its own first attempt from one that only overwrites it. */
+import type { Commit } from '../../model/commit.ts';
 import { usesOldValue } from '../../statements/effects.ts';
 import { hasOpaqueWrite, WrittenTables } from '../../statements/written-tables.ts';
+import type { RepeatedStep } from '../datasets/repeated-steps.ts';
 import {
   findExactRetry,
+  findSurplus,
   listPositions,
   listSent,
   nameCommitGroup,
@@ -25,6 +28,28 @@ export function hasRecomputed(site: TrapSite): boolean {
         (['read', 'call'].includes(sent.kind) && tables.isNamedIn(sent)),
     )
   );
+}
+
+/** The columns that the trapped commit accumulates with a statement that has committed more often than in the clean runs. */
+export function listRepeatedSteps({ trapped, clean }: TrapSite): readonly RepeatedStep[] {
+  const isRepeated = (has: (commit: Commit) => boolean | undefined): boolean => {
+    const usual = clean.map(({ run }) => run.commits.filter(has).length);
+    return findSurplus(trapped.run.commits.filter(has).length, usual) > 0;
+  };
+  const { writes = [], spelledWrites = [] } = trapped.commit;
+
+  const amounts = spelledWrites
+    .filter((text) => isRepeated((commit) => commit.spelledWrites?.includes(text)))
+    .flatMap((text) => text.match(/\b\d+(?:\.\d+)?\b/g) ?? [])
+    .map(Number);
+
+  const steps: RepeatedStep[] = [];
+  for (const { pattern, tables, assigned } of writes) {
+    if (!isRepeated((commit) => commit.writes?.some((write) => write.pattern === pattern))) continue;
+    for (const { column, oldValue } of assigned)
+      if (oldValue === 'accumulated') steps.push({ tables, column, amounts });
+  }
+  return steps;
 }
 
 /** Each repeated commit only assigns values. It may draw or measure them anew, but it has not applied them twice. */
