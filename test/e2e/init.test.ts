@@ -20,7 +20,7 @@ async function init(files: Record<string, string>) {
   const { warnings } = await own.json<{ warnings: string[] }>('init');
   const text = readFileSync('replab.yaml', 'utf8');
   const { check, engine, ...rest } = parse(text) as Record<string, unknown>;
-  expect(check).toEqual(['wrong-database']);
+  expect(check).toEqual(['wrong-database', 'split-values']);
   // These two warnings depend on the machine, and on an engine that most tests leave out.
   const others = warnings.filter((line) => !/is not installed|cannot tell the database\.$/.test(line));
   return {

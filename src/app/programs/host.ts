@@ -7,7 +7,7 @@ import type { Style } from '../../lib/style.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 import type { PageRun } from '../page/page-data.ts';
 
-export type CheckName = 'wrong-database' | 'stale-reads';
+export type CheckName = 'wrong-database' | 'stale-reads' | 'split-values';
 
 /** The members before `cluster` are those of a command's `Context`. */
 export interface ProgramHost {

@@ -4,9 +4,11 @@ import { runCaptured } from '../../../src/app/programs/captured-run.ts';
 import { chooseNodeCount } from '../../../src/app/commands/testing/series-options.ts';
 import type { StartValues } from '../../../src/app/commands/clusters/up-options.ts';
 import { planSweep } from '../../../src/app/programs/sweep/plan.ts';
+import { listUsualFixes } from '../../../src/app/programs/sweep/advice.ts';
 import { describeFailures } from '../../../src/app/programs/sweep/failures-text.ts';
 import { excerptOutput } from '../../../src/app/programs/output.ts';
-import type { TrappedRun } from '../../../src/app/programs/sweep/result.ts';
+import { labelRun, weighRun, type TrappedRun } from '../../../src/app/programs/sweep/result.ts';
+import { gradeSplit, listOpenSplits } from '../../../src/app/programs/sweep/split-check.ts';
 import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
 import { describeLocations } from '../../../src/app/programs/sweep/sweep-text.ts';
 import { traceSql } from '../../statements/trace.ts';
@@ -119,6 +121,60 @@ test.for([
   expect(lines.length).toBeLessThanOrEqual(10);
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(63);
   expect(lines.filter((line) => line.includes('Error: lost'))).toHaveLength(errors);
+});
+
+function runOf(effect: 'lose-reply' | 'lose-request', rest: Partial<TrappedRun>): TrappedRun {
+  const commits = commitsOf('SET a 1');
+  const [target] = planSweep(commits, commits, { ...wishes, only: [{ commit: 1, effect }] }, 1).targets;
+  const program = { exit: rest.verdict === 'failed' ? 1 : 0, tookMs: 0, output: '' };
+  const empty = { details: [], variants: [], parameters: [], callers: [] };
+  return { ...commits[0]!, ...empty, target: target!, verdict: 'passed', program, ...rest };
+}
+
+test('two traps that stop at different commits each get their own count', () => {
+  const runs = [
+    runOf('lose-reply', { verdict: 'failed', details: ['exit 1', 'it made 2 of 3 commits'] }),
+    runOf('lose-request', { verdict: 'failed', details: ['exit 1', 'it made 1 of 3 commits'] }),
+  ];
+  expect(describeFailures(runs, { exit: 0, tookMs: 0, output: '' }, 80).slice(2)).toEqual([
+    'lose-reply: it made 2 of 3 commits',
+    'lose-request: it made 1 of 3 commits',
+  ]);
+});
+
+test.for([
+  ['lose-reply', { verdict: 'absent' }, 'the retry skipped what follows it'],
+  ['lose-request', { verdict: 'absent' }, 'Report the error'],
+  ['lose-reply', { verdict: 'differs' }, '--verify'],
+  ['lose-request', { verdict: 'failed', halfway: true }, '--match'],
+] as const)('after %s, the advice for %j is about: %s', ([effect, result, advice]) => {
+  expect(listUsualFixes([runOf(effect, result)])).toEqual([expect.stringContaining(advice)]);
+});
+
+// Each result is the label and the weight in a strict sweep, and then the weight in one that is not strict.
+test.for([
+  [{ verdict: 'passed' }, false, 'other data: warning, warning'],
+  [{ verdict: 'passed' }, true, 'other data: open, open'],
+  [{ verdict: 'failed' }, false, 'other data: warning, warning'],
+  [{ verdict: 'failed', halfway: true }, false, 'stopped halfway: open, skipped'],
+  [{ verdict: 'failed', halfway: true }, true, 'other data: open, open'],
+  [{ verdict: 'erased', needsStrict: true }, false, 'evidence gone: open, warning'],
+  [{ verdict: 'erased', needsStrict: true }, true, 'evidence gone: open, open'],
+  [{ verdict: 'twice' }, true, 'written twice: finding, finding'],
+] as const)('a split value beside %j, with the check %s, gives %s', ([result, isChecked, expected]) => {
+  const split = { details: ['split'], places: ['a', 'b'] };
+  const run = gradeSplit(runOf('lose-reply', { ...result, split }), isChecked);
+  expect(`${labelRun(run)}: ${weighRun(run, true)}, ${weighRun(run, false)}`).toBe(expected);
+  expect(run.details).toEqual(['split']);
+});
+
+test('an accepted difference elsewhere does not hide a split value', () => {
+  const split = { details: [], places: ['a', 'b'] };
+  const run = runOf('lose-reply', { verdict: 'differs', places: ['log'], split });
+  expect(gradeSplit(run, true).places).toEqual(['log', 'a', 'b']);
+  // Without the check, the entry still covers the run, and the split is only reported.
+  const accepted = { ...gradeSplit(run, false), accepted: { reason: '' } };
+  expect([accepted.places, listOpenSplits([accepted]).length]).toEqual([['log'], 1]);
 });
 
 test.for([

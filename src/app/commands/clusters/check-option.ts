@@ -18,6 +18,10 @@ const checks: Readonly<Record<CheckName, Check>> = {
     commands: ['run'],
     summary: "exits with 1 if a replica read missed the program's own writes",
   },
+  'split-values': {
+    commands: ['sweep'],
+    summary: 'exits with 2 if a retry leaves two random values where a clean run leaves one',
+  },
 };
 
 export interface CheckValues {

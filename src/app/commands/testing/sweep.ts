@@ -14,7 +14,7 @@ export const sweepCommand = defineCommand({
   notes: [
     'replab runs the command twice without a fault, to record its commits and the resulting data. For each commit it then drops the reply, and in another run the request, and closes or resets the connection. It resets the cluster between runs, and compares the data with that of the clean runs. If the command fails, replab runs it again to see whether it recovers.',
     `The command gets the environment variables of \`replab run\`. It must be repeatable, and exit with 0 only if it has succeeded. Sweeps work on ${nameEngines(engines, findsCommits)}.`,
-    'Exit 0: nothing found. Exit 1: a finding. Exit 2: not decided. In CI, use --strict, and record the intended results with --accept. `replab help sweeps` is the guide, and `replab help sweeps-reference` says what exit 0 guarantees.',
+    'Exit 0: nothing found. Exit 1: a finding. Exit 2: not decided. In CI, use --strict and --check split-values, and record the intended results with --accept. `replab help sweeps` is the guide, and `replab help sweeps-reference` says what exit 0 shows.',
   ],
   args: { command: programArgument },
   takesModeOptions: true,

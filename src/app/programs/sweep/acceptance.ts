@@ -1,7 +1,7 @@
 import { openAccepted, type AcceptedResult, type AcceptedResults } from '../accepted.ts';
 import type { ProgramHost } from '../host.ts';
 import type { SweepOptions } from './options.ts';
-import { sweptEffects } from './plan.ts';
+import { sweptEffects, type Target } from './plan.ts';
 import { halfwayLabel, isFinding, labelRun, verdicts, type SweepResult, type TrappedRun } from './result.ts';
 
 export interface Acceptance {
@@ -84,7 +84,21 @@ export class SweepAcceptor {
     };
     // 0.3.0 took a server that crashed at the error for one that ignored it, and its entries stay valid.
     const released = { ...entry, result: verdicts.swallowed.label };
-    return run.program.crash && !isFinding(run) && this.#file.find(released) ? released : entry;
+    if (run.program.crash && !isFinding(run) && this.#file.find(released)) return released;
+    return (run.hasRepeatedStep && this.#findAcceptedDoubt(entry, target)) || entry;
+  }
+
+  /** 0.4.0 did not decide a repeated step, and its entries stay valid. That of a failed run has only the commit's tables. */
+  #findAcceptedDoubt(entry: AcceptedResult, { tables }: Target): AcceptedResult | undefined {
+    const places = tables.map(this.#hide);
+    const candidates = [
+      { ...entry, result: verdicts.differs.label },
+      { ...entry, result: verdicts.erased.label },
+      { ...entry, result: verdicts.repeated.label },
+      { ...entry, result: verdicts.repeated.label, places },
+      { ...entry, result: halfwayLabel, places },
+    ];
+    return candidates.find((candidate) => this.#file.find(candidate) !== undefined);
   }
 }
 

@@ -39,7 +39,7 @@ export function describeFailures(
       room - output.length,
     );
     const full = commits
-      .flatMap((some) => [headCommit(some), ...describeOrigin(some[0]!), ...some[0]!.details.slice(1)])
+      .flatMap((some) => [headCommit(some), ...describeOrigin(some[0]!), ...describeExtents(some)])
       .flatMap((line) => fold(line, cells - 1));
     unlisted -= commits.flat().length;
     const brief = commits.flatMap((some) => [headCommit(some), ...describeOrigin(some[0]!)]);
@@ -52,6 +52,14 @@ export function describeFailures(
     ...lines,
     ...(unlisted === 0 ? [] : [`and ${count(unlisted, 'more run')}; --json and --junit list all`]),
   ];
+}
+
+/** How far the runs of one commit have come. After a lost reply, that is one commit further than after a lost request. */
+function describeExtents(runs: readonly TrappedRun[]): readonly string[] {
+  // The first detail is the exit code, which the block states once.
+  const extents = runs.map(({ details }) => details.slice(1));
+  if (new Set(extents.map(String)).size === 1) return extents[0]!;
+  return runs.flatMap(({ target }, at) => extents[at]!.map((line) => `${target.trap.effect}: ${line}`));
 }
 
 function headCommit(runs: readonly TrappedRun[]): string {

@@ -3,8 +3,10 @@ import { count } from '../../../lib/text.ts';
 import { joinDatasets } from '../../../model/dataset.ts';
 import { shortenStatement } from '../../../model/trap-words.ts';
 import { CacheKeys } from '../../../verify/datasets/cache-keys.ts';
+import type { RunFacts } from '../../../verify/traces/compare-before.ts';
 import {
   describeSurplus,
+  findErasedSplit,
   isCommitIgnored,
   judgeErasedWrites,
   type ErasedWrite,
@@ -17,7 +19,7 @@ import {
   type RunExtent,
 } from '../../../verify/traces/failure-signs.ts';
 import { locateStandIn, type StandIn } from '../../../verify/traces/other-store.ts';
-import { onlyOverwrites } from '../../../verify/traces/repeats.ts';
+import { listRepeatedSteps, onlyOverwrites } from '../../../verify/traces/repeats.ts';
 import { findUseSurplus, type TrapSite } from '../../../verify/traces/traced-run.ts';
 import { describeEnd } from '../captured-run.ts';
 import type { SprungTrap, SweepJob } from './job.ts';
@@ -70,29 +72,31 @@ export async function judgeTrappedRun(
   const left = await judge.judge(effect, {
     ...run,
     onlyOverwrites: stores.every((store) => onlyOverwrites(store.site)),
+    repeatedSteps: stores.flatMap((store) => listRepeatedSteps(store.site)),
   });
-  const erasedByStore = stores.map((store) =>
-    judgeErasedWrites(store.site, {
-      effect: store.effect,
-      hasOtherStore: run.traces.length > 1,
-      isStandIn: store.site !== site,
-      hasSucceeded,
-      ignore: options.ignore,
-      cache: listCachePatterns(job),
-      start: judge.starts?.[store.storeIndex],
-      end: left.ends?.[store.storeIndex],
-      randomFields: judge.comparison?.randomFields,
-    }),
-  );
+  const collectFacts = (store: StandIn & StoreRef): RunFacts => ({
+    effect: store.effect,
+    hasOtherStore: run.traces.length > 1,
+    isStandIn: store.site !== site,
+    hasSucceeded,
+    ignore: options.ignore,
+    cache: listCachePatterns(job),
+    start: judge.starts?.[store.storeIndex],
+    end: left.ends?.[store.storeIndex],
+    randomFields: judge.comparison?.randomFields,
+  });
+  const erasedByStore = stores.map((store) => judgeErasedWrites(store.site, collectFacts(store)));
+  const split = left.findSplit?.() ?? findErasedSplit(site, collectFacts(stores[0]!));
   const erased = erasedByStore.flat();
   if (erased.some(({ verdict }) => verdict !== 'erased' && verdict !== 'differs')) further.noteSeen();
   const signs = listSigns(job, erased, hasSucceeded ? [left.judgement] : []);
-  if (hasSucceeded) return allowForSwap(pickGravest([left.judgement, ...signs]), site);
+  if (hasSucceeded) return { ...allowForSwap(pickGravest([left.judgement, ...signs]), site), split };
   // A test may fail because it has noticed its double write. But a program that stops halfway can also leave more than a
   // clean run, such as a job that it would have deleted. So the data count only if the commit was repeated too.
   const countTrapped = ({ traces }: WatchedRun): number =>
     countMatches(match, traces[target.storeIndex]!.commits);
   const isRepeated =
+    left.judgement.hasRepeatedStep === true ||
     job.clean.every((clean) => countTrapped(run) > countTrapped(clean)) ||
     stores.slice(1).some((store) => findUseSurplus(store.site) > 0);
   if (isRepeated && left.judgement.verdict === 'twice') signs.push(left.judgement);
@@ -110,7 +114,7 @@ export async function judgeTrappedRun(
     ? signs
     : [...signs, ...(await judgeFailure(job, target, run, site, data, further))];
   const gravest = allowForSwap(pickGravest(judged), site);
-  return { ...gravest, details: [end, ...gravest.details] };
+  return { ...gravest, details: [end, ...gravest.details], split };
 }
 
 /** The site of the trap, and then its stand-in in the other store. */

@@ -6,6 +6,7 @@ import { awaitAll } from '../../../lib/await-all.ts';
 import type { CommitList, TrapEffect } from '../../../model/commit.ts';
 import { joinDatasets, type Dataset } from '../../../model/dataset.ts';
 import { CleanRuns, type ComparedCommits } from '../../../verify/datasets/clean-runs.ts';
+import type { SplitValue } from '../../../verify/datasets/split-values.ts';
 import { findLeftTime, type LeftTime } from '../../../verify/traces/failure-signs.ts';
 import {
   deriveLimitMs,
@@ -35,6 +36,7 @@ export interface JudgedData {
   /** The data of each store. */
   readonly ends?: readonly Dataset[];
   findTime?(): LeftTime;
+  findSplit?(): SplitValue | undefined;
 }
 
 /** Call this before the first run. */
@@ -83,7 +85,12 @@ export async function createComparer(
         ...rest,
         ...(count > differences.length && { omitted: count - differences.length }),
       };
-      return { judgement, ends, findTime: () => findLeftTime(start, first!.end, end) };
+      return {
+        judgement,
+        ends,
+        findTime: () => findLeftTime(start, first!.end, end),
+        findSplit: () => clean!.findSplit(end),
+      };
     },
   };
 }

@@ -1,6 +1,7 @@
 import { count } from '../../../lib/text.ts';
 import type { TrapManner } from '../../../model/commit.ts';
 import type { LeftOut } from '../../../verify/datasets/clean-runs.ts';
+import type { SplitValue } from '../../../verify/datasets/split-values.ts';
 import type { CapturedRun } from '../captured-run.ts';
 import { sweptEffects, type Plan, type Target } from './plan.ts';
 
@@ -9,29 +10,17 @@ const weights = ['finding', 'open', 'warning', 'skipped', 'passed', 'accepted'] 
 export type RunWeight = (typeof weights)[number];
 
 /** `doubt` continues a sentence that begins with "2 runs". An open verdict needs it, because the doubts give exit 2. */
-type VerdictRow = { readonly label: string; readonly fix?: string; readonly doubt?: string } & (
+type VerdictRow = { readonly label: string; readonly doubt?: string } & (
   | { readonly weight: 'finding' | 'skipped' | 'passed' }
   | { readonly weight: 'open'; readonly doubt: string }
 );
 
 /** The results of a run with a trap, in the order of the report. */
 export const verdicts = {
-  twice: {
-    weight: 'finding',
-    label: 'written twice',
-    fix: 'Give the write a unique key that is the same in each attempt, or do not retry it.',
-  },
-  absent: {
-    weight: 'finding',
-    label: 'write absent',
-    fix: 'Report the error of the write, also that of its COMMIT.',
-  },
+  twice: { weight: 'finding', label: 'written twice' },
+  absent: { weight: 'finding', label: 'write absent' },
   rejected: { weight: 'finding', label: '--verify failed' },
-  stuck: {
-    weight: 'finding',
-    label: 'does not recover',
-    fix: 'Commit a step together with its record, or make the step safe to repeat.',
-  },
+  stuck: { weight: 'finding', label: 'does not recover' },
   swallowed: {
     weight: 'open',
     label: 'error ignored',
@@ -51,7 +40,7 @@ export const verdicts = {
     weight: 'open',
     label: 'other data',
     doubt:
-      'may have left other data than the clean runs. --verify can check them; use --ignore only if they do not matter.',
+      'may have left other data than the clean runs. Check them with --verify first; --ignore can hide the bug.',
   },
   blocked: { weight: 'open', label: 'may not recover', doubt: 'left data on which the program fails again.' },
   unsteady: {
@@ -94,6 +83,11 @@ export interface RunJudgement {
   readonly halfway?: boolean;
   /** An open result without evidence of a bug. It is only a warning, unless the sweep is strict. */
   readonly needsStrict?: boolean;
+  /** With `twice`: only a number that is one step too far shows the repeat. */
+  readonly hasRepeatedStep?: true;
+  readonly split?: SplitValue | undefined;
+  /** The result rests only on `split`, and `--check split-values` is off. It is a warning even in a strict sweep. */
+  readonly needsCheck?: true;
   readonly accepted?: { readonly reason: string };
 }
 
@@ -143,10 +137,11 @@ export class SweepResult {
 }
 
 export function weighRun(
-  { verdict, halfway, needsStrict, accepted }: RunJudgement,
+  { verdict, halfway, needsStrict, needsCheck, accepted }: RunJudgement,
   isStrict: boolean,
 ): RunWeight {
   if (accepted !== undefined) return 'accepted';
+  if (needsCheck === true) return 'warning';
   if (isStrict) return halfway === true ? 'open' : verdicts[verdict].weight;
   return needsStrict === true ? 'warning' : verdicts[verdict].weight;
 }
@@ -239,7 +234,9 @@ export function addRunDoubts({ runs, doubts, warnings }: SweepResult, isStrict: 
     });
   for (const doubt of describe(having('open'))) doubts.add(doubt);
   warnings.push(
-    ...describe(having('warning')).map((doubt) => `${doubt} With --strict, that is not decided.`),
+    ...describe(having('warning').filter(({ needsCheck }) => !needsCheck)).map(
+      (doubt) => `${doubt} With --strict, that is not decided.`,
+    ),
   );
   const keyOf = ({ target }: TrappedRun): string => `${target.trap.effect} ${target.group}`;
   // A loop that polls has fewer commits in some runs. It is enough that the trap hit another one of them.
@@ -249,7 +246,7 @@ export function addRunDoubts({ runs, doubts, warnings }: SweepResult, isStrict: 
     doubts.add(
       `${count(untried, 'run')} never reached the commit with the trap. The program has to do the same in each run.`,
     );
-  const failed = runs.filter((run) => groupRun(run) === 'not decided').length;
+  const failed = runs.filter((run) => groupRun(run) === 'not decided' && !run.needsCheck).length;
   if (failed > 0 && hasOnlyFailures(runs) && having('open').length + having('finding').length === 0)
     doubts.add(`${count(failed, 'run')} may have left a part of the work, and none reported success.`);
 }

@@ -14,7 +14,14 @@ export function listSweepFields(report: SweepReport): object {
     counts: countResults(report),
     cleanRuns: report.cleanRuns,
     runs: runs.map((whole) => {
-      const { target, needsStrict: _, hasUnseenLocations: __, ...run } = whole;
+      const {
+        target,
+        needsStrict: _,
+        hasUnseenLocations: __,
+        needsCheck: ___,
+        hasRepeatedStep: ____,
+        ...run
+      } = whole;
       return {
         store: target.store,
         commit: target.number,

@@ -13,6 +13,7 @@ import type { SweepOptions } from './options.ts';
 import type { Target } from './plan.ts';
 import { addRunDoubts, concludeSweep, findCleanFailure, isNewFinding, SweepResult } from './result.ts';
 import type { WatchedRun } from './runner.ts';
+import { gradeSplit, warnOfSplits } from './split-check.ts';
 import { listSweepFields } from './sweep-json.ts';
 import { formatSweepJunit } from './sweep-junit.ts';
 import { buildSweepPage } from './sweep-page.ts';
@@ -55,6 +56,7 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   for (const name of ['ignore', 'cache'] as const)
     if (options.verify !== null && options[name].length > 0)
       result.warnings.push(`--${name} has no effect, because --verify judges the data.`);
+  const checksSplits = host.isChecked('split-values');
   const beganMs = performance.now();
   await series.run(() =>
     withJobs(sweep, (jobs) =>
@@ -64,7 +66,7 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
           stores: host.stores,
           options,
           progress: host.progress,
-          markAccepted: (run) => acceptor.mark(run),
+          grade: (run) => acceptor.mark(gradeSplit(run, checksSplits)),
         },
         result,
       ).sweep(),
@@ -80,6 +82,7 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
     () => (acceptance = acceptor.save(result, acceptance)),
   );
   addRunDoubts(result, strict);
+  if (!checksSplits) result.warnings.push(...warnOfSplits(result.runs));
   const again: SweepReport['again'] = (target) => formatTrapAgain(sweep, target);
   const title = `${nameProgram(command.map(hide))} on ${main.title}`;
   const report: SweepReport = Object.assign(result, { title, seed, strict, tookMs, acceptance, again });

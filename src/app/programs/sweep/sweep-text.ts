@@ -6,6 +6,7 @@ import { shortenStatement } from '../../../model/trap-words.ts';
 import { describeLeftOut } from '../../../verify/datasets/clean-runs.ts';
 import { layOutRows } from '../labelled-rows.ts';
 import { listAcceptable, type Acceptance } from './acceptance.ts';
+import { listUsualFixes } from './advice.ts';
 import { describeFailures } from './failures-text.ts';
 import { excerptOutput, nameFailure } from '../output.ts';
 import type { Target } from './plan.ts';
@@ -24,6 +25,7 @@ import {
   type TrappedRun,
 } from './result.ts';
 import { describeOrigin, describeVariants, labelWithCrash, listDetails, nameRun } from './run-text.ts';
+import { listOpenSplits } from './split-check.ts';
 
 const labelCells = 17;
 const { labelLines, foldSentences } = layOutRows(labelCells);
@@ -78,7 +80,7 @@ export function describeSweepEnd(
   const shown = listShown(report);
   const found = new Set(runs.filter(isFinding).flatMap(({ places = [] }) => places));
   const { text, tone } = headSweep(report);
-  const mayAccept = tone === 'warn' && listAcceptable(runs).length > 0;
+  const mayAccept = concludeSweep(report) === 'inconclusive' && listAcceptable(runs).length > 0;
   const blocks = [
     labelLines('clean run', excerptOutput(findCleanFailure(report) ?? { output: '' }, 30), style.caution),
     [
@@ -92,12 +94,7 @@ export function describeSweepEnd(
             ],
       ),
       ...row('not tried', describeUntried(report)),
-      ...row(
-        'usual fix',
-        [...new Set(shown.map(({ verdict }) => verdicts[verdict]))].flatMap((one) =>
-          'fix' in one ? one.fix : [],
-        ),
-      ),
+      ...row('usual fix', listUsualFixes(shown)),
       ...row('differences in', describeLocations(shown, runs)),
       ...row(
         'not compared',
@@ -172,7 +169,9 @@ export function describeLocations(
   const isOnlyTable = new Set([...written, ...names]).size === 1;
   return [
     names.slice(0, shownLocations).map(quoteWord).join(', ') + rest,
-    ...(isOnlyTable ? [] : ['--ignore NAME leaves out a mere log or statistic']),
+    ...(isOnlyTable
+      ? []
+      : ['--ignore NAME leaves out a mere log or statistic; on any other data it hides the bug']),
   ];
 }
 
@@ -184,6 +183,8 @@ export function headSweep(result: SweepResult): {
   if (conclusion === 'violated')
     return { text: count(groupTraps(result.runs).get('bug')!.length, 'finding'), tone: 'bad' };
   if (conclusion !== 'ok') return { text: 'not decided', tone: 'warn' };
+  const splits = new Set(listOpenSplits(result.runs).map(({ target }) => target)).size;
+  if (splits > 0) return { text: count(splits, 'split value'), tone: 'warn' };
   return { text: result.runs.some(isFinding) ? 'only accepted findings' : 'nothing found', tone: 'good' };
 }
 

@@ -17,7 +17,8 @@ interface SweepParts {
   readonly stores: readonly string[];
   readonly options: SweepOptions;
   progress(line: string): void;
-  markAccepted(run: TrappedRun): TrappedRun;
+  /** Applies the user's choices to a result: the checks, and the accepted results. */
+  grade(run: TrappedRun): TrappedRun;
 }
 
 /** Makes the clean runs, hands the traps to the jobs, and writes what they see into a result. */
@@ -65,7 +66,7 @@ export class Sweeper {
   }
 
   async #work(setting: TrialSetting): Promise<void> {
-    const { options, progress, markAccepted } = this.#parts;
+    const { options, progress, grade } = this.#parts;
     const result = this.#result;
     const { targets } = result.plan!;
     while (
@@ -79,7 +80,7 @@ export class Sweeper {
         `trap ${this.#taken} of ${targets.length}, ${result.runs.filter(isNewFinding).length} found; ${name}`,
       );
       try {
-        const runs = (await new TrapTrial(setting, target).run()).map(markAccepted);
+        const runs = (await new TrapTrial(setting, target).run()).map(grade);
         result.runs.push(...runs);
         if (runs.some(isNewFinding)) result.evidenceAt ??= setting.job.parts.clusters[0]!.name;
       } catch (error) {

@@ -43,7 +43,7 @@ export class TrapTrial {
     if (first.verdict === 'missed') return [first];
     const others = (await this.#tryOthers()).map(softenNewDoubt);
     const results: TrappedRun[] = [];
-    for (const equal of Map.groupBy([first, ...others], labelRun).values()) {
+    for (const equal of Map.groupBy([first, ...others], nameOutcome).values()) {
       const run = { ...pickGravest(equal), variants: equal.flatMap(({ variants }) => variants) };
       // A second variant with the same finding is a repeat. But --leave-up needs the data of the finding.
       const isSure = !isFinding(run) || (equal.length > 1 && !this.#setting.job.parts.options['leave-up']);
@@ -148,6 +148,10 @@ export class TrapTrial {
       }
     );
   }
+}
+
+function nameOutcome(run: TrappedRun): string {
+  return labelRun(run) + (run.split === undefined ? '' : ', with a split value');
 }
 
 /** Scripts for 0.2.0 expect exit 0 from a sweep that passes with the first variant, unless another shows a bug. */

@@ -39,8 +39,9 @@ const template: readonly TemplateEntry[] = [
   },
   {
     key: 'check',
-    comment: 'wrong-database refuses a program that may use your own database.',
-    fallback: 'check: [wrong-database]\n',
+    comment:
+      'wrong-database refuses a program that may use your own database. split-values fails a sweep if a retry splits a token or id in two.',
+    fallback: 'check: [wrong-database, split-values]\n',
   },
   {
     key: 'init',

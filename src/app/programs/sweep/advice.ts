@@ -1,0 +1,40 @@
+/** The usual fixes for the results of a sweep. */
+import { groupRun, type TrappedRun } from './result.ts';
+
+export function listUsualFixes(runs: readonly TrappedRun[]): readonly string[] {
+  return [...new Set(runs.flatMap(adviseOnRun))];
+}
+
+function adviseOnRun(run: TrappedRun): readonly string[] {
+  const { verdict, target, program, split } = run;
+  const advice: string[] = [];
+  if (verdict === 'twice')
+    advice.push(
+      run.hasRepeatedStep
+        ? 'Let the unique key guard the whole transaction: if the key exists already, skip the update too.'
+        : 'Give the write a unique key that is the same in each attempt, or do not retry it.',
+    );
+  if (verdict === 'absent')
+    advice.push(
+      target.trap.effect === 'lose-reply'
+        ? 'The commit succeeded, and the retry skipped what follows it. Put both into one transaction, or let the retry finish the work.'
+        : 'Report the error of the write, also that of its COMMIT.',
+    );
+  if (verdict === 'stuck')
+    advice.push('Commit a step together with its record, or make the step safe to repeat.');
+  if (split !== undefined)
+    advice.push(
+      'Generate the random value once, before the first attempt, or let the retry read the stored one.',
+    );
+  else if (verdict === 'differs')
+    advice.push(
+      `Settle "other data" with one query: --verify 'COMMAND' replaces the comparison, and must exit with 0 if the data is correct.`,
+    );
+
+  // No trace tells the INSERT of a fixture from that of the code under test.
+  if (program.exit !== 0 && groupRun(run) === 'not decided')
+    advice.push(
+      "If a trap hit your test's own fixture, select only the commits under test with --match PATTERN.",
+    );
+  return advice;
+}
