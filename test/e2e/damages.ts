@@ -60,6 +60,7 @@ const moments = ["'2020-01-02 03:04:05.000001'", "'2020-01-02 03:04:05.000002'"]
 const documents = [`'{"a": [1, null]}'`, `'{"a": [1, "null"]}'`] as const;
 
 export const createPgTypes = `create domain longtext as text;
+  create function local_day(timestamptz) returns date immutable language sql as 'select $1::date';
   create collation loose (provider = icu, locale = 'und-u-ka-shifted-ks-level1', deterministic = false)`;
 
 const ownCells: Readonly<Record<Dialect, CellDamages>> = {
@@ -110,7 +111,24 @@ export function planTables(dialect: Dialect, rng: Rng): readonly DamagedTable[] 
       damage: `${assign(2)} ${pickCopies(dialect, name, id, 1)}`,
     };
   });
-  return [...ofCells, ...planRowDamages(dialect, rng)];
+  return [...ofCells, planGeneratedDamage(dialect, rng), ...planRowDamages(dialect, rng)];
+}
+
+/** A row is written again in another time zone, so that only its stored generated column changes. */
+function planGeneratedDamage(dialect: Dialect, rng: Rng): DamagedTable {
+  const name = 'generated_keyed';
+  const [type, setZone] =
+    dialect === 'mysql' ? ['timestamp null', 'set time_zone ='] : ['timestamptz', 'set time zone interval'];
+  const columns = `at ${type}, day date generated always as (${dialect === 'mysql' ? 'date' : 'local_day'}(at)) stored`;
+  const id = rng.below(ids);
+  const write = (at: string): string =>
+    `delete from ${name} where id = ${id}; insert into ${name} (id, at) values (${id}, '${at}')`;
+  return {
+    name,
+    key: shapes.keyed,
+    create: `${createTable(name, 'keyed', columns)}; ${insertRows(name, 'keyed')}; ${write('2020-01-01 23:00')}`,
+    damage: `${setZone} '+02:00'; ${write('2020-01-02 01:00')}; ${setZone} '+00:00'`,
+  };
 }
 
 function planRowDamages(dialect: Dialect, rng: Rng): readonly DamagedTable[] {

@@ -43,7 +43,7 @@ interface Answer {
 
 async function openPostgres(url: URL): Promise<Server> {
   const client = new pg.Client(url.href);
-  for (const type of [pg.types.builtins.TIMESTAMPTZ, pg.types.builtins.JSONB])
+  for (const type of [pg.types.builtins.DATE, pg.types.builtins.TIMESTAMPTZ, pg.types.builtins.JSONB])
     client.setTypeParser(type, String);
   await client.connect();
   atEnd(() => client.end());

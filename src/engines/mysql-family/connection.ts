@@ -116,8 +116,11 @@ export class MysqlConnection {
     });
   }
 
-  /** Runs one query, gives each row to `take`, and keeps none. It resolves only after the last row. */
-  stream(sql: string, take: (row: readonly unknown[], fields: MysqlAnswer['fields']) => void): Promise<void> {
+  /** Gives each row to `take`, with the index of its query, and keeps none. It resolves only after the last row. */
+  stream(
+    sql: string,
+    take: (row: readonly unknown[], fields: MysqlAnswer['fields'], query: number) => void,
+  ): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#ending !== null) return reject(this.#ending);
       this.#waiting.add(reject);
@@ -126,7 +129,7 @@ export class MysqlConnection {
       this.#client
         .query(sql)
         .on('fields', (all: unknown) => ([fields, answered] = [all as MysqlAnswer['fields'], answered + 1]))
-        .on('result', (row: unknown) => take(row as readonly unknown[], fields))
+        .on('result', (row: unknown) => take(row as readonly unknown[], fields, answered - 1))
         .on('error', (error) => this.#fail(error, reject, answered))
         .on('end', () => {
           // The event also follows an error, which has then rejected the promise.

@@ -1,15 +1,16 @@
-import type { EngineContents } from '../../cluster/servers/driver.ts';
+import type { EngineContents, UnreadPart } from '../../cluster/servers/driver.ts';
 import {
+  explainRefusal,
   readTableRows,
-  ScanRefusal,
   type ReadTable,
   type ScanRequest,
   type TableScan,
 } from '../../cluster/servers/drivers/table-scan.ts';
 import { listOwnDatabases } from './accounts.ts';
-import { MysqlError, type MysqlConnection } from './connection.ts';
+import type { MysqlConnection } from './connection.ts';
 import { hashMysqlRow, joinMysqlColumns, selectExactly } from './row-hash.ts';
 import { pickSql, quoteMysqlName, timeLimitVariable } from './sql-text.ts';
+import { readRowStrictly, streamStrictly } from './strict-query.ts';
 import {
   convertMysqlRow,
   findHomeDatabase,
@@ -44,14 +45,15 @@ export function readMysqlData(
     const { only, ...scope } = isAttached ? await findAttachedScope(connection) : { only: undefined };
     const [schema, home] = [await readMysqlSchema(connection, only), await findHomeDatabase(connection)];
     const tables = [];
-    for (const table of schema.tables)
-      tables.push({
-        ...toTableShape(table),
-        rows: await readTable(createMysqlScan(connection, table, home)),
-      });
+    const unread: UnreadPart[] = [];
+    for (const table of schema.tables) {
+      const rows = await readTable(createMysqlScan(connection, table, home)).catch(explainRefusal);
+      tables.push({ ...toTableShape(table), rows: typeof rows === 'string' ? [] : rows });
+      if (typeof rows === 'string') unread.push({ name: table.name, table: table.name, reason: rows });
+    }
     const hasKeys = !isAttached || (await hasKeyTable(connection));
     const pairs = hasKeys ? await readTable(createMysqlScan(connection, walkedKeyTable, home)) : [];
-    return { ...schema, ...scope, pairs: pairs as EngineContents['pairs'], tables };
+    return { ...schema, ...scope, pairs: pairs as EngineContents['pairs'], tables, unread };
   });
 }
 
@@ -91,11 +93,7 @@ export function createMysqlScan(connection: MysqlConnection, table: WalkedTable,
       bytes: '_binary',
     },
     stream: (query, take) =>
-      connection
-        .stream(query, (row, fields) => take(convertMysqlRow(row, fields)))
-        .catch((error: unknown) => {
-          throw error instanceof MysqlError ? new ScanRefusal(error.message) : error;
-        }),
+      streamStrictly(connection, query, (row, fields) => take(convertMysqlRow(row, fields))),
   };
 }
 
@@ -105,10 +103,11 @@ export function sumMysqlTables(
 ): Promise<{ readonly text: string; readonly keys: number }> {
   return inMysqlSnapshot(connection, async () => {
     const schema = await readMysqlSchema(connection);
-    const queries = [walkedKeyTable, ...schema.tables].map(
-      (table) => `SELECT COUNT(*), SUM(${hashMysqlRow(table.types)}) FROM ${table.path}`,
-    );
-    const sums = (await connection.ask(queries.join(';'))).map(({ rows }) => rows[0]!);
+    const sums = [];
+    for (const { types, path } of [walkedKeyTable, ...schema.tables])
+      sums.push(
+        await readRowStrictly(connection, `SELECT COUNT(*), SUM(${hashMysqlRow(types)}) FROM ${path}`),
+      );
     return { text: JSON.stringify([schema, sums]), keys: Number(sums[0]![0]) };
   });
 }

@@ -8,6 +8,7 @@ import {
   findHomeDatabase,
   inMysqlSnapshot,
   listWalkedTables,
+  omitGenerated,
   walkedKeyTable,
   toTableShape,
 } from './tables.ts';
@@ -35,7 +36,8 @@ export function readMysqlStoredData(
     const tables: DataTable[] = [];
     const unread: StoredData['unread'][number][] = [];
     for (const database of await listOwnDatabases(connection)) {
-      const all = [...(await listWalkedTables(connection, database))];
+      // A column that is generated from an id or a time differs between runs, and a sweep could not tell why.
+      const all = (await listWalkedTables(connection, database)).map(omitGenerated);
       if (database === 'replab') all.push(walkedKeyTable);
       const [serial, references] = await connection.ask(keyQueries(quoteMysqlText(database)));
       for (const walked of all) {

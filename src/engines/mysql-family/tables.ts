@@ -41,11 +41,13 @@ export function convertMysqlRow(
   return row.map((value, i) => toColumnValue(value, fields[i]?.columnType ?? -1));
 }
 
+/** Virtual columns store nothing. The period of a system-versioned table belongs to its history, which is left out too. */
 const shapeQueries = (database: string): string => `
   SELECT table_name FROM information_schema.tables
     WHERE table_schema = ${database} AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY BINARY table_name;
-  SELECT table_name, column_name, data_type, character_set_name FROM information_schema.columns
-    WHERE table_schema = ${database} AND IFNULL(generation_expression, '') = '' ORDER BY ordinal_position;
+  SELECT table_name, column_name, data_type, character_set_name, generation_expression <> ''
+    FROM information_schema.columns WHERE table_schema = ${database} AND extra NOT LIKE '%VIRTUAL GENERATED%'
+      AND IFNULL(generation_expression, '') NOT IN ('ROW START', 'ROW END') ORDER BY ordinal_position;
   SELECT table_name, column_name FROM information_schema.statistics
     WHERE table_schema = ${database} AND index_name = 'PRIMARY' ORDER BY seq_in_index`;
 
@@ -114,13 +116,20 @@ export async function listWalkedTables(
         columns: own.map(([, column]) => String(column)),
         key: (keys!.get(name) ?? []).map(([, column]) => String(column)),
         path: `${quoteMysqlName(database)}.${quoteMysqlName(name)}`,
-        types: own.map(([, column, type, charset]) => ({
+        types: own.map(([, column, type, charset, isGenerated]) => ({
           name: String(column),
           type: String(type),
           charset: charset as string | null,
+          isGenerated: Number(isGenerated) === 1,
         })),
       };
     });
+}
+
+/** Only the columns that a statement can write. */
+export function omitGenerated(table: WalkedTable): WalkedTable {
+  const types = table.types.filter(({ isGenerated }) => !isGenerated);
+  return { ...table, columns: types.map(({ name }) => name), types };
 }
 
 export function toTableShape({ name, columns, key }: WalkedTable): TableShape {
@@ -149,7 +158,7 @@ export async function listMysqlTables(connection: MysqlConnection): Promise<Tabl
 export const liftMysqlRowLimit = 'SET sql_select_limit = 18446744073709551615';
 
 /** Every setting that changes how the server prints a value or a definition, which rows it shows, or whether a read ends. */
-export const pinMysqlSettings = `${liftMysqlRowLimit}, ${timeLimitVariable} = 0, sql_mode = '';
+export const pinMysqlSettings = `${liftMysqlRowLimit}, ${timeLimitVariable} = 0, sql_mode = '', sql_notes = 0;
   SET NAMES utf8mb4 COLLATE utf8mb4_general_ci;
   SET time_zone = '+00:00', sql_quote_show_create = 1, sql_big_selects = 1, group_concat_max_len = 1048576,
     completion_type = 'NO_CHAIN', lock_wait_timeout = 86400 ${pickSql(

@@ -33,13 +33,13 @@ const withTables = `with tables as (select c.oid, c.relkind, c.relpartbound, ${r
     format('%I.%I', n.nspname, c.relname) as path
   from ${relations} where c.relkind in ('r', 'p') and c.relpersistence = 'p' and ${isOfUsers})`;
 
-/** The tables that hold rows, including replab's own. */
+/** The tables that hold rows, including replab's own. Virtual generated columns are left out, because they store nothing. */
 export async function listPgTables(connection: PgConnection): Promise<readonly PgTable[]> {
   const rows = await connection.query<Record<keyof PgTable, string>>(`${withTables} select name, path,
       getdatabaseencoding() as encoding, to_json(array(select atttypid::regtype::text from pg_attribute
-        where attrelid = t.oid and attnum > 0 and not attisdropped and attgenerated = '' order by attnum)) as types,
+        where attrelid = t.oid and attnum > 0 and not attisdropped and attgenerated <> 'v' order by attnum)) as types,
       to_json(array(select attname from pg_attribute
-        where attrelid = t.oid and attnum > 0 and not attisdropped and attgenerated = '' order by attnum)) as columns,
+        where attrelid = t.oid and attnum > 0 and not attisdropped and attgenerated <> 'v' order by attnum)) as columns,
       to_json(array(select attname from pg_constraint k join pg_attribute on attrelid = t.oid and attnum = any (k.conkey)
         where k.conrelid = t.oid and k.contype = 'p' order by array_position(k.conkey, attnum))) as key
     from tables t where relkind = 'r'`);

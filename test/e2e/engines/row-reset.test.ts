@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { createConnection, type Connection } from 'mysql2/promise';
+import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
 import { expect, test } from 'vitest';
 import { findEngine } from '../../../src/engines/engines.ts';
 import { openCluster } from '../../../src/modes/open-cluster.ts';
@@ -25,6 +25,8 @@ const baseline = `SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';
   CREATE TABLE stale (id INT PRIMARY KEY, n INT) STATS_AUTO_RECALC = 0;
   INSERT INTO stale (id) VALUES ${Array.from({ length: 6000 }, (_, id) => `(${id})`).join()};
   CREATE TABLE unused (id SERIAL);
+  CREATE TABLE docs (id INT PRIMARY KEY, doc JSON);
+  INSERT INTO docs VALUES (1, JSON_OBJECT('due', JSON_ARRAY(DATE '2020-01-01'))), (2, JSON_ARRAY(1.5)), (3, NULL);
   CREATE DATABASE \`o'd d\`;
   CREATE TABLE \`o'd d\`.\`q\`\`ü?\` (n INT, KEY (n));
   INSERT INTO \`o'd d\`.\`q\`\`ü?\` VALUES (3), (1), (1), (NULL), (2);
@@ -42,6 +44,7 @@ const writes = `CREATE TABLE IF NOT EXISTS audit (line TEXT);
   DELETE FROM users WHERE id = 0; UPDATE users SET name = 'ANN'; INSERT INTO users (name) VALUES (UUID());
   DELETE FROM \`o'd d\`.\`q\`\`ü?\` WHERE n = 3; INSERT INTO \`o'd d\`.\`q\`\`ü?\` VALUES (3);
   UPDATE stale SET n = 1 WHERE id = 1;
+  UPDATE docs SET doc = CONCAT(doc);
   BEGIN; INSERT INTO unused VALUES (); UPDATE posts SET score = 2`;
 
 async function readUrl({ ok }: Shell, ...words: readonly string[]): Promise<URL> {
@@ -68,9 +71,18 @@ async function dumpNode(replab: Shell, engine: string, node: string): Promise<st
   return stdout;
 }
 
+/** A dump has only the text of a document, and MySQL also stores the types of its values. */
+async function readJsonTypes(replab: Shell): Promise<unknown> {
+  const connection = await send(replab, 'DO 0');
+  const [rows] = await connection.query<RowDataPacket[]>(
+    "SELECT JSON_TYPE(COALESCE(JSON_EXTRACT(doc, '$.due[0]'), JSON_EXTRACT(doc, '$[0]'))) FROM docs ORDER BY id",
+  );
+  return rows;
+}
+
 /** Saves the baseline as a sweep does. The result resets the cluster, and says which way that took. */
-async function keepRows(replab: Shell): Promise<() => Promise<'rows' | 'disks'>> {
-  await send(replab, baseline);
+async function keepRows(replab: Shell, sql = baseline): Promise<() => Promise<'rows' | 'disks'>> {
+  await send(replab, sql);
   await replab.ok('wait', 'caught-up');
   const open = await openCluster({ name: null, root: join(replab.env['XDG_STATE_HOME']!, 'replab') });
   atEnd(() => open.close());
@@ -86,12 +98,14 @@ await describeEngines('the reset of a sweep on', (engine) => {
     const dump = async (): Promise<string> =>
       (await dumpNode(replab, engine, 'n1')) + (await dumpNode(replab, engine, 'n2'));
     const before = await dump();
+    const types = await readJsonTypes(replab);
     for (const sql of [writes, writes, 'TRUNCATE posts; LOCK TABLES users WRITE']) {
       const client = await send(replab, sql);
       await send(replab, "SET sql_log_bin = 0; INSERT INTO audit VALUES ('unlogged')", 'n2', '--admin');
       expect(await reset()).toBe('rows');
       await expect(client.ping()).rejects.toBeInstanceOf(Error);
       expect(await dump()).toBe(before);
+      expect(await readJsonTypes(replab)).toEqual(types);
     }
   });
 
@@ -114,6 +128,16 @@ await describeEngines('the reset of a sweep on', (engine) => {
 });
 
 const hasMaria = await isEngineInstalled('mariadb');
+
+test.skipIf(!hasMaria)(
+  'the reset of a sweep on mariadb uses the disks if the server truncates a checksum',
+  async () => {
+    const replab = await cluster('--engine', 'mariadb', '--nodes', '1', '--config', 'max_allowed_packet=1M');
+    const reset = await keepRows(replab, 'CREATE TABLE numbers SELECT seq FROM seq_1_to_60000');
+    await send(replab, 'UPDATE numbers SET seq = 0 WHERE seq = 60000');
+    expect(await reset()).toBe('disks');
+  },
+);
 
 test.skipIf(!hasMaria)('a sweep on mariadb restarts no server, also without --init', async () => {
   const file = join(tempDir(), 'events');

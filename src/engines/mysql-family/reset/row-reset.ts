@@ -7,7 +7,7 @@ import { listOwnDatabases } from '../accounts.ts';
 import { keepAdminConnection, type FamilyAdmin, type KeptConnection } from '../admin.ts';
 import { mysqlAdmin, type MysqlConnection } from '../connection.ts';
 import { pickSql, quoteMysqlName } from '../sql-text.ts';
-import { listWalkedTables, walkedKeyTable } from '../tables.ts';
+import { listWalkedTables, omitGenerated, walkedKeyTable } from '../tables.ts';
 import { listSystemTables, readOuterState } from './outer-state.ts';
 import {
   copyRows,
@@ -125,14 +125,11 @@ async function listTables(connection: MysqlConnection): Promise<readonly CopiedT
   const tables = [{ ...walkedKeyTable, database: 'replab' }];
   for (const database of await listOwnDatabases(connection))
     for (const table of await listWalkedTables(connection, database)) tables.push({ ...table, database });
-  const generated = await connection.readRows(`SELECT table_schema, table_name, column_name, data_type
-    FROM information_schema.columns WHERE table_schema ${notOfMysqlSystem} AND extra LIKE '%STORED GENERATED%'`);
   return tables.map((table, i) => ({
-    ...table,
+    ...omitGenerated(table),
+    database: table.database,
     copy: `replab.replab_baseline_${i}`,
-    generated: generated
-      .filter(([database, name]) => database === table.database && name === table.name)
-      .map(([, , name, type]) => ({ name: String(name), type: String(type), charset: null })),
+    generated: table.types.filter(({ isGenerated }) => isGenerated),
   }));
 }
 

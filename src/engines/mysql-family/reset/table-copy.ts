@@ -1,6 +1,7 @@
 import { nameColumns, type MysqlConnection, type MysqlRecord } from '../connection.ts';
 import { hashMysqlRow, type MysqlColumn } from '../row-hash.ts';
 import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';
+import { readRowStrictly } from '../strict-query.ts';
 import { pinMysqlSettings, type WalkedTable } from '../tables.ts';
 
 /** With these, a row returns as it was: also with the id 0 or an invalid date, and without a cascade. */
@@ -26,16 +27,28 @@ export interface TableState {
 
 const counterOption = /(?<=^\) ENGINE=\w+) AUTO_INCREMENT=(\d+)/m;
 
+/**
+ * MySQL stores the SQL type of each value in a JSON document, but does not print it: the DATE 2020-01-01 and the string
+ * of that date have the same text. So the list of these types counts too. On MariaDB, no column has the type `json`.
+ */
+function hashStoredRow(columns: readonly MysqlColumn[]): string {
+  const listTypes = ({
+    name,
+  }: MysqlColumn): string => `(SELECT GROUP_CONCAT(JSON_TYPE(replab_value)) FROM JSON_TABLE(
+    JSON_EXTRACT(${quoteMysqlName(name)}, '$', '$**.*', '$**[*]'), '$[*]' COLUMNS (replab_value JSON PATH '$')) replab_values)`;
+  return hashMysqlRow(columns, columns.filter(({ type }) => type === 'json').map(listTypes));
+}
+
+/** It rejects if the server warns, as when it truncates the hashes of a long table without a key. */
 export async function readTableState(connection: MysqlConnection, table: CopiedTable): Promise<TableState> {
-  const hash = hashMysqlRow([...table.types, ...table.generated]);
+  const hash = hashStoredRow([...table.types, ...table.generated]);
   // Without a key, queries show the rows in the order of their insertion, so that order counts too.
   const total = table.key.length > 0 ? `SUM(${hash})` : `SHA2(GROUP_CONCAT(${hash}), 256)`;
-  const [sum, created] = await connection.ask(`
-    SELECT COUNT(*), ${total} FROM ${table.path} USE INDEX ();
-    SHOW CREATE TABLE ${table.path}`);
-  const text = String(created!.rows[0]![1]);
+  const sum = await readRowStrictly(connection, `SELECT COUNT(*), ${total} FROM ${table.path} USE INDEX ()`);
+  const [created] = await connection.readRows(`SHOW CREATE TABLE ${table.path}`);
+  const text = String(created![1]);
   return {
-    sum: String(sum!.rows),
+    sum: String(sum),
     counter: counterOption.exec(text)?.[1] ?? '1',
     definition: text.replace(counterOption, ''),
   };
@@ -44,7 +57,7 @@ export async function readTableState(connection: MysqlConnection, table: CopiedT
 /** With stale statistics, MySQL searches the copy for each row. So the hashes have an index, and IFNULL makes them NOT NULL. */
 export async function copyRows(connection: MysqlConnection, table: CopiedTable): Promise<void> {
   await connection.ask(`CREATE TEMPORARY TABLE ${table.copy} (replab_order INT AUTO_INCREMENT PRIMARY KEY, KEY (replab_hash))
-    SELECT ${table.columns.map(quoteMysqlName).join(', ')}, IFNULL(${hashMysqlRow(table.types)}, 0) AS replab_hash
+    SELECT ${table.columns.map(quoteMysqlName).join(', ')}, IFNULL(${hashStoredRow(table.types)}, 0) AS replab_hash
     FROM ${table.path} USE INDEX ()`);
 }
 
@@ -52,7 +65,7 @@ export async function copyRows(connection: MysqlConnection, table: CopiedTable):
 export async function restoreRows(connection: MysqlConnection, table: CopiedTable): Promise<void> {
   const { path, copy, key } = table;
   const columns = table.columns.map(quoteMysqlName).join(', ');
-  const isNew = `IFNULL(${hashMysqlRow(table.types)}, 0) NOT IN (SELECT replab_hash FROM ${copy})`;
+  const isNew = `IFNULL(${hashStoredRow(table.types)}, 0) NOT IN (SELECT replab_hash FROM ${copy})`;
   const sameKey = key.map(quoteMysqlName).map((name) => `present.${name} = saved.${name}`);
   const isMissing = `NOT EXISTS (SELECT 1 FROM ${path} present WHERE ${sameKey.join(' AND ')})`;
   const where = (condition: string): string => (key.length > 0 ? `WHERE ${condition}` : '');
