@@ -29,6 +29,7 @@ export function copyMariaData(node: ServerNode, source: NodeId, admin: MysqlConn
   return copyData(node, source, admin, {
     dumper: [programs['mariadb-dump']!],
     client: programs['mariadb']!,
+    loginLines: ['skip-ssl'],
     grantTables: [
       'global_priv',
       'db',

@@ -1,21 +1,24 @@
 /** Gives a server the data of another one, by a dump that it takes through the link. */
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { listOwnDatabases } from './accounts.ts';
 import { MysqlConnection, mysqlAdmin } from './connection.ts';
-import { ownSession, quoteMysqlName } from './sql-text.ts';
+import { listExactColumns, withExactRelay, type ExactColumns } from './exact-dump.ts';
+import { ownSession, pickSql, quoteMysqlName } from './sql-text.ts';
 import { locateIncompleteMark } from './start.ts';
+import { liftMysqlRowLimit } from './tables.ts';
 
 /** The parts of a copy in which MariaDB and MySQL differ. */
 export interface CopyPlan {
   /** The program that dumps, and the flags that each call needs. */
   readonly dumper: readonly [string, ...string[]];
   readonly client: string;
-  /** More lines for the file from which both programs read how to log in. */
-  readonly loginLines?: readonly string[];
+  /** More lines for the file from which both programs read how to log in. They must turn TLS off. */
+  readonly loginLines: readonly string[];
   /** The tables of the database `mysql` that hold users, roles and their rights. */
   readonly grantTables: readonly string[];
   /** `run` dumps the databases into `file`. Returns the statements that give an empty log the position of that dump. */
@@ -29,6 +32,14 @@ const zoneTables = ['', '_name', '_transition', '_transition_type', '_leap_secon
 );
 /** Even with `--defaults-file`, the programs of MySQL would take a host from the user's `.mylogin.cnf`. */
 const programOptions = { env: { MYSQL_TEST_LOGIN_FILE: '/dev/null' } };
+
+/**
+ * The header of a dump sets an `sql_mode` that turns invalid dates, such as 2020-02-31, into zeros. `--compact` leaves
+ * out the header, and `loadSession` replaces it. The other flags restore what `--compact` also turns off.
+ */
+const withoutHeader = ['--compact', '--add-drop-table', '--add-locks', '--disable-keys'];
+const loadSession = `${ownSession}, sql_log_bin = 0, time_zone = '+00:00', unique_checks = 0, foreign_key_checks = 0,
+  sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES' ${pickSql(', check_constraint_checks = 0', '')}`;
 
 const askMs = 10_000;
 
@@ -49,7 +60,7 @@ export async function askSource<T>(
   }
 }
 
-/** The snapshot of a dump covers neither the list of databases nor the accounts, so it is repeated if they change. */
+/** The snapshot of a dump does not cover the list of databases, the columns or the accounts, so it is repeated if they change. */
 async function dumpSource(
   node: ServerNode,
   source: NodeId,
@@ -57,25 +68,29 @@ async function dumpSource(
   plan: CopyPlan,
 ): Promise<string> {
   const systemTables = [...plan.grantTables, ...zoneTables];
-  const pollSource = (): Promise<{ readonly databases: readonly string[] }> =>
+  const pollSource = (): Promise<{ readonly databases: readonly string[]; readonly columns: ExactColumns }> =>
     askSource(node, source, async (connection) => ({
+      sums: await connection.readRows(
+        `${liftMysqlRowLimit}; CHECKSUM TABLE mysql.${systemTables.join(', mysql.')}`,
+      ),
       databases: await listOwnDatabases(connection),
-      sums: await connection.readRows(`CHECKSUM TABLE mysql.${systemTables.join(', mysql.')}`),
+      columns: await listExactColumns(connection),
     }));
   const [dumper, ...usual] = plan.dumper;
-  const port = node.readSetting().peers[source]!;
   const program = [
     dumper,
     `--defaults-file=${files.login}`,
-    `--port=${port}`,
     '--single-transaction',
     '--hex-blob',
+    ...withoutHeader,
     ...usual,
   ];
-  const run = (...flags: readonly string[]): Promise<string> =>
-    node.run([...program, ...flags], programOptions);
   for (;;) {
     const before = await pollSource();
+    const run = (...flags: readonly string[]): Promise<string> =>
+      withExactRelay(node.readSetting().peers[source]!, before.columns, (port) =>
+        node.run([...program, `--port=${port}`, ...flags], programOptions),
+      );
     const all = [
       '--routines',
       '--events',
@@ -88,7 +103,7 @@ async function dumpSource(
       plan.dump((flags) => run(...flags, ...all), files.dump),
       run('--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables),
     ]);
-    if (JSON.stringify(await pollSource()) === JSON.stringify(before)) return adoptPosition;
+    if (isDeepStrictEqual(await pollSource(), before)) return adoptPosition;
   }
 }
 
@@ -112,7 +127,8 @@ export async function copyData(
     `user=${mysqlAdmin}`,
     `password=${node.endpoint.password}`,
     'max-allowed-packet=64M',
-    ...(plan.loginLines ?? []),
+    'default-character-set=utf8mb4',
+    ...plan.loginLines,
   ];
   await writeFile(files.login, `${lines.join('\n')}\n`, { mode: 0o600 });
   const adoptPosition = await dumpSource(node, source, files, plan);
@@ -133,7 +149,7 @@ export async function copyData(
         // The bodies of triggers and routines must keep their comments, and no text in them may run as a command.
         '--comments',
         '--binary-mode',
-        `--init-command=${ownSession}, sql_log_bin = 0`,
+        `--init-command=${loadSession}`,
       ],
       programOptions,
     );
