@@ -13,6 +13,7 @@ import {
   type MysqlAnswer,
   type MysqlRecord,
 } from './connection.ts';
+import { persistCounters } from './counters.ts';
 import { binlogFilters } from './options.ts';
 import { ChannelPace } from './pace.ts';
 import { ownSession } from './sql-text.ts';
@@ -136,6 +137,8 @@ export abstract class FamilyAdmin {
 
   /** In a copy, tables of MyISAM and Aria that are still open would count as crashed. */
   async prepareCopy(): Promise<'freeze'> {
+    const session = keepAdminConnection(this.node);
+    await persistCounters(session()).finally(() => session.close());
     await this.ask('FLUSH LOCAL TABLES; FLUSH LOCAL ENGINE LOGS');
     return 'freeze';
   }
