@@ -57,6 +57,7 @@ async function playOn(
       name: challenge.name,
       decisive: result.decisive,
       again,
+      loadBeganMs: result.figures?.beganMs,
     });
   return { ...result, output, dir, page };
 }

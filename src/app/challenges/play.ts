@@ -17,7 +17,7 @@ import type { History } from '../../verify/history/operation.ts';
 import { quietMs } from '../../verify/workloads/messages/message-workload.ts';
 import { wasAnswered } from './answers.ts';
 import type { ChallengeHost } from './host.ts';
-import { ScenarioRunner } from './scenario-runner.ts';
+import { ScenarioRunner, type ScenarioEnding } from './scenario-runner.ts';
 
 /** A crash, or a breach of the protocol. The clause begins with `it`. */
 export interface Mistake {
@@ -32,11 +32,13 @@ export interface Played {
   readonly timed: readonly Recorded[];
   readonly afterHeal: readonly Recorded[];
   readonly faults: readonly FaultTime[];
-  /** The scenarios that have begun, their operations and faults, and the reason why one could not go on. */
+  /** The scenarios that have begun, their operations and faults, and how they ended. */
   readonly scenarios: readonly string[];
   readonly scripted: readonly Recorded[];
   readonly scriptedFaults: readonly FaultTime[];
-  readonly scenarioDoubt: string | null;
+  readonly scenarioEnding: ScenarioEnding;
+  /** The end of the scenarios, on the clock of the history. The times of the planned faults count from here. */
+  readonly beganMs: number;
   /** The first mistake of the program. It ends the run. */
   readonly mistake: Mistake | null;
   /** The first command of a fault that failed, with its error. */
@@ -60,7 +62,7 @@ export function findMistakeIn({ code, facts }: ReplabError): Mistake | null {
   return isMistake ? { node: String(facts.node), clause: String(facts.detail) } : null;
 }
 
-/** One run. It ends early at the first mistake of the program, or if the user interrupts. */
+/** One run. It ends early at the first mistake of the program, at a failed scenario, or if the user interrupts. */
 export class Play {
   readonly #host: ChallengeHost;
   readonly #cluster: ClusterConnection;
@@ -85,23 +87,35 @@ export class Play {
     const { nodes } = this.#cluster.spec;
     this.#followEvents();
     const runner = scenarios.length === 0 ? null : new ScenarioRunner(this.#challenge, this.#host.seed);
-    let scenarioDoubt: string | null = null;
+    let scenarioEnding: ScenarioEnding = {};
+    let beganMs = 0;
     let history: History | undefined;
     let faulting: Promise<unknown> = Promise.resolve();
     const hooks: Omit<LoadRunOptions, 'id' | 'startTMs' | 'interrupted'> = {
       signal: this.#signal,
       generator: runner?.generator,
-      beforeClients: (load) => void (faulting = this.#runFaults(planned, load)),
+      beforeClients: async (load) => {
+        if (runner !== null) scenarioEnding = await this.#runScenarios(runner, load);
+        beganMs = load.nowMs();
+        if (scenarioEnding.broken !== undefined) return false;
+        faulting = this.#runFaults(
+          planned.map((fault) => ({ ...fault, atMs: beganMs + fault.atMs })),
+          load,
+        );
+        return true;
+      },
       onDone: (recorded, atMs) => {
         this.#note(this.#timed, recorded);
-        this.#host.progress(`seed ${this.#host.seed}: ${Math.floor(atMs / 1000)} of ${forMs / 1000} s`);
+        this.#host.progress(
+          `seed ${this.#host.seed}: ${Math.floor((atMs - beganMs) / 1000)} of ${forMs / 1000} s`,
+        );
       },
       afterClients: async (load) => {
         await faulting;
+        if (scenarioEnding.broken !== undefined) return;
         this.#host.progress('waiting until the nodes serve and agree');
         // A further write could show a node what it has missed, and so hide that it never asks.
         if (!(await load.awaitAgreement())) return;
-        if (runner !== null) scenarioDoubt = await this.#runScenarios(runner, load);
         await this.#testRecovery(load);
       },
       onHistory: (whole) => (history = whole),
@@ -123,7 +137,8 @@ export class Play {
         scenarios: runner?.begun ?? [],
         scripted: this.#scripted,
         scriptedFaults: this.#scriptedFaults,
-        scenarioDoubt,
+        scenarioEnding,
+        beganMs,
         messages,
         serviceRequests: views.reduce((sum, { sentToServices }) => sum + (sentToServices ?? 0), 0),
         mistake: this.#mistake,
@@ -208,24 +223,26 @@ export class Play {
     await this.#invoke(undo === undefined ? `heal ${id}` : `${undo} ${listHitNodes(begin).join()}`);
   }
 
-  #runScenarios(runner: ScenarioRunner, { runOnce, nowMs }: RunningLoad): Promise<string | null> {
+  #runScenarios(
+    runner: ScenarioRunner,
+    { runOnce, nowMs, awaitAgreement }: RunningLoad,
+  ): Promise<ScenarioEnding> {
     this.#host.progress(`seed ${this.#host.seed}: running the scenarios`);
     return runner.run({
       signal: this.#signal,
+      awaitAgreement,
       runOnce: async (client, planned) => {
         const recorded = await runOnce(client, planned);
         this.#note(this.#scripted, recorded);
         return recorded;
       },
-      withFault: async (line, during) => {
+      beginFault: async (line) => {
         const document = await this.#invoke(line);
         const fromMs = nowMs();
-        try {
-          return await during();
-        } finally {
+        return async () => {
           this.#scriptedFaults.push({ line, fromMs, toMs: nowMs() });
           if (document !== null && !this.#signal.aborted) await this.#undo(line, document.id);
-        }
+        };
       },
     });
   }

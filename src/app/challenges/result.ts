@@ -11,6 +11,8 @@ import type { Mistake, Played } from './play.ts';
 export interface ChallengeFigures {
   /** `mismatched`: each `cas` that found another value. It is no refusal. */
   readonly operations: Readonly<Record<'all' | 'ok' | 'mismatched' | 'refused' | 'unknown', number>>;
+  /** When the random requests began, after the scenarios. It is a time of the history. */
+  readonly beganMs: number;
   /** How long the clients have worked. A mistake of the program ends the run early. */
   readonly lastedMs: number;
   /** Requests that the rate asked for, but that never began, because all clients were waiting for answers. */
@@ -68,10 +70,7 @@ export function judgePlayed(challenge: Challenge, played: Played): ChallengeResu
   // After a fault that has not ended as planned, a right program may break any promise.
   const judged =
     doubt === null
-      ? [
-          ...listDoubt(played.load.doubt ?? played.scenarioDoubt),
-          ...judgeDemands(challenge.demands, describeRun(played), readProcessorMs),
-        ]
+      ? judgeRun(challenge, played).map((one) => pointToHints(challenge, one))
       : listDoubt(doubt);
   const demands = [{ name: protocol, verdict: 'valid', sentence: null, operations: [] } as const, ...judged];
   const broken = demands.find(({ verdict }) => verdict === 'violated');
@@ -93,6 +92,26 @@ export function judgePlayed(challenge: Challenge, played: Played): ChallengeResu
     culprit: null,
     figures: { ...figures, visibleMs },
   };
+}
+
+function judgeRun({ demands }: Challenge, played: Played): readonly JudgedDemand[] {
+  const { load, scenarioEnding } = played;
+  const { broken, doubt = null } = scenarioEnding;
+  if (broken === undefined)
+    return [
+      ...listDoubt(load.doubt ?? doubt),
+      ...judgeDemands(demands, describeRun(played), readProcessorMs),
+    ];
+  // On an overloaded machine, nodes that differ may only need more time.
+  return broken.name === 'convergence' && load.doubt !== null ? listDoubt(load.doubt) : [broken];
+}
+
+function pointToHints({ name }: Challenge, demand: JudgedDemand): JudgedDemand {
+  const { hints, sentence } = demand;
+  if (hints === undefined) return demand;
+  const named = hints.length === 1 ? `Hint ${hints[0]}` : `Hints ${hints.join(' and ')}`;
+  const pointer = `${named} of \`replab challenge ${name}\` ${hints.length === 1 ? 'is' : 'are'} about this.`;
+  return { ...demand, sentence: `${sentence} ${pointer}` };
 }
 
 function listDoubt(doubt: string | null): readonly JudgedDemand[] {
@@ -134,7 +153,7 @@ function describeRun(played: Played): ChallengeRun {
   };
 }
 
-function measure({ workload }: Challenge, { load, timed, messages }: Played): ChallengeFigures {
+function measure({ workload }: Challenge, { load, timed, messages, beganMs }: Played): ChallengeFigures {
   const { ops: all, ok, refused, unknown, visibleMs } = load;
   const mismatched = countMismatches(load);
   const latencies = timed.flatMap(({ operation: { outcome, startMs, endMs } }) =>
@@ -142,6 +161,7 @@ function measure({ workload }: Challenge, { load, timed, messages }: Played): Ch
   );
   return {
     operations: { all, ok, mismatched, refused: refused - mismatched, unknown },
+    beganMs,
     lastedMs: load.tookMs,
     notBegun: load.notBegun,
     messages,

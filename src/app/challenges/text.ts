@@ -58,15 +58,17 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
     columns === undefined ? [long] : fold(long, columns - indent - 1);
   const lines = foldTo(text, word.length + 2);
   const shown = [...describeWitness(finished, (columns ?? Infinity) - 2), ...output];
+  // After a failed scenario, the load and its faults do not begin.
+  const hasLoad = figures !== null && (figures.operations.all > 0 || finished.scenarios.length === 0);
   const rows = [
-    ...(figures === null ? [] : describeFigures(figures)),
+    ...finished.scenarios.map((summary, i) => [i === 0 ? 'scenarios' : '', summary]),
+    ...(hasLoad ? describeFigures(figures) : []),
     ...faults
-      .filter(({ atMs }) => culprit === null || atMs < (figures?.lastedMs ?? 0))
+      .filter(({ atMs }) => hasLoad && (culprit === null || atMs < figures.lastedMs))
       .map(({ atMs, forMs, begin }, i) => [
         i === 0 ? 'faults' : '',
         `at ${formatDuration(atMs)}: ${begin}, for ${formatDuration(forMs)}`,
       ]),
-    ...finished.scenarios.map((summary, i) => [i === 0 ? 'then' : '', summary]),
     ...(page === null ? [] : [['page', page]]),
     ...(dir === null ? [] : [['logs', dir]]),
     ...(decisive === null ? [] : [['again', again]]),

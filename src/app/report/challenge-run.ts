@@ -13,6 +13,8 @@ export interface ChallengeVerdict {
   /** Null if the run has passed. */
   readonly decisive: JudgedDemand | null;
   readonly again: string;
+  /** The time that the scenarios took before the load. */
+  readonly loadBeganMs?: number | undefined;
 }
 
 const verdicts = {
@@ -24,7 +26,7 @@ const verdicts = {
 /** The page has no other finding than the verdict, and opens on its operations. */
 export async function describeChallengeRun(
   request: Omit<TimelineRequest, 'check'>,
-  { name, decisive, again }: ChallengeVerdict,
+  { name, decisive, again, loadBeganMs = 0 }: ChallengeVerdict,
 ): Promise<PageRun> {
   const verdict = verdicts[decisive?.verdict ?? 'valid'];
   const text = (decisive?.sentence ?? 'The program kept every promise of the challenge.').replaceAll('`', '');
@@ -39,7 +41,7 @@ export async function describeChallengeRun(
   const run = describeClusterRun(request, { commands: [], isComplete: true }, [whole]);
   const clock = request.recording.histories.map(
     ({ beganMs }) =>
-      `The clients began at ${formatDuration(beganMs)} of this page. In the terminal, the times of the faults count from there.`,
+      `The random requests began at ${formatDuration(beganMs + loadBeganMs)} of this page. In the terminal, the times of the faults count from there.`,
   );
   return {
     ...run,

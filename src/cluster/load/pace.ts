@@ -19,6 +19,8 @@ export interface Pace {
    * includes them.
    */
   notBegun(): number;
+  /** Moves the start of the load to now, before its first operation. Returns that moment. */
+  startNow(): number;
 }
 
 const restMs = 10;
@@ -43,7 +45,8 @@ export function createPace(
   const slots = clients * pipeline;
   const turns = Array.from({ length: slots }, (_, slot) => slot);
   const limit = Math.min(ops ?? max, max);
-  const endMs = forMs ?? Infinity;
+  let startMs = 0;
+  let endMs = forMs ?? Infinity;
   let begun = 0;
   let notBegun = 0;
   const sleep = async (ms: number): Promise<void> => {
@@ -54,7 +57,7 @@ export function createPace(
       let dueMs = nowMs();
       let missed = 0;
       if (ratePerS !== null) {
-        const planned = (turns[slot]! * 1000) / ratePerS;
+        const planned = startMs + (turns[slot]! * 1000) / ratePerS;
         turns[slot]! += slots;
         if (planned >= endMs) return null;
         if (planned > dueMs) {
@@ -74,6 +77,11 @@ export function createPace(
       return dueMs;
     },
     notBegun: () => Math.min(notBegun, limit - begun),
+    startNow() {
+      startMs = nowMs();
+      endMs += startMs;
+      return startMs;
+    },
     rest: () => (ratePerS === null ? sleep(restMs) : Promise.resolve()),
   };
 }

@@ -38,8 +38,8 @@ export interface LoadRunOptions {
   readonly generator?: Generator | undefined;
   /** Called with every operation that is over. */
   onDone(recorded: Recorded, atMs: number): void;
-  /** Called just before the first operation. */
-  beforeClients?(load: RunningLoad): void;
+  /** The clients wait for this, and their time limit counts from its end. After a `false`, they do not begin. */
+  beforeClients?(load: RunningLoad): Promise<boolean>;
   /** The final reads wait for this. */
   afterClients?(load: RunningLoad): Promise<void>;
   /** Gets the whole history at the end. */
@@ -50,7 +50,7 @@ export interface LoadRunOptions {
 export interface RunningLoad {
   /** The clock of the history. */
   nowMs(this: void): number;
-  /** After the time limit, lets a client make one more operation. The history has it, and the report does not. */
+  /** Outside the time limit, lets a client make one more operation. The history has it, and the report does not. */
   runOnce(this: void, client: number, planned?: Planned): Promise<Recorded>;
   /** Waits as the final reads do. After a `false`, these follow without a second wait. */
   awaitAgreement(this: void): Promise<boolean>;
@@ -224,9 +224,10 @@ async function runClients(
       }),
   };
   try {
-    options.beforeClients?.(load);
-    await Promise.all(slots.map((slot) => runSlot(dependencies, slot, onDone)));
-    const tookMs = nowMs();
+    const begins = (await options.beforeClients?.(load)) ?? true;
+    const startMs = options.beforeClients === undefined ? 0 : dependencies.pace.startNow();
+    if (begins) await Promise.all(slots.map((slot) => runSlot(dependencies, slot, onDone)));
+    const tookMs = nowMs() - startMs;
     await options.afterClients?.(load);
     return { sessions: costsOf(actors.map(({ counts }) => counts)), tookMs, later };
   } finally {

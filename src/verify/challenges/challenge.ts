@@ -23,7 +23,7 @@ export interface Challenge {
   /** The options of a `link` between all nodes, which lasts for the whole run, such as `--delay 100ms`. */
   readonly network: string | null;
   planFaults(setting: FaultSetting): readonly PlannedFault[];
-  /** They follow the load, once the nodes agree. With scenarios, written values rise over all clients. */
+  /** They run before the load. With scenarios, written values rise over all clients. */
   readonly scenarios: readonly Scenario[];
   /** The weakest first. */
   readonly demands: readonly Demand[];

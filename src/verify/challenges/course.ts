@@ -3,6 +3,7 @@ import type { Rng } from '../../lib/rng.ts';
 import { anyNodeKv, leaderKv, linKv, quorumKv, sessionKv } from '../workloads/messages/keys.ts';
 import type { Challenge } from './challenge.ts';
 import { demandClaim, writtenValues } from './claims.ts';
+import { conflictingWrites, lowerValue } from './conflict-scenarios.ts';
 import {
   demandEachNode,
   leaderKeepsWrites,
@@ -11,14 +12,26 @@ import {
   overwrites,
   servesDuringFaults,
 } from './course-demands.ts';
+import { delayedLeader, isolatedLeader, outdatedCandidate, restartedVoters } from './failover-scenarios.ts';
 import { holdBack, shuffleNodes, type PlannedFault } from './nemesis.ts';
 import { demandRecovery, serves } from './progress.ts';
+import {
+  delayedWrite,
+  oneCoordinator,
+  readDuringWrite,
+  readOfOwnCopy,
+  readOfTwoCopies,
+  staleNodes,
+  twoCoordinators,
+} from './quorum-scenarios.ts';
 import { replicates } from './replication.ts';
 import {
-  lowerValue,
+  droppedWrite,
+  laggingSecondRead,
+  repeatedEntry,
+  restartAfterCas,
   restartedCluster,
-  restartedFollower,
-  restartedLeader,
+  restartedNodes,
   shuffledWrites,
 } from './scenarios.ts';
 import { trueMismatches } from './single-values.ts';
@@ -62,7 +75,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     forMs: 3000,
     network: null,
     planFaults: ({ rng }) => takeTurns(rng, [[1500, 'kill n0', 300]]),
-    scenarios: [restartedCluster],
+    scenarios: [restartedCluster, restartAfterCas],
     demands: [noServices, serves, demandRecovery(true), demandClaim('linearizable'), trueMismatches],
   },
   {
@@ -77,7 +90,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     network: reordering,
     planFaults: ({ nodes, rng }) => takeTurns(rng, [[2300, holdBack(rng.pick(nodes.slice(1))), 1800]]),
     scenarios: [shuffledWrites],
-    demands: [...basics, servesDuringFaults, demandEachNode('read'), ...ofLog],
+    demands: [...basics, { ...servesDuringFaults, hints: [1] }, demandEachNode('read'), ...ofLog],
   },
   {
     ...usual,
@@ -98,7 +111,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [300, `cut n0:${cutOff}`, 1800],
       ]);
     },
-    scenarios: [shuffledWrites, restartedLeader, restartedFollower],
+    scenarios: [droppedWrite, repeatedEntry, restartedNodes, shuffledWrites],
     demands: [
       ...basics,
       limitToFaults(/^isolate|^kill n[12]/, servesDuringFaults),
@@ -119,11 +132,11 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [1000, holdBack(rng.pick(nodes.slice(1))), 1500],
         [1000, 'kill n0 --process', 1800],
       ]),
-    scenarios: [waitingReads],
+    scenarios: [waitingReads, laggingSecondRead],
     demands: [
       ...basics,
       limitToFaults(/^link/, servesDuringFaults),
-      limitToFaults(/^kill/, demandEachNode('read')),
+      limitToFaults(/^kill/, { ...demandEachNode('read'), hints: [1, 3] }),
       demandClaim('read-your-writes'),
       demandClaim('monotonic-reads'),
       leaderKeepsWrites,
@@ -150,12 +163,12 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [-300, `kill ${rest.join()}`, 400],
       ]);
     },
-    scenarios: [restartedCluster],
+    scenarios: [isolatedLeader, outdatedCandidate, restartedVoters, delayedLeader, restartedCluster],
     demands: [
       noServices,
       serves,
       demandRecovery(false),
-      limitToFaults(/^isolate/, servesDuringFaults),
+      limitToFaults(/^isolate/, { ...servesDuringFaults, hints: [4] }),
       demandClaim('linearizable'),
       trueMismatches,
     ],
@@ -171,7 +184,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     network: reordering,
     // The fault outlasts the clients, so that no later write can hide a difference.
     planFaults: ({ nodes, rng }) => takeTurns(rng, [[1600, `isolate ${rng.pick(nodes)}`, 2200]]),
-    scenarios: [lowerValue],
+    scenarios: [conflictingWrites, lowerValue, droppedWrite],
     demands: [...basics, demandEachNode('write'), writtenValues, overwrites, demandClaim('convergence')],
   },
   {
@@ -201,7 +214,16 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [200, `kill ${nodes.join()}`, 200],
       ]);
     },
-    scenarios: [lowerValue, restartedCluster],
+    scenarios: [
+      staleNodes,
+      delayedWrite,
+      twoCoordinators,
+      oneCoordinator,
+      readDuringWrite,
+      readOfTwoCopies,
+      readOfOwnCopy,
+      restartedCluster,
+    ],
     demands: [
       ...basics,
       limitToFaults(/^partition|^kill n0$/, servesDuringFaults),

@@ -48,5 +48,7 @@ export interface Demand {
   readonly broken: string;
   /** Weaker promises that follow from this one, the weakest first. If one of them is broken too, the verdict names it. */
   readonly implied?: readonly Demand[];
+  /** The numbers of the hints on the challenge's page that are about this promise. */
+  readonly hints?: readonly number[];
   judge(run: ChallengeRun, outOfTime: OutOfTime): Finding;
 }

@@ -39,6 +39,11 @@ export function holdBack(follower: string): string {
   return `link n0:${follower} --both --delay 5s --add`;
 }
 
+/** Holds back the messages of one direction until the fault ends. Each side is a list such as `n0,n1`. */
+export function holdMessages(from: string, to: string): string {
+  return `link ${from}:${to} --delay 60s --add`;
+}
+
 export function shuffleNodes(nodes: readonly string[], rng: Rng): readonly string[] {
   const ranked = nodes.map((node) => ({ node, rank: rng.next() }));
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ node }) => node);

@@ -1,7 +1,9 @@
-/** The scenarios whose operations the usual demands judge. */
+/** The scenarios about crashes, and about the log of one leader. */
+import { quoteOperation } from '../checkers/words.ts';
 import type { Operation } from '../history/operation.ts';
-import { planRead, planWrite } from '../workloads/messages/keys.ts';
-import type { Scenario, ScenarioHost } from './scenario.ts';
+import { planCas, planPatientRead, planRead } from '../workloads/messages/keys.ts';
+import { holdBack, holdMessages } from './nemesis.ts';
+import type { Scenario, ScenarioHost, Symptom } from './scenario.ts';
 
 /** Reads until the node shows the write, or until a read begins after `untilMs`. Returns the last read. */
 export async function waitForWrite(
@@ -15,6 +17,55 @@ export async function waitForWrite(
   }
 }
 
+export async function restart(host: ScenarioHost, nodes: string): Promise<void> {
+  await host.withFault(`kill ${nodes}`, () => Promise.resolve());
+}
+
+const crashLoss: Symptom = {
+  promise: 'linearizable',
+  broken: 'A crash lost a value',
+  hints: { 'one-node': [2, 3], failover: [1, 6], quorums: [1] },
+};
+
+/** Only a second start reads the files as the first one has left them. No write comes between, so none can repair them. */
+export const restartedCluster: Scenario = {
+  summary: 'every node is killed right after a write, and restarted twice',
+  async run(host) {
+    const key = host.createKey();
+    const all = [...host.nodes.keys()];
+    await host.write(0, key, all);
+    const write = await host.write(0, key, all);
+
+    for (let i = 0; i < 2; i += 1) {
+      await restart(host, host.nodes.join());
+      host.requireFresh(crashLoss, write, await host.read(0, key, all));
+    }
+  },
+};
+
+export const restartAfterCas: Scenario = {
+  summary: 'the node is killed right after a cas, and restarted',
+  async run(host) {
+    const key = host.createKey();
+    const { input } = await host.write(0, key);
+    const cas = await host.request(0, planCas(key, input as number, host.nextValue()));
+    await restart(host, 'n0');
+    if (cas.outcome === 'ok') host.requireFresh(crashLoss, cas, await host.read(0, key, [0]));
+  },
+};
+
+const disorder: Symptom = {
+  promise: 'consistent-prefix',
+  broken: 'A node showed writes out of their order',
+  hints: { followers: [2, 3] },
+};
+
+const droppedEntry: Symptom = {
+  promise: 'convergence',
+  broken: 'A follower did not apply all entries that reached it out of order',
+  hints: { followers: [2, 3] },
+};
+
 /**
  * Each of 20 writes travels in a message of its own, which takes up to 6 s. So the follower has gaps for seconds, and
  * is read all the while.
@@ -24,76 +75,142 @@ export const shuffledWrites: Scenario = {
   async run(host) {
     const { nodes, follower } = host;
     const other = follower === 1 ? 2 : 1;
-    const newestFirst: string[] = [];
-    // Once a node shows one key, it must show all that are read after it.
-    const readAll = async (): Promise<void> => {
-      for (const key of newestFirst)
-        if (host.hasTimedOut(await host.request(1, planRead(key, follower)))) break;
-    };
+    const newestFirst: Operation[] = [];
+
     const shuffle = `link n0:${nodes[follower]} --both --delay 3s --jitter 3s --reorder 100% --add`;
     await host.withFault(shuffle, async () => {
       while (newestFirst.length < 20) {
         const write = await host.write(0, host.createKey());
-        newestFirst.unshift(write.key!);
-        await readAll();
+        newestFirst.unshift(write);
+        await requirePrefix(host, newestFirst);
         // Once the other follower has the write, a leader that sends batches needs a new message for the next one.
         await waitForWrite(host, write, { client: 2, node: other, untilMs: write.endMs! + 1000 });
       }
       for (const pauseMs of [400, 600, 800]) {
         await host.sleep(pauseMs);
-        await readAll();
+        await requirePrefix(host, newestFirst);
       }
     });
+
+    await host.requireAgreement(
+      Object.fromEntries(newestFirst.map(({ key }) => [key!, droppedEntry] as const)),
+    );
   },
 };
 
-/** Only a second start reads the files as the first one has left them. `use` follows each start. */
-async function restartTwice(host: ScenarioHost, nodes: string, use: () => Promise<unknown>): Promise<void> {
-  for (let i = 0; i < 2; i += 1) {
-    await host.withFault(`kill ${nodes}`, () => Promise.resolve());
-    await use();
+/** Once the follower shows one write, it must show all earlier ones. */
+async function requirePrefix(host: ScenarioHost, newestFirst: readonly Operation[]): Promise<void> {
+  let later: readonly [write: Operation, read: Operation] | null = null;
+  for (const write of newestFirst) {
+    const read = await host.request(1, planRead(write.key!, host.follower));
+    if (host.hasTimedOut(read)) return;
+    if (read.outcome !== 'ok') continue;
+    if (read.output === write.input) later = [write, read];
+    else if (read.output === null && later !== null) {
+      const why = `${read.node} had ${quoteOperation(later[0])}, but not the earlier ${quoteOperation(write)}`;
+      host.fail(disorder, why, [write, ...later, read]);
+    }
   }
 }
 
-/** No write comes between the restarts, so none can repair the files. */
-export const restartedCluster: Scenario = {
-  summary: 'every node is killed and restarted twice',
-  run: (host) => restartTwice(host, host.nodes.join(), () => host.request(0, planRead('k0'))),
+const noResend: Symptom = {
+  promise: 'convergence',
+  broken: 'A node never got a write whose message was dropped',
+  hints: { 'catch-up': [1, 2], 'many-leaders': [4] },
 };
 
-/** The load has restarted the leader once. If its saved log has grown then, the next position now leaves a gap. */
-export const restartedLeader: Scenario = {
-  summary: 'the leader is killed and restarted again before a new write',
+/** No later write shows the node its gap. */
+async function dropLastWrite(host: ScenarioHost, symptom: Symptom): Promise<void> {
+  const key = host.createKey();
+  await host.withFault(`isolate ${host.nodes[host.follower]}`, async () => {
+    const write = await host.write(0, key);
+    // By then, a leader that sends batches has sent this write.
+    await waitForWrite(host, write, { client: 2, node: 3 - host.follower, untilMs: write.endMs! + 1000 });
+  });
+  await host.requireAgreement({ [key]: symptom });
+}
+
+export const droppedWrite: Scenario = {
+  summary: 'a node misses the last write',
+  run: (host) => dropLastWrite(host, noResend),
+};
+
+const countedTwice: Symptom = {
+  promise: 'convergence',
+  broken: 'After delayed replies from the leader, a follower no longer catches up',
+  hints: { 'catch-up': [2] },
+};
+
+/** A follower that appends each copy of the entry reports too high a position, so it never gets the next one. */
+export const repeatedEntry: Scenario = {
+  summary: 'a follower gets all delayed replies of the leader at once, and then misses a write',
   async run(host) {
-    await host.withFault('kill n0', () => Promise.resolve());
-    const write = await host.write(0, host.createKey());
-    // A follower that is still behind could hide the growth of its own log in `restartedFollower`.
-    await waitForWrite(host, write, { client: 1, node: host.follower, untilMs: write.endMs! + 3000 });
+    await host.withFault(holdMessages('n0', host.nodes[host.follower]!), async () => {
+      await host.write(0, host.createKey());
+      await host.sleep(1000);
+    });
+    await dropLastWrite(host, countedTwice);
   },
 };
 
-/** A follower whose log has grown at a restart takes the last write for one that it has already. */
-export const restartedFollower: Scenario = {
-  summary: 'a follower is killed and restarted twice before a new write',
+const forgottenEntry: Symptom = {
+  promise: 'consistent-prefix',
+  broken: 'A crash lost a value that the node had served',
+  hints: { 'catch-up': [3] },
+};
+
+const wrongPosition: Symptom = {
+  promise: 'convergence',
+  broken: 'A write after a restart did not reach every node',
+  hints: { 'catch-up': [3, 4] },
+};
+
+/** The delay lets a read see what the node has saved, before another node sends it again. A cut could block its `init`. */
+async function restartAndRead(host: ScenarioHost, node: number, restarts: number): Promise<void> {
+  const key = host.createKey();
+  const write = await host.write(0, key);
+  await host.requireAgreement({ [key]: wrongPosition });
+  const before = await host.read(1, key, [node]);
+
+  await host.withFault(`link ${host.nodes.join()}:${host.nodes[node]} --delay 2s --add`, async () => {
+    for (let i = 0; i < restarts; i += 1) {
+      await restart(host, host.nodes[node]!);
+      const after = await host.request(1, planRead(key, node));
+      if (before.output === write.input) host.requireFresh(forgottenEntry, write, after, [before]);
+    }
+  });
+}
+
+/**
+ * A log that grows at one restart gives a wrong position after the next. The leader's next entry then leaves a gap, and a
+ * follower takes the next entry for one that it has already.
+ */
+export const restartedNodes: Scenario = {
+  summary: 'the leader and then a follower are killed and restarted twice, and get new writes',
   async run(host) {
-    const node = host.nodes[host.follower]!;
-    const read = (): Promise<unknown> => host.request(1, planRead('k0', host.follower));
-    await read();
-    // The delay lets a read see what the follower has saved, before the leader sends it again.
-    await host.withFault(`link n0:${node} --both --delay 500ms --add`, () => restartTwice(host, node, read));
-    await host.write(0, host.createKey());
+    await restartAndRead(host, 0, 1);
+    await restartAndRead(host, 0, 1);
+    await restartAndRead(host, host.follower, 2);
+
+    const { key } = await host.write(0, host.createKey());
+    await host.requireAgreement({ [key!]: wrongPosition });
   },
 };
 
-/** All other values rise, so without this a node could take a value for its version. */
-export const lowerValue: Scenario = {
-  summary: 'a write replaces a value with a lower one',
+const backInTime: Symptom = {
+  promise: 'monotonic-reads',
+  broken: 'A client that never writes read backwards in time',
+  hints: { 'read-your-writes': [4] },
+};
+
+/** In `sessionKv`, client 1 writes k1, and client 2 only reads it. */
+export const laggingSecondRead: Scenario = {
+  summary: 'a client reads a new value from the leader, and then asks a follower that lacks it',
   async run(host) {
-    const [key, lower] = [host.createKey(), host.nextValue()];
-    await host.write(0, key);
-    // Timestamps may serve as versions, so the writes must not share a millisecond.
-    await host.sleep(20);
-    await host.request(0, planWrite(key, lower, 0));
-    await host.request(0, planRead(key, 0));
+    await host.beginFault(holdBack(host.nodes[host.follower]!));
+    const write = await host.write(1, 'k1');
+    const first = await host.read(2, 'k1', [0]);
+    const second = await host.request(2, planPatientRead('k1', host.follower));
+    if (first.output === write.input) host.requireFresh(backInTime, write, second, [first]);
   },
 };

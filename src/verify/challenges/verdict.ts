@@ -10,6 +10,8 @@ export interface JudgedDemand {
   readonly sentence: string | null;
   /** The few operations that show a violation. */
   readonly operations: readonly Operation[];
+  /** The numbers of the hints that are about a violation. */
+  readonly hints?: readonly number[] | undefined;
 }
 
 /** The time for the verdict on one demand, and then for the search of the fewest operations. */
@@ -38,7 +40,7 @@ export function judgeDemands(
 }
 
 function judgeDemand(demand: Demand, run: ChallengeRun, outOfTime: () => boolean): JudgedDemand {
-  const { name, broken } = demand;
+  const { name, broken, hints } = demand;
   const finding = demand.judge(run, outOfTime);
   const { verdict } = finding;
   if (verdict === 'valid') return { name, verdict, sentence: null, operations: [] };
@@ -49,5 +51,5 @@ function judgeDemand(demand: Demand, run: ChallengeRun, outOfTime: () => boolean
   }
   const { why, operations } = finding.witness;
   const loss = operations.map((operation) => explainByCrash(run, operation)).find(Boolean);
-  return { name, verdict, ...(loss ?? { sentence: `${broken}: ${why.join('; ')}.`, operations }) };
+  return { name, verdict, hints, ...(loss ?? { sentence: `${broken}: ${why.join('; ')}.`, operations }) };
 }

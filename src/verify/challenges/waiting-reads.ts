@@ -1,11 +1,13 @@
 /** A read that waits for a write must get an answer when the write arrives. */
 import { formatDuration } from '../../lib/duration.ts';
 import { unknown, violated, type Finding } from '../checkers/checker.ts';
+import { quoteOperation } from '../checkers/words.ts';
 import type { Operation } from '../history/operation.ts';
 import { patientMs, planPatientRead, planRead } from '../workloads/messages/keys.ts';
+import { quietMs } from '../workloads/messages/message-workload.ts';
 import type { Demand } from './demand.ts';
 import { holdBack } from './nemesis.ts';
-import type { Scenario, ScenarioHost } from './scenario.ts';
+import type { Scenario, ScenarioHost, Symptom } from './scenario.ts';
 import { waitForWrite } from './scenarios.ts';
 
 /** In `sessionKv`, both clients of a pair use this key, and the observer only reads. */
@@ -19,18 +21,43 @@ const gapMs = 150;
 const arrivalMs = 750;
 const rounds = { decisive: 3, max: 12 };
 
+const missedOwnWrite: Symptom = {
+  promise: 'read-your-writes',
+  broken: 'A client missed its own write',
+  hints: { 'read-your-writes': [2, 3] },
+};
+
+const noAnswer: Symptom = {
+  promise: 'answers-reads',
+  broken: 'A read that had to wait never got its answer',
+  hints: { 'read-your-writes': [3] },
+};
+
+const blocked: Symptom = {
+  ...noAnswer,
+  broken: 'A follower stopped answering when a read had to wait',
+};
+
 export const waitingReads: Scenario = {
   summary: 'two reads reach a follower before the writes of their clients',
   async run(host) {
+    // A follower that serves no read at all has another mistake.
+    await host.read(2, 'k1', [host.follower]);
+
     const operations: Operation[] = [];
     for (let i = 0; i < rounds.max && judgeRounds(operations, host).verdict === 'unknown'; i += 1)
       operations.push(...(await playRound(host)));
+
+    const finding = judgeRounds(operations, host);
+    if (finding.verdict === 'violated')
+      host.fail(noAnswer, finding.witness.why.join('; '), finding.witness.operations);
   },
 };
 
+/** The scenario has ended the run at a violation, but it may have left the promise undecided. */
 export const answersReads: Demand = {
-  name: 'answers-reads',
-  broken: 'A read that had to wait never got its answer',
+  name: noAnswer.promise,
+  broken: noAnswer.broken,
   judge: (run) => judgeRounds(run.scripted, run),
 };
 
@@ -53,13 +80,19 @@ async function playRound(host: ScenarioHost): Promise<readonly Operation[]> {
     });
     return Promise.all(asked);
   });
-  return Promise.all(
-    held.flatMap(({ write, answer, watch }) => [
-      Promise.resolve(write),
-      answer,
-      waitForWrite(host, write, watch),
-    ]),
+  const triples = await Promise.all(
+    held.map(({ write, answer, watch }) =>
+      Promise.all([Promise.resolve(write), answer, waitForWrite(host, write, watch)]),
+    ),
   );
+  for (const [write, read, seen] of triples) {
+    host.requireFresh(missedOwnWrite, write, read);
+    if (!host.hasTimedOut(read) || !host.hasTimedOut(seen)) continue;
+    const last = await waitForWrite(host, write, { client: 2, node, untilMs: seen.startMs! + quietMs });
+    const why = `${last.node} was silent ${formatDuration(quietMs)} after a read that waited for ${quoteOperation(write)}`;
+    if (host.hasTimedOut(last)) host.fail(blocked, why, [write, read, last]);
+  }
+  return triples.flat();
 }
 
 function judgeRounds(operations: readonly Operation[], run: Pick<ScenarioHost, 'hasTimedOut'>): Finding {

@@ -44,10 +44,15 @@ function shortenValue(value: Value): string {
   return `[… ${value.slice(-shown).map(printValue).join(' ')}]`;
 }
 
+/** `"write x=1 @n0"`, without its client. */
+export function quoteOperation(operation: Operation): string {
+  return `"${labelOf(operation)}"`;
+}
+
 /** `"write x=1" of process 3 (line 12)`. */
 export function describeOperation(operation: Operation): string {
   const { process, session, line, isDrawn = false } = operation;
-  const [label, isNamed] = [`"${labelOf(operation)}"`, session !== String(process)];
+  const [label, isNamed] = [quoteOperation(operation), session !== String(process)];
   // The label of a final read names its node already.
   if (isDrawn) return isNamed && !operation.final ? `${label} of ${session}` : label;
   return `${label} of ${isNamed ? session : `process ${process}`} (line ${line})`;

@@ -13,68 +13,113 @@ const seeds = Array.from(
   (_, i) => Number(process.env['REPLAB_SEED'] ?? 1) + i,
 );
 
-/** A run with many seeds measures whether the faults of a challenge expose a mistake without the fixture's help. */
-const forcing = seeds.length === 1 ? ['--force'] : [];
+/** The longest first. */
+const fixtures = {
+  quorums: 'quorum',
+  failover: 'election',
+  'catch-up': 'log',
+  'many-leaders': 'gossip',
+  followers: 'log',
+  'read-your-writes': 'log',
+  'one-node': 'store',
+} as const;
 
-/** The verdict names the weakest of these that the run shows. */
-const linearizable = [
-  'read-your-writes',
-  'monotonic-reads',
-  'lost-updates',
-  'staleness',
-  'no-return',
-  'linearizable',
+type Name = keyof typeof fixtures;
+
+/** Each row has the hints that the verdict names, a part of the scenario that fails, and the promise. */
+const mistakes: readonly (readonly [Name, string, readonly number[], string, string])[] = [
+  ['quorums', 'only-in-memory', [1], 'every node is killed', 'linearizable'],
+  ['quorums', 'keeps-last-arrival', [1], 'after a newer one', 'linearizable'],
+  ['quorums', 'reads-two', [2], 'two nodes miss a write', 'linearizable'],
+  ['quorums', 'last-reply-wins', [2], 'two nodes miss a write', 'linearizable'],
+  ['quorums', 'no-read-before-write', [3], 'two nodes miss a write', 'linearizable'],
+  ['quorums', 'highest-value-wins', [3], 'two nodes miss a write', 'linearizable'],
+  ['quorums', 'no-tie-break', [3], 'two nodes coordinate', 'linearizable'],
+  ['quorums', 'tie-break-by-node', [3], 'one node coordinates', 'linearizable'],
+  ['quorums', 'writes-two', [3], 'unfinished write', 'linearizable'],
+  ['quorums', 'no-repair', [4], 'unfinished write', 'linearizable'],
+  ['quorums', 'repair-not-awaited', [4], 'unfinished write', 'linearizable'],
+  ['quorums', 'resends-repair-not-awaited', [4], 'unfinished write', 'linearizable'],
+  ['quorums', 'repair-awaits-two', [4], 'unfinished write', 'linearizable'],
+  ['quorums', 'trusts-two-of-three', [4], 'two nodes of its quorum', 'linearizable'],
+  ['quorums', 'repair-awaits-one-stale', [4], 'only its own node', 'linearizable'],
+  ['failover', 'answers-at-once', [1], 'an isolated leader', 'linearizable'],
+  ['failover', 'obeys-old-leader', [2], 'messages of a former leader', 'linearizable'],
+  ['failover', 'votes-for-any', [3], 'outdated log', 'linearizable'],
+  ['failover', 'compares-lengths', [3], 'outdated log', 'linearizable'],
+  ['failover', 'reads-locally', [5], 'an isolated leader', 'linearizable'],
+  ['failover', 'forgets-epoch', [6], 'after a restart of the other two', 'linearizable'],
+  ['catch-up', 'never-asks', [1, 2], 'misses the last write', 'convergence'],
+  ['catch-up', 'asks-at-gap', [1, 2], 'misses the last write', 'convergence'],
+  ['catch-up', 'appends-duplicates', [2], 'delayed replies', 'convergence'],
+  ['catch-up', 'only-in-memory', [3], 'restarted twice', 'consistent-prefix'],
+  ['catch-up', 'saves-while-loading', [3, 4], 'restarted twice', 'convergence'],
+  ['catch-up', 'leader-saves-twice', [3, 4], 'restarted twice', 'convergence'],
+  ['many-leaders', 'last-arrival-wins', [1, 2], 'the same keys', 'convergence'],
+  ['many-leaders', 'counts-own-writes', [2], 'lower value', 'overwrites'],
+  ['many-leaders', 'first-write-wins', [2], 'lower value', 'overwrites'],
+  ['many-leaders', 'highest-value-wins', [2], 'lower value', 'overwrites'],
+  ['many-leaders', 'no-tie-break', [3], 'the same keys', 'convergence'],
+  ['many-leaders', 'last-of-a-tie', [3], 'the same keys', 'convergence'],
+  ['many-leaders', 'sends-once', [4], 'misses the last write', 'convergence'],
+  ['followers', 'arrival-order', [2, 3], 'random order', 'consistent-prefix'],
+  ['followers', 'order-per-key', [2, 3], 'random order', 'consistent-prefix'],
+  ['followers', 'drops-early-entry', [2, 3], 'random order', 'convergence'],
+  ['read-your-writes', 'no-token-on-writes', [2, 3], 'two reads', 'read-your-writes'],
+  ['read-your-writes', 'ignores-token', [2, 3], 'two reads', 'read-your-writes'],
+  ['read-your-writes', 'forgets-other-reads', [3], 'two reads', 'answers-reads'],
+  ['read-your-writes', 'one-waiting-read', [3], 'two reads', 'answers-reads'],
+  ['read-your-writes', 'drops-waiting-read', [3], 'two reads', 'answers-reads'],
+  ['read-your-writes', 'blocks-while-waiting', [3], 'two reads', 'answers-reads'],
+  ['read-your-writes', 'no-token-on-reads', [4], 'a follower that lacks it', 'monotonic-reads'],
+  ['one-node', 'only-in-memory', [2, 3], 'after a write', 'linearizable'],
+  ['one-node', 'saves-later', [2, 3], 'after a write', 'linearizable'],
+  ['one-node', 'forgets-cas', [2, 3], 'after a cas', 'linearizable'],
+  ['one-node', 'replays-backwards', [2, 3], 'after a write', 'linearizable'],
+  ['one-node', 'truncates-at-start', [2, 3], 'after a write', 'linearizable'],
 ];
 
-/** The longest first. */
-const solutions = [
-  { name: 'quorums', file: 'quorum', mistake: 'no-repair', breaks: linearizable },
-  { name: 'failover', file: 'election', mistake: 'answers-at-once', breaks: linearizable },
-  { name: 'catch-up', file: 'log', mistake: 'never-asks', breaks: ['convergence'] },
-  { name: 'many-leaders', file: 'gossip', mistake: 'last-arrival-wins', breaks: ['convergence'] },
-  { name: 'followers', file: 'log', mistake: 'arrival-order', breaks: ['consistent-prefix'] },
-  { name: 'read-your-writes', file: 'log', mistake: 'ignores-token', breaks: ['read-your-writes'] },
-  { name: 'one-node', file: 'store', mistake: 'only-in-memory', breaks: linearizable },
-] as const;
+/** These fail in the load, at a fault that each seed has, or at any request. */
+const mistakesInLoad: readonly (readonly [Name, string, readonly number[], string])[] = [
+  ['failover', 'slow-election', [4], 'serves-during-faults'],
+  ['followers', 'waits-for-followers', [1], 'serves-during-faults'],
+  ['followers', 'reads-at-leader', [], 'reads-at-each-node'],
+  ['read-your-writes', 'reads-at-leader', [1, 3], 'reads-at-each-node'],
+  ['one-node', 'uses-service', [], 'no-services'],
+];
 
-const cheats = [
-  { name: 'quorums', file: 'quorum', mistake: 'only-in-memory', breaks: linearizable },
-  { name: 'catch-up', file: 'log', mistake: 'asks-at-gap', breaks: ['convergence'] },
-  { name: 'read-your-writes', file: 'log', mistake: 'no-token-on-reads', breaks: ['monotonic-reads'] },
-  { name: 'followers', file: 'log', mistake: 'reads-at-leader', breaks: ['reads-at-each-node'] },
-  { name: 'many-leaders', file: 'gossip', mistake: 'first-write-wins', breaks: ['overwrites'] },
-  { name: 'one-node', file: 'store', mistake: 'uses-service', breaks: ['no-services'] },
-] as const;
-
-/** A scenario exposes each of these, so `--force` does nothing for them. */
-const scripted = [
-  { name: 'catch-up', file: 'log', mistake: 'saves-while-loading', breaks: ['convergence'] },
-  { name: 'catch-up', file: 'log', mistake: 'leader-saves-twice', breaks: ['convergence'] },
-  { name: 'read-your-writes', file: 'log', mistake: 'forgets-other-reads', breaks: ['answers-reads'] },
-  { name: 'read-your-writes', file: 'log', mistake: 'one-waiting-read', breaks: ['answers-reads'] },
-  { name: 'read-your-writes', file: 'log', mistake: 'drops-waiting-read', breaks: ['answers-reads'] },
-  { name: 'followers', file: 'log', mistake: 'order-per-key', breaks: ['consistent-prefix'] },
-  { name: 'many-leaders', file: 'gossip', mistake: 'highest-value-wins', breaks: ['overwrites'] },
-  { name: 'one-node', file: 'store', mistake: 'truncates-at-start', breaks: linearizable },
-] as const;
+/** The solutions, and other designs that are correct too. */
+const designs: readonly (readonly [Name, string])[] = [
+  ...Object.keys(fixtures).map((name) => [name as Name, 'none'] as const),
+  ['quorums', 'always-repairs'],
+  ['quorums', 'repairs-only-stale'],
+  ['quorums', 'resends'],
+  ['quorums', 'timestamps'],
+  ['failover', 'waits-for-peers'],
+  ['catch-up', 'only-pulls'],
+  ['many-leaders', 'timestamps'],
+  ['read-your-writes', 'refuses-early-read'],
+];
 
 interface Verdict {
   readonly promise: string | null;
   readonly sentence: string | null;
-  readonly meanwhile: readonly string[];
+  readonly hints: readonly number[];
+  readonly lanes: readonly string[];
+  readonly scenarios: readonly string[];
+  readonly figures: { readonly operations: { readonly all: number } };
 }
 
 // The hook that ends a test's clusters cannot tell concurrent tests apart, so they share this shell.
 const { run } = shell();
 
-async function attempt(name: string, file: string, mistake: string, seed: number | null) {
+async function attempt(name: Name, mistake: string, seed: number | null) {
   const tokens = name === 'read-your-writes' ? ['--tokens'] : [];
   const program = [
     process.execPath,
-    join(import.meta.dirname, `fixtures/${file}.ts`),
+    join(import.meta.dirname, `fixtures/${fixtures[name]}.ts`),
     mistake,
     ...tokens,
-    ...forcing,
   ];
   const seeded = seed === null ? [] : ['--seed', `${seed}`];
   const env = { XDG_STATE_HOME: mkdtempSync(join(states, 's')) };
@@ -94,41 +139,32 @@ const states = tempDir();
 vi.setConfig({ maxConcurrency: 3 });
 
 test('each challenge has a solution', { tags: 'commit' }, () => {
-  expect(new Set(solutions.map(({ name }) => name))).toEqual(
-    new Set(courseChallenges.map(({ name }) => name)),
-  );
+  expect(new Set(Object.keys(fixtures))).toEqual(new Set(courseChallenges.map(({ name }) => name)));
 });
 
 describe.for(seeds)('seed %i', (seed) => {
-  test.concurrent.for([...solutions, ...scripted, ...cheats])(
-    '$name fails with $mistake',
-    async ({ name, file, mistake, breaks }) => {
-      const result = await attempt(name, file, mistake, seed);
-      expect(result, result.sentence ?? '').toMatchObject({
-        exit: 1,
-        seed,
-        passed: [],
-        promise: expect.toBeOneOf([...breaks]),
-      });
-      if (mistake === 'only-in-memory') expect(result.meanwhile.join()).toContain('kill n0');
-      if (mistake === 'truncates-at-start')
-        expect(result.sentence).toMatch(/n0 had `k\d+` = \d+ before its crash, and lost it/);
-    },
-  );
-
-  test.concurrent.for(solutions)('$name passes, but one run earns no pass', async ({ name, file }) => {
-    const result = await attempt(name, file, 'none', seed);
-    expect(result).toMatchObject({ sentence: null, exit: 0, passed: [] });
+  test.concurrent.for(mistakes)('%s fails with %s', async ([name, mistake, hints, scenario, promise]) => {
+    const result = await attempt(name, mistake, seed);
+    expect(result, result.sentence ?? '').toMatchObject({ exit: 1, seed, passed: [], promise, hints });
+    expect(result.scenarios.at(-1)).toContain(scenario);
+    expect(result.figures.operations.all).toBe(0);
+    expect(result.sentence).toContain(` ${hints.join(' and ')} of \`replab challenge ${name}\``);
+    expect(result.lanes.join()).toMatch(/write k\d+=\d+/);
   });
 
-  test.concurrent('read-your-writes passes if a follower refuses a read that would wait', async () => {
-    const result = await attempt('read-your-writes', 'log', 'refuses-early-read', seed);
-    expect(result).toMatchObject({ sentence: null, exit: 0 });
+  test.concurrent.for(mistakesInLoad)('%s fails with %s', async ([name, mistake, hints, promise]) => {
+    const result = await attempt(name, mistake, seed);
+    expect(result, result.sentence ?? '').toMatchObject({ exit: 1, promise, hints });
+  });
+
+  test.concurrent.for(designs)('%s passes with %s, but one run earns no pass', async ([name, design]) => {
+    const result = await attempt(name, design, seed);
+    expect(result, result.sentence ?? '').toMatchObject({ sentence: null, exit: 0, passed: [] });
   });
 });
 
 test('three runs earn a pass, and the list shows that', async () => {
-  const result = await attempt('one-node', 'store', 'none', null);
+  const result = await attempt('one-node', 'none', null);
   expect(result).toMatchObject({ exit: 0, passed: ['one-node'], seed: result.firstSeed! + 2 });
 });
 

@@ -187,6 +187,7 @@ function toDocument(finished: FinishedChallenge): DocumentResult {
     verdict,
     promise: decisive?.name ?? null,
     sentence: decisive?.sentence ?? null,
+    hints: decisive?.hints ?? [],
     lanes: decisive === null ? [] : drawWitness(decisive),
     meanwhile: finished.meanwhile,
     promises: demands.map((one) => ({ name: one.name, verdict: one.verdict })),

@@ -45,6 +45,11 @@ export function planWrite(key: string, value: number, node?: number): PlannedMes
   };
 }
 
+export function planCas(key: string, from: number, to: number): PlannedMessage {
+  const call = planChange({ type: 'cas', key: numberKey(key), from, to }, [from, to]);
+  return { f: 'cas', key, value: [from, to], call };
+}
+
 /** With many unknown outcomes on one key, the search for an order takes too long. */
 const writesPerKey = 60;
 
@@ -71,9 +76,7 @@ export const linKv: MessageWorkload = {
         if (!isCas || (known !== undefined && clientRng.chance(0.7))) latest.set(key, to);
         if (!isCas) return planWrite(key, to);
         // A `cas` of a missing key expects a value that nobody writes.
-        const from = known ?? number(client);
-        const call = planChange({ type: 'cas', key: numberKey(key), from, to }, [from, to]);
-        return { f: 'cas', key, value: [from, to], call };
+        return planCas(key, known ?? number(client), to);
       },
       keys: () => rotation.all(),
     };

@@ -1,0 +1,130 @@
+/**
+ * The scenarios for a leader that three nodes elect. Each takes away the leader, and lets the other two acknowledge a write.
+ * Then it gives the old leader a chance to undo that write: by a read, by its old messages, or by an election.
+ */
+import type { Operation } from '../history/operation.ts';
+import { planRead, planWrite } from '../workloads/messages/keys.ts';
+import { holdMessages } from './nemesis.ts';
+import type { Scenario, ScenarioHost, Symptom } from './scenario.ts';
+import { restart } from './scenarios.ts';
+
+function describeSymptom(broken: string, hint: number): Symptom {
+  return { promise: 'linearizable', broken, hints: { failover: [hint] } };
+}
+
+const earlyReply = describeSymptom('An isolated node acknowledged a write that the others do not have', 1);
+const staleRead = describeSymptom('An isolated node served a stale read', 5);
+const oldEpoch = describeSymptom('A write was lost after delayed messages of the previous leader arrived', 2);
+const oldLog = describeSymptom('A write was lost after a node without it could start an election', 3);
+const forgottenEpoch = describeSymptom('A write after a restart lost to a log from before the restart', 6);
+
+interface Leadership {
+  readonly leader: number;
+  /** The other two nodes. */
+  readonly others: readonly number[];
+}
+
+/** On slow links, the leader serves a read a round trip sooner than a node that forwards it. A wrong guess fails no program. */
+async function guessLeader(host: ScenarioHost, key: string, among = [0, 1, 2]): Promise<Leadership> {
+  const all = host.nodes.join();
+  const { node } = await host.read(0, key, among);
+  const reads = await host.withFault(`link ${all}:${all} --delay 80ms --add`, () =>
+    Promise.all(among.map((one) => host.request(one, planRead(key, one)))),
+  );
+  const [first] = reads.filter(({ outcome }) => outcome === 'ok').toSorted((a, b) => a.end - b.end);
+  const leader = host.nodes.indexOf((first?.node ?? node)!);
+  return { leader, others: [0, 1, 2].filter((one) => one !== leader) };
+}
+
+/** Gives a leader that is cut off a longer log than its successor will have. */
+function writeAtLeader(host: ScenarioHost, leader: number): readonly Promise<Operation>[] {
+  const key = host.createKey();
+  const clients = [3, 4, 5, 6, 7, 8];
+  return clients.map((client) => host.request(client, planWrite(key, host.nextValue(), leader)));
+}
+
+/** Writes a new key, and finds the leader. */
+async function prepareKey(host: ScenarioHost): Promise<Leadership & { readonly key: string }> {
+  const key = host.createKey();
+  await host.write(0, key, [0, 1, 2]);
+  return { key, ...(await guessLeader(host, key)) };
+}
+
+function formatNodes(nodes: readonly number[]): string {
+  return nodes.map((node) => `n${node}`).join();
+}
+
+export const isolatedLeader: Scenario = {
+  summary: 'an isolated leader gets writes and a read',
+  async run(host) {
+    const { key, leader, others } = await prepareKey(host);
+    await host.beginFault(`isolate n${leader}`);
+    const unreplicated = writeAtLeader(host, leader);
+    const write = await host.write(0, key, others);
+    const read = await host.request(1, planRead(key, leader));
+
+    const acknowledged = (await Promise.all(unreplicated)).find(({ outcome }) => outcome === 'ok');
+    if (acknowledged !== undefined)
+      host.requireFresh(earlyReply, acknowledged, await host.read(0, acknowledged.key!, others));
+    host.requireFresh(staleRead, write, read);
+
+    // A node that returns as a leader is the case of `delayedLeader`, which names another hint.
+    await restart(host, `n${leader}`);
+  },
+};
+
+export const delayedLeader: Scenario = {
+  summary: 'the messages of a former leader arrive while the next leader is isolated',
+  async run(host) {
+    const { key, leader, others } = await prepareKey(host);
+    const release = await host.beginFault(holdMessages(`n${leader}`, formatNodes(others)));
+    const endCut = await host.beginFault(`cut ${formatNodes(others)}:n${leader}`);
+    const unreplicated = writeAtLeader(host, leader);
+    const write = await host.write(0, key, others);
+    await Promise.all(unreplicated);
+
+    const next = await guessLeader(host, key, [...others]);
+    await host.beginFault(`isolate n${next.leader}`);
+    await release();
+    await host.sleep(300);
+
+    // A restart makes the follower rebuild its values from what is left of its log.
+    await restart(host, formatNodes(next.others));
+    await endCut();
+    host.requireFresh(oldEpoch, write, await host.read(0, key, next.others));
+  },
+};
+
+/** A program that forgets its epoch when the others restart gives their write a lower epoch than the old leader's log has. */
+function electOldLeader(summary: string, symptom: Symptom, restartsOthers: boolean): Scenario {
+  return {
+    summary,
+    async run(host) {
+      const { key, leader, others } = await prepareKey(host);
+      const reconnect = await host.beginFault(`isolate n${leader}`);
+      await Promise.all(writeAtLeader(host, leader));
+      const start = await host.beginFault(`kill n${leader}`);
+      await reconnect();
+      if (restartsOthers) await restart(host, formatNodes(others));
+      const write = await host.write(0, key, others);
+
+      // While the others are paused, the epoch of the old leader rises above theirs. So it gets their votes first.
+      await host.withFault(`pause ${formatNodes(others)}`, async () => {
+        await start();
+        await host.sleep(2000);
+      });
+      host.requireFresh(symptom, write, await host.read(0, key, [0, 1, 2]));
+    },
+  };
+}
+
+export const outdatedCandidate = electOldLeader(
+  'a former leader with a long but outdated log asks for votes first',
+  oldLog,
+  false,
+);
+export const restartedVoters = electOldLeader(
+  'the same, after a restart of the other two nodes',
+  forgottenEpoch,
+  true,
+);

@@ -1,0 +1,190 @@
+/**
+ * The scenarios for quorums of three among five nodes. replab cannot tell a program's messages apart, so it stops a request
+ * between its two rounds: it holds back the replies to the first round, cuts the links that the second needs, and then
+ * delivers the replies. For example, a write that is stopped so at n0 exists only on n0 and n1. If a read there returns
+ * it without a finished repair, a later read on n2, n3 and n4 returns the older value.
+ */
+import { quoteOperation } from '../checkers/words.ts';
+import type { Operation } from '../history/operation.ts';
+import { planPatientRead, planRead, planWrite } from '../workloads/messages/keys.ts';
+import { holdMessages } from './nemesis.ts';
+import type { Scenario, ScenarioHost, Symptom } from './scenario.ts';
+
+const majority = 'n2,n3,n4';
+
+function describeSymptom(broken: string, hint: number): Symptom {
+  return { promise: 'linearizable', broken, hints: { quorums: [hint] } };
+}
+
+const smallReadQuorum = describeSymptom('A read at a stale node missed a write that three nodes had', 2);
+const notHighest = describeSymptom('A read did not return the newest value of its quorum', 2);
+const lowVersion = describeSymptom('A write through a stale node lost to an earlier write', 3);
+const overwritten = describeSymptom('A delayed write replaced a newer value', 1);
+const sameVersion = describeSymptom('Two concurrent writes left the nodes with different values', 3);
+const smallWriteQuorum = describeSymptom('A write was acknowledged before three nodes had it', 3);
+const noRepair = describeSymptom('A read returned a value before three nodes had it', 4);
+
+/** Writes a new key. Within `pauseMs`, a node handles a request and its messages arrive, however busy the machine is now. */
+async function prepareKey(host: ScenarioHost): Promise<{ readonly key: string; readonly pauseMs: number }> {
+  const key = host.createKey();
+  const { startMs, endMs } = await host.write(0, key);
+  const pauseMs = 60 + endMs! - startMs!;
+  await host.sleep(pauseMs);
+  return { key, pauseMs };
+}
+
+export const staleNodes: Scenario = {
+  summary: 'two nodes miss a write, and then coordinate a read or a write',
+  async run(host) {
+    const { key, pauseMs } = await prepareKey(host);
+    const missWrite = (): Promise<Operation> => host.withFault('partition n3,n4', () => host.write(0, key));
+
+    // Only the two stale nodes can answer at first.
+    let write = await missWrite();
+    const release = await host.beginFault(holdMessages('n0,n1,n2', 'n3,n4'));
+    const early = host.request(3, planPatientRead(key, 3));
+    await host.sleep(pauseMs);
+    await release();
+    host.requireFresh(smallReadQuorum, write, await early);
+
+    // In the only quorum that is left, just n2 has the write. Its reply is the last one at n3, and the first one at n2.
+    for (const node of [3, 2]) {
+      write = await missWrite();
+      const read = await host.withFault('partition n0,n1', () => host.read(node, key, [node]));
+      host.requireFresh(notHighest, write, read);
+    }
+
+    // All other values rise, so without a lower one a node could take a value for its version.
+    const lower = host.nextValue();
+    await missWrite();
+    const replaced = await missWrite();
+    write = await host.request(3, planWrite(key, lower, 3));
+    if (write.outcome === 'ok')
+      host.requireFresh(lowVersion, write, await host.read(0, key, [0]), [replaced]);
+  },
+};
+
+export const delayedWrite: Scenario = {
+  summary: 'a write reaches two nodes after a newer one',
+  async run(host) {
+    const { key, pauseMs } = await prepareKey(host);
+    const release = await host.beginFault(holdMessages('n0', 'n3,n4'));
+    const delayed = await host.write(0, key);
+    await host.beginFault('cut n1,n2:n0');
+    const newer = await host.write(1, key, [1]);
+    await host.sleep(pauseMs);
+    await release();
+
+    // In the only quorum that is left, just n3 and n4 have got the newer write.
+    await host.beginFault('partition n1,n2');
+    host.requireFresh(overwritten, newer, await host.read(0, key, [0]), [delayed]);
+  },
+};
+
+/**
+ * Both writes of a key find the same highest version. If they also choose the same new one, each node keeps whichever
+ * comes first, or last. Of 8 keys, some then differ between the nodes.
+ */
+function writeConcurrently(summary: string, coordinators: readonly number[]): Scenario {
+  return {
+    summary,
+    async run(host) {
+      const { pauseMs } = await prepareKey(host);
+      const all = host.nodes.join();
+      const keys = Array.from({ length: 8 }, () => host.createKey());
+
+      const writes = await host.withFault(
+        `link ${all}:${all} --delay 80ms --jitter 80ms --reorder 100% --add`,
+        async () => {
+          const release = await host.beginFault(holdMessages(all, 'n0,n1'));
+          const pending: Promise<Operation>[] = [];
+          for (const key of keys)
+            for (const node of coordinators)
+              pending.push(host.request(pending.length, planWrite(key, host.nextValue(), node)));
+          await host.sleep(pauseMs);
+          await release();
+          return Promise.all(pending);
+        },
+      );
+
+      for (const [key, own] of Map.groupBy(writes, (write) => write.key!)) {
+        // A write without a reply may still take effect between two reads.
+        if (own.some(({ outcome }) => outcome !== 'ok')) continue;
+        const reads = await Promise.all(host.nodes.map((_, node) => host.read(node, key, [node])));
+        const other = reads.find(({ output }) => output !== reads[0]!.output);
+        if (other === undefined) continue;
+        const why = `after ${own.map(quoteOperation).join(' and ')}, ${quoteOperation(reads[0]!)} and ${quoteOperation(other)} differ`;
+        host.fail(sameVersion, why, [...own, reads[0]!, other]);
+      }
+    },
+  };
+}
+
+export const twoCoordinators = writeConcurrently('two nodes coordinate concurrent writes of a key', [0, 1]);
+export const oneCoordinator = writeConcurrently('one node coordinates concurrent writes of a key', [0, 0]);
+
+/** With all links to the majority cut, no write and no repair can finish. So none may have been acknowledged. */
+async function askMajority(host: ScenarioHost, pending: readonly Promise<Operation>[]): Promise<void> {
+  const operations = await Promise.all(pending);
+  await host.beginFault('partition n0,n1');
+  const last = await host.read(2, operations[0]!.key!, [2]);
+
+  for (const write of operations.filter(({ f }) => f === 'write')) {
+    if (write.outcome === 'ok') host.requireFresh(smallWriteQuorum, write, last);
+    const shown = operations.find(({ f, output }) => f === 'read' && output === write.input);
+    if (shown !== undefined) host.requireFresh(noRepair, write, last, [shown]);
+  }
+}
+
+/** The read asks the majority before the write exists there or on n1. So no retry and no gossip can finish the write. */
+export const readDuringWrite: Scenario = {
+  summary: 'a read finds an unfinished write on another node, and its repair reaches only two nodes',
+  async run(host) {
+    const { key, pauseMs } = await prepareKey(host);
+    const releaseWrite = await host.beginFault(holdMessages(majority, 'n0'));
+    const releaseQuery = await host.beginFault(holdMessages('n1', 'n0'));
+    const releaseRead = await host.beginFault(holdMessages(majority, 'n1'));
+    const write = host.request(0, planWrite(key, host.nextValue(), 0));
+    const read = host.request(1, planPatientRead(key, 1));
+    await host.sleep(pauseMs);
+
+    await host.beginFault(`cut n0,n1:${majority}`);
+    for (const release of [releaseWrite, releaseQuery]) {
+      await release();
+      await host.sleep(pauseMs);
+    }
+    await releaseRead();
+    await askMajority(host, [write, read]);
+  },
+};
+
+/** The write stays on the nodes from n0 up to the reader. The repair of a read at n0 can still reach n1. */
+function readAfterWrite(summary: string, reader: 0 | 1): Scenario {
+  return {
+    summary,
+    async run(host) {
+      const { key, pauseMs } = await prepareKey(host);
+      const unreached = host.nodes.slice(reader + 1).join();
+
+      const releaseWrite = await host.beginFault(holdMessages(unreached, 'n0'));
+      const write = host.request(0, planWrite(key, host.nextValue(), 0));
+      await host.sleep(pauseMs);
+      const endCut = await host.beginFault(`cut n0:${unreached}`);
+      await releaseWrite();
+      // A write with a timestamp as its version has only one round, so it must begin after the cut.
+      const timed = host.request(5, planWrite(key, host.nextValue(), 0));
+      await host.sleep(pauseMs);
+
+      const releaseRead = await host.beginFault(holdMessages(majority, `n${reader}`));
+      if (reader === 0) await endCut();
+      const read = host.request(1, planRead(key, reader));
+      await host.sleep(pauseMs);
+      await host.beginFault(`cut n0,n1:${majority}`);
+      await releaseRead();
+      await askMajority(host, [write, timed, read]);
+    },
+  };
+}
+
+export const readOfTwoCopies = readAfterWrite('the same, if two nodes of its quorum have the write', 1);
+export const readOfOwnCopy = readAfterWrite('the same, if only its own node has the write', 0);
