@@ -77,6 +77,10 @@ export const shuffledWrites: Scenario = {
     const other = follower === 1 ? 2 : 1;
     const newestFirst: Operation[] = [];
 
+    // The first message opens the connection. Under the fault, all others would wait for that, and keep their order.
+    const opening = await host.write(0, host.createKey());
+    await waitForWrite(host, opening, { client: 1, node: follower, untilMs: opening.endMs! + 3000 });
+
     const shuffle = `link n0:${nodes[follower]} --both --delay 3s --jitter 3s --reorder 100% --add`;
     await host.withFault(shuffle, async () => {
       while (newestFirst.length < 20) {
