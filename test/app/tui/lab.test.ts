@@ -5,7 +5,7 @@ import { readCommandLines } from '../../../src/app/lab/parse/command-lines.ts';
 import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';
 import { mistake } from '../../../src/app/lab/parse/mistake.ts';
 import { errorStep, noStep } from '../../../src/app/lab/run/other-steps.ts';
-import { plainAnswerLines } from '../../../src/app/lab/player/plain-command.ts';
+import { readPlainAnswer } from '../../../src/app/lab/player/plain-command.ts';
 import { findShownKeys, planLab } from '../../../src/app/lab/player/plan-screens.ts';
 import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
 import { hideFolder } from '../../../src/app/lab/run/run-dir.ts';
@@ -176,7 +176,42 @@ describe('marks', () => {
       ['refused: No.', 'Cut.'],
     ],
   ] as const)('the answer of %s: %j', ([name, step, wanted, lines]) => {
-    expect(plainAnswerLines({ words: [name] }, { ...noStep, ...step }, wanted)).toEqual(lines);
+    expect(readPlainAnswer({ words: [name] }, { ...noStep, ...step }, wanted).lines).toEqual(lines);
+  });
+});
+
+describe('output that a step leaves out', () => {
+  const sizes = [
+    [80, 24],
+    [100, 30],
+    [120, 40],
+  ] as const;
+  /** The screen of the command `log`, which prints 24 lines that each take two rows or more. */
+  async function showLog(mark: string, columns: number, rows: number): Promise<string> {
+    const marked = readLab('one', 'one.md', markedLab.replace('\nlog\n', `\n${mark}log\n`));
+    const said = Array.from({ length: 24 }, (_, i) => `begin-${i} ${'word '.repeat(30)}end-${i}.`).join('\n');
+    const player = fakePlayer(marked, (step) => (step.text === 'log' ? { ...step, said } : step));
+    const shots = await Array.fromAsync(walk(modelOf(columns, rows, { player })));
+    return shots.find((shot) => shot.includes('$ replab log'))!;
+  }
+
+  test.for(sizes)('at %ix%i, each line is whole or counted', async ([columns, rows]) => {
+    for (const mark of ['', '# output: begin-3 begin-5\n', '# output: begin-1\n', '# output:\n']) {
+      const shot = await showLog(mark, columns, rows);
+      const [begun, ended] = [/(?<=begin-)\d+/g, /(?<=end-)\d+/g].map((side) => shot.match(side) ?? []);
+      const counts = shot.match(/\d+(?= more lines?)|(?<=… \+)\d+/g) ?? [];
+      expect(ended, mark).toEqual(begun);
+      expect(begun!.length + counts.reduce((sum, one) => sum + Number(one), 0), mark).toBe(24);
+    }
+  });
+
+  test('the mark `output:` chooses the whole of a folded sentence of an error', () => {
+    const said = 'No.\nIt has only the published\n  columns, so data would be lost.';
+    const step = { ...noStep, said, document: { error: {} } };
+    expect(readPlainAnswer({ words: ['promote'] }, step, ['publish'])).toEqual({
+      lines: ['It has only the published columns, so data would be lost.'],
+      omitted: 1,
+    });
   });
 });
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
 import { blocksOf } from '../../../src/app/lab/lab.ts';
-import { plainAnswerLines } from '../../../src/app/lab/player/plain-command.ts';
+import { readPlainAnswer } from '../../../src/app/lab/player/plain-command.ts';
 import { planLab } from '../../../src/app/lab/player/plan-screens.ts';
 import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
 import type { ModeName } from '../../../src/replication/modes.ts';
@@ -44,12 +44,13 @@ export function findIdleOutputMarks({
     .flatMap(({ items }) => items.filter((item) => item.kind === 'command'));
   return [...Map.groupBy(commands, ({ output }) => output)].flatMap(([texts = [], marked]) => {
     if (texts.length === 0) return [];
-    const lines = marked.flatMap(({ command }) =>
-      plainAnswerLines(
-        command,
-        steps.find(({ line }) => line === command.line)!,
-        texts,
-      ),
+    const lines = marked.flatMap(
+      ({ command }) =>
+        readPlainAnswer(
+          command,
+          steps.find(({ line }) => line === command.line)!,
+          texts,
+        ).lines,
     );
     const matches = lines.some((line) => texts.some((text) => line.includes(text)));
     return matches ? [] : `${file}:${marked[0]!.command.line}: ${texts.join(' | ')}`;

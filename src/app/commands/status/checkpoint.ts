@@ -8,7 +8,7 @@ import { formatPosition, samePosition } from '../../../replication/log/position.
 import type { Checkpoint } from '../../../replication/store/store.ts';
 import { defineCommand } from '../command.ts';
 import { severalNodes } from '../params.ts';
-import type { Style } from '../../../lib/style.ts';
+import { isBrief, type Style } from '../../../lib/style.ts';
 import { table } from '../shared/table.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 
@@ -110,5 +110,10 @@ function tabulateFiles(files: readonly NodeFile[], style: Style): string {
           one.file,
         ],
   );
-  return table(['NODE', 'AT', 'BYTES', 'PAGE SIZE', 'SHA-256', 'FILE'], rows, style, [2, 3]);
+  const heads = ['NODE', 'AT', 'BYTES', 'PAGE SIZE', 'SHA-256', 'FILE'];
+  // Only a wal log has hashes, and a lab shows no empty column.
+  const hash = heads.indexOf('SHA-256');
+  const dropsHash = isBrief(style) && rows.every((row) => row[hash] === '-');
+  const [head, ...body] = [heads, ...rows].map((row) => (dropsHash ? row.toSpliced(hash, 1) : row));
+  return table(head!, body, style, [2, 3]);
 }

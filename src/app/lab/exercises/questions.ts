@@ -13,7 +13,7 @@ import {
 } from '../lab.ts';
 import type { LabStep } from '../run/lab-run.ts';
 import { saidWithBusy } from '../run/step-output.ts';
-import { plainAnswerLines, plainCommandText } from '../player/plain-command.ts';
+import { plainCommandText, readPlainAnswer } from '../player/plain-command.ts';
 import { blankOut } from '../parse/placeholders.ts';
 import { headingPage } from '../output/show.ts';
 import { answerLetters, type AnswerFile } from './answer-file.ts';
@@ -117,7 +117,7 @@ function* showStep(lab: Lab, step: LabStep, talk: Talk): Generator<ReturnType<Ta
     .find(({ line }) => line === step.line);
   const isPlain = talk.isTerminal && verdict === 'passed' && command !== undefined;
   yield talk.output(`$ ${isPlain ? plainCommandText(command) : text}`, 'dim');
-  yield talk.output(isPlain ? plainAnswerLines(command, step).join('\n') : saidWithBusy(step));
+  yield talk.output(isPlain ? readPlainAnswer(command, step).lines.join('\n') : saidWithBusy(step));
 }
 
 function openQuestions(lab: Lab, settingsOf: LabSettingsOf): LabPlayer {

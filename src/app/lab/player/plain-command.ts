@@ -16,7 +16,7 @@ interface AnswerFacts {
 
 /** A reader runs these commands to read their output. */
 const reporting = new Set<string>([
-  ...(['chaos', 'check', 'conflicts', 'diff', 'events', 'faults', 'hints', 'load'] as const),
+  ...(['chaos', 'check', 'checkpoint', 'conflicts', 'diff', 'events', 'faults', 'hints', 'load'] as const),
   ...(['log', 'logs', 'lost', 'pbs', 'ring', 'sim', 'sql', 'status'] as const),
 ] satisfies CommandName[]);
 /** Their output repeats the command line or the picture. */
@@ -64,26 +64,41 @@ export function plainCommandText(command: CommandLine): string {
     .join(' ');
 }
 
+type StepOutput = Pick<LabStep, 'said' | 'brief' | 'exit' | 'document'>;
+
+export interface PlainAnswer {
+  readonly lines: readonly string[];
+  /** The number of further lines, which the mark `output:` hides. */
+  readonly omitted: number;
+}
+
 /**
  * The brief output of a command that has passed. `wanted` comes from the mark `output:`, and can also choose lines that
  * only the whole output has. If no line matches it, all are shown, so that a changed wording hides nothing.
  */
-export function plainAnswerLines(
-  command: Words,
-  { said, brief = said, exit, document }: Pick<LabStep, 'said' | 'brief' | 'exit' | 'document'>,
-  wanted?: readonly string[],
-): readonly string[] {
-  if (wanted?.length === 0) return [];
-  const countFound = (output: string): number => wanted?.filter((text) => output.includes(text)).length ?? 0;
-  const chosen = listLines(countFound(said) > countFound(brief) ? said : brief).filter((line) =>
-    wanted?.some((text) => line.includes(text)),
-  );
-  if (chosen.length > 0) return chosen;
+export function readPlainAnswer(command: Words, step: StepOutput, wanted?: readonly string[]): PlainAnswer {
+  const brief = listBriefLines(step);
+  const usual = hasError(step) || !silent.has(nameOfCommand(command)) ? brief : [];
+  if (wanted === undefined) return { lines: usual, omitted: 0 };
+  if (wanted.length === 0) return { lines: [], omitted: usual.length };
+
+  const countFound = (output: string): number => wanted.filter((text) => output.includes(text)).length;
+  const all = countFound(step.said) > countFound(brief.join('\n')) ? listLines(step.said) : brief;
+  const lines = all.filter((line) => countFound(line) > 0);
+  return lines.length === 0 ? { lines: usual, omitted: 0 } : { lines, omitted: all.length - lines.length };
+}
+
+function hasError({ exit, document }: StepOutput): boolean {
   const outer = (document ?? {}) as AnswerFacts;
-  const { seen = exit } = outer;
   // A command line that is not valid leaves no document.
-  const isError = (outer.document ?? outer).error !== undefined || seen === exitCodes.usage;
-  if (!isError) return silent.has(nameOfCommand(command)) ? [] : listLines(brief);
+  return (outer.document ?? outer).error !== undefined || (outer.seen ?? exit) === exitCodes.usage;
+}
+
+/** Each sentence of an error is on one line, so that the mark `output:` cannot choose half of it. */
+function listBriefLines(step: StepOutput): readonly string[] {
+  const { said, brief = said, exit, document } = step;
+  if (!hasError(step)) return listLines(brief);
+  const { seen = exit } = (document ?? {}) as AnswerFacts;
   const lines = listLines(simplifyError(brief));
   return seen === exitCodes.refused ? lines.with(0, `refused: ${lines[0]}`) : lines;
 }

@@ -187,7 +187,11 @@ export class LabModel {
     const next = screens[screens.indexOf(screen) + 1];
     // Prose that opens a section speaks of the cluster that comes next.
     const isIntro = screen.pictureLine === null && next?.heading === screen.heading && startsAnew(next);
-    if (!now || isIntro) return null;
+    // A table sums up several steps, and the picture of the last one would only distract from it.
+    const isSummary =
+      screen.pictureLine === null &&
+      screen.items.some((item) => item.kind === 'text' && /^\|/m.test(item.markdown));
+    if (!now || isIntro || isSummary) return null;
     const drawn = screens.slice(0, screens.indexOf(screen) + 1).findLast((one) => one.pictureLine !== null);
     const start = drawn && this.state.observations.get(findStartLine(drawn));
     const candidates = startsAnew(drawn ?? screen) ? [start] : earlier;

@@ -3,9 +3,10 @@ import { withheldAnswerText } from '../../lab/lab.ts';
 import {
   isReporting,
   nameOfCommand,
-  plainAnswerLines,
   plainCommandText,
+  readPlainAnswer,
   wasTurnedAway,
+  type PlainAnswer,
 } from '../../lab/player/plain-command.ts';
 import type { CommandItem, StepScreen, StepScreenItem } from '../../lab/player/step-screen.ts';
 import { safe, widthOfLine, type Line, type Paint } from '../line.ts';
@@ -91,47 +92,72 @@ function itemLines(model: LabModel, item: StepScreenItem, paint: Paint, brevity:
 export function readAnswerOfItem(
   model: LabModel,
   { command, output }: CommandItem,
-): { readonly lines: readonly string[]; readonly isLesson: boolean } {
-  const lines = plainAnswerLines(command, model.stepAt(command.line)!, output);
+): PlainAnswer & { readonly isLesson: boolean } {
+  const { lines, omitted } = readPlainAnswer(command, model.stepAt(command.line)!, output);
   const hasValues = nameOfCommand(command) === 'get' && lines.length > 2;
-  return { lines, isLesson: lines.length > 1 && (isReporting(command) || output !== undefined || hasValues) };
+  const isLesson = lines.length > 1 && (isReporting(command) || output !== undefined || hasValues);
+  return { lines, omitted, isLesson };
 }
 
+/** A command with its answer. Each line of the answer is either shown whole, or counted. */
 function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity: Brevity): readonly Line[] {
-  const { glyphs, ascii, size } = model;
+  const { glyphs, ascii } = model;
   const typed = commandLines(model, `replab ${plainCommandText(item.command)}`, undefined, ['dim', '$']);
-  const { lines, isLesson } = readAnswerOfItem(model, item);
-  if (isLesson) return [...typed, ...cutOutput(model, lines, brevity.maxOutput)];
+  const { lines, omitted, isLesson } = readAnswerOfItem(model, item);
+  if (isLesson) return markOmitted(model, [...typed, ...cutOutput(model, lines, brevity.maxOutput)], omitted);
   const [head, ...notes] = lines;
-  if (head === undefined) return typed;
-  const inline: Line = [...typed.at(-1)!, ['dim', `  ${glyphs.arrow} `], [paint, safe(head.trim(), ascii)]];
-  const answered =
-    widthOfLine(inline) <= size.columns
-      ? [...typed.slice(0, -1), inline]
-      : [...typed, ...foldOutput(model, `${glyphs.arrow} ${head.trim()}`, paint)];
-  if (notes.length === 0) return answered;
-  const addNote = (note: string): readonly Line[] | null => {
-    // A line of a table says nothing without the others.
-    if (note.includes('  ')) return null;
-    const noted: Line = [...answered.at(-1)!, ['dim', `  (${safe(note, ascii)})`]];
-    return widthOfLine(noted) <= size.columns ? [...answered.slice(0, -1), noted] : null;
-  };
+  if (head === undefined) return markOmitted(model, typed, omitted);
+
+  const inline: Line = [
+    ['dim', `  ${glyphs.arrow} `],
+    [paint, safe(head.trim(), ascii)],
+  ];
+  const answered = extendLastLine(model, typed, inline) ?? [
+    ...typed,
+    ...foldOutput(model, `${glyphs.arrow} ${head.trim()}`, paint),
+  ];
+  if (notes.length === 0) return markOmitted(model, answered, omitted);
+
+  // A line of a table says nothing without the others, so it does not go into brackets.
+  const addBeside = (note: string): readonly Line[] | null =>
+    note.includes('  ') ? null : extendLastLine(model, answered, [['dim', `  (${safe(note, ascii)})`]]);
+  const beside = addBeside(notes.join('; '));
+  if (beside !== null) return beside;
   // At a point, the reason for a refusal or a detour is often the answer to the question.
   const isNeeded = paint === 'point' && wasTurnedAway(model.stepAt(item.command.line)!);
-  const below =
-    brevity.hasNotes || isNeeded
-      ? [...answered, ...notes.flatMap((note) => foldOutput(model, note, 'dim'))]
-      : null;
-  return addNote(notes.join('; ')) ?? below ?? addNote(notes[0]!.split('; ')[0]!) ?? answered;
+  if (brevity.hasNotes || isNeeded)
+    return [...answered, ...notes.flatMap((note) => foldOutput(model, note, 'dim'))];
+  const [firstClause] = notes[0]!.split('; ');
+  return addBeside(`${firstClause}; ${glyphs.more}`) ?? markOmitted(model, answered, notes.length);
 }
 
-/** Keeps the last line too, because it often has the verdict. */
-function cutOutput(model: LabModel, lines: readonly string[], max: number): readonly Line[] {
-  const head = lines.slice(0, -1).flatMap((line) => foldOutput(model, line));
-  const last = foldOutput(model, lines.at(-1)!);
-  const kept = Math.max(1, max - last.length - 1);
-  if (head.length <= kept + 1) return [...head, ...last];
-  return [...head.slice(0, kept), describeLeftOut(model, count(head.length - kept, 'more line')), ...last];
+/** Null if the last line has no room for `tail`. */
+function extendLastLine({ size }: LabModel, lines: readonly Line[], tail: Line): readonly Line[] | null {
+  const extended: Line = [...lines.at(-1)!, ...tail];
+  return widthOfLine(extended) <= size.columns ? lines.with(-1, extended) : null;
+}
+
+/** Adds a mark such as `… 3 more lines`. It takes a row of its own only if even `… +3` does not fit into the last one. */
+function markOmitted(model: LabModel, lines: readonly Line[], omitted: number): readonly Line[] {
+  if (omitted === 0) return lines;
+  const { more } = model.glyphs;
+  const mark: Line = [['dim', `  ${more} ${count(omitted, 'more line')}`]];
+  return (
+    extendLastLine(model, lines, mark) ??
+    extendLastLine(model, lines, [['dim', ` ${more} +${omitted}`]]) ?? [...lines, indented(mark)]
+  );
+}
+
+/** Drops whole lines until about `maxRows` rows are left. Keeps the first line, and the last, which often has the verdict. */
+function cutOutput(model: LabModel, lines: readonly string[], maxRows: number): readonly Line[] {
+  const folded = lines.map((line) => foldOutput(model, line));
+  const whole = folded.flat();
+  let cut: readonly Line[] = whole;
+  for (let kept = lines.length - 2; kept >= 1 && cut.length > maxRows; kept -= 1) {
+    const mark = describeLeftOut(model, count(lines.length - 1 - kept, 'more line'));
+    cut = [...folded.slice(0, kept).flat(), mark, ...folded.at(-1)!];
+  }
+  return cut.length < whole.length ? cut : whole;
 }
 
 function describeLeftOut({ glyphs }: LabModel, what: string): Line {

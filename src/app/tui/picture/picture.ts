@@ -64,6 +64,10 @@ export function drawPicture(observation: Observation, options: PictureOptions): 
   const canvas = new Canvas(size.columns, laneY + rows.lanes);
   drawRegions(canvas, story, row, { top: top - 1, bottom: laneY - 1, isClosed: rows.regions > 0 });
   drawBoxes(canvas, story, row, lines, top);
+  // Without a row for the count of hidden keys, the bottom of the last box has it.
+  const hiddenKeys = subjects.keys.length - keys.length;
+  if (hiddenKeys > 0 && rows.rest === 0 && options.isLive !== true)
+    canvas.write(row.boxes.at(-1)!.x + 1, frameY, [['dim', ` +${count(hiddenKeys, 'key')} `]]);
   const area = { row, stressed, gone: remark.gone ?? [], endY: rows.clients, arrowY: top - 1 };
   drawClients(canvas, story, operations.slice(0, rows.clients), area);
   drawLinks(canvas, story.glyphs, row, layLinks(links, rows.lanes), { frameY, laneY });
@@ -115,9 +119,10 @@ function planRows(story: PictureStory, subjects: PictureSubjects, options: Pictu
     stores: countStoreRows(story),
     rest: 0,
     gap: 1,
-    remark: wrapRemark(remark, story, size.columns, 3).length,
+    remark: wrapRemark(remark, story, size.columns, isLive ? 3 : Infinity).length,
   };
   const vital = {
+    remark: isLive ? 0 : wanted.remark,
     siblings: isLive ? 2 : 4,
     log: story.otherShards.length > 0 ? wanted.log : 0,
     keys: keys.filter(({ reason }) => reason === 'chosen').length,
@@ -167,6 +172,7 @@ function countHidden(
   return parts.length === 0 ? '' : ` not drawn: ${parts.join(', ')}`;
 }
 
+/** A text that needs more than `max` rows loses whole clauses from its end, and says so with a mark. */
 function wrapRemark(
   { level, text }: Remark,
   { glyphs }: PictureStory,
@@ -175,12 +181,18 @@ function wrapRemark(
   moment?: PictureMoment,
 ): readonly Line[] {
   const sign = { good: '=', caution: glyphs.warn, bad: '!' }[level];
-  const whole: Line =
+  const paint = (words: string): Line =>
     moment === undefined
-      ? [[level, `${sign} ${text}`]]
+      ? [[level, `${sign} ${words}`]]
       : [
           ['dim', `${glyphs.forwards} ${moment.number}/${moment.total} `],
-          ['point', text],
+          ['point', words],
         ];
-  return wrapLine(whole, columns - 1, max, glyphs.more).map((line) => [' ', ...line]);
+  const fits = (line: Line): boolean => wrapLine(line, columns - 1, max + 1, glyphs.more).length <= max;
+
+  // A semicolon or a full stop inside a quoted value ends no clause.
+  const ends = [...text.matchAll(/"[^"]*"|[;.] /g)].filter(([found]) => !found.startsWith('"'));
+  const shortened = ends.toReversed().map(({ index }) => `${text.slice(0, index + 1)} ${glyphs.more}`);
+  const shown = [text, ...shortened].map(paint).find(fits) ?? paint(text);
+  return wrapLine(shown, columns - 1, max, glyphs.more).map((line) => [' ', ...line]);
 }

@@ -88,7 +88,7 @@ const restMs = 500;
 export function tellStory(seen: Observation, { ascii, before, selected, wires }: StoryOptions): PictureStory {
   const snapshot = ofShard(seen.snapshot, 0);
   const connectivity = wires ?? connectivityOf(snapshot);
-  const nodes = arrangeNodes(listStoryNodes(seen), connectivity);
+  const nodes = arrangeNodes(listStoryNodes(seen), connectivity, snapshot.faults);
   const former = seen.kind.rules.leader === null ? undefined : before?.snapshot.health.shards[0];
   const single = seen.operations.filter(({ load }) => load === null);
   const known = new Set(
@@ -148,8 +148,13 @@ function listFiredTraps(seen: Observation | undefined): readonly FaultView[] {
 }
 
 /** The nodes of a region stand together. Without regions, the sides of a partition do, unless one side is a single node. */
-function arrangeNodes(nodes: readonly StoryNode[], { groups }: Connectivity): readonly StoryNode[] {
-  const sides = groups.every((ids) => ids.length > 1) ? groups : [];
+function arrangeNodes(
+  nodes: readonly StoryNode[],
+  { groups }: Connectivity,
+  faults: readonly FaultView[],
+): readonly StoryNode[] {
+  const hasSides = groups.every((ids) => ids.length > 1) || faults.some(({ kind }) => kind === 'partition');
+  const sides = hasSides ? groups : [];
   return [
     ...Map.groupBy(nodes, ({ id, view }) => view.region ?? sides.find((ids) => ids.includes(id))).values(),
   ].flat();

@@ -47,6 +47,7 @@ export function fillMoment(
   );
   const left = free + gap + rest - more;
   const added = Math.min(left, Math.max(0, 2 - remark));
+  const newGap = Math.min(1, left - added);
   return {
     story,
     subjects,
@@ -54,8 +55,8 @@ export function fillMoment(
       ...plannedRows,
       lanes: lanes + more,
       rest: 0,
-      remark: remark + added,
-      gap: Math.min(1, left - added),
+      remark: remark + left - newGap,
+      gap: newGap,
     },
   };
 }
