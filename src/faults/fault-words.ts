@@ -12,6 +12,19 @@ export function describeFault(text: string, nodes: readonly string[], regions: r
   return typeof fault === 'string' ? text : describeEffect(fault);
 }
 
+/** What is true once the fault with the command `text` has ended. */
+export function describeFaultEnd(text: string, nodes: readonly string[], regions: readonly string[]): string {
+  const fault = decodeFault(text, nodes, regions);
+  if (typeof fault === 'string') return `the fault ${text} ends`;
+  if (fault.kind === 'partition') return 'the partition of the network ends';
+  if (fault.kind === 'trap') return 'the trap ends';
+  if (fault.kind === 'limit') return `${fault.node} has no limit on requests any more`;
+  if (fault.kind === 'skew') return `the clock of ${fault.node} is right again`;
+  if (fault.kind === 'disk') return `the disk of ${fault.node} works again`;
+  // "n3 is cut off" becomes "n3 is no longer cut off".
+  return describeEffect(fault).replace(/ (is|are) /, ' $1 no longer ');
+}
+
 const trapEffects = {
   'lose-request': 'a commit will be lost',
   'lose-reply': 'the reply to a commit will be lost',

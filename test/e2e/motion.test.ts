@@ -63,7 +63,7 @@ test('a write is confirmed, travels, waits at a cut, and arrives at heal, also i
   expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(/x=blue, n=1 held ► ✕ cut/);
   const healed = await step('heal', 'wait caught-up');
   expect(healed.told).toMatch(
-    /^A fault ends: "n3 is cut off from the other nodes" no longer holds.\n[^]*"blue" for x.* n3 only now/,
+    /^n3 is no longer cut off from the other nodes.\n[^]*"blue" for x.* n3 only now/,
   );
   expect(healed.end).not.toContain('held');
 });
@@ -245,7 +245,7 @@ test('a write that loses at once is not called stored, and a tombstone is not ca
   await step('skew n1 --offset 1h', 'put x early --at n1 --w all');
   const late = await step('put x late --at n3 --w all');
   expect(late.told).toContain('n3 compares "late" with its own value, and then has "early".');
-  expect(late.end).toMatch(/Gone: "late".* have "early", stamped [\w ]+ later \([\d:.]+ against [\d:.]+\)/);
+  expect(late.end).toMatch(/Gone: "late".* have "early", which has a timestamp [\w ]+ later/);
   await step('del x --at n1 --w all');
   expect((await step('get x --r all --at n1')).told).toContain('n2 tells n1 that it has a tombstone');
 });

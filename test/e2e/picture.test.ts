@@ -49,7 +49,7 @@ test('multi-leader: regions are frames, and a conflict names both versions, also
     'put t Final --at n2 --as bo',
   );
   expect(apart).toMatch(/ eu ╌.* us ╌.*Draft ≠ by al.*Final ≠ by bo.*clock 45m ahead.*✕ cut/);
-  const lost = /put t Final → ok +✕ LOST[^]*bo's "Final" lost to al's "Draft", written earlier/;
+  const lost = /put t Final → ok +✕ LOST[^]*bo's "Final" lost to al's "Draft", which was written earlier/;
   expect(await step('heal', 'wait converged')).toMatch(lost);
   expect((await own.run(['watch', '--once', '--view', 'overview'])).stdout).toMatch(
     /^ ▲ at least 1 acknowledged write is lost/,

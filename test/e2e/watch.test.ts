@@ -83,7 +83,7 @@ describe('watch, in a terminal', () => {
     await press('y', '2 leaders');
     await press('w\r', 'put city Rome --at n2 --as bob  ok');
     await terminal.shows('alice: put city Lima → ok  ✕ LOST');
-    await terminal.shows('bob: get city → Oslo  ! missed a lost write');
+    await terminal.shows('bob: get city → Oslo  ! newer write is lost');
     expect((await own.run(['watch', '--once'])).stdout).toMatch(
       /alice: put city Lima → ok[^]*bob: put city Rome → ok[^]*city +Lima ≠.*(?: city +Rome +│.*){2}/,
     );

@@ -34,7 +34,8 @@ export function listDivergedRows({ nodes }: ClusterDiff, maxRows: number): reado
     for (const column of columns.size === 0 ? [null] : columns) {
       const key = column === null ? name : `${name} ${column}`;
       const copies = Object.fromEntries([...rows].map(([node, row]) => [node, showCells(row, column)]));
-      keys.push({ key, shard: 0, reason: 'found', isRow: true, copies });
+      const description = describeRow(diffs[0]!.table, Object.values(diffs[0]!.key!), column);
+      keys.push({ key, description, shard: 0, reason: 'found', isRow: true, copies });
     }
   }
   return keys;
@@ -42,6 +43,16 @@ export function listDivergedRows({ nodes }: ClusterDiff, maxRows: number): reado
 
 function nameRow({ table, key }: TableDiff): string {
   return [table, ...Object.values(key ?? {}).map(formatCell)].join(' ');
+}
+
+/** Such as `row 1 of users`, or with a column `the city of row 1 of users`. */
+export function describeRow(
+  table: string,
+  key: readonly (Row[string] | undefined)[],
+  column: string | null,
+): string {
+  const row = `row ${key.map(formatCell).join(', ')} of ${table}`;
+  return column === null ? row : `the ${column} of ${row}`;
 }
 
 function showCells(row: Row | null, column: string | null): SeenCopy {

@@ -89,6 +89,8 @@ export interface SeenKey {
   readonly reason: 'chosen' | 'used' | 'found';
   /** It is a row of an SQL table, or a cell of one. Commands and messages do not name it. */
   readonly isRow?: true;
+  /** The name of a row or cell in a sentence, such as `the city of row 1 of users`. */
+  readonly description?: string;
   /** For a chosen key in a mode with the setting `versions`: its value, and the number of nodes in the cluster. */
   readonly versioning?: { readonly rule: string; readonly nodes: number };
   /** A node is absent if it was not read. */

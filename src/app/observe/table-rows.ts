@@ -1,7 +1,7 @@
 import { compareText } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { StatementResult, TableShape } from '../../replication/sql/tables.ts';
-import { formatCell } from './diverged-rows.ts';
+import { describeRow, formatCell } from './diverged-rows.ts';
 import type { SeenKey } from './observation.ts';
 
 /** A table as one node has it. */
@@ -16,27 +16,41 @@ export const maxTableRows = 10;
 /** The cells of a table in the form of keys such as `users 1 name`. The only column beside the key is not named. */
 export function listTableCells(tables: readonly ReadTable[]): readonly SeenKey[] {
   const byNode = tables.map((table) => [table.node, nameCells(table)] as const);
-  const names = [...new Set(byNode.flatMap(([, cells]) => [...cells.keys()]))];
-  return names.toSorted(compareText).map((key) => ({
+  const all = new Map(byNode.flatMap(([, cells]) => [...cells]));
+  return [...all.keys()].toSorted(compareText).map((key) => ({
     key,
+    description: all.get(key)!.description,
     shard: 0,
     reason: 'chosen',
     isRow: true,
     copies: Object.fromEntries(
-      byNode.map(([node, cells]) => [node, { state: 'stored', values: [cells.get(key) ?? []].flat() }]),
+      byNode.map(([node, cells]) => [
+        node,
+        { state: 'stored', values: [cells.get(key)?.value ?? []].flat() },
+      ]),
     ),
   }));
 }
 
-function nameCells({ shape: { name, columns, key }, rows }: ReadTable): ReadonlyMap<string, string> {
+interface NamedCell {
+  readonly value: string;
+  readonly description: string;
+}
+
+function nameCells({ shape: { name, columns, key }, rows }: ReadTable): ReadonlyMap<string, NamedCell> {
   const others = columns.filter((column) => !key.includes(column));
-  return new Map(
-    rows.flatMap((row) => {
-      const format = (column: string): string => formatCell(row[columns.indexOf(column)]);
-      const head = [name, ...key.map(format)].join(' ');
-      return others.map(
-        (column) => [others.length === 1 ? head : `${head} ${column}`, format(column)] as const,
-      );
-    }),
-  );
+  const cells = new Map<string, NamedCell>();
+  for (const row of rows) {
+    const id = key.map((column) => row[columns.indexOf(column)]);
+    const head = [name, ...id.map(formatCell)].join(' ');
+    for (const column of others) {
+      const named = others.length === 1 ? null : column;
+      const value = formatCell(row[columns.indexOf(column)]);
+      cells.set(named === null ? head : `${head} ${named}`, {
+        value,
+        description: describeRow(name, id, named),
+      });
+    }
+  }
+  return cells;
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { listSettings } from '../../../src/app/report/facts.ts';
-import { describeFault } from '../../../src/faults/fault-words.ts';
+import { describeFault, describeFaultEnd } from '../../../src/faults/fault-words.ts';
 import type { Recording } from '../../../src/cluster/recording/recording.ts';
 import { faultKinds } from '../../../src/faults/faults.ts';
 
@@ -15,6 +15,14 @@ test.for([
   ['lag @followers --pause', 'replication to the followers is paused'],
 ])('a slide names %s in words', ([text, words]) => {
   expect(describeFault(text!, nodes, [])).toBe(words);
+});
+
+test.for([
+  ['partition n1/n2,n3', 'the partition of the network ends'],
+  ['link n1:n2 --loss 100% --class append', 'copies from n1 to n2 are no longer lost'],
+  ['lag @followers --pause', 'replication to the followers is no longer paused'],
+])('the end of %s has words', ([text, words]) => {
+  expect(describeFaultEnd(text!, nodes, [])).toBe(words);
 });
 
 test('each kind of fault has words', () => {

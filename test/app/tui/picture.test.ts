@@ -39,6 +39,17 @@ test.for([
   expect(lines.find((line) => line.includes('│ seat'))!.match(/(Alice|Bob)( ≠)?/g)).toEqual(shown);
 });
 
+test('a low picture counts the chosen keys that it has no room for', () => {
+  const values = Object.fromEntries(['a', 'b', 'c', 'd', 'e', 'f'].map((key) => [`key-${key}`, ['1', '1']]));
+  const seen = observationOf(healthy(2, 9, 0), [], values);
+  const chosen: Observation = { ...seen, keys: seen.keys.map((key) => ({ ...key, reason: 'chosen' })) };
+  for (let rows = 5; rows <= 16; rows += 1) {
+    const text = asText(draw(chosen, 80, rows));
+    const counted = Number(/(?:\+|not drawn: )(\d) key/.exec(text)?.[1] ?? 0);
+    expect(new Set(text.match(/key-\w/g)).size + counted, text).toBe(6);
+  }
+});
+
 test('a conflict shows the timestamps that decided, and is newer than a stale read before it', () => {
   const operations = operationsOf('al write x A n1 a/1', 'bo write x B n2 b/1', 'cy read x A n1');
   const version = { edit: null, region: '', time: 0 };
@@ -59,7 +70,7 @@ test('a conflict shows the timestamps that decided, and is newer than a stale re
   const seen = markAnomalies({ ...healed, conflicts: [{ ...conflict, state: 'resolved' }] }, () => false);
   expect(asText(draw(apart))).toContain('Stale read');
   expect(asText(draw(seen))).toContain(
-    `al's "A" lost to bo's "B", stamped (00:00:01.000002 against 00:00:01.000001);`,
+    `al's "A" lost to bo's "B", which has a timestamp less than 1ms later;`,
   );
 });
 

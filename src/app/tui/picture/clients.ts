@@ -179,7 +179,7 @@ function describeOperation(
       ['dim', hasDetail && isOnForkedLog(operation, story) ? ' the new leader lacks it' : ''],
     ];
   if (stale !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
-  return operation.missesLostWrite ? [...told, ['caution', '  ! missed a lost write']] : told;
+  return operation.missesLostWrite ? [...told, ['caution', '  ! newer write is lost']] : told;
 }
 
 function describeAnswer(operation: SeenOperation, width: number, story: PictureStory): Span {

@@ -1,5 +1,5 @@
 /** The stores that `sink` fills stand as boxes below the nodes, in a step that has changed one of them. */
-import { compareText } from '../../../lib/text.ts';
+import { compareText, count } from '../../../lib/text.ts';
 import { Canvas } from '../canvas.ts';
 import { clipLine, fit, widthOf, type Line } from '../line.ts';
 import type { PictureStory } from './story.ts';
@@ -32,7 +32,7 @@ export function drawStores(story: PictureStory, columns: number, rows: number): 
     const hidden = documents.size - names.slice(0, rows - 2).filter((one) => documents.has(one)).length;
     const title: Line = [
       ['bold', ` store ${showText(name, 20, story)} `],
-      ['dim', hidden > 0 ? `+${hidden} not drawn ` : ''],
+      ['dim', hidden > 0 ? `(${count(hidden, 'more document')}) ` : ''],
     ];
     canvas.write(x, 0, [['dim', box.topLeft + edge + box.topRight]]);
     canvas.write(x + 1, 0, clipLine(title, width - 2, more));

@@ -10,7 +10,7 @@ import type { ClusterChange } from '../../observe/motion/cluster-timeline.ts';
 import { isUp } from '../../observe/motion/under-way.ts';
 import type { SeenOperation } from '../../observe/observation.ts';
 import type { PictureMoment } from '../slow-motion.ts';
-import { describeFault } from '../../../faults/fault-words.ts';
+import { describeFault, describeFaultEnd } from '../../../faults/fault-words.ts';
 import { nameNodes, nameSeenKey, nameSeenWrite, nameWho, quoteSeen } from './remarks/phrases.ts';
 import type { PictureStory } from './story.ts';
 import { showSiblings, showText, describeErrorCode } from './words.ts';
@@ -187,8 +187,11 @@ function describeReply(command: SeenOperation, isOnlyCopy: boolean, story: Pictu
   const why = error === null ? '' : ` (${describeErrorCode(error, story.kind)})`;
   if (outcome === 'info')
     return `${beginWith(who, command)} does not learn whether the write has happened${why}.`;
-  if (outcome === 'fail' || node === null)
-    return `${beginWith(who, command)} has no success with ${nameRequest(command, story)}${why}.`;
+  if (outcome === 'fail' || node === null) {
+    const request = nameRequest(command, story);
+    const deed = request.startsWith('a ') ? request.slice('a '.length) : `write of ${request}`;
+    return `${beginWith(who, command)}'s ${deed} fails${why}.`;
+  }
   if (command.f === 'read')
     return `${node} answers ${who}'s read of ${nameSeenKey(command, story)}: ${quoteSeen(listTexts(value), story)}.`;
   return `${node} answers ${quoteSeen([result ?? 'ok'], story)} to ${who}.${isOnlyCopy && findOtherValues(node, { key: command.key ?? undefined, value: findWritten(command) }, story) === null ? ` Only ${node} has the write.` : ''}`;
@@ -202,13 +205,11 @@ function describeTimeout(node: NodeId, { snapshot }: PictureStory): string {
 function describeChanges(changes: readonly ClusterChange[], story: PictureStory): string {
   const ids = story.snapshot.nodes.map(({ id }) => id);
   const regions = story.snapshot.nodes.flatMap(({ region }) => region ?? []);
-  const describeFaults = (wanted: ClusterChange['to']): readonly string[] =>
+  const describeFaults = (wanted: ClusterChange['to'], describe: typeof describeFault): readonly string[] =>
     changes.flatMap(({ fault, to }) =>
-      fault !== undefined && to === wanted
-        ? describeFault(showText(fault.text, 80, story), ids, regions)
-        : [],
+      fault !== undefined && to === wanted ? describe(showText(fault.text, 80, story), ids, regions) : [],
     );
-  const [begun, ended] = [describeFaults('on'), describeFaults('off').map((text) => `"${text}"`)];
+  const [begun, ended] = [describeFaults('on', describeFault), describeFaults('off', describeFaultEnd)];
   const nodes = changes
     .filter(({ fault }) => fault === undefined)
     .map(
@@ -217,9 +218,7 @@ function describeChanges(changes: readonly ClusterChange[], story: PictureStory)
     );
   return [
     ...(begun.length === 0 ? [] : [`A fault begins: ${joinWithAnd(begun)}.`]),
-    ...(ended.length === 0
-      ? []
-      : [`A fault ends: ${joinWithAnd(ended)} no longer ${ended.length === 1 ? 'holds' : 'hold'}.`]),
+    ...(ended.length === 0 ? [] : [`${beginSentence(joinWithAnd(ended))}.`]),
     ...nodes,
   ].join(' ');
 }

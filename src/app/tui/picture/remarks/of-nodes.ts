@@ -94,7 +94,7 @@ export function tellFinding(story: PictureStory, level: Remark['level']): Remark
       (one) => one.level === level && !(isAtRest === false && isOrdinaryLag(one, shard, snapshot, kind)),
     );
     if (finding === undefined) continue;
-    const text = describeFinding(finding, story);
+    const text = finding.text === 'diverged' ? 'the nodes have diverged' : describeFinding(finding, story);
     // The name of a node keeps its small letter.
     const sentence = shards.length > 1 ? `Shard ${shard}: ${text}` : beginSentence(text);
     return { level, text: `${safe(sentence, ascii)}.` };

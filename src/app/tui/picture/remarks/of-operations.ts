@@ -136,7 +136,7 @@ export function tellConflict(story: PictureStory): Remark | null {
   const stamp =
     loser.timestamp === null || winner.timestamp === null
       ? ''
-      : `, ${wasFirst ? 'written earlier but ' : ''}${describeStamps(winner.timestamp, loser.timestamp)}`;
+      : `, which ${wasFirst ? 'was written earlier but ' : ''}${describeStamps(winner.timestamp, loser.timestamp)}`;
   return {
     level: 'bad',
     text: `${head}: ${name(loser)} lost to ${name(winner)}${stamp}; ${safe(resolution, story.ascii)}.`,
@@ -234,21 +234,13 @@ export function tellQuorumRead(story: PictureStory): Remark | null {
   return { level: 'good', text, about: [read], key: key.key };
 }
 
-const halfDayMs = 12 * 3_600_000;
-
-/** `30 Dec 14:05`, in UTC. */
-function formatDayAndTime(ms: number): string {
-  return new Date(ms).toUTCString().replace(/^\w+, (\d+ \w+) \S+ (\d+:\d+).*/, '$1 $2');
-}
-
+/** The end of a clause about the winner of two writes, such as `has a timestamp 9.4s later`. */
 function describeStamps(winnerMs: number, loserMs: number | undefined): string {
-  if (loserMs === undefined) return `stamped ${formatTimestamp(winnerMs)}`;
-  // Two times of day alone would mislead at midnight, or if they are days apart.
-  const [high, low] = [winnerMs, loserMs].map((ms) =>
-    winnerMs - loserMs < halfDayMs ? formatTimestamp(ms, [winnerMs, loserMs]) : formatDayAndTime(ms),
-  );
-  const later = winnerMs - loserMs >= 1 ? `${shortDuration(winnerMs - loserMs)} later ` : '';
-  return `stamped ${later}(${high} against ${low})`;
+  if (loserMs === undefined) return `has the timestamp ${formatTimestamp(winnerMs)}`;
+  const leadMs = winnerMs - loserMs;
+  if (leadMs === 0) return 'has the same timestamp';
+  const distance = Math.abs(leadMs) < 1 ? 'less than 1ms' : shortDuration(Math.abs(leadMs));
+  return `has a timestamp ${distance} ${leadMs > 0 ? 'later' : 'earlier'}`;
 }
 
 /** Without a log or a list of conflicts, only the values show what became of a write. */
@@ -270,7 +262,7 @@ export function tellOverwrite(story: PictureStory): Remark | null {
       [last],
     );
   const { timestamp } = listHomeCopies(key)[0]?.[1] ?? {};
-  const stamp = timestamp === undefined ? '' : `, ${describeStamps(timestamp, last.timestamp)}`;
+  const stamp = timestamp === undefined ? '' : `, which ${describeStamps(timestamp, last.timestamp)}`;
   if (hasVanished(last, story))
     return tell(
       `Gone: ${nameSeenWrite(last, story)} for ${nameSeenKey(key, story)} was confirmed, but the nodes have ${quoteSeen(values, story)}${stamp}.`,

@@ -6,14 +6,14 @@ import { nameNodes, nameSeenKey, nameSeenWrite, quoteSeen, type Remark } from '.
 
 export function tellDivergence(story: PictureStory): Remark | null {
   if (story.snapshot.divergence.state !== 'diverged') return null;
-  const difference = tellDifference(story, story.keys, 'The nodes have diverged, and differ in');
+  const difference = tellDifference(story, story.keys, 'The nodes have diverged, and differ');
   return difference && { ...difference, level: 'bad' };
 }
 
 export function tellDifference(
   story: PictureStory,
   keys: readonly StoryKey[],
-  head = 'The nodes differ in',
+  head = 'The nodes differ',
 ): Remark | null {
   const key = keys.find(({ odd }) => odd.length > 0);
   if (key === undefined) return null;
@@ -30,8 +30,9 @@ export function tellDifference(
   });
   const clauses = shown.map(({ clause }) => clause).join(groups.length === 2 ? ', but ' : '; ');
   const about = shown.flatMap(({ author }) => author ?? []);
-  const others = keys.filter(({ odd }) => odd.length > 0).length > 1 ? ', among others' : '';
-  const text = `${head} ${nameSeenKey(key, story)}${others}: ${clauses}.`;
+  const isOneOfSeveral = keys.filter(({ odd }) => odd.length > 0).length > 1;
+  const name = key.description === undefined ? nameSeenKey(key, story) : showText(key.description, 48, story);
+  const text = `${head}${isOneOfSeveral ? ', for example' : ''} in ${name}: ${clauses}.`;
   return { level: 'caution', text, about, key: key.key };
 }
 
