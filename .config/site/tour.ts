@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
+import { findChallengeOfLab } from '../../src/app/commands/shared/lab-challenge.ts';
 import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
 import { readLab } from '../../src/app/lab/parse/read-lab.ts';
 import { escapeMarkup } from '../../src/app/page/markup.ts';
@@ -89,10 +90,15 @@ function addNavigation(report: string, lab: Lab, next: Lab | undefined): string 
     next === undefined
       ? 'The tour ends here. <a rel="next" href="../labs/index.html">See all labs</a>'
       : `Next: <a rel="next" href="${next.name}.html">${escapeMarkup(next.front.title)}</a>`;
+  const challenge = findChallengeOfLab(lab.name);
+  const build =
+    challenge === undefined
+      ? ''
+      : `<p>Then <a href="../docs/challenges/${challenge}.html">build it yourself</a>: <code>replab challenge ${challenge}</code></p>`;
   const ending = `<div class="story"><p><b>${onward}</b></p>
     <p>This page is the recording of one run. To run the lab on a cluster of your own,
     <a href="../docs/install.html">install replab</a> and type:</p>
-    <p><code>replab lab run ${lab.name}</code></p></div>`;
+    <p><code>replab lab run ${lab.name}</code></p>${build}</div>`;
   const screen = `<section class="screen"><div class="place"><b>What next</b></div>${ending}</section>`;
   const links = '<a href="../index.html">Tour</a><a href="../docs/index.html">Manual</a>';
   let html = replacePart(report, /<\/header>/, (end) => links + end);

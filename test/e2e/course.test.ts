@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { markLabDone, saveProgress } from '../../src/app/lab/course/progress.ts';
 import { openLab } from '../../src/app/lab/catalogue.ts';
-import { courseLabs, courseParts, tourLabs } from '../../src/app/lab/course/syllabus.ts';
+import { courseLabs, tourLabs } from '../../src/app/lab/course/syllabus.ts';
 import { missingLines, readmeTranscript } from '../house/transcripts.ts';
 import { tempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
@@ -63,12 +63,6 @@ test('the tour shows the picture of the README', { tags: 'commit' }, async () =>
   await expect.poll(() => missingLines(shown, terminal.lines().join('\n'))).toEqual([]);
   terminal.type('q');
   await expectEnd(watching, 0, 'lab next --tour');
-});
-
-test('each challenge that a part names exists', async () => {
-  const listed = await shell().ok('challenge');
-  for (const name of courseParts.flatMap(({ challenge }) => challenge ?? []))
-    expect(listed).toMatch(new RegExp(`^\\d+ +${name} `, 'm'));
 });
 
 test('a practice task is no part of an answer file, or of its grade', async () => {

@@ -147,7 +147,10 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     const overflows = `[...document.querySelectorAll('html, .shown')].map((one) => one.scrollWidth - one.clientWidth)`;
     expect(await page.evaluate(overflows)).toEqual([0, 0]);
     await goTo('[rel=next]');
-    expect(await page.locator('.shown code').innerText()).toBe('replab lab run failover-lost-writes');
+    expect(await page.locator('.shown code').allInnerTexts()).toEqual([
+      'replab lab run failover-lost-writes',
+      'replab challenge failover',
+    ]);
   });
 
   test('unfolds a diagram that names faults in words, with no edge of a bar through a name', async () => {

@@ -8,12 +8,8 @@ import { blocksOf, labelOfLab, type Lab } from '../lab/lab.ts';
 import { openLabReport } from '../lab/output/lab-report.ts';
 import { openLabPlayer } from '../lab/labs.ts';
 import { openPageOfPlayer } from '../lab/player/open-page.ts';
-import {
-  describeCoursePosition,
-  findCoursePosition,
-  findDoneLabs,
-  type CoursePosition,
-} from '../lab/course/standing.ts';
+import { describeCoursePosition } from '../lab/course/further-work.ts';
+import { findCoursePosition, findDoneLabs, type CoursePosition } from '../lab/course/standing.ts';
 import { noProgress, readProgress, saveProgress, type LabProgress } from '../lab/course/progress.ts';
 import { saidWithBusy } from '../lab/run/step-output.ts';
 import { exitOf } from '../lab/verdict.ts';

@@ -6,9 +6,9 @@ import type { Style } from '../../../lib/style.ts';
 import type { LabAid } from '../aid.ts';
 import { openLab } from '../catalogue.ts';
 import type { Lab } from '../lab.ts';
+import { describeCoursePosition } from './further-work.ts';
 import { readTourChoice } from './progress.ts';
 import {
-  describeCoursePosition,
   findCoursePosition,
   findStanding,
   isOnTour,

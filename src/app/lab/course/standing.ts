@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { findLabFile, isOwnLab, ownLabs } from '../../commands/shared/lab-names.ts';
 import type { Lab } from '../lab.ts';
 import { readProgress, readTourChoice } from './progress.ts';
-import { courseLabs, courseParts, findCoursePart, tourLabs } from './syllabus.ts';
+import { courseLabs, findCoursePart, tourLabs } from './syllabus.ts';
 
 /** How far a reader is in the course, or in the tour. Numbers count from 1, within that track. */
 export interface CourseStanding {
@@ -61,34 +61,6 @@ export function findCoursePosition(
 /** Such as "lab 14 of 57" and "tour 3 of 8". */
 export function labelCoursePosition({ track, number, total }: CoursePosition): string {
   return `${track === 'tour' ? 'tour' : 'lab'} ${number} of ${total}`;
-}
-
-/** The lines with which a lab ends. `called` is the start of a command line. */
-export function describeCoursePosition(position: CoursePosition | null, called: string): readonly string[] {
-  if (position === null) return [];
-  const { track, number, total, done, next } = position;
-  const here = `This was ${numberInTrack(track, number)} of ${total} in the ${track}. You have done ${done === total ? 'them all' : done}.`;
-  const lines = [here, ...describeFurtherWork(position, called)];
-  if (next === null) return lines;
-  return [...lines, `Next: ${called} lab ${track === 'tour' ? 'next --tour' : `run ${next.name}`}`];
-}
-
-/** What a reader can do at the end of a part, or of the tour. Empty elsewhere. */
-export function describeFurtherWork(
-  { track, number, next }: CoursePosition,
-  called: string,
-): readonly string[] {
-  if (track === 'course') {
-    const challenge = courseParts.find(({ labs }) => labs.at(-1) === courseLabs[number - 1])?.challenge;
-    return challenge === undefined ? [] : [`Build this part yourself: ${called} challenge ${challenge}`];
-  }
-  if (next !== null) return [];
-  return [
-    `Write your own node: ${called} challenge`,
-    `Break a cluster yourself: ${called} up && ${called} watch`,
-    `Solve an exercise: ${called} lab run exercise-single-leader`,
-    `Look up a topic in the other labs: ${called} lab list`,
-  ];
 }
 
 /** The labs of the course that the reader has finished, on any engine. */

@@ -2,8 +2,6 @@ interface CoursePart {
   readonly title: string;
   /** The last one ends with a task. */
   readonly labs: readonly string[];
-  /** The challenge in which a reader builds what the part has shown. */
-  readonly challenge?: string;
 }
 
 /**
@@ -13,7 +11,6 @@ interface CoursePart {
 export const courseParts: readonly CoursePart[] = [
   {
     title: 'Leaders and followers',
-    challenge: 'followers',
     labs: [
       'leader-follower',
       'why-latency',
@@ -27,7 +24,6 @@ export const courseParts: readonly CoursePart[] = [
   },
   {
     title: 'Failover',
-    challenge: 'failover',
     labs: [
       'pause-is-not-death',
       'failover',
@@ -42,7 +38,6 @@ export const courseParts: readonly CoursePart[] = [
   { title: 'Replication logs', labs: ['log-statement', 'log-wal', 'log-logical', 'log-trigger'] },
   {
     title: 'Replication lag',
-    challenge: 'read-your-writes',
     labs: [
       'sync-to-all-stops',
       'eventual-consistency',
@@ -58,7 +53,6 @@ export const courseParts: readonly CoursePart[] = [
   },
   {
     title: 'Resolving conflicts',
-    challenge: 'many-leaders',
     labs: [
       'convergence-lww',
       'convergence-priority',
@@ -72,7 +66,6 @@ export const courseParts: readonly CoursePart[] = [
   { title: 'Topologies', labs: ['topology-circular', 'topology-star', 'topology-all-to-all'] },
   {
     title: 'No leader',
-    challenge: 'quorums',
     labs: [
       'write-while-down',
       'read-repair',

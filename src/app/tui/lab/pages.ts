@@ -1,7 +1,8 @@
 import { foldLine } from '../../../lib/fold.ts';
 import { blocksOf } from '../../lab/lab.ts';
 import type { LabStep } from '../../lab/run/lab-run.ts';
-import { describeFurtherWork, numberInTrack, type CoursePosition } from '../../lab/course/standing.ts';
+import { describeFurtherWork } from '../../lab/course/further-work.ts';
+import { numberInTrack, type CoursePosition } from '../../lab/course/standing.ts';
 import { plainCommandText } from '../../lab/player/plain-command.ts';
 import { commandsOfScreen, type ProseItem } from '../../lab/player/step-screen.ts';
 import { lineText, safe, type Line } from '../line.ts';

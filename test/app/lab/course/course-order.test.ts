@@ -8,12 +8,8 @@ import { openAll, openLab } from '../../../../src/app/lab/catalogue.ts';
 import { chaptersOf, engineOfLab } from '../../../../src/app/lab/lab.ts';
 import { reportStanding } from '../../../../src/app/lab/course/standing-text.ts';
 import { drawLabList } from '../../../../src/app/lab/course/list-table.ts';
-import {
-  describeCoursePosition,
-  findCoursePosition,
-  findDoneLabs,
-  findStanding,
-} from '../../../../src/app/lab/course/standing.ts';
+import { describeCoursePosition } from '../../../../src/app/lab/course/further-work.ts';
+import { findCoursePosition, findDoneLabs, findStanding } from '../../../../src/app/lab/course/standing.ts';
 import {
   areOnlyTasksLeft,
   markLabDone,
@@ -28,6 +24,7 @@ import {
   tourLabs,
 } from '../../../../src/app/lab/course/syllabus.ts';
 import { builtInEngine } from '../../../../src/model/spec.ts';
+import { courseChallenges } from '../../../../src/verify/challenges/course.ts';
 import { tempDir } from '../../../support/until.ts';
 
 const { labs } = openAll(ownLabs());
@@ -53,7 +50,8 @@ const needs: Readonly<Record<string, readonly string[]>> = {
   'exercise-multi-leader': ['conflict-detection', 'convergence-priority'],
   'exercise-leaderless': ['read-repair', 'quorums', 'quorum-limits'],
   'follower-catch-up': ['leader-follower'],
-  'log-trigger': ['new-follower', 'log-statement'],
+  'log-statement': ['new-follower'],
+  'log-trigger': ['failover', 'log-logical'],
   'conflict-avoidance': ['conflict-detection'],
   'custom-on-read': ['convergence-record'],
   'topology-all-to-all': ['topology-circular', 'topology-star'],
@@ -103,22 +101,36 @@ test('the end of the tour names the challenges, `watch`, an exercise and the oth
   expect(openLab(null, /lab run (\S+)/.exec(text)![1]!).tasks).not.toEqual([]);
 });
 
-test.for(courseParts.slice(0, -1))(
-  '$title ends with a practice task, and only there names its challenge',
-  (part) => {
-    const last = openLab(null, part.labs.at(-1)!);
-    expect(last.tasks.at(-1)).toMatchObject({
-      isGraded: false,
-      examples: [{ mark: 'solution' }, { mark: 'wrong' }],
+test.for(courseParts.slice(0, -1))('$title ends with a practice task', (part) => {
+  expect(openLab(null, part.labs.at(-1)!).tasks.at(-1)).toMatchObject({
+    isGraded: false,
+    examples: [{ mark: 'solution' }, { mark: 'wrong' }],
+  });
+});
+
+test('the lab of a challenge names it, and so does the last lab of its part', () => {
+  const root = tempDir();
+  const listNamed = (names: readonly string[], isTour: boolean): readonly string[] =>
+    names.flatMap((name) => {
+      const lines = describeCoursePosition(findCoursePosition(root, openLab(null, name), isTour), 'replab');
+      return [...lines.join('\n').matchAll(/replab challenge (\S+)/g)].map((found) => `${name}: ${found[1]}`);
     });
-    const root = tempDir();
-    const named = part.labs.map((name) => {
-      const lines = describeCoursePosition(findCoursePosition(root, openLab(null, name)), 'replab');
-      return /replab challenge (\S+)/.exec(lines.join('\n'))?.[1];
-    });
-    expect(named).toEqual([...part.labs.slice(1).map(() => undefined), part.challenge]);
-  },
-);
+  const own = courseChallenges.map(({ lab, name }) => `${lab}: ${name}`);
+  const endsOfParts = [
+    'failover-timeout: failover',
+    'exercise-single-leader: read-your-writes',
+    'custom-on-read: many-leaders',
+    'leaderless-multi-dc: quorums',
+  ];
+  expect(listNamed(courseLabs, false).toSorted()).toEqual([...own, ...endsOfParts].toSorted());
+  expect(listNamed(tourLabs, true)).toEqual([
+    'leader-follower: followers',
+    'failover-lost-writes: failover',
+    'read-your-writes: read-your-writes',
+    'convergence-lww: many-leaders',
+    'read-repair: quorums',
+  ]);
+});
 
 test('a reader who has chosen nothing gets the tour, until three other labs are done; JSON keeps the whole course', () => {
   const root = tempDir();
