@@ -191,8 +191,9 @@ describe('output that a step leaves out', () => {
     const marked = readLab('one', 'one.md', markedLab.replace('\nlog\n', `\n${mark}log\n`));
     const said = Array.from({ length: 24 }, (_, i) => `begin-${i} ${'word '.repeat(30)}end-${i}.`).join('\n');
     const player = fakePlayer(marked, (step) => (step.text === 'log' ? { ...step, said } : step));
-    const shots = await Array.fromAsync(walk(modelOf(columns, rows, { player })));
-    return shots.find((shot) => shot.includes('$ replab log'))!;
+    for await (const shot of walk(modelOf(columns, rows, { player })))
+      if (shot.includes('$ replab log')) return shot;
+    throw new Error('No screen shows the command.');
   }
 
   test.for(sizes)('at %ix%i, each line is whole or counted', async ([columns, rows]) => {
