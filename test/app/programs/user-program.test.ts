@@ -127,18 +127,6 @@ test('on macOS, `run` follows a process that shows no environment for as long as
   expect(listRunning(pids)).toEqual([]);
 });
 
-test('if replab leads its process group, it ends an orphan that shows no environment', async () => {
-  const { words, workers } = prepare(`env -i ${worker} & until [ -s "$0" ]; do sleep 0.05; done`);
-  const module = new URL('../../../src/app/programs/user-program.ts', import.meta.url).href;
-  const code = `const program = (await import('${module}')).startUserProgram(${JSON.stringify(words)}, {}, 'ignore');
-    await program.exit; await program.end()`;
-  const owner = spawn(process.execPath, ['--import=tsx', '--input-type=module', '-e', code], {
-    detached: true,
-  });
-  await until('the end', () => owner.exitCode !== null);
-  expect([owner.exitCode, listRunning(await workers(1))]).toEqual([0, []]);
-});
-
 test('a program with its own group ends when SIGKILL ends replab', async () => {
   const { words, workers } = prepare(
     `(env -i ${worker} &); (setsid ${worker} &); setsid env -i ${worker} & ${worker}`,

@@ -43,6 +43,7 @@ export class ProgramTree {
     if (root.pid === undefined) return;
     if (hasOwnGroup(scope)) this.#group = guardGroup(root);
     // macOS hides the environment of its own programs, such as `sh` and `sleep`, so only their parent identifies them.
+    // An orphan in replab's group proves nothing: a script may have started it before replab.
     if (scope === 'session' || scope === 'server' || (scope === 'group' && !hasProc()))
       this.#endPolls = pollRegularly((table, earlier) => this.#findIn(table, earlier));
   }
@@ -102,8 +103,6 @@ export class ProgramTree {
         (skipsMarkOf?.has(key) !== true && readVariables().includes(this.#mark))
       )
         found.add(pid);
-    if (this.#scope === 'group' && ourGroup === process.pid)
-      for (const { pid } of listUnmarkedOrphans(rows)) found.add(pid);
     for (const pid of found)
       for (const row of rows)
         if (row.pid === pid || row.parent === pid || row.group === pid) {
@@ -112,15 +111,6 @@ export class ProgramTree {
         }
     return [...found];
   }
-}
-
-/**
- * Takes the process group that replab leads, as when a user types the command into a shell. Only replab and the other commands
- * of its pipeline are children of that shell. An orphan in the group is then the program's, even if it shows no environment.
- */
-function listUnmarkedOrphans(group: readonly ProcessRow[]): readonly ProcessRow[] {
-  const parents = new Set([process.ppid, ...group.map(({ pid }) => pid)]);
-  return group.filter(({ parent, readVariables }) => !parents.has(parent) && readVariables().join('') === '');
 }
 
 /** `earlier` has the keys of the last poll, whose marks need no second reading. */
