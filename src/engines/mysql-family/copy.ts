@@ -38,7 +38,7 @@ const programOptions = { env: { MYSQL_TEST_LOGIN_FILE: '/dev/null' } };
  * out the header, and `loadSession` replaces it. The other flags restore what `--compact` also turns off.
  */
 const withoutHeader = ['--compact', '--add-drop-table', '--add-locks', '--disable-keys'];
-const loadSession = `${ownSession}, sql_log_bin = 0, time_zone = '+00:00', unique_checks = 0, foreign_key_checks = 0,
+const loadSession = `${ownSession}, NAMES utf8mb4, sql_log_bin = 0, time_zone = '+00:00', unique_checks = 0, foreign_key_checks = 0,
   sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES' ${pickSql(', check_constraint_checks = 0', '')}`;
 
 const askMs = 10_000;
@@ -60,7 +60,25 @@ export async function askSource<T>(
   }
 }
 
-/** The snapshot of a dump does not cover the list of databases, the columns or the accounts, so it is repeated if they change. */
+/** What the snapshot of a dump does not cover. */
+interface SourceState {
+  /** The checksums of the accounts and the time zones. */
+  readonly sums: unknown;
+  readonly databases: readonly string[];
+  readonly columns: ExactColumns;
+}
+
+/** A table that was created or dropped during the dump does not count, because the binary log has that. */
+function isDumpValid(before: SourceState, after: SourceState, dumpedTables: ReadonlySet<string>): boolean {
+  const isSelectedRight = (path: string): boolean =>
+    after.columns[path] === undefined || isDeepStrictEqual(before.columns[path], after.columns[path]);
+  return (
+    isDeepStrictEqual([before.sums, before.databases], [after.sums, after.databases]) &&
+    [...dumpedTables].every(isSelectedRight)
+  );
+}
+
+/** The dump is repeated if the source changes meanwhile in a way that its snapshot does not cover. */
 async function dumpSource(
   node: ServerNode,
   source: NodeId,
@@ -68,7 +86,7 @@ async function dumpSource(
   plan: CopyPlan,
 ): Promise<string> {
   const systemTables = [...plan.grantTables, ...zoneTables];
-  const pollSource = (): Promise<{ readonly databases: readonly string[]; readonly columns: ExactColumns }> =>
+  const pollSource = (): Promise<SourceState> =>
     askSource(node, source, async (connection) => ({
       sums: await connection.readRows(
         `${liftMysqlRowLimit}; CHECKSUM TABLE mysql.${systemTables.join(', mysql.')}`,
@@ -87,8 +105,13 @@ async function dumpSource(
   ];
   for (;;) {
     const before = await pollSource();
+    const dumpedTables = new Set<string>();
+    const findColumns = (path: string): ExactColumns[string] => {
+      dumpedTables.add(path);
+      return before.columns[path];
+    };
     const run = (...flags: readonly string[]): Promise<string> =>
-      withExactRelay(node.readSetting().peers[source]!, before.columns, (port) =>
+      withExactRelay(node.readSetting().peers[source]!, findColumns, (port) =>
         node.run([...program, `--port=${port}`, ...flags], programOptions),
       );
     const all = [
@@ -103,7 +126,7 @@ async function dumpSource(
       plan.dump((flags) => run(...flags, ...all), files.dump),
       run('--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables),
     ]);
-    if (isDeepStrictEqual(await pollSource(), before)) return adoptPosition;
+    if (isDumpValid(before, await pollSource(), dumpedTables)) return adoptPosition;
   }
 }
 

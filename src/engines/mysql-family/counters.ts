@@ -31,7 +31,7 @@ export async function persistCounters(connection: MysqlConnection): Promise<void
       if (last === undefined)
         await connection.ask(`ALTER TABLE ${path} AUTO_INCREMENT = ${next}, ALGORITHM = INPLACE`);
     } catch (error) {
-      // The table may be locked by an open transaction. Its rows are still a valid baseline.
+      // The server may refuse, for example if an open transaction locks the table. The rows are still a valid baseline.
       if (!(error instanceof MysqlError)) throw error;
     }
   }

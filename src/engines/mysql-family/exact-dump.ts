@@ -13,7 +13,10 @@ import type { MysqlConnection } from './connection.ts';
 import { quoteMysqlName } from './sql-text.ts';
 
 /** For each table that needs an edit, by its quoted path: the expressions for all its columns, by their quoted names. */
-export type ExactColumns = Readonly<Record<string, Readonly<Record<string, string>>>>;
+export type ExactColumns = Readonly<Record<string, Readonly<Record<string, string>> | undefined>>;
+
+/** The relay calls this with the quoted path of each table whose rows the dumper selects. */
+type FindColumns = (path: string) => ExactColumns[string];
 
 const headerBytes = 4;
 const commands = { useDatabase: 2, query: 3 };
@@ -29,7 +32,7 @@ function selectForInsert(column: string, type: string, charset: string | null): 
   // Labels are ambiguous: the error value of an ENUM, and the empty SET, print like the member ''.
   if (type === 'enum' || type === 'set') return `CAST(${column} AS UNSIGNED)`;
   // Other character sets have bytes that do not return from Unicode, such as 0x8790 in cp932.
-  if (charset !== null && !/^(?:utf8|latin1)/.test(charset)) return `CONVERT(${column} USING binary)`;
+  if (charset !== null && !/^(?:utf8|latin1|ascii)/.test(charset)) return `CONVERT(${column} USING binary)`;
   return column;
 }
 
@@ -50,13 +53,13 @@ export async function listExactColumns(connection: MysqlConnection): Promise<Exa
 /** Runs `dump` with the port of a relay to `sourcePort`. The dumper must use neither TLS nor compression. */
 export async function withExactRelay<T>(
   sourcePort: number,
-  tables: ExactColumns,
+  findColumns: FindColumns,
   dump: (port: number) => Promise<T>,
 ): Promise<T> {
   const relay = createServer({ noDelay: true }, (dumper) => {
     const source = connect({ host: '127.0.0.1', port: sourcePort, noDelay: true });
     // A failure closes both sockets, and the dumper reports it.
-    pipeline(editPackets(dumper, tables), source, dumper).catch(() => dumper.destroy());
+    pipeline(editPackets(dumper, findColumns), source, dumper).catch(() => dumper.destroy());
   });
   await once(relay.listen({ host: '127.0.0.1', port: 0 }), 'listening');
   try {
@@ -67,7 +70,7 @@ export async function withExactRelay<T>(
 }
 
 /** A packet has three bytes of length and a sequence number. One with the number 0 begins with a command. */
-async function* editPackets(dumper: Socket, tables: ExactColumns): AsyncGenerator<Buffer> {
+async function* editPackets(dumper: Socket, findColumns: FindColumns): AsyncGenerator<Buffer> {
   let database = '';
   let pending = Buffer.alloc(0);
   for await (const chunk of dumper) {
@@ -79,19 +82,20 @@ async function* editPackets(dumper: Socket, tables: ExactColumns): AsyncGenerato
 
       const command = header[3] === 0 ? payload[0] : null;
       if (command === commands.useDatabase) database = payload.toString('utf8', 1);
-      if (command === commands.query) payload = Buffer.from(editQuery(payload.toString(), database, tables));
+      if (command === commands.query)
+        payload = Buffer.from(editQuery(payload.toString(), database, findColumns));
       header.writeUIntLE(payload.length, 0, 3);
       yield Buffer.concat([header, payload]);
     }
   }
 }
 
-function editQuery(query: string, database: string, tables: ExactColumns): string {
+function editQuery(query: string, database: string, findColumns: FindColumns): string {
   // This is the dumper's first statement. Under a global row limit, it would leave out rows and tables.
   if (query.endsWith("SET @@SQL_MODE='' */")) return `${query}, sql_select_limit = 18446744073709551615`;
 
   return query.replace(rowQuery, (unchanged, list: string, table: string) => {
-    const columns = tables[`${quoteMysqlName(database)}.${table}`];
+    const columns = findColumns(`${quoteMysqlName(database)}.${table}`);
     if (columns === undefined) return unchanged;
     const exact =
       list === '*'
