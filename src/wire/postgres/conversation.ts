@@ -16,7 +16,14 @@ const stepsByType: Readonly<Record<string, (exchange: PgExchange, message: Uint8
 };
 
 /** How many bytes the session keeps of a message that passes. */
-const keptByType: Readonly<Record<string, number>> = { Q: 65_536, P: 2 ** 20, B: 65_536, E: 128, C: 128 };
+const keptByType: Readonly<Record<string, number>> = {
+  Q: 65_536,
+  P: 2 ** 20,
+  B: 65_536,
+  D: 128,
+  E: 128,
+  C: 128,
+};
 const clientTypes = 'PBDESQCHFdcfpX';
 const maxSessionBytes = 64 * 2 ** 20;
 /** A longer pipeline waits. Its replies overflow the server's buffer, so they come without a Flush. */
