@@ -61,3 +61,8 @@ const writingBuiltIns = /^pg_catalog\.(?:setval|lowrite|lo_\w+)$/;
 export function isPureFunction(name: string): boolean {
   return name.startsWith('pg_catalog.') ? !writingBuiltIns.test(name) : pureFunctions.has(name);
 }
+
+/** A user's function such as `jsonb_merge_deep` may write. But its result is likely a transformed value, and no running total. */
+export function isNamedLikeBuiltIn(name: string): boolean {
+  return !name.startsWith('pg_temp.') && Object.keys(families).some((prefix) => name.startsWith(prefix));
+}

@@ -1,6 +1,6 @@
 /** Builds the one description of an SQL statement that the rules of a sweep read. */
 import { sqlClauses, type StatementEffect, type TracedStatement } from '../model/commit.ts';
-import { isPureFunction } from './pure-functions.ts';
+import { isNamedLikeBuiltIn, isPureFunction } from './pure-functions.ts';
 import { readSqlTokens, type SqlDialect, type SqlExpression, type SqlToken } from './sql-tokens.ts';
 import { sqlWords } from './sql-words.ts';
 
@@ -87,7 +87,9 @@ function accumulates(inner: SqlExpression | undefined): boolean {
   for (let expression = inner; expression !== undefined; expression = expression.outer) {
     const call = expression.opener?.role === 'call' ? nameCall(expression.opener) : null;
     if (expression.hasOperator) return true;
-    if (call !== null && (sqlWords.appendingFunctions.has(call) || !isPureFunction(call))) return true;
+    if (call === null) continue;
+    if (sqlWords.appendingFunctions.has(call)) return true;
+    if (!isPureFunction(call) && !isNamedLikeBuiltIn(call)) return true;
   }
   return false;
 }

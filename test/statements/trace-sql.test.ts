@@ -108,6 +108,7 @@ test.for([
   ['select json_agg(n), jsonb_set(j), pg_advisory_lock(1), pg_catalog.format_type(1) from a', 'read', ''],
   ['select json_import_order($1)', 'call', ''],
   ['select json_api.delete_user(1)', 'call', ''],
+  ['update a set doc = jsonb_merge_deep(doc, $1)', 'set', 'a'],
   ['select pg_charge(1)', 'call', ''],
   ['select pg_temp.now()', 'call', ''],
   ["select pg_catalog.setval('s', 1)", 'call', ''],
