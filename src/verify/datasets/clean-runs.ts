@@ -207,10 +207,10 @@ export class CleanRuns {
       );
     const weighed = this.#changes.weigh(differences, evidence);
     const hasMore = weighed.has('more') || excess.length > 0;
-    const shown: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
+    const byCommits: WriteDirection = hasMore === weighed.has('less') ? null : hasMore ? 'more' : 'less';
     const steps =
-      shown === null ? this.#changes.listRepeatedSteps(differences, commits?.repeatedSteps ?? []) : [];
-    const direction = steps.length > 0 ? 'more' : shown;
+      byCommits === null ? this.#changes.listRepeatedSteps(differences, commits?.repeatedSteps ?? []) : [];
+    const direction = steps.length > 0 ? 'more' : byCommits;
     // A harmless difference, which a user may accept, must not hide a finding.
     if (direction === null && random !== null && random.verdict !== 'differs') return random;
     const ordered = alternateTables([

@@ -15,7 +15,7 @@ export interface RepeatedStep {
   /** In lower case, as a trace has them. */
   readonly tables: readonly string[];
   readonly column: string;
-  /** The numbers in the writes that were repeated with the same values, without their signs. */
+  /** The numbers by which it moves the column, without their signs. Empty unless it was repeated with the same values. */
   readonly amounts: readonly number[];
 }
 

@@ -33,6 +33,7 @@ interface Place {
   readonly cells: Cell[];
   /** The random words of all its cells. */
   readonly words: Set<string>;
+  readonly texts: Set<string>;
 }
 
 interface Cell {
@@ -47,6 +48,8 @@ type Places = ReadonlyMap<string, Place>;
 interface Link {
   readonly from: string;
   readonly to: string;
+  /** The partners are equal as a whole. One shared word is then not enough, as the user's id in `uploads/USER/FILE`. */
+  readonly isCopy: boolean;
   /** The number of cells of `from` that have no partner in `to`, even in a clean run. */
   readonly unmatched: number;
   /** The number of different values that both places hold together after a clean run. */
@@ -54,6 +57,10 @@ interface Link {
 }
 
 const maxSentences = 20;
+/** Thousands of keys may hold the id of one import. Each is linked to only so many of the others, and a split still shows. */
+const maxPartnersOfWord = 8;
+/** Each link costs a pass over two places in each run. Those between tables come first. */
+const maxLinks = 1000;
 
 /** The links between the random values of two clean runs. */
 export class ValueLinks {
@@ -74,13 +81,10 @@ export class ValueLinks {
     const secondPartners = findPartners(secondPlaces);
     for (const [from, partners] of findPartners(firstPlaces))
       for (const to of partners) {
+        if (this.#links.length === maxLinks) return;
         if (secondPartners.get(from)?.has(to) !== true) continue;
-        const one = measureLink(firstPlaces.get(from)!, firstPlaces.get(to)!);
-        const other = measureLink(secondPlaces.get(from)!, secondPlaces.get(to)!);
-        // If the clean runs disagree, they have shared their words by chance.
-        if (one.unmatched.length !== other.unmatched.length) continue;
-        const values = Math.max(one.values, other.values);
-        this.#links.push({ from, to, unmatched: one.unmatched.length, values });
+        const link = learnLink(from, to, [firstPlaces, secondPlaces]);
+        if (link !== null) this.#links.push(link);
       }
   }
 
@@ -98,7 +102,7 @@ export class ValueLinks {
       if (isWanted !== undefined && !isWanted(from.owner) && !isWanted(to.owner)) continue;
 
       // A partner that is merely absent, such as a cached copy, adds no value.
-      const { unmatched, values } = measureLink(from, to);
+      const { unmatched, values } = measureLink(from, to, link.isCopy);
       if (unmatched.length <= link.unmatched || values <= link.values) continue;
 
       names.add(from.name).add(to.name);
@@ -117,9 +121,16 @@ export class ValueLinks {
       for (const { title, name, text } of listTexts(item)) {
         const words = splitWords(text, this.#nowMs).filter((word) => !this.#fixedWords.has(word));
         if (words.length === 0) continue;
-        const place = places.get(title) ?? { name, owner: item.item.owner, cells: [], words: new Set() };
+        const place = places.get(title) ?? {
+          name,
+          owner: item.item.owner,
+          cells: [],
+          words: new Set(),
+          texts: new Set(),
+        };
         places.set(title, place);
         place.cells.push({ text, words });
+        place.texts.add(text);
         for (const word of words) place.words.add(word);
       }
     return places;
@@ -153,7 +164,7 @@ function splitWords(text: string, nowMs: number): readonly string[] {
   const { uuids, rest: withTimes } = splitOffUuids(text);
   const rest = maskTimes(withTimes, nowMs).replaceAll(/%[\dA-F]{2}/gi, ' ');
   const words = rest.match(/[\w-]{6,}/g) ?? [];
-  const pieces = rest.match(/[a-z\d]{8,}/gi) ?? [];
+  const pieces = rest.match(/[a-z\d]{8,}|\d{6,}/gi) ?? [];
   const all = [...uuids.map((uuid) => uuid.replaceAll('-', '')), ...words, ...pieces];
   return [...new Set(all.map((word) => word.toLowerCase()))];
 }
@@ -162,21 +173,46 @@ function splitWords(text: string, nowMs: number): readonly string[] {
 function findPartners(places: Places): ReadonlyMap<string, ReadonlySet<string>> {
   const holders = new Map<string, string[]>();
   for (const [title, { words }] of places)
-    for (const word of words)
-      if (/\d/.test(word) || word.length >= 16) holders.set(word, [...(holders.get(word) ?? []), title]);
+    for (const word of words) {
+      if (!/\d/.test(word) && word.length < 16) continue;
+      if (!holders.has(word)) holders.set(word, []);
+      holders.get(word)!.push(title);
+    }
 
   const partners = new Map(Array.from(places.keys(), (title) => [title, new Set<string>()]));
   for (const titles of holders.values())
-    for (const from of titles) for (const to of titles) if (to !== from) partners.get(from)!.add(to);
+    for (const from of titles.toSorted().slice(0, maxPartnersOfWord))
+      for (const to of titles) {
+        if (to === from) continue;
+        partners.get(from)!.add(to);
+        partners.get(to)!.add(from);
+      }
   return partners;
 }
 
-/** The cells of `from` that share no random word with `to`, and the number of different values in both places. */
-function measureLink(
-  from: Place,
-  to: Place,
-): { readonly unmatched: readonly Cell[]; readonly values: number } {
-  const unmatched = from.cells.filter(({ words }) => !words.some((word) => to.words.has(word)));
+/** Null if the clean runs disagree, because they have then shared their words by chance. */
+function learnLink(from: string, to: string, cleanRuns: readonly Places[]): Link | null {
+  const measure = (isCopy: boolean): readonly LinkState[] =>
+    cleanRuns.map((places) => measureLink(places.get(from)!, places.get(to)!, isCopy));
+  const byWords = measure(false);
+  const unmatched = byWords[0]!.unmatched.length;
+  const hasThatMany = (state: LinkState): boolean => state.unmatched.length === unmatched;
+  if (!byWords.every(hasThatMany)) return null;
+  const values = Math.max(...byWords.map((state) => state.values));
+  return { from, to, isCopy: measure(true).every(hasThatMany), unmatched, values };
+}
+
+interface LinkState {
+  /** The cells of `from` that have no partner in `to`. */
+  readonly unmatched: readonly Cell[];
+  /** The number of different values in both places. */
+  readonly values: number;
+}
+
+function measureLink(from: Place, to: Place, isCopy: boolean): LinkState {
+  const hasPartner = ({ text, words }: Cell): boolean =>
+    isCopy ? to.texts.has(text) : words.some((word) => to.words.has(word));
+  const unmatched = from.cells.filter((cell) => !hasPartner(cell));
   const values = new Set([...to.cells, ...unmatched].map(({ words }) => words.join()));
   return { unmatched, values: values.size };
 }

@@ -1,5 +1,6 @@
 /** Tells a repeat that builds on its own first attempt from one that only overwrites it. */
 import type { Commit } from '../../model/commit.ts';
+import { listSpelledTokens } from '../../statements/commit-values.ts';
 import { usesOldValue } from '../../statements/effects.ts';
 import { hasOpaqueWrite, WrittenTables } from '../../statements/written-tables.ts';
 import type { RepeatedStep } from '../datasets/repeated-steps.ts';
@@ -38,18 +39,32 @@ export function listRepeatedSteps({ trapped, clean }: TrapSite): readonly Repeat
   };
   const { writes = [], spelledWrites = [] } = trapped.commit;
 
-  const amounts = spelledWrites
-    .filter((text) => isRepeated((commit) => commit.spelledWrites?.includes(text)))
-    .flatMap((text) => text.match(/\b\d+(?:\.\d+)?\b/g) ?? [])
-    .map(Number);
+  const repeatedTexts = spelledWrites.filter((text) =>
+    isRepeated((commit) => commit.spelledWrites?.includes(text)),
+  );
 
   const steps: RepeatedStep[] = [];
   for (const { pattern, tables, assigned } of writes) {
+    const columns = assigned.filter(({ oldValue }) => oldValue === 'accumulated');
+    if (columns.length === 0) continue;
     if (!isRepeated((commit) => commit.writes?.some((write) => write.pattern === pattern))) continue;
-    for (const { column, oldValue } of assigned)
-      if (oldValue === 'accumulated') steps.push({ tables, column, amounts });
+    for (const { column } of columns) {
+      // A loop of `n = n + 1` moves a counter of generations by more than 1.
+      const given = listAmounts(spelledWrites, column);
+      if (given.length > 0 && given.every((amount) => amount === 1)) continue;
+      steps.push({ tables, column, amounts: listAmounts(repeatedTexts, column) });
+    }
   }
   return steps;
+}
+
+/** The numbers from which these statements compute a column: 20 for `set balance = coalesce(balance, 0) - '20' where id = 7`. */
+function listAmounts(spelledWrites: readonly string[], column: string): readonly number[] {
+  return spelledWrites
+    .flatMap(listSpelledTokens)
+    .filter((token) => token.column?.toLowerCase() === column && token.clause !== 'where')
+    .map(({ text }) => Math.abs(Number(text.replaceAll("'", ''))))
+    .filter((amount) => amount > 0);
 }
 
 /** Each repeated commit only assigns values. It may draw or measure them anew, but it has not applied them twice. */

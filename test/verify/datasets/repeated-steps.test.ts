@@ -29,6 +29,7 @@ test.for([
   ['balance = balance + price * n', 530, 560, 'twice'],
   ['balance = balance - 20', 480, 465, 'differs'],
   ['balance = balance + 1', 501, 502, 'differs'],
+  ['balance = coalesce(balance, 0) + 1', 503, 506, 'differs'],
   ['balance = balance - 1', 499, 498, 'differs'],
   ['balance = 480', 480, 460, 'differs'],
   ['other = other - 20', 480, 460, 'differs'],
@@ -38,8 +39,8 @@ test.for([
 });
 
 test('among several debits, the repeated one gives the step', () => {
-  const debits = ['balance = balance - 20', 'balance = balance - 7'];
-  expect(judge(debits, debits[0]!, 473, 453)).toBe('twice');
+  const debits = [`balance = balance - '19.99' where id = 7`, 'balance = balance - 7'];
+  expect(judge(debits, debits[0]!, 473.01, 453.02)).toBe('twice');
 });
 
 test('a refund with the same statement is no repeat', () => {

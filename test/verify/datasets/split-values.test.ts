@@ -54,6 +54,22 @@ test('the sentence shows the value that has no partner', () => {
   ]);
 });
 
+test('two copies of a path have split although they still share the id of their user', () => {
+  const paths = ['a1', 'b2', 'c3', 'c3'].map((user, at) => `uploads/${user.repeat(4)}/${draws[at]}.png`);
+  expect(findSplit(columns, paths)).toBeDefined();
+});
+
+test('a code of six digits is found in a longer name', () => {
+  const codes = ['481920', '730164', '295573', '618042'];
+  expect(findSplit((one, other) => columns(one, `otp_${other}`), codes)).toBeDefined();
+});
+
+test('thousands of keys with one random value do not make millions of links', () => {
+  const imported: Program = (one, other) =>
+    data(table('imports', 'v', [other]), ...Array.from({ length: 5000 }, (_, at) => text(`sku${at}`, one)));
+  expect(findSplit(imported)?.places).toContain('imports.v');
+});
+
 test('UUIDs differ although they begin with the same time, and equal their form without hyphens', () => {
   const uuids = ['aa11', 'aa12', 'bb13', 'bb14'].map(
     (part) => `019b83${part.slice(0, 2)}-${part}-7000-8000-00000000${part}`,
