@@ -88,7 +88,10 @@ export class SweepAcceptor {
     return (run.hasRepeatedStep && this.#findAcceptedDoubt(entry, target)) || entry;
   }
 
-  /** 0.4.0 did not decide a repeated step, and its entries stay valid. That of a failed run has only the commit's tables. */
+  /**
+   * 0.4.0 left a repeated step undecided, and its entries stay valid. It said "other data" if the program succeeded, and
+   * "evidence gone" before a fixture. If the program failed, the entry may list the commit's tables instead of the column.
+   */
   #findAcceptedDoubt(entry: AcceptedResult, { tables }: Target): AcceptedResult | undefined {
     const places = tables.map(this.#hide);
     const candidates = [
@@ -119,7 +122,10 @@ export function openSweepAccepted(
 /** The new results that would keep a strict sweep from exit 0. */
 export function listAcceptable(runs: readonly TrappedRun[]): readonly TrappedRun[] {
   return runs.filter(
-    ({ verdict, halfway, accepted }) =>
-      !accepted && !withoutEntry.has(verdict) && (verdict !== 'failed' || halfway === true),
+    ({ verdict, halfway, isUncheckedSplit, accepted }) =>
+      !accepted &&
+      !isUncheckedSplit &&
+      !withoutEntry.has(verdict) &&
+      (verdict !== 'failed' || halfway === true),
   );
 }

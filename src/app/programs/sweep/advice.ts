@@ -1,4 +1,5 @@
 /** The usual fixes for the results of a sweep. */
+import type { Commit } from '../../../model/commit.ts';
 import { groupRun, type TrappedRun } from './result.ts';
 
 export function listUsualFixes(runs: readonly TrappedRun[]): readonly string[] {
@@ -10,7 +11,7 @@ function adviseOnRun(run: TrappedRun): readonly string[] {
   const advice: string[] = [];
   if (verdict === 'twice')
     advice.push(
-      run.hasRepeatedStep
+      accumulatesBesideKey(target.commit)
         ? 'Let the unique key guard the whole transaction: if the key exists already, skip the update too.'
         : 'Give the write a unique key that is the same in each attempt, or do not retry it.',
     );
@@ -37,4 +38,12 @@ function adviseOnRun(run: TrappedRun): readonly string[] {
       "If a trap hit your test's own fixture, select only the commits under test with --match PATTERN.",
     );
   return advice;
+}
+
+/** The transaction has a unique key already, but that guards only its INSERT. */
+function accumulatesBesideKey({ writes = [] }: Commit): boolean {
+  return (
+    writes.some(({ clauses }) => clauses.includes('do nothing') || clauses.includes('insert ignore')) &&
+    writes.some(({ assigned }) => assigned.some(({ oldValue }) => oldValue === 'accumulated'))
+  );
 }

@@ -87,7 +87,7 @@ export interface RunJudgement {
   readonly hasRepeatedStep?: true;
   readonly split?: SplitValue | undefined;
   /** The result rests only on `split`, and `--check split-values` is off. It is a warning even in a strict sweep. */
-  readonly needsCheck?: true;
+  readonly isUncheckedSplit?: true;
   readonly accepted?: { readonly reason: string };
 }
 
@@ -137,11 +137,11 @@ export class SweepResult {
 }
 
 export function weighRun(
-  { verdict, halfway, needsStrict, needsCheck, accepted }: RunJudgement,
+  { verdict, halfway, needsStrict, isUncheckedSplit, accepted }: RunJudgement,
   isStrict: boolean,
 ): RunWeight {
   if (accepted !== undefined) return 'accepted';
-  if (needsCheck === true) return 'warning';
+  if (isUncheckedSplit === true) return 'warning';
   if (isStrict) return halfway === true ? 'open' : verdicts[verdict].weight;
   return needsStrict === true ? 'warning' : verdicts[verdict].weight;
 }
@@ -232,9 +232,13 @@ export function addRunDoubts({ runs, doubts, warnings }: SweepResult, isStrict: 
       const { length } = some.filter((run) => run.verdict === verdict);
       return length > 0 && 'doubt' in row ? `${count(length, 'run')} ${row.doubt}` : [];
     });
-  for (const doubt of describe(having('open'))) doubts.add(doubt);
+  // The usual doubt about other data advises --verify, which would not look for the split.
+  const hasSplit = ({ verdict, split }: TrappedRun): boolean => verdict === 'differs' && split !== undefined;
+  const splits = having('open').filter(hasSplit).length;
+  if (splits > 0) doubts.add(`${count(splits, 'run')} left a random value split in two.`);
+  for (const doubt of describe(having('open').filter((run) => !hasSplit(run)))) doubts.add(doubt);
   warnings.push(
-    ...describe(having('warning').filter(({ needsCheck }) => !needsCheck)).map(
+    ...describe(having('warning').filter(({ isUncheckedSplit }) => !isUncheckedSplit)).map(
       (doubt) => `${doubt} With --strict, that is not decided.`,
     ),
   );
@@ -246,7 +250,7 @@ export function addRunDoubts({ runs, doubts, warnings }: SweepResult, isStrict: 
     doubts.add(
       `${count(untried, 'run')} never reached the commit with the trap. The program has to do the same in each run.`,
     );
-  const failed = runs.filter((run) => groupRun(run) === 'not decided' && !run.needsCheck).length;
+  const failed = runs.filter((run) => groupRun(run) === 'not decided' && !run.isUncheckedSplit).length;
   if (failed > 0 && hasOnlyFailures(runs) && having('open').length + having('finding').length === 0)
     doubts.add(`${count(failed, 'run')} may have left a part of the work, and none reported success.`);
 }

@@ -20,7 +20,7 @@ export function gradeSplit(run: TrappedRun, isChecked: boolean): TrappedRun {
 
   if (!isChecked)
     return groupRun(run) === 'passed'
-      ? { ...run, verdict: 'differs', details, places, needsCheck: true }
+      ? { ...run, verdict: 'differs', details, places, isUncheckedSplit: true }
       : { ...run, details };
   if (run.verdict === 'passed' || run.verdict === 'failed')
     return { ...run, verdict: 'differs', details, places, halfway: false };

@@ -18,7 +18,7 @@ export function listSweepFields(report: SweepReport): object {
         target,
         needsStrict: _,
         hasUnseenLocations: __,
-        needsCheck: ___,
+        isUncheckedSplit: ___,
         hasRepeatedStep: ____,
         ...run
       } = whole;

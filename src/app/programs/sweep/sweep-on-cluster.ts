@@ -57,6 +57,8 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
     if (options.verify !== null && options[name].length > 0)
       result.warnings.push(`--${name} has no effect, because --verify judges the data.`);
   const checksSplits = host.isChecked('split-values');
+  if (checksSplits && options.verify !== null)
+    result.warnings.push('--check split-values has no effect, because --verify judges the data.');
   const beganMs = performance.now();
   await series.run(() =>
     withJobs(sweep, (jobs) =>

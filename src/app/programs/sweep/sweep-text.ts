@@ -79,6 +79,7 @@ export function describeSweepEnd(
   });
   const shown = listShown(report);
   const found = new Set(runs.filter(isFinding).flatMap(({ places = [] }) => places));
+  for (const place of runs.flatMap(({ split }) => split?.places ?? [])) found.add(place);
   const { text, tone } = headSweep(report);
   const mayAccept = concludeSweep(report) === 'inconclusive' && listAcceptable(runs).length > 0;
   const blocks = [
@@ -183,9 +184,14 @@ export function headSweep(result: SweepResult): {
   if (conclusion === 'violated')
     return { text: count(groupTraps(result.runs).get('bug')!.length, 'finding'), tone: 'bad' };
   if (conclusion !== 'ok') return { text: 'not decided', tone: 'warn' };
-  const splits = new Set(listOpenSplits(result.runs).map(({ target }) => target)).size;
+  const splits = new Set(listOpenSplits(result.runs).map(({ split }) => split!.places.toSorted().join()))
+    .size;
   if (splits > 0) return { text: count(splits, 'split value'), tone: 'warn' };
-  return { text: result.runs.some(isFinding) ? 'only accepted findings' : 'nothing found', tone: 'good' };
+  if (result.runs.some(isFinding)) return { text: 'only accepted findings', tone: 'good' };
+  return {
+    text: result.runs.some(({ split }) => split) ? 'only accepted results' : 'nothing found',
+    tone: 'good',
+  };
 }
 
 /** A terminal gets the counts on a line of their own, and a log gets all in its last line. */
