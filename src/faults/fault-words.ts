@@ -16,13 +16,26 @@ export function describeFault(text: string, nodes: readonly string[], regions: r
 export function describeFaultEnd(text: string, nodes: readonly string[], regions: readonly string[]): string {
   const fault = decodeFault(text, nodes, regions);
   if (typeof fault === 'string') return `the fault ${text} ends`;
-  if (fault.kind === 'partition') return 'the partition of the network ends';
-  if (fault.kind === 'trap') return 'the trap ends';
-  if (fault.kind === 'limit') return `${fault.node} has no limit on requests any more`;
-  if (fault.kind === 'skew') return `the clock of ${fault.node} is right again`;
-  if (fault.kind === 'disk') return `the disk of ${fault.node} works again`;
-  // "n3 is cut off" becomes "n3 is no longer cut off".
-  return describeEffect(fault).replace(/ (is|are) /, ' $1 no longer ');
+  switch (fault.kind) {
+    case 'partition':
+      return 'the partition of the network ends';
+    case 'cut':
+      return `the link ${formatEnds(fault)} is no longer cut`;
+    case 'isolate':
+      return `${fault.node} is no longer cut off from the other nodes`;
+    case 'link':
+      return describeLink(fault, 'are no longer');
+    case 'lag':
+      return describeLag(fault, 'is no longer');
+    case 'skew':
+      return `the clock of ${fault.node} is right again`;
+    case 'limit':
+      return `${fault.node} has no limit on requests any more`;
+    case 'disk':
+      return `the disk of ${fault.node} ${fault.trouble === 'lose-unsynced' ? 'no longer loses unsynced data in a crash' : `is no longer ${fault.trouble}`}`;
+    case 'trap':
+      return 'the trap ends';
+  }
 }
 
 const trapEffects = {
@@ -40,13 +53,9 @@ function describeEffect(fault: FaultParams): string {
     case 'isolate':
       return `${fault.node} is cut off from the other nodes`;
     case 'link':
-      return describeLink(fault);
-    case 'lag': {
-      const { target, delayMs } = fault;
-      const named = { '@followers': 'the followers', '@all': 'all nodes' };
-      const who = typeof target === 'string' ? named[target] : joinWithAnd(target);
-      return `replication to ${who} is ${delayMs === null ? 'paused' : `${exactDuration(delayMs)} late`}`;
-    }
+      return describeLink(fault, 'are');
+    case 'lag':
+      return describeLag(fault, 'is');
     case 'skew': {
       const { node, offsetMs, driftPercent, monotonicDriftPercent } = fault;
       const offset = `is ${exactDuration(Math.abs(offsetMs))} ${offsetMs > 0 ? 'ahead' : 'behind'}`;
@@ -66,7 +75,13 @@ function formatEnds({ from, to }: Readonly<Record<'from' | 'to', readonly LinkEn
   return `from ${joinWithAnd(from)} to ${joinWithAnd(to)}`;
 }
 
-function describeLink(link: ParamsOf<'link'>): string {
+function describeLag({ target, delayMs }: ParamsOf<'lag'>, verb: 'is' | 'is no longer'): string {
+  const named = { '@followers': 'the followers', '@all': 'all nodes' };
+  const who = typeof target === 'string' ? named[target] : joinWithAnd(target);
+  return `replication to ${who} ${verb} ${delayMs === null ? 'paused' : `${exactDuration(delayMs)} late`}`;
+}
+
+function describeLink(link: ParamsOf<'link'>, verb: 'are' | 'are no longer'): string {
   const { classes, lanes, both, delayMs, jitterMs, latency, bytesPerSecond } = link;
   const kinds = classes.length > 0 ? classes : lanes;
   const areCopies = classes.length > 0 && classes.every((one) => copyClasses.includes(one));
@@ -82,5 +97,5 @@ function describeLink(link: ParamsOf<'link'>): string {
         : `${effect}${probability < 1 ? ` (${Number((probability * 100).toPrecision(3))}%)` : ''}`,
     ),
   ];
-  return `${what} ${formatEnds(link)}${both ? ' and back' : ''} are ${joinWithAnd(effects)}`;
+  return `${what} ${formatEnds(link)}${both ? ' and back' : ''} ${verb} ${joinWithAnd(effects)}`;
 }

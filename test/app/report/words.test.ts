@@ -21,6 +21,14 @@ test.for([
   ['partition n1/n2,n3', 'the partition of the network ends'],
   ['link n1:n2 --loss 100% --class append', 'copies from n1 to n2 are no longer lost'],
   ['lag @followers --pause', 'replication to the followers is no longer paused'],
+  ['lag n2 2s', 'replication to n2 is no longer 2s late'],
+  ['cut n1:n3', 'the link from n1 to n3 is no longer cut'],
+  ['isolate n3', 'n3 is no longer cut off from the other nodes'],
+  ['skew n1 --offset -5s', 'the clock of n1 is right again'],
+  ['limit n1 5/s', 'n1 has no limit on requests any more'],
+  ['disk n1 full', 'the disk of n1 is no longer full'],
+  ['disk n1 lose-unsynced', 'the disk of n1 no longer loses unsynced data in a crash'],
+  ['trap lose-reply', 'the trap ends'],
 ])('the end of %s has words', ([text, words]) => {
   expect(describeFaultEnd(text!, nodes, [])).toBe(words);
 });
