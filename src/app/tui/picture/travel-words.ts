@@ -209,7 +209,12 @@ function describeChanges(changes: readonly ClusterChange[], story: PictureStory)
     changes.flatMap(({ fault, to }) =>
       fault !== undefined && to === wanted ? describe(showText(fault.text, 80, story), ids, regions) : [],
     );
-  const [begun, ended] = [describeFaults('on', describeFault), describeFaults('off', describeFaultEnd)];
+  const begun = describeFaults('on', describeFault);
+  // "The partition ends" would also fit a partition that replaces the old one, so only the new state is told.
+  const ambiguous = describeFaults('on', describeFaultEnd);
+  const ended = [...new Set(describeFaults('off', describeFaultEnd))].filter(
+    (end) => !ambiguous.includes(end),
+  );
   const nodes = changes
     .filter(({ fault }) => fault === undefined)
     .map(
@@ -217,8 +222,8 @@ function describeChanges(changes: readonly ClusterChange[], story: PictureStory)
         `${subject} is ${to === 'off' ? '' : to === 'on' ? 'running, as a ' : 'now a '}${status}.`,
     );
   return [
-    ...(begun.length === 0 ? [] : [`A fault begins: ${joinWithAnd(begun)}.`]),
     ...(ended.length === 0 ? [] : [`${beginSentence(joinWithAnd(ended))}.`]),
+    ...(begun.length === 0 ? [] : [`A fault begins: ${joinWithAnd(begun)}.`]),
     ...nodes,
   ].join(' ');
 }
