@@ -5,11 +5,11 @@ import { readCommandLines } from '../../../src/app/lab/parse/command-lines.ts';
 import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';
 import { mistake } from '../../../src/app/lab/parse/mistake.ts';
 import { errorStep, noStep } from '../../../src/app/lab/run/other-steps.ts';
-import { readPlainAnswer } from '../../../src/app/lab/player/plain-command.ts';
+import { nameOfCommand, readPlainAnswer } from '../../../src/app/lab/player/plain-command.ts';
 import { findShownKeys, planLab } from '../../../src/app/lab/player/plan-screens.ts';
 import { readLab } from '../../../src/app/lab/parse/read-lab.ts';
 import { hideFolder } from '../../../src/app/lab/run/run-dir.ts';
-import { commandsOfScreen } from '../../../src/app/lab/player/step-screen.ts';
+import { commandsOfScreen, findStartLine, startsAnew } from '../../../src/app/lab/player/step-screen.ts';
 import { commandLines, outputLines } from '../../../src/app/tui/lab/command-lines.ts';
 import { labLines } from '../../../src/app/tui/lab/frame.ts';
 import { keyFor, labKeys } from '../../../src/app/tui/lab/keys.ts';
@@ -84,6 +84,22 @@ describe('golden frames of a lab', () => {
       expect(shot.split('\n').filter((line) => widthOf(line) > columns)).toEqual([]);
     }
   });
+});
+
+test('shipped labs: no step plays the writes that the step before has hidden after its picture', () => {
+  for (const file of globSync('labs/**/*.md', { cwd: root, exclude: ['**/README.md', 'labs/notes.md'] })) {
+    const steps = planLab(readLab('one', file, readFileSync(join(root, file), 'utf8')))
+      .flatMap((plan) => [...plan.opening, ...plan.screens])
+      .filter(({ pictureLine }) => pictureLine !== null);
+    const played = steps.slice(1).flatMap((step, i) => {
+      if (startsAnew(step) || findStartLine(step) !== null) return [];
+      return commandsOfScreen(steps[i]!).filter(({ line }) => line > steps[i]!.pictureLine!);
+    });
+    const changing = played.filter(
+      (one) => !['expect', 'wait', 'status', 'down'].includes(nameOfCommand(one)),
+    );
+    expect(changing, file).toEqual([]);
+  }
 });
 
 test('shipped labs: the answer is within three screens at 80x24, and no command or prose is lost', async () => {
