@@ -29,7 +29,11 @@ const shown: Readonly<Record<string, readonly RegExp[]>> = {
   ],
   'happens-before': [/│ deleted +n1:2 .*│ 1 bottle ≠ +n1:1 /, /^ +n3 +n1:1 +\S+1 bottle/m],
   'leader-follower': [/first two have set up the cluster/],
-  'log-statement': [/differ, for example in the code of row 1 of\s+coupons/, /│ tickets 2 +\S*\(\S*Alice/],
+  'log-statement': [
+    /differ, for example in the code of row 1 of\s+coupons/,
+    /│ tickets 2 +\S*\(\S*Alice/,
+    /audit 1 receipt.*\n.*tickets 1 .*Alice.*Alice/,
+  ],
   'log-wal': [/NODE +AT +BYTES +PAGE SIZE +FILE/],
   'log-logical': [/\/12:1-[^]*\/12:2-[^]*\/12-[^]*\/13-[^]*\/14-[^]*no record is\s+missing/],
   'sync-to-all-stops': [/4\s*n2\s*unknown\s*unknown\s*ok\s/, /n1 .* n3 .* n4 .*✕.* n2 /],
