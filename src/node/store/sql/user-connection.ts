@@ -167,7 +167,7 @@ export class UserConnection {
       return mayBeUnpublished
         ? {
             ...refused,
-            detail: `${refused.detail}. Only the node that takes writes has more than --publish names`,
+            detail: `${refused.detail}. Followers have only the tables and columns that are listed in --publish`,
           }
         : refused;
     }
