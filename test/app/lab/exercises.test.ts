@@ -108,7 +108,7 @@ test('limits count the commands that act, except `get` and `wait`', () => {
 describe('a lab with a task', () => {
   test('shows no solution, and its handout is the same lab', () => {
     const lab = read(source);
-    const shown = describeLab(lab, { readable: (text) => text, width: 80 });
+    const shown = describeLab(lab, { readable: (text) => text, width: 80, called: 'replab' });
     expect(JSON.stringify(lab.tasks)).toContain('secret');
     expect(shown.text(plain)).toContain('Make n2 lack exactly two keys');
     expect([shown.text(plain), JSON.stringify(shown.json), writeHandout(lab)].join('')).not.toContain(

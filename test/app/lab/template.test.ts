@@ -24,7 +24,7 @@ test('nothing that `lab show` prints depends on the tick or its explanation', ()
     labTemplate.replace('[x]', '[ ]').replace('[ ] Every', '[X] Every').replace('leader first', 'nodes'),
   );
   const show = (one: Lab): unknown => {
-    const shown = describeLab(one, { readable: (text) => text, width: 80 });
+    const shown = describeLab(one, { readable: (text) => text, width: 80, called: 'replab' });
     return [shown.json, shown.text(plain)];
   };
   expect(listQuestions(other)).not.toEqual(listQuestions(lab));

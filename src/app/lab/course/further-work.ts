@@ -19,14 +19,19 @@ export function describeFurtherWork(
   called: string,
 ): readonly string[] {
   const lab = (track === 'tour' ? tourLabs : courseLabs)[number - 1]!;
-  const own = findChallengeOfLab(lab);
-  const built = own === undefined ? [] : [`Build it yourself: ${called} challenge ${own}`];
+  const built = nameChallenge(lab, called);
   if (track === 'tour') return next === null ? [...built, ...listAfterTour(called)] : built;
-  if (own !== undefined) return built;
+  if (built.length > 0) return built;
 
   const endedPart = courseParts.find(({ labs }) => labs.at(-1) === lab);
   const ofPart = endedPart?.labs.flatMap((name) => findChallengeOfLab(name) ?? []) ?? [];
   return ofPart.map((challenge) => `Build this part yourself: ${called} challenge ${challenge}`);
+}
+
+/** The line that names the challenge of a lab of the course; none if the lab has no challenge. */
+export function nameChallenge(lab: string, called: string): readonly string[] {
+  const challenge = findChallengeOfLab(lab);
+  return challenge === undefined ? [] : [`Build it yourself: ${called} challenge ${challenge}`];
 }
 
 function listAfterTour(called: string): readonly string[] {

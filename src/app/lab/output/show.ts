@@ -1,9 +1,11 @@
 import type { DocumentResult } from '../../commands/command.ts';
+import { isOwnLab } from '../../commands/shared/lab-names.ts';
 import { withTightHeap } from '../../../cluster/user-files/tight-heap.ts';
 import { fold } from '../../../lib/fold.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';
 import type { LabAid } from '../aid.ts';
 import { wordFor } from '../catalogue.ts';
+import { nameChallenge } from '../course/further-work.ts';
 import { listHandoutSections, removeSolutions, writeHandout } from '../exercises/handout.ts';
 import { listGradedTasks } from '../exercises/task.ts';
 import { introduceBlock, type Block, type Lab, type LabPart, type Section } from '../lab.ts';
@@ -13,17 +15,19 @@ import { advise } from '../../../lib/advice.ts';
 /** A lab as a page to read. */
 export function describeLab(
   lab: Lab,
-  { readable, width }: Pick<LabAid, 'readable' | 'width'>,
+  { readable, width, called }: Pick<LabAid, 'readable' | 'width' | 'called'>,
 ): DocumentResult {
   const { name, file, front, engine } = lab;
   const sections = listHandoutSections(lab);
   const source = removeSolutions(lab);
+  const drawPage = (): string => readable(pageOf({ ...lab, sections }, width));
+  const challenge = isOwnLab(file) ? nameChallenge(name, called) : [];
   return {
     kind: 'document',
     json: { schema: 'replab.lab/1', name, file, engine, ...front, sections, source } as {
       readonly schema: string;
     },
-    text: () => withTightHeap(source.length, () => readable(pageOf({ ...lab, sections }, width))),
+    text: () => [withTightHeap(source.length, drawPage), ...challenge].join('\n\n'),
     next: [advise('lab', null, [listGradedTasks(lab).length === 0 ? 'run' : 'solve', wordFor(lab)])],
   };
 }

@@ -7,6 +7,7 @@ import { plain } from '../../../../src/lib/style.ts';
 import { openAll, openLab } from '../../../../src/app/lab/catalogue.ts';
 import { chaptersOf, engineOfLab } from '../../../../src/app/lab/lab.ts';
 import { reportStanding } from '../../../../src/app/lab/course/standing-text.ts';
+import { describeLab } from '../../../../src/app/lab/output/show.ts';
 import { drawLabList } from '../../../../src/app/lab/course/list-table.ts';
 import { describeCoursePosition } from '../../../../src/app/lab/course/further-work.ts';
 import { findCoursePosition, findDoneLabs, findStanding } from '../../../../src/app/lab/course/standing.ts';
@@ -219,4 +220,17 @@ test("the sum of the course leaves out the user's own labs", () => {
   const own = { lab: labs[0]!, number: null, part: null, done: true, progress: null };
   const layout = { columns: 80, rows: null, hasParts: true, style: plain };
   expect(drawLabList([{ ...own, number: 1, part: 'One' }, own], layout)).toContain('1 of 1 lab done');
+});
+
+test('`lab show` ends with the challenge of a lab, but not for a file of the user with the same name', () => {
+  const lab = openLab(null, 'read-repair');
+  const aid = { readable: () => 'The page.', width: 80, called: 'replab' };
+  const shown = [lab, { ...lab, file: 'mine/read-repair.md' }, openLab(null, 'log-wal')].map((one) =>
+    describeLab(one, aid).text(plain),
+  );
+  expect(shown).toEqual([
+    'The page.\n\nBuild it yourself: replab challenge quorums',
+    'The page.',
+    'The page.',
+  ]);
 });
