@@ -14,6 +14,7 @@ import type { FaultTime } from '../../verify/challenges/demand.ts';
 import { listHitNodes, type PlannedFault } from '../../verify/challenges/nemesis.ts';
 import { isChange } from '../../verify/challenges/progress.ts';
 import type { History } from '../../verify/history/operation.ts';
+import { planRead } from '../../verify/workloads/messages/keys.ts';
 import { quietMs } from '../../verify/workloads/messages/message-workload.ts';
 import { wasAnswered } from './answers.ts';
 import type { ChallengeHost } from './host.ts';
@@ -83,7 +84,7 @@ export class Play {
   }
 
   async run(planned: readonly PlannedFault[]): Promise<Played> {
-    const { network, forMs, scenarios } = this.#challenge;
+    const { network, forMs, scenarios, workload } = this.#challenge;
     const { nodes } = this.#cluster.spec;
     this.#followEvents();
     const runner = scenarios.length === 0 ? null : new ScenarioRunner(this.#challenge, this.#host.seed);
@@ -114,6 +115,9 @@ export class Play {
         await faulting;
         if (scenarioEnding.broken !== undefined) return;
         this.#host.progress('waiting until the nodes serve and agree');
+        // The wait for agreement is not in the history, and a read repair in it could hide what the last fault has lost.
+        if (runner !== null && workload.converges && workload.claims.includes('linearizable'))
+          await this.#readKeys(runner.generator.keys(), load);
         // A further write could show a node what it has missed, and so hide that it never asks.
         if (!(await load.awaitAgreement())) return;
         await this.#testRecovery(load);
@@ -260,6 +264,16 @@ export class Play {
       });
     else this.#faultError ??= `\`${line}\` failed: ${error?.what ?? `exit ${exit}`}`;
     return null;
+  }
+
+  /** Reads each key at all nodes at once. It ends at a read that is not served, because each could take the whole timeout. */
+  async #readKeys(keys: readonly string[], { runOnce }: RunningLoad): Promise<void> {
+    const { nodes } = this.#cluster.spec;
+    for (const key of keys) {
+      const reads = await Promise.all(nodes.map((_, node) => runOnce(node, planRead(key, node))));
+      for (const read of reads) this.#note(this.#afterHeal, read);
+      if (this.#signal.aborted || reads.some(({ operation }) => operation.outcome !== 'ok')) return;
+    }
   }
 
   /** One client of each node goes on until its node answers and some write has succeeded, or the time is up. */
