@@ -21,6 +21,7 @@ import {
   readDuringWrite,
   readOfOwnCopy,
   readOfTwoCopies,
+  restartedCopies,
   staleNodes,
   twoCoordinators,
 } from './quorum-scenarios.ts';
@@ -223,6 +224,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
       readOfTwoCopies,
       readOfOwnCopy,
       restartedCluster,
+      restartedCopies,
     ],
     demands: [
       ...basics,

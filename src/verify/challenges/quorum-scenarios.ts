@@ -22,6 +22,7 @@ const lowVersion = describeSymptom('A write through a stale node lost to an earl
 const overwritten = describeSymptom('A delayed write replaced a newer value', 1);
 const sameVersion = describeSymptom('Two concurrent writes left the nodes with different values', 3);
 const smallWriteQuorum = describeSymptom('A write was acknowledged before three nodes had it', 3);
+const notPersisted = describeSymptom('A crash lost a write that three nodes had acknowledged', 1);
 const noRepair = describeSymptom('A read returned a value before three nodes had it', 4);
 
 /** Writes a new key. Within `pauseMs`, a node handles a request and its messages arrive, however busy the machine is now. */
@@ -188,3 +189,21 @@ function readAfterWrite(summary: string, reader: 0 | 1): Scenario {
 
 export const readOfTwoCopies = readAfterWrite('the same, if two nodes of its quorum have the write', 1);
 export const readOfOwnCopy = readAfterWrite('the same, if only its own node has the write', 0);
+
+/** The write exists on n0, n1 and n2. In each quorum that is left, only the reader can have it, and only from its files. */
+export const restartedCopies: Scenario = {
+  summary: 'only one of the three nodes with a write is restarted, first a replica and then the coordinator',
+  async run(host) {
+    for (const reader of [2, 0]) {
+      const key = host.createKey();
+      const reconnect = await host.beginFault('partition n3,n4');
+      const write = await host.write(0, key);
+
+      const others = host.nodes.slice(0, 3).toSpliced(reader, 1);
+      await host.withFault(`kill ${others.join()}`, async () => {
+        await host.withFault(`kill n${reader}`, reconnect);
+        host.requireFresh(notPersisted, write, await host.read(reader, key, [reader]));
+      });
+    }
+  },
+};

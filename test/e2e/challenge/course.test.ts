@@ -29,6 +29,8 @@ type Name = keyof typeof fixtures;
 /** Each row has the hints that the verdict names, a part of the scenario that fails, and the promise. */
 const mistakes: readonly (readonly [Name, string, readonly number[], string, string])[] = [
   ['quorums', 'only-in-memory', [1], 'every node is killed', 'linearizable'],
+  ['quorums', 'only-coordinator-saves', [1], 'only one of the three nodes', 'linearizable'],
+  ['quorums', 'only-replicas-save', [1], 'only one of the three nodes', 'linearizable'],
   ['quorums', 'keeps-last-arrival', [1], 'after a newer one', 'linearizable'],
   ['quorums', 'reads-two', [2], 'two nodes miss a write', 'linearizable'],
   ['quorums', 'last-reply-wins', [2], 'two nodes miss a write', 'linearizable'],
