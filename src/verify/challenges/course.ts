@@ -12,7 +12,14 @@ import {
   overwrites,
   servesDuringFaults,
 } from './course-demands.ts';
-import { delayedLeader, isolatedLeader, outdatedCandidate, restartedVoters } from './failover-scenarios.ts';
+import {
+  delayedLeader,
+  isolatedLeader,
+  laggingCandidate,
+  outdatedCandidate,
+  restartedFollowers,
+  restartedVoters,
+} from './failover-scenarios.ts';
 import { holdBack, shuffleNodes, type PlannedFault } from './nemesis.ts';
 import { demandRecovery, serves } from './progress.ts';
 import {
@@ -164,7 +171,15 @@ export const courseChallenges: readonly CourseChallenge[] = [
         [-300, `kill ${rest.join()}`, 400],
       ]);
     },
-    scenarios: [isolatedLeader, outdatedCandidate, restartedVoters, delayedLeader, restartedCluster],
+    scenarios: [
+      restartedFollowers,
+      isolatedLeader,
+      outdatedCandidate,
+      laggingCandidate,
+      restartedVoters,
+      delayedLeader,
+      restartedCluster,
+    ],
     demands: [
       noServices,
       serves,

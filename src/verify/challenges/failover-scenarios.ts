@@ -1,6 +1,6 @@
 /**
- * The scenarios for a leader that three nodes elect. Each takes away the leader, and lets the other two acknowledge a write.
- * Then it gives the old leader a chance to undo that write: by a read, by its old messages, or by an election.
+ * The scenarios for a leader that three nodes elect. Most take away the leader, and let the other two acknowledge a write.
+ * Then they give the old leader a chance to undo that write: by a read, by its old messages, or by an election.
  */
 import type { Operation } from '../history/operation.ts';
 import { planRead, planWrite } from '../workloads/messages/keys.ts';
@@ -8,10 +8,11 @@ import { holdMessages } from './nemesis.ts';
 import type { Scenario, ScenarioHost, Symptom } from './scenario.ts';
 import { restart } from './scenarios.ts';
 
-function describeSymptom(broken: string, hint: number): Symptom {
-  return { promise: 'linearizable', broken, hints: { failover: [hint] } };
+function describeSymptom(broken: string, ...hints: readonly number[]): Symptom {
+  return { promise: 'linearizable', broken, hints: { failover: hints } };
 }
 
+const notPersisted = describeSymptom('A crash of the followers lost a write', 1, 6);
 const earlyReply = describeSymptom('An isolated node acknowledged a write that the others do not have', 1);
 const staleRead = describeSymptom('An isolated node served a stale read', 5);
 const oldEpoch = describeSymptom('A write was lost after delayed messages of the previous leader arrived', 2);
@@ -44,15 +45,31 @@ function writeAtLeader(host: ScenarioHost, leader: number): readonly Promise<Ope
 }
 
 /** Writes a new key, and finds the leader. */
-async function prepareKey(host: ScenarioHost): Promise<Leadership & { readonly key: string }> {
+async function prepareKey(
+  host: ScenarioHost,
+): Promise<Leadership & { readonly key: string; readonly write: Operation }> {
   const key = host.createKey();
-  await host.write(0, key, [0, 1, 2]);
-  return { key, ...(await guessLeader(host, key)) };
+  const write = await host.write(0, key, [0, 1, 2]);
+  return { key, write, ...(await guessLeader(host, key)) };
 }
 
 function formatNodes(nodes: readonly number[]): string {
   return nodes.map((node) => `n${node}`).join();
 }
+
+/** Both followers get the write during the search for the leader, so a mistake in the election cannot lose it. */
+export const restartedFollowers: Scenario = {
+  summary: 'the leader is killed, and the followers are restarted twice',
+  async run(host) {
+    const { key, write, leader, others } = await prepareKey(host);
+    await host.beginFault(`kill n${leader}`);
+    for (let i = 0; i < 2; i += 1) await restart(host, formatNodes(others));
+
+    // A new leader applies its log by its first write. A read before that is the mistake of another hint.
+    await host.write(0, host.createKey(), others);
+    host.requireFresh(notPersisted, write, await host.read(0, key, others));
+  },
+};
 
 export const isolatedLeader: Scenario = {
   summary: 'an isolated leader gets writes and a read',
@@ -95,6 +112,32 @@ export const delayedLeader: Scenario = {
   },
 };
 
+/** While the voters are paused, the epoch of the node that starts rises above theirs. So it asks for their votes first. */
+function startCandidate(
+  host: ScenarioHost,
+  start: () => Promise<void>,
+  voters: readonly number[],
+): Promise<void> {
+  return host.withFault(`pause ${formatNodes(voters)}`, async () => {
+    await start();
+    await host.sleep(2000);
+  });
+}
+
+/** All three logs end in the same epoch, so only their lengths show that the candidate lacks the write. */
+export const laggingCandidate: Scenario = {
+  summary: 'a follower that has missed the last write asks for votes first',
+  async run(host) {
+    const { key, leader, others } = await prepareKey(host);
+    const voters = [leader, others[0]!];
+    const start = await host.beginFault(`kill n${others[1]}`);
+    const write = await host.write(0, key, voters);
+
+    await startCandidate(host, start, voters);
+    host.requireFresh(oldLog, write, await host.read(0, key, [0, 1, 2]));
+  },
+};
+
 /** A program that forgets its epoch when the others restart gives their write a lower epoch than the old leader's log has. */
 function electOldLeader(summary: string, symptom: Symptom, restartsOthers: boolean): Scenario {
   return {
@@ -108,11 +151,7 @@ function electOldLeader(summary: string, symptom: Symptom, restartsOthers: boole
       if (restartsOthers) await restart(host, formatNodes(others));
       const write = await host.write(0, key, others);
 
-      // While the others are paused, the epoch of the old leader rises above theirs. So it gets their votes first.
-      await host.withFault(`pause ${formatNodes(others)}`, async () => {
-        await start();
-        await host.sleep(2000);
-      });
+      await startCandidate(host, start, others);
       host.requireFresh(symptom, write, await host.read(0, key, [0, 1, 2]));
     },
   };
@@ -124,7 +163,7 @@ export const outdatedCandidate = electOldLeader(
   false,
 );
 export const restartedVoters = electOldLeader(
-  'the same, after a restart of the other two nodes',
+  'a former leader asks for votes first, after a restart of the other two nodes',
   forgottenEpoch,
   true,
 );
