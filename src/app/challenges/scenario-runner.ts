@@ -126,8 +126,11 @@ export class ScenarioRunner {
         }
       },
       requireFresh: (...check) => this.#requireFresh(...check),
+      requireSameValue: (symptom, key) => this.#requireSameValue(host, symptom, key),
       requireAgreement: async (symptoms) => {
-        if (!(await controls.awaitAgreement())) await this.#showDifference(host, symptoms);
+        if (await controls.awaitAgreement()) return;
+        for (const [key, symptom] of Object.entries(symptoms)) await host.requireSameValue(symptom, key);
+        throw new Ended({ doubt: 'a scenario needs nodes that agree, but they did not' });
       },
       fail: (...failure) => this.#fail(...failure),
       hasTimedOut: (operation) => hasTimedOut(this.#records.get(operation)!),
@@ -183,16 +186,13 @@ export class ScenarioRunner {
     );
   }
 
-  async #showDifference(host: ScenarioHost, symptoms: Readonly<Record<string, Symptom>>): Promise<never> {
-    for (const [key, symptom] of Object.entries(symptoms)) {
-      const [first, ...others] = await Promise.all(host.nodes.map((_, node) => host.read(node, key, [node])));
-      const other = others.find(({ output }) => output !== first!.output);
-      if (other === undefined) continue;
-      const writes = this.#listWrites(key);
-      const why = `after ${joinWithAnd(writes.map(quoteOperation))}, ${quoteOperation(first!)} and ${quoteOperation(other)} still differ`;
-      this.#fail(symptom, why, [...writes, first!, other]);
-    }
-    throw new Ended({ doubt: 'a scenario needs nodes that agree, but they did not' });
+  async #requireSameValue(host: ScenarioHost, symptom: Symptom, key: string): Promise<void> {
+    const [first, ...others] = await Promise.all(host.nodes.map((_, node) => host.read(node, key, [node])));
+    const other = others.find(({ output }) => output !== first!.output);
+    if (other === undefined) return;
+    const writes = this.#listWrites(key);
+    const why = `after ${joinWithAnd(writes.map(quoteOperation))}, ${quoteOperation(first!)} and ${quoteOperation(other)} differ`;
+    this.#fail(symptom, why, [...writes, first!, other]);
   }
 
   #fail({ promise, broken, hints }: Symptom, why: string, shown: readonly Operation[]): never {

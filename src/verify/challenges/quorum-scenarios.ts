@@ -4,7 +4,6 @@
  * delivers the replies. For example, a write that is stopped so at n0 exists only on n0 and n1. If a read there returns
  * it without a finished repair, a later read on n2, n3 and n4 returns the older value.
  */
-import { quoteOperation } from '../checkers/words.ts';
 import type { Operation } from '../history/operation.ts';
 import { planPatientRead, planRead, planWrite } from '../workloads/messages/keys.ts';
 import { holdMessages } from './nemesis.ts';
@@ -110,12 +109,7 @@ function writeConcurrently(summary: string, coordinators: readonly number[]): Sc
 
       for (const [key, own] of Map.groupBy(writes, (write) => write.key!)) {
         // A write without a reply may still take effect between two reads.
-        if (own.some(({ outcome }) => outcome !== 'ok')) continue;
-        const reads = await Promise.all(host.nodes.map((_, node) => host.read(node, key, [node])));
-        const other = reads.find(({ output }) => output !== reads[0]!.output);
-        if (other === undefined) continue;
-        const why = `after ${own.map(quoteOperation).join(' and ')}, ${quoteOperation(reads[0]!)} and ${quoteOperation(other)} differ`;
-        host.fail(sameVersion, why, [...own, reads[0]!, other]);
+        if (own.every(({ outcome }) => outcome === 'ok')) await host.requireSameValue(sameVersion, key);
       }
     },
   };

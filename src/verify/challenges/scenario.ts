@@ -25,6 +25,7 @@ export interface ScenarioHost {
   createKey(): string;
   /** A value above all earlier ones. */
   nextValue(): number;
+  /** In all methods, `client` must be below the challenge's `clients`. */
   request(client: number, planned: PlannedMessage): Promise<Operation>;
   /** Repeats the write, each time with the next value, until a node acknowledges it. It tries `nodes` in turn. */
   write(client: number, key: string, nodes?: readonly number[]): Promise<Operation>;
@@ -36,7 +37,12 @@ export interface ScenarioHost {
   withFault<T>(command: string, during: () => Promise<T>): Promise<T>;
   /** Fails the run if `read` shows nil, or a value that was acknowledged before `write` began. */
   requireFresh(symptom: Symptom, write: Operation, read: Operation, between?: readonly Operation[]): void;
-  /** Waits until all nodes agree. If they do not, fails the run with the symptom of the first key that differs. */
+  /** Reads the key at all nodes, and fails the run if two of them differ. */
+  requireSameValue(symptom: Symptom, key: string): Promise<void>;
+  /**
+   * Waits until all nodes agree. If they do not, fails the run with the symptom of the first key that differs.
+   * It needs a workload that `converges`: with any other, it returns at once.
+   */
   requireAgreement(symptoms: Readonly<Record<string, Symptom>>): Promise<void>;
   /** Ends the run. `why` continues the sentence of the symptom. */
   fail(symptom: Symptom, why: string, operations: readonly Operation[]): never;

@@ -17,6 +17,11 @@ export async function waitForWrite(
   }
 }
 
+/** Waits up to 1 s until the write reaches the one of n1 and n2 that is not `host.follower`. */
+async function waitForOtherFollower(host: ScenarioHost, write: Operation): Promise<void> {
+  await waitForWrite(host, write, { client: 2, node: 3 - host.follower, untilMs: write.endMs! + 1000 });
+}
+
 export async function restart(host: ScenarioHost, nodes: string): Promise<void> {
   await host.withFault(`kill ${nodes}`, () => Promise.resolve());
 }
@@ -74,7 +79,6 @@ export const shuffledWrites: Scenario = {
   summary: 'writes of 20 keys reach a follower in a random order',
   async run(host) {
     const { nodes, follower } = host;
-    const other = follower === 1 ? 2 : 1;
     const newestFirst: Operation[] = [];
 
     // The first message opens the connection. Under the fault, all others would wait for that, and keep their order.
@@ -88,7 +92,7 @@ export const shuffledWrites: Scenario = {
         newestFirst.unshift(write);
         await requirePrefix(host, newestFirst);
         // Once the other follower has the write, a leader that sends batches needs a new message for the next one.
-        await waitForWrite(host, write, { client: 2, node: other, untilMs: write.endMs! + 1000 });
+        await waitForOtherFollower(host, write);
       }
       for (const pauseMs of [400, 600, 800]) {
         await host.sleep(pauseMs);
@@ -129,7 +133,7 @@ async function dropLastWrite(host: ScenarioHost, symptom: Symptom): Promise<void
   await host.withFault(`isolate ${host.nodes[host.follower]}`, async () => {
     const write = await host.write(0, key);
     // By then, a leader that sends batches has sent this write.
-    await waitForWrite(host, write, { client: 2, node: 3 - host.follower, untilMs: write.endMs! + 1000 });
+    await waitForOtherFollower(host, write);
   });
   await host.requireAgreement({ [key]: symptom });
 }
