@@ -161,7 +161,7 @@ function measure({ workload }: Challenge, { load, timed, messages, beganMs }: Pl
   );
   return {
     operations: { all, ok, mismatched, refused: refused - mismatched, unknown },
-    beganMs,
+    beganMs: Math.round(beganMs),
     lastedMs: load.tookMs,
     notBegun: load.notBegun,
     messages,

@@ -47,9 +47,20 @@ export function drawWitness({ operations }: JudgedDemand): readonly string[] {
   return operations.length === 0 ? [] : drawLanes(operations.slice(-maxDrawn));
 }
 
+/** After a failed scenario, the load and its faults do not begin. */
+function hasLoad(
+  result: ChallengeResult,
+): result is ChallengeResult & { readonly figures: ChallengeFigures } {
+  return result.figures !== null && (result.figures.operations.all > 0 || result.scenarios.length === 0);
+}
+
+export function listBegunFaults(finished: FinishedChallenge): readonly PlannedFault[] {
+  if (!hasLoad(finished)) return [];
+  return finished.faults.filter(({ atMs }) => finished.culprit === null || atMs < finished.figures.lastedMs);
+}
+
 export function describeChallenge(finished: FinishedChallenge, style: Style, columns?: number): string {
-  const { verdict, decisive, demands, culprit, figures, challenge, faults, output, dir, page, again } =
-    finished;
+  const { verdict, decisive, demands, challenge, faults, output, dir, page, again } = finished;
   const paint = { passed: style.good, failed: style.bad, 'not-decided': style.caution }[verdict];
   const sentence =
     decisive?.sentence ?? `The program kept these promises: ${demands.map(({ name }) => name).join(', ')}.`;
@@ -58,17 +69,13 @@ export function describeChallenge(finished: FinishedChallenge, style: Style, col
     columns === undefined ? [long] : fold(long, columns - indent - 1);
   const lines = foldTo(text, word.length + 2);
   const shown = [...describeWitness(finished, (columns ?? Infinity) - 2), ...output];
-  // After a failed scenario, the load and its faults do not begin.
-  const hasLoad = figures !== null && (figures.operations.all > 0 || finished.scenarios.length === 0);
   const rows = [
     ...finished.scenarios.map((summary, i) => [i === 0 ? 'scenarios' : '', summary]),
-    ...(hasLoad ? describeFigures(figures) : []),
-    ...faults
-      .filter(({ atMs }) => hasLoad && (culprit === null || atMs < figures.lastedMs))
-      .map(({ atMs, forMs, begin }, i) => [
-        i === 0 ? 'faults' : '',
-        `at ${formatDuration(atMs)}: ${begin}, for ${formatDuration(forMs)}`,
-      ]),
+    ...(hasLoad(finished) ? describeFigures(finished.figures) : []),
+    ...listBegunFaults(finished).map(({ atMs, forMs, begin }, i) => [
+      i === 0 ? 'faults' : '',
+      `at ${formatDuration(atMs)}: ${begin}, for ${formatDuration(forMs)}`,
+    ]),
     ...(page === null ? [] : [['page', page]]),
     ...(dir === null ? [] : [['logs', dir]]),
     ...(decisive === null ? [] : [['again', again]]),

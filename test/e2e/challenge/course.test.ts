@@ -150,7 +150,14 @@ test('each challenge has a solution', { tags: 'commit' }, () => {
 describe.for(seeds)('seed %i', (seed) => {
   test.concurrent.for(mistakes)('%s fails with %s', async ([name, mistake, hints, scenario, promise]) => {
     const result = await attempt(name, mistake, seed);
-    expect(result, result.sentence ?? '').toMatchObject({ exit: 1, seed, passed: [], promise, hints });
+    expect(result, result.sentence ?? '').toMatchObject({
+      exit: 1,
+      seed,
+      passed: [],
+      promise,
+      hints,
+      faults: [],
+    });
     expect(result.scenarios.at(-1)).toContain(scenario);
     expect(result.figures.operations.all).toBe(0);
     expect(result.sentence).toContain(` ${hints.join(' and ')} of \`replab challenge ${name}\``);

@@ -23,6 +23,7 @@ import {
   describeChallenge,
   drawWitness,
   formatChallengeJunit,
+  listBegunFaults,
   type FinishedChallenge,
 } from '../../challenges/text.ts';
 import { requireUserProgram } from '../../programs/user-program.ts';
@@ -179,7 +180,7 @@ function formatRepeat({ typed }: Context, seed: number, name: string, command: r
 
 function toDocument(finished: FinishedChallenge): DocumentResult {
   const { challenge, verdict, decisive, demands, culprit, figures, output, dir, page } = finished;
-  const { seed, faults, again, tookMs } = finished;
+  const { seed, again, tookMs } = finished;
   const { name, workload, nodes, clients, ratePerS, forMs, network } = challenge;
   const json = {
     schema: 'replab.challenge/1',
@@ -198,7 +199,7 @@ function toDocument(finished: FinishedChallenge): DocumentResult {
     dir,
     page,
     seed,
-    faults,
+    faults: listBegunFaults(finished),
     scenarios: finished.scenarios,
     again,
     tookMs,
