@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readPasses, savePass } from '../../../src/app/challenges/passes.ts';
@@ -10,6 +10,11 @@ import { courseChallenges } from '../../../src/verify/challenges/course.ts';
 import { shell } from '../../e2e/replab.ts';
 import { read } from '../../house/sources.ts';
 import { tempDir } from '../../support/until.ts';
+
+function listHints(name: string): readonly number[] {
+  const [, hints] = /^## Hints$([^]*?)^## /m.exec(read(`docs/challenges/${name}.md`))!;
+  return [...hints!.matchAll(/^(\d+)\. /gm)].map(([, number]) => Number(number));
+}
 
 test.for(courseChallenges)('$name has a page, a lab, and faults that end in time', async (challenge) => {
   const { name, summary, lab, nodes, forMs } = challenge;
@@ -25,6 +30,28 @@ test.for(courseChallenges)('$name has a page, a lab, and faults that end in time
     if (name === 'catch-up' || name === 'many-leaders') expect(ends.pop()).toBeGreaterThanOrEqual(forMs);
     expect(Math.max(...ends)).toBeLessThanOrEqual(forMs);
   }
+});
+
+test.for(courseChallenges)('each hint that a demand of $name names is on its page', ({ name, demands }) => {
+  const named = demands.flatMap(({ hints = [] }) => hints);
+  expect(listHints(name)).toEqual(expect.arrayContaining(named));
+});
+
+test('each hint that a symptom names is on its page', () => {
+  const folder = 'src/verify/challenges';
+  const named = readdirSync(join(import.meta.dirname, '../../..', folder)).flatMap((file) => {
+    const source = read(`${folder}/${file}`);
+    const tables = [...source.matchAll(/hints: \{(.*?)\}/g)].map(([, table]) => table!).join();
+    // A file with `describeSymptom` is about one challenge, and gives the numbers as the last arguments.
+    const calls = [...source.matchAll(/= describeSymptom\(\s*'.*',([\d,\s]+)\)/g)].map(([, hints]) => hints);
+    return [...tables.matchAll(/([\w-]+)'?: (\[.*?\]|hints)/g)].flatMap(([, name, list]) =>
+      (list!.includes('hint') ? calls.join() : list!)
+        .match(/\d+/g)!
+        .map((hint) => [name!, Number(hint)] as const),
+    );
+  });
+  expect(new Set(named.map(([name]) => name))).toEqual(new Set(courseChallenges.map(({ name }) => name)));
+  expect(named.filter(([name, hint]) => !listHints(name).includes(hint))).toEqual([]);
 });
 
 test.for(courseChallenges)('the values of $name rise, also if one client is faster', (challenge) => {
