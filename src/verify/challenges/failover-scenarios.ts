@@ -129,12 +129,13 @@ export const laggingCandidate: Scenario = {
   summary: 'a follower that has missed the last write asks for votes first',
   async run(host) {
     const { key, leader, others } = await prepareKey(host);
-    const voters = [leader, others[0]!];
     const start = await host.beginFault(`kill n${others[1]}`);
-    const write = await host.write(0, key, voters);
+    const write = await host.write(0, key, [leader, others[0]!]);
 
-    await startCandidate(host, start, voters);
-    host.requireFresh(oldLog, write, await host.read(0, key, [0, 1, 2]));
+    // Two voters could elect one of them before they read the candidate's requests, and so begin a new epoch.
+    await host.beginFault(`kill n${leader}`);
+    await startCandidate(host, start, [others[0]!]);
+    host.requireFresh(oldLog, write, await host.read(0, key, others));
   },
 };
 
