@@ -7,7 +7,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { listOwnDatabases } from './accounts.ts';
 import { MysqlConnection, mysqlAdmin } from './connection.ts';
-import { listExactColumns, withExactRelay, type ExactColumns } from './exact-dump.ts';
+import { listEdits, listExactColumns, withExactRelay, type ExactColumns } from './exact-dump.ts';
 import { ownSession, pickSql, quoteMysqlName } from './sql-text.ts';
 import { locateIncompleteMark } from './start.ts';
 import { liftMysqlRowLimit } from './tables.ts';
@@ -61,17 +61,22 @@ export async function askSource<T>(
 }
 
 /** What the snapshot of a dump does not cover. */
-interface SourceState {
+export interface SourceState {
   /** The checksums of the accounts and the time zones. */
   readonly sums: unknown;
   readonly databases: readonly string[];
   readonly columns: ExactColumns;
 }
 
-/** A table that was created or dropped during the dump does not count, because the binary log has that. */
-function isDumpValid(before: SourceState, after: SourceState, dumpedTables: ReadonlySet<string>): boolean {
+/** A table that the dump lacks does not count, and neither does one that is gone by now: the binary log creates or drops it. */
+export function isDumpValid(
+  before: SourceState,
+  after: SourceState,
+  dumpedTables: ReadonlySet<string>,
+): boolean {
   const isSelectedRight = (path: string): boolean =>
-    after.columns[path] === undefined || isDeepStrictEqual(before.columns[path], after.columns[path]);
+    after.columns[path] === undefined ||
+    isDeepStrictEqual(listEdits(before.columns[path]), listEdits(after.columns[path]));
   return (
     isDeepStrictEqual([before.sums, before.databases], [after.sums, after.databases]) &&
     [...dumpedTables].every(isSelectedRight)

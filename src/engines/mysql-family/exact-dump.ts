@@ -12,7 +12,7 @@ import { notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import type { MysqlConnection } from './connection.ts';
 import { quoteMysqlName } from './sql-text.ts';
 
-/** For each table that needs an edit, by its quoted path: the expressions for all its columns, by their quoted names. */
+/** For each table, by its quoted path: the expressions for all its columns, by their quoted names. */
 export type ExactColumns = Readonly<Record<string, Readonly<Record<string, string>> | undefined>>;
 
 /** The relay calls this with the quoted path of each table whose rows the dumper selects. */
@@ -32,7 +32,7 @@ function selectForInsert(column: string, type: string, charset: string | null): 
   // Labels are ambiguous: the error value of an ENUM, and the empty SET, print like the member ''.
   if (type === 'enum' || type === 'set') return `CAST(${column} AS UNSIGNED)`;
   // Other character sets have bytes that do not return from Unicode, such as 0x8790 in cp932.
-  if (charset !== null && !/^(?:utf8|latin1|ascii)/.test(charset)) return `CONVERT(${column} USING binary)`;
+  if (charset !== null && !/^(?:utf8|latin1)/.test(charset)) return `CONVERT(${column} USING binary)`;
   return column;
 }
 
@@ -46,8 +46,12 @@ export async function listExactColumns(connection: MysqlConnection): Promise<Exa
     const column = quoteMysqlName(String(name));
     (tables[path] ??= {})[column] = selectForInsert(column, String(type), charset as string | null);
   }
-  const needsEdit = (columns: object): boolean => Object.entries(columns).some(([name, sql]) => name !== sql);
-  return Object.fromEntries(Object.entries(tables).filter(([, columns]) => needsEdit(columns)));
+  return tables;
+}
+
+/** The columns that are not selected as they are, with their expressions. */
+export function listEdits(columns: ExactColumns[string] = {}): readonly (readonly [string, string])[] {
+  return Object.entries(columns).filter(([name, sql]) => name !== sql);
 }
 
 /** Runs `dump` with the port of a relay to `sourcePort`. The dumper must use neither TLS nor compression. */
@@ -96,7 +100,7 @@ function editQuery(query: string, database: string, findColumns: FindColumns): s
 
   return query.replace(rowQuery, (unchanged, list: string, table: string) => {
     const columns = findColumns(`${quoteMysqlName(database)}.${table}`);
-    if (columns === undefined) return unchanged;
+    if (columns === undefined || listEdits(columns).length === 0) return unchanged;
     const exact =
       list === '*'
         ? Object.values(columns).join(', ')
