@@ -161,6 +161,11 @@ export class CleanRuns {
     );
   }
 
+  /** The runs write so many linked values that `findSplit` has left some out. */
+  get skipsLinks(): boolean {
+    return this.#links?.isComplete === false;
+  }
+
   /** Looks for a random value that has split in two, which `compare` cannot see. See `ValueLinks.findSplit` for `isWanted`. */
   findSplit(data: Dataset, isWanted?: (owner: string) => boolean): SplitValue | undefined {
     const listWritten = (end: Dataset): readonly MaskedItem[] => {

@@ -59,11 +59,13 @@ interface Link {
 const maxSentences = 20;
 /** Thousands of keys may hold the id of one import. Each is linked to only so many of the others, and a split still shows. */
 const maxPartnersOfWord = 8;
-/** Each link costs a pass over two places in each run. Those between tables come first. */
-const maxLinks = 1000;
+/** Each link costs a pass over its two places, in each run. All links together may have so many cells. */
+const maxLinkedCells = 10_000_000;
 
 /** The links between the random values of two clean runs. */
 export class ValueLinks {
+  /** False if the largest places were left out. */
+  readonly isComplete: boolean;
   readonly #nowMs: number;
   /** A word is random unless both clean runs have written it. */
   readonly #fixedWords: ReadonlySet<string>;
@@ -79,13 +81,25 @@ export class ValueLinks {
     const firstPlaces = this.#collectPlaces(first);
     const secondPlaces = this.#collectPlaces(second);
     const secondPartners = findPartners(secondPlaces);
+    const pairs: { readonly from: string; readonly to: string; readonly cells: number }[] = [];
     for (const [from, partners] of findPartners(firstPlaces))
       for (const to of partners) {
-        if (this.#links.length === maxLinks) return;
         if (secondPartners.get(from)?.has(to) !== true) continue;
-        const link = learnLink(from, to, [firstPlaces, secondPlaces]);
-        if (link !== null) this.#links.push(link);
+        pairs.push({
+          from,
+          to,
+          cells: firstPlaces.get(from)!.cells.length + firstPlaces.get(to)!.cells.length,
+        });
       }
+
+    let linkedCells = 0;
+    for (const { from, to, cells } of pairs.toSorted((a, b) => a.cells - b.cells)) {
+      linkedCells += cells;
+      if (linkedCells > maxLinkedCells) break;
+      const link = learnLink(from, to, [firstPlaces, secondPlaces]);
+      if (link !== null) this.#links.push(link);
+    }
+    this.isComplete = linkedCells <= maxLinkedCells;
   }
 
   /** Takes the items that a run has written. With `isWanted`, a link counts only if it accepts a table or key of it. */

@@ -50,21 +50,33 @@ export function listRepeatedSteps({ trapped, clean }: TrapSite): readonly Repeat
     if (!isRepeated((commit) => commit.writes?.some((write) => write.pattern === pattern))) continue;
     for (const { column } of columns) {
       // A loop of `n = n + 1` moves a counter of generations by more than 1.
-      const given = listAmounts(spelledWrites, column);
-      if (given.length > 0 && given.every((amount) => amount === 1)) continue;
+      if (addsOnlyOne(spelledWrites, column)) continue;
       steps.push({ tables, column, amounts: listAmounts(repeatedTexts, column) });
     }
   }
   return steps;
 }
 
+/** True for `n = n + 1`. False if the 1 is only a part of the step, as in `n - price * 1` or in a subquery with `limit 1`. */
+function addsOnlyOne(spelledWrites: readonly string[], column: string): boolean {
+  const amounts = listAmounts(spelledWrites, column);
+  const isComputed = listOperands(spelledWrites, column).some((text) => /^(?:\*|select)$/i.test(text));
+  return !isComputed && amounts.length > 0 && amounts.every((amount) => amount === 1);
+}
+
 /** The numbers from which these statements compute a column: 20 for `set balance = coalesce(balance, 0) - '20' where id = 7`. */
 function listAmounts(spelledWrites: readonly string[], column: string): readonly number[] {
+  return listOperands(spelledWrites, column)
+    .map((text) => Math.abs(Number(text.replaceAll("'", ''))))
+    .filter((amount) => amount > 0);
+}
+
+/** The tokens of the expressions that these statements assign to a column. */
+function listOperands(spelledWrites: readonly string[], column: string): readonly string[] {
   return spelledWrites
     .flatMap(listSpelledTokens)
     .filter((token) => token.column?.toLowerCase() === column && token.clause !== 'where')
-    .map(({ text }) => Math.abs(Number(text.replaceAll("'", ''))))
-    .filter((amount) => amount > 0);
+    .map(({ text }) => text);
 }
 
 /** Each repeated commit only assigns values. It may draw or measure them anew, but it has not applied them twice. */

@@ -27,6 +27,8 @@ test.for([
   ['balance = balance - 20', 480, 460, 'twice'],
   ['balance = balance - 0.10', 499.9, 499.8, 'twice'],
   ['balance = balance + price * n', 530, 560, 'twice'],
+  ['balance = balance - price * 1', 480, 460, 'twice'],
+  ['balance = balance - (select price from goods limit 1)', 480, 460, 'twice'],
   ['balance = balance - 20', 480, 465, 'differs'],
   ['balance = balance + 1', 501, 502, 'differs'],
   ['balance = coalesce(balance, 0) + 1', 503, 506, 'differs'],

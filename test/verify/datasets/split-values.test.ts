@@ -70,6 +70,15 @@ test('thousands of keys with one random value do not make millions of links', ()
   expect(findSplit(imported)?.places).toContain('imports.v');
 });
 
+test("one user's id in many columns does not crowd out the link of a token", () => {
+  const wide: Program = (one, other) => {
+    const user = `${one.slice(3)}a1b2`;
+    const owned = Array.from({ length: 40 }, (_, at) => table(`t${at}`, 'a b c', [user, user, user]));
+    return data(...owned, table('x', 'v', [one]), table('y', 'v', [other]));
+  };
+  expect(findSplit(wide)?.places).toEqual(['x.v', 'y.v']);
+});
+
 test('UUIDs differ although they begin with the same time, and equal their form without hyphens', () => {
   const uuids = ['aa11', 'aa12', 'bb13', 'bb14'].map(
     (part) => `019b83${part.slice(0, 2)}-${part}-7000-8000-00000000${part}`,

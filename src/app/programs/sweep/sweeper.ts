@@ -146,6 +146,10 @@ export class Sweeper {
     for (const doubt of all.flatMap(({ doubts }) => doubts)) result.doubts.add(doubt);
     if (all.some(({ isBlind }) => isBlind) && !result.hasSeenData)
       result.doubts.add('The clean run leaves no change in the data that replab compares.');
+    if (all.some(({ skipsLinks }) => skipsLinks))
+      result.warnings.push(
+        'The program writes too many linked values, so replab has not checked its largest tables for a split.',
+      );
     const [unmatched = [], ...others] = all.map((clean) => clean.listUnmatched());
     result.warnings.push(...unmatched.filter((sentence) => others.every((some) => some.includes(sentence))));
     const programs = settings.map(({ job }) => job.parts.swept);
