@@ -112,16 +112,24 @@ export const delayedLeader: Scenario = {
   },
 };
 
-/** While the voters are paused, the epoch of the node that starts rises above theirs. So it asks for their votes first. */
-function startCandidate(
+/**
+ * While the voter is paused, the epoch of the node that starts rises above its own, so that node asks for votes first.
+ * The third node is killed, because two voters could elect one of them before they read the candidate's requests.
+ */
+async function startCandidate(
   host: ScenarioHost,
   start: () => Promise<void>,
-  voters: readonly number[],
+  voter: number,
+  third: number,
 ): Promise<void> {
-  return host.withFault(`pause ${formatNodes(voters)}`, async () => {
+  await host.beginFault(`kill n${third}`);
+  const resume = await host.beginFault(`pause n${voter}`);
+  // The cut drops the last messages of the two, which would bring the candidate's log up to date.
+  await host.withFault(`cut n${voter},n${third}:n${3 - voter - third}`, async () => {
     await start();
     await host.sleep(2000);
   });
+  await resume();
 }
 
 /** All three logs end in the same epoch, so only their lengths show that the candidate lacks the write. */
@@ -132,9 +140,7 @@ export const laggingCandidate: Scenario = {
     const start = await host.beginFault(`kill n${others[1]}`);
     const write = await host.write(0, key, [leader, others[0]!]);
 
-    // Two voters could elect one of them before they read the candidate's requests, and so begin a new epoch.
-    await host.beginFault(`kill n${leader}`);
-    await startCandidate(host, start, [others[0]!]);
+    await startCandidate(host, start, others[0]!, leader);
     host.requireFresh(oldLog, write, await host.read(0, key, others));
   },
 };
@@ -144,6 +150,9 @@ function electOldLeader(summary: string, symptom: Symptom, restartsOthers: boole
   return {
     summary,
     async run(host) {
+      // Failed elections raise the epoch, so that the first elections after a restart cannot reach it from 0.
+      if (restartsOthers) await host.withFault('partition n0/n1/n2', () => host.sleep(3000));
+
       const { key, leader, others } = await prepareKey(host);
       const reconnect = await host.beginFault(`isolate n${leader}`);
       await Promise.all(writeAtLeader(host, leader));
@@ -152,8 +161,8 @@ function electOldLeader(summary: string, symptom: Symptom, restartsOthers: boole
       if (restartsOthers) await restart(host, formatNodes(others));
       const write = await host.write(0, key, others);
 
-      await startCandidate(host, start, others);
-      host.requireFresh(symptom, write, await host.read(0, key, [0, 1, 2]));
+      await startCandidate(host, start, others[0]!, others[1]!);
+      host.requireFresh(symptom, write, await host.read(0, key, [leader, others[0]!]));
     },
   };
 }
