@@ -61,19 +61,18 @@ await describeEngines('awkward values on', (engine) => {
     expect(JSON.stringify(await runDiff())).toContain('"kind":"(error value)"');
   });
 
-  // MySQL has dropped this option.
-  if (engine === 'mariadb')
-    test('`node add` keeps text although the server ignores the character set of a login', async () => {
-      const settings = [
-        'character_set_server=latin1',
-        'collation_server=latin1_swedish_ci',
-        'character_set_client_handshake=0',
-      ].flatMap((setting) => ['--config', setting]);
-      const replab = await cluster('--engine', engine, '--nodes', '1', ...settings);
-      await runAt(replab, 'n1', "CREATE TABLE names (v TEXT); INSERT INTO names VALUES (x'5A6FEB')");
-      await replab.ok('node', 'add');
-      expect(await runAt(replab, 'n2', 'SELECT HEX(v) FROM names')).toEqual([['5A6FEB']]);
-    });
+  test('`node add` keeps the text of a latin1 server', async () => {
+    const settings = [
+      'character_set_server=latin1',
+      'collation_server=latin1_swedish_ci',
+      // The server then ignores the character set of a login. MySQL has dropped this option.
+      ...(engine === 'mariadb' ? ['character_set_client_handshake=0'] : []),
+    ].flatMap((setting) => ['--config', setting]);
+    const replab = await cluster('--engine', engine, '--nodes', '1', ...settings);
+    await runAt(replab, 'n1', "CREATE TABLE names (v TEXT); INSERT INTO names VALUES (x'5A6FEB')");
+    await replab.ok('node', 'add');
+    expect(await runAt(replab, 'n2', 'SELECT HEX(v) FROM names')).toEqual([['5A6FEB']]);
+  });
 
   test('`reset` keeps the ids that --init has reserved or rolled back', async () => {
     const file = join(tempDir(), 'schema.sql');
