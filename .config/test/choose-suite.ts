@@ -13,6 +13,8 @@ export interface Part extends Selection {
   /** Leaves out the tests that only the full run takes. */
   readonly isPerCommit?: true;
   readonly isOverloaded?: true;
+  /** It is no failure if `names` matches no test in these files. */
+  readonly mayBeEmpty?: boolean;
 }
 
 export interface Suite {
@@ -99,9 +101,11 @@ function splitByOverload(selection: Selection): readonly Part[] {
   const kind = selection.names === undefined ? '' : ', labs';
   const idle = selection.files.filter(needsIdleMachine);
   const others = selection.files.filter((file) => !idle.includes(file));
+  // Each lab has its tests in only one of the two parts.
+  const mayBeEmpty = selection.names !== undefined;
   const parts: readonly Part[] = [
-    { ...selection, part: kind, files: others, isOverloaded: true },
-    { ...selection, part: `${kind}, without overload`, files: idle },
+    { ...selection, part: kind, files: others, mayBeEmpty, isOverloaded: true },
+    { ...selection, part: `${kind}, without overload`, files: idle, mayBeEmpty },
   ];
   return parts.filter((part) => part.files.length > 0);
 }

@@ -53,7 +53,14 @@ async function runScript(name: string): Promise<Outcome> {
   return failed ? failedPart(name, [`${name}\n${all}`]) : passedPart(name);
 }
 
-async function runTests({ part, files, names, isPerCommit, isOverloaded }: Part): Promise<Outcome> {
+async function runTests({
+  part,
+  files,
+  names,
+  isPerCommit,
+  isOverloaded,
+  mayBeEmpty,
+}: Part): Promise<Outcome> {
   if (isOverloaded) console.log(`== ${part}, under overload\n${files.join('\n')}`);
   const scratch = mkdtempSync(join(tmpdir(), 'rl-test-'));
   const report = join(scratch, 'report.json');
@@ -77,7 +84,7 @@ async function runTests({ part, files, names, isPerCommit, isOverloaded }: Part)
     });
     if (!existsSync(report)) return failedPart(part, ['vitest wrote no report: see above.']);
     const results = JSON.parse(readFileSync(report, 'utf8')) as readonly FileResult[];
-    return countResults(results, { part, isSelected, hasFailed: failed });
+    return countResults(results, { part, isSelected, hasFailed: failed, mayBeEmpty });
   } finally {
     rmSync(scratch, { recursive: true });
   }

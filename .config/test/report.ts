@@ -26,6 +26,7 @@ interface VitestRun {
   readonly isSelected: (test: TestResult) => boolean;
   /** By its exit code. */
   readonly hasFailed: boolean;
+  readonly mayBeEmpty?: boolean | undefined;
 }
 
 export function countResults(files: readonly FileResult[], run: VitestRun): Outcome {
@@ -46,7 +47,8 @@ export function countResults(files: readonly FileResult[], run: VitestRun): Outc
 
   // An error outside of all tests, such as a process that is left, shows only in the exit code.
   if (failures.length === 0 && run.hasFailed) failures.push('vitest failed outside of the tests: see above.');
-  if (failures.length + passed + skips.length === 0) failures.push(`No test has run in ${run.part}.`);
+  if (failures.length + passed + skips.length === 0 && !run.mayBeEmpty)
+    failures.push(`No test has run in ${run.part}.`);
   return { part: run.part, passed, failures, skips, times: files };
 }
 

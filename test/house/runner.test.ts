@@ -153,6 +153,16 @@ describe('the stress run', () => {
   });
 
   test.for([
+    ['labs/failover.md', []],
+    ['test/e2e/url.test.ts', ['No test has run in round 1.']],
+  ] as const)('of %s, a part without a test gives the failures %j', ([file, expected]) => {
+    const part = chooseSuite(['stress', '--times', '1', join(root, file)]).parts.at(-1)!;
+    expect(countResults([], { ...part, isSelected: () => true, hasFailed: false }).failures).toEqual(
+      expected,
+    );
+  });
+
+  test.for([
     ['--times 0', '--times needs a count'],
     ['package.json', 'is no test file and no lab'],
     ['--since no-such-revision', 'no-such-revision'],
