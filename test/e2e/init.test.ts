@@ -86,7 +86,7 @@ test.for([
 test('a project whose database replab cannot run has to fill in upstream, and no engine', async () => {
   enterProject({ 'compose.yaml': compose('rabbitmq:3') });
   expect(await own.json('init')).toMatchObject({
-    missing: ['upstream', 'serve', 'probe'],
+    missing: ['engine', 'serve', 'probe'],
     warnings: [expect.stringMatching(/^replab cannot run rabbitmq/)],
   });
   expect(readFileSync('replab.yaml', 'utf8')).toContain('# upstream: ');

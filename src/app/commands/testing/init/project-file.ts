@@ -102,11 +102,13 @@ export async function writeProjectFile(): Promise<DocumentResult> {
   }));
   const warnings = [...found, ...describeRisks(values)];
   const isKnown = (key: string): boolean => detected.some((entry) => entry.key === key);
-  const missing = [needsUpstream ? 'upstream' : 'engine', 'serve', 'probe'].filter((key) => !isKnown(key));
+  const missing = ['engine', 'serve', 'probe'].filter((key) => !isKnown(key));
+  // `run` and `sweep` still need an engine, but a drill can use the project's own server.
+  const missingForDrill = missing.map((key) => (key === 'engine' && needsUpstream ? 'upstream' : key));
   const sentences = [
     ...warnings.map((warning) => `warning: ${escapeControls(warning)}`),
     ...(isKnown('engine') || needsUpstream ? [] : ['replab refuses the file until you fill in engine.']),
-    `For a drill, fill in ${joinWithAnd(missing)}.${needsUpstream ? '' : adviseOnSchema(isKnown)}`,
+    `For a drill, fill in ${joinWithAnd(missingForDrill)}.${needsUpstream ? '' : adviseOnSchema(isKnown)}`,
     `If your program has the address of its database in other variables, add them to env. replab cannot see an address in its source or configuration.`,
   ];
 
