@@ -30,8 +30,9 @@ const missingTable = /\b(?:table|relation)\b.*(?:does not|doesn't) exist|no such
 const repeated = /duplicate|unique|already (?:exists|taken)|rate.?limit|too many requests|\b4[02]9\b/i;
 /** curl has not reached the server: a malformed URL, an unknown host, or a refused connection. */
 const unreached = /^curl: \([367]\)/;
-/** The server has rejected the request, or names a cause of its own. A line of an access log does neither. */
+/** The server has rejected the request with a 4xx status. */
 const rejected = /^curl: \(22\).* 4\d\d\b/;
+/** The server's output names a cause, which a line of an access log does not. */
 const namesCause = /error|exception|fatal|panic/i;
 
 /** The line that explains a failed probe best. A framework may name the cause without the word "error", and then log the request. */

@@ -6,7 +6,7 @@
  *     busy loop                  1   600 600 600 600 …       stands still
  *     backlog                    0   40 40 40 0 0            grows in each busy second
  *
- * Without `--check busy-loop`, a glance has to do, because each drill pays for it.
+ * Without `--check busy-loop`, a short sample has to do, because each drill pays for it.
  */
 import { wholeUnits } from '../../../lib/duration.ts';
 import type { HolderParts } from './hold-queries.ts';
@@ -15,13 +15,13 @@ import type { HolderParts } from './hold-queries.ts';
 export interface RequestSurge {
   readonly before: number;
   readonly after: number;
-  /** What the leader's log has done during a surge that has outlasted `--within`. A glance leaves it `not-watched`. */
+  /** What the leader's log has done during a surge that has outlasted `--within`. A short sample leaves it `not-watched`. */
   readonly log: 'still' | 'grows' | 'unknown' | 'not-watched';
 }
 
-/** The requests per second of the idle server at one store. Each scenario starts the same server, so they can share one glance. */
+/** The requests per second of the idle server at one store. Each scenario starts the same server, so they can share one sample. */
 export interface IdleRate {
-  glanced?: number;
+  sampled?: number;
 }
 
 interface Second {
@@ -30,7 +30,7 @@ interface Second {
   readonly growth: number | null;
 }
 
-const glanceMs = 150;
+const shortSampleMs = 150;
 const baselineSeconds = 3;
 /** A second is busy above this many requests, and above this multiple of the rate before the fault. */
 const busy = { requests: 10, factor: 10 };
@@ -51,8 +51,8 @@ export class RequestRate {
 
   async measureBaseline(shared: IdleRate): Promise<void> {
     if (!this.#isChecked) {
-      shared.glanced ??= await this.#measure(glanceMs);
-      this.#before = shared.glanced;
+      shared.sampled ??= await this.#measure(shortSampleMs);
+      this.#before = shared.sampled;
       return;
     }
 
@@ -66,7 +66,7 @@ export class RequestRate {
   /** Null if the server is as quiet as before the fault, or becomes so. */
   async findSurge(): Promise<RequestSurge | null> {
     if (this.#isChecked) return await this.#watchUntilQuiet();
-    if (!this.#isBusy(await this.#measure(glanceMs))) return null;
+    if (!this.#isBusy(await this.#measure(shortSampleMs))) return null;
     const after = await this.#measure(1000);
     return this.#isBusy(after) ? { before: this.#before, after, log: 'not-watched' } : null;
   }
