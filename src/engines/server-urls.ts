@@ -1,6 +1,6 @@
 import { maxNodes } from '../model/spec.ts';
 import { usageError } from '../cluster/control/errors/errors.ts';
-import { formatServerAddress } from '../cluster/servers/attached/attachment.ts';
+import { formatServerAddress } from '../model/address.ts';
 import { databases } from './engines.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import { splitUrl, UrlError, type UrlContext, type UrlServer } from '../cluster/servers/urls/url-parts.ts';

@@ -104,3 +104,14 @@ export function parseAddressBehaviour(text: string): AddressBehaviour | null {
 export function countOpened({ opened, openedToReplicas, openedToNodes = 0 }: AddressConnections): number {
   return opened + openedToReplicas + openedToNodes;
 }
+
+/** The address of a server, without its login. */
+export function formatServerAddress({
+  host,
+  port,
+}: {
+  readonly host: string;
+  readonly port: number;
+}): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
+}

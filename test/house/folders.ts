@@ -10,7 +10,7 @@ interface Folder {
 }
 
 const clusterBase = ['cluster/state', 'cluster/user-files', 'cluster/control', 'cluster/os'];
-const model = ['wire', 'statements', 'faults', 'model', 'replication', 'lib'];
+const model = ['snapshot', 'wire', 'statements', 'faults', 'model', 'replication', 'lib'];
 const kinds = ['modes', 'engines', 'cluster/installations', 'cluster/servers'];
 const contracts = [
   'cluster/supervisor',
@@ -187,6 +187,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'verify/datasets': { from: ['statements', 'model', 'replication', 'lib'], pure: true },
   'verify/workloads': { from: ['verify/history', 'lib'], pure: true },
   'verify/history': { from: ['lib'], pure: true },
+  snapshot: { from: ['faults', 'model', 'replication', 'lib'], pure: true },
   wire: { from: ['statements', 'model', 'replication', 'lib'], pure: true },
   statements: { from: ['model', 'lib'], pure: true },
   faults: { from: ['model', 'replication', 'lib'], pure: true },

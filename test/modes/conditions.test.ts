@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { conditions } from '../../src/modes/conditions.ts';
 import { waitFor } from '../../src/cluster/client/wait-for.ts';
 import { growingPause } from '../../src/cluster/os/growing-pause.ts';
-import type { NodeObservation } from '../../src/cluster/supervisor/status/snapshot.ts';
+import type { NodeObservation } from '../../src/snapshot/build-snapshot.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { epochOf, statusOf } from '../replication/single-leader/statuses.ts';
 import { at, node, sample, silent, type ClusterSample, inWords } from '../cluster/client/sample.ts';

@@ -1,5 +1,5 @@
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { formatServerAddress } from '../../cluster/servers/attached/attachment.ts';
+import { formatServerAddress } from '../../model/address.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { RedisConnection } from './connection.ts';
 import { parseRedisInfo } from './info.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ScreenModel } from '../../../src/app/tui/model.ts';
-import { buildSnapshot } from '../../../src/cluster/supervisor/status/snapshot.ts';
+import { buildSnapshot } from '../../../src/snapshot/build-snapshot.ts';
 import type { FaultView, Snapshot } from '../../../src/model/snapshot.ts';
 import { noRepairCounts } from '../../../src/replication/status/repair-counts.ts';
 import type { Comparison } from '../../../src/replication/status/observer.ts';

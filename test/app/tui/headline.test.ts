@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { findingsOf } from '../../../src/app/tui/headline.ts';
-import { buildSnapshot } from '../../../src/cluster/supervisor/status/snapshot.ts';
+import { buildSnapshot } from '../../../src/snapshot/build-snapshot.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { listLossNotes, type LossFacts } from '../../../src/replication/single-leader/observer/loss-lines.ts';
 import { lagging, sharded } from '../../cluster/client/sample.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { compareVersions } from '../../../src/modes/leaderless/client/compare-versions.ts';
 import { noRepairCounts } from '../../../src/replication/status/repair-counts.ts';
-import { buildSnapshot } from '../../../src/cluster/supervisor/status/snapshot.ts';
+import { buildSnapshot } from '../../../src/snapshot/build-snapshot.ts';
 import { plainPainter } from '../../../src/app/tui/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';

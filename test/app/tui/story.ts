@@ -1,5 +1,5 @@
 import type { ClusterEvent } from '../../../src/model/event.ts';
-import type { NodeObservation } from '../../../src/cluster/supervisor/status/snapshot.ts';
+import type { NodeObservation } from '../../../src/snapshot/build-snapshot.ts';
 import type { FaultView, LinkView, Snapshot } from '../../../src/model/snapshot.ts';
 import { linksOf } from '../../../src/model/link-endpoint.ts';
 import { parsePosition } from '../../../src/replication/log/position.ts';

@@ -2,7 +2,7 @@ import {
   buildSnapshot,
   type NodeObservation,
   type Observations,
-} from '../../../src/cluster/supervisor/status/snapshot.ts';
+} from '../../../src/snapshot/build-snapshot.ts';
 import { type SingleLeaderSnapshot, withLeaders } from '../../../src/modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../src/replication/node-id.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';

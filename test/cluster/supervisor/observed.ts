@@ -1,6 +1,6 @@
 import { noAddressConnections } from '../../../src/model/address.ts';
 import type { NodeReport } from '../../../src/node/process/ipc.ts';
-import type { NodeObservation, Observations } from '../../../src/cluster/supervisor/status/snapshot.ts';
+import type { NodeObservation, Observations } from '../../../src/snapshot/build-snapshot.ts';
 import { seenNode } from '../../../src/cluster/supervisor/status/status.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import { findMode } from '../../../src/replication/modes.ts';

@@ -1,7 +1,8 @@
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
-import { formatServerAddress, ownKeyPrefix } from '../../../cluster/servers/attached/attachment.ts';
+import { formatServerAddress } from '../../../model/address.ts';
+import { ownKeyPrefix } from '../../../cluster/servers/attached/attachment.ts';
 import { contactServers } from '../../../cluster/servers/attached/first-contact.ts';
 import { identifyEngine, parseServerUrls } from '../../../engines/server-urls.ts';
 import { launchCluster } from '../../../cluster/supervisor/start/launch.ts';

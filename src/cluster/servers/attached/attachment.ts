@@ -6,11 +6,6 @@ import type { ServerView } from '../server.ts';
 /** In an engine without tables, replab writes only keys that begin with this. */
 export const ownKeyPrefix = 'replab:';
 
-/** The address of a server, without its login. */
-export function formatServerAddress({ host, port }: Pick<Endpoint, 'host' | 'port'>): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
-}
-
 /**
  * Servers may quote the login in their errors. A password that could be a part of their own text is hidden only in
  * quotes, because the gap in a known sentence would give it away.

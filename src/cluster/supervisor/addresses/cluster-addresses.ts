@@ -20,7 +20,7 @@ import { RoutableWriters } from './routable-writers.ts';
 import type { Round } from '../status/sampler.ts';
 import { judgeRound, type StatusDependencies } from '../status/status.ts';
 import { findListener } from '../../os/loopback.ts';
-import { findSilentWriters } from '../status/silence.ts';
+import { findSilentWriters } from '../../../snapshot/silence.ts';
 
 type Dependencies = Pick<
   StatusDependencies,

@@ -6,7 +6,7 @@ import type { ClusterReport, NodeState, SeenNode } from '../../../replication/st
 import type { ProxyCounters } from '../../proxy/message.ts';
 import type { ManagedNode } from '../nodes/node.ts';
 import type { Round } from './sampler.ts';
-import { buildSnapshot, type NodeObservation } from './snapshot.ts';
+import { buildSnapshot, type NodeObservation } from '../../../snapshot/build-snapshot.ts';
 import type { RunningCluster } from '../cluster.ts';
 
 export interface StatusDependencies extends RunningCluster {
@@ -97,7 +97,7 @@ function observe(
   node: ManagedNode,
   round: Round,
   { spec, sampler, ports, roster }: StatusDependencies,
-): NodeObservation {
+): NodeObservation & { readonly report: ProbeReport | null } {
   const { id, process, ready, state } = node;
   const report = reportOf(node, state, round);
   const wasProbed = round.processes.get(id) === process;

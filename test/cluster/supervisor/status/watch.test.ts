@@ -5,7 +5,7 @@ import type { SingleLeaderNode } from '../../../../src/modes/single-leader/clien
 import type { LinkView, Snapshot } from '../../../../src/model/snapshot.ts';
 import { attach } from '../../../../src/cluster/state/attach.ts';
 import { takeDownCluster } from '../../../../src/cluster/state/take-down.ts';
-import { buildSnapshot, type NodeObservation } from '../../../../src/cluster/supervisor/status/snapshot.ts';
+import { buildSnapshot, type NodeObservation } from '../../../../src/snapshot/build-snapshot.ts';
 import { gistOf, watchCluster } from '../../../../src/cluster/supervisor/status/watch.ts';
 import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
 import { tempDir, until } from '../../../support/until.ts';

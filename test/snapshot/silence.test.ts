@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { findSilentWriters, presumesDeath } from '../../../../src/cluster/supervisor/status/silence.ts';
-import { encodeAdvice } from '../../../../src/lib/advice.ts';
-import type { FaultView } from '../../../../src/model/snapshot.ts';
-import type { ReportedFinding, ShardReport } from '../../../../src/replication/status/observer.ts';
-import { busy, node, sample, silent, type NodeSample } from '../../client/sample.ts';
+import { findSilentWriters, presumesDeath } from '../../src/snapshot/silence.ts';
+import { encodeAdvice } from '../../src/lib/advice.ts';
+import type { FaultView } from '../../src/model/snapshot.ts';
+import type { ReportedFinding, ShardReport } from '../../src/replication/status/observer.ts';
+import { busy, node, sample, silent, type NodeSample } from '../cluster/client/sample.ts';
 
 const hit = { byClass: {}, payload: 0, bytes: 0, connections: 0, counts: {} };
 const isolated: FaultView = { id: 'f1', kind: 'isolate', text: 'isolate n1', sinceMs: 0, untilMs: null, hit };

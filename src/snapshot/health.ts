@@ -5,11 +5,11 @@ import {
   type NodeView,
   type ShardHealth,
   type Snapshot,
-} from '../../../model/snapshot.ts';
-import { fewFindings } from '../../../model/findings.ts';
-import { connectivityOf, type Connectivity } from '../../../faults/connectivity.ts';
-import { count, someOf } from '../../../lib/text.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
+} from '../model/snapshot.ts';
+import { fewFindings } from '../model/findings.ts';
+import { connectivityOf, type Connectivity } from '../faults/connectivity.ts';
+import { count, someOf } from '../lib/text.ts';
+import type { NodeId } from '../replication/node-id.ts';
 import type {
   Agreement,
   HealthFinding,
@@ -17,10 +17,10 @@ import type {
   ShardReport,
   ReportedFinding,
   HealthNote,
-} from '../../../replication/status/observer.ts';
-import { formatFault } from '../../../faults/faults.ts';
-import { encodeAdvice } from '../../../lib/advice.ts';
-import { labelLag } from '../../../faults/lag.ts';
+} from '../replication/status/observer.ts';
+import { formatFault } from '../faults/faults.ts';
+import { encodeAdvice } from '../lib/advice.ts';
+import { labelLag } from '../faults/lag.ts';
 import { findSilentWriters, presumesDeath } from './silence.ts';
 
 /** The state of the processes and of the network, which every mode has. */

@@ -1,16 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import {
-  buildSnapshot,
-  type NodeObservation,
-  type Observations,
-} from '../../../../src/cluster/supervisor/status/snapshot.ts';
-import { judgeHealth } from '../../../../src/cluster/supervisor/status/health.ts';
-import { encodeAdvice } from '../../../../src/lib/advice.ts';
-import type { FaultView, HealthView } from '../../../../src/model/snapshot.ts';
-import type { SingleLeaderStatus } from '../../../../src/replication/single-leader/status.ts';
-import type { ShardReport } from '../../../../src/replication/status/observer.ts';
-import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
-import { observations, observed } from '../observed.ts';
+import { buildSnapshot, type NodeObservation, type Observations } from '../../src/snapshot/build-snapshot.ts';
+import { judgeHealth } from '../../src/snapshot/health.ts';
+import { encodeAdvice } from '../../src/lib/advice.ts';
+import type { FaultView, HealthView } from '../../src/model/snapshot.ts';
+import type { SingleLeaderStatus } from '../../src/replication/single-leader/status.ts';
+import type { ShardReport } from '../../src/replication/status/observer.ts';
+import { epochOf, statusOf } from '../replication/single-leader/statuses.ts';
+import { observations, observed } from '../cluster/supervisor/observed.ts';
 
 const [e1, e2] = [epochOf(1, 'n1'), epochOf(2, 'n2')];
 const leader = statusOf([[e1, 9]], { role: 'leader' });

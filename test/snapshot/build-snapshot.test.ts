@@ -1,15 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import {
-  buildSnapshot,
-  type NodeObservation,
-  type Observations,
-} from '../../../../src/cluster/supervisor/status/snapshot.ts';
-import { type SingleLeaderSnapshot, withLeaders } from '../../../../src/modes/single-leader/client/view.ts';
-import { snapshotShape } from '../../../../src/model/snapshot-shape.ts';
-import { diskOf } from '../../../../src/replication/node-id.ts';
-import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
-import { misfitsOf } from '../../../support/misfits.ts';
-import { observations, observed } from '../observed.ts';
+import { buildSnapshot, type NodeObservation, type Observations } from '../../src/snapshot/build-snapshot.ts';
+import { type SingleLeaderSnapshot, withLeaders } from '../../src/modes/single-leader/client/view.ts';
+import { snapshotShape } from '../../src/model/snapshot-shape.ts';
+import { diskOf } from '../../src/replication/node-id.ts';
+import { epochOf, statusOf } from '../replication/single-leader/statuses.ts';
+import { misfitsOf } from '../support/misfits.ts';
+import { observations, observed } from '../cluster/supervisor/observed.ts';
 
 const e1 = epochOf(1, 'n1');
 const leader = statusOf([[e1, 9]], { role: 'leader', leader: 'n1' });

@@ -5,11 +5,11 @@
  * This file decides when a missing answer proves nothing. Such a node is *silent*. The snapshot then says "n1 has not
  * answered for 3s" instead, and commands that decide wait for the node (`cluster/client/await-answers.ts`).
  */
-import { connectivityOf } from '../../../faults/connectivity.ts';
-import { decodeAdvice } from '../../../lib/advice.ts';
-import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
-import type { ReportedFinding, ShardReport } from '../../../replication/status/observer.ts';
+import { connectivityOf } from '../faults/connectivity.ts';
+import { decodeAdvice } from '../lib/advice.ts';
+import type { NodeView, Snapshot } from '../model/snapshot.ts';
+import type { NodeId } from '../replication/node-id.ts';
+import type { ReportedFinding, ShardReport } from '../replication/status/observer.ts';
 
 type PlacedNode = Pick<NodeView, 'id' | 'region' | 'isSilent'>;
 

@@ -1,9 +1,8 @@
-import type { NodeView, ReplicaView, Snapshot } from '../../../model/snapshot.ts';
-import type { ProbeReport } from '../../servers/node-runner.ts';
-import { compareNodes } from '../../../replication/node-id.ts';
-import type { ClusterReport, ModeFields, ShardReport } from '../../../replication/status/observer.ts';
+import type { NodeView, ReplicaView, Snapshot } from '../model/snapshot.ts';
+import { compareNodes } from '../replication/node-id.ts';
+import type { ClusterReport, ModeFields, ShardReport } from '../replication/status/observer.ts';
 import { judgeHealth, worstContents } from './health.ts';
-import { formatServerAddress } from '../../servers/attached/attachment.ts';
+import { formatServerAddress } from '../model/address.ts';
 import { judgeSilence } from './silence.ts';
 
 /** All observations of a cluster at one time. */
@@ -37,7 +36,7 @@ export interface NodeObservation extends Pick<
   readonly directPort: number | null;
   readonly sentinelPort?: number | undefined;
   /** The answer in this round; null if the node did not answer. */
-  readonly report: ProbeReport | null;
+  readonly report: ProcessFacts | null;
   /** The time of the last answer, in this round or before. */
   readonly seenAt: number | null;
   /** Since when the process has not answered; null if it answered in this round, or if there is none. */
@@ -45,6 +44,13 @@ export interface NodeObservation extends Pick<
   /** Its probe in this round timed out. */
   readonly hasTimedOut: boolean;
   readonly probeError?: string | null | undefined;
+}
+
+/** What the answer to a probe says about the process. Null: it is not known, as of a real engine. */
+interface ProcessFacts extends Pick<NodeView, 'boot' | 'memory' | 'clockErrorMs'> {
+  readonly waiting: { readonly requests: number; readonly oldestMs: number } | null;
+  /** By reason. */
+  readonly dropped: Readonly<Record<string, number>> | null;
 }
 
 /**
