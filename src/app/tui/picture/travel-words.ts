@@ -1,6 +1,6 @@
 import type { PassingMessage } from '../../../cluster/recording/traffic.ts';
 import { beginSentence, count, joinWithAnd } from '../../../lib/text.ts';
-import type { MessageClass } from '../../../replication/messages/message-class.ts';
+import { messageJobs, rejections } from '../../../model/message-words.ts';
 import type { CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { findWritten, listTexts } from '../../observe/anomalies.ts';
@@ -15,49 +15,6 @@ import { nameNodes, nameSeenKey, nameSeenWrite, nameWho, quoteSeen } from './rem
 import type { PictureStory } from './story.ts';
 import { showSiblings, showText, describeErrorCode } from './words.ts';
 
-/**
- * The word of a message without writes on its link, and what its sender does. `$` stands for the receivers. Null: the
- * message's own text says it.
- */
-const jobs: Readonly<Record<MessageClass, readonly [word: string, deed: string] | null>> = {
-  hello: null,
-  append: null,
-  store: null,
-  fetch: ['read', 'asks $ for the stored versions of keys'],
-  fetched: null,
-  polled: null,
-  'snapshot-ack': null,
-  hint: null,
-  handoff: null,
-  repair: null,
-  repaired: null,
-  changes: null,
-  probe: null,
-  prepared: null,
-  custom: null,
-  heartbeat: ['I lead', 'tells $ that it leads'],
-  ack: ['got it', 'confirms the write to $'],
-  have: ['got it', 'confirms the write to $'],
-  stored: ['got it', 'confirms the write to $'],
-  subscribe: ['log?', 'tells $ its last entry, and asks for the rest of the log'],
-  reject: ['no', 'refuses a message of $'],
-  forward: ['request', 'passes the request on to $'],
-  forwarded: ['answer', 'answers the request that $ has passed on'],
-  poll: ['pre-vote', 'asks $ in a pre-vote whether it could win'],
-  'ask-vote': ['vote?', 'asks $ for a vote'],
-  vote: ['vote', 'votes for $'],
-  snapshot: ['all data', 'sends $ a copy of all data'],
-  state: ['all data', 'sends $ a copy of all data'],
-  prepare: ['conflict?', 'asks $ whether the write would conflict'],
-};
-
-/** What the sender of a `reject` does, by its reason. */
-const rejections: Readonly<Record<string, string>> = {
-  'stale-epoch': 'tells $ that a newer epoch has begun',
-  fork: 'tells $ where their logs have forked',
-  'needs-snapshot': 'tells $ to copy a snapshot first',
-};
-
 /** Forms of the words for a message on its link, the longest first. */
 export function labelMessage(message: PassingMessage, story: PictureStory): readonly string[] {
   const { gist, text, writes, serves, class: name } = message;
@@ -65,7 +22,7 @@ export function labelMessage(message: PassingMessage, story: PictureStory): read
   if (gist?.kind === 'answer') return [20, 8].map((width) => showSiblings(gist.values, width, story));
   if (serves !== undefined && name === 'fetch') return [`${showText(serves.key, 16, story)}?`, 'read'];
   if (name === 'custom') return [showText(text, 40, story), nameType(message, story)];
-  if (message.count === 0) return [jobs[name]?.[0] ?? showText(text || name, 16, story)];
+  if (message.count === 0) return [messageJobs[name]?.[0] ?? showText(text || name, 16, story)];
   const forms = labelWrites(writes, message.count, story);
   return gist === undefined
     ? forms
@@ -276,7 +233,7 @@ function describeDeed(message: PassingMessage, to: string, story: PictureStory):
     return `answers that it ${text} for ${to}${text === 'would not vote' && other < own ? ', whose log is shorter' : ''}`;
   }
   if (message.count === 0)
-    return jobs[name]?.[1].replace('$', to) ?? `tells ${to}: ${showText(text || name, 40, story)}`;
+    return messageJobs[name]?.[1].replace('$', to) ?? `tells ${to}: ${showText(text || name, 40, story)}`;
   const sent = `sends ${nameCarried(writes, message.count, story)} to ${to}`;
   if (gist === undefined) return sent;
   return gist.kind === 'hint' ? `${sent}, as a hint for ${gist.home}` : `${sent} (${gist.kind})`;
