@@ -67,6 +67,8 @@ export class Network {
   readonly #flows: Flows;
   readonly #badLinks: BadLinks;
   readonly #met = new Map<string, Acquaintance>();
+  /** The messages that `drop` has named, and that have not reached their receiver yet. */
+  readonly #dropped: { readonly to: NodeId; readonly message: Message }[] = [];
   /** False in the liveness phase, when links lose, copy and reorder nothing. */
   frameFaults = true;
 
@@ -101,6 +103,11 @@ export class Network {
         if (connection.held.length > 0 && !this.#held(connection)) this.#drain(connection);
       }
     }
+  }
+
+  /** Loses one message that is under way to a node. Its connection stays open. */
+  drop(to: NodeId, message: Message): void {
+    this.#dropped.push({ to, message });
   }
 
   /** Resets the connections of this lane, as happens now and then without a fault. Both ends notice it. */
@@ -234,6 +241,12 @@ export class Network {
 
   #atReceiver({ connection, message }: SimFrame): void {
     const { sender, to, lane } = connection;
+    const dropped = this.#dropped.findIndex((one) => one.to === to && one.message === message);
+    if (dropped >= 0) {
+      this.#dropped.splice(dropped, 1);
+      this.#hooks.tell('lost', sender, to, message);
+      return;
+    }
     if (connection.toBoot === null) this.#dialOn(connection);
     if (connection.dead || !this.#welcome(connection)) {
       this.#hooks.tell(connection.dead ? 'lost' : 'outdated', sender, to, message);

@@ -93,6 +93,11 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
     return this.state === 'down' ? null : this.#generation;
   }
 
+  /** The time until the node's own clock shows `at`, which is the time of a timer. */
+  untilMs(at: number): number {
+    return this.#machine.clock.timerMs(at - this.#now());
+  }
+
   /** Why the replica could not be created, or null. */
   get failure(): string | null {
     return this.#host?.failure ?? null;

@@ -8,6 +8,7 @@ import {
   comparePositions,
 } from '../../../replication/log/position.ts';
 import type {
+  Promoted,
   PromotionPlan,
   PromotionStep,
   PromotionSteps,
@@ -65,6 +66,7 @@ interface Promoting {
   readonly looked: readonly AnsweredNode[];
   /** The number of steps until the supervisor dies. */
   readonly left: number;
+  onEnd?(result: Promoted): void;
 }
 
 /**
@@ -193,6 +195,15 @@ export class SingleLeaderOperator extends Operator {
     this.#start(steps, { name: `promote ${node}`, force, findParties: (looked) => looked });
   }
 
+  /** Takes all steps of a promotion that a user has asked for: the supervisor does not die, and no rule is checked. */
+  carryOut(
+    createSteps: (plan: Omit<PromotionPlan, 'node' | 'force'>) => PromotionSteps,
+    onEnd: (result: Promoted) => void,
+  ): void {
+    const promoting = { name: 'promote', force: true, findParties: () => [], looked: [], left: Infinity };
+    this.#next(createSteps(this.#plan), null, { ...promoting, onEnd });
+  }
+
   #replaceLeader(name: 'failover' | 'switchover', rng: Rng): void {
     let old: NodeId | null = null;
     const steps = (name === 'failover' ? failoverSteps : switchoverSteps)({
@@ -226,6 +237,7 @@ export class SingleLeaderOperator extends Operator {
       this.#busy = false;
       if (done !== true) this.#world.note('the supervisor dies');
       else if (value.type !== 'promoted') this.#world.note(`${promoting.name}: ${value.type}`);
+      if (done === true) promoting.onEnd?.(value);
       return;
     }
     const goOn = (next: StepResult, looked = promoting.looked): void =>
