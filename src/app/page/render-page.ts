@@ -1,10 +1,9 @@
 import { deflateSync } from 'node:zlib';
 import { escapeInLines } from '../../lib/controls.ts';
-import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { tag, type Markup, type MarkupChild } from './markup.ts';
 import type { PageData, PageRun, Timeline } from './page-data.ts';
 import { writeCase, writeOverview } from './cases.ts';
+import { readBuilt, writePolicy } from './standalone.ts';
 import { writeIdea, writeStory } from './story.ts';
 import { linkSections, writeFacts, writeTables } from './tables.ts';
 import { clipText } from './wording.ts';
@@ -47,19 +46,11 @@ const storyTitle = 'The lab with all its output';
 export async function renderPage(data: PageData): Promise<string> {
   const { title, version, runs } = cleanStrings(data, lengthMax.elsewhere) as PageData;
   const [script, style] = await Promise.all([readBuilt('page.js'), readBuilt('page.css')]);
-  const policy = [
-    "default-src 'none'",
-    `script-src ${hashSource(script)}`,
-    `style-src ${hashSource(style)}`,
-    'img-src data:',
-    "base-uri 'none'",
-    "form-action 'none'",
-  ];
   const head = tag(
     'head',
     {},
     tag('meta', { charset: 'utf-8' }),
-    tag('meta', { 'http-equiv': 'Content-Security-Policy', content: policy.join('; ') }),
+    writePolicy(script, style),
     tag('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' }),
     tag('title', {}, title),
     // Without an icon, a browser asks the server for one.
@@ -90,16 +81,6 @@ export async function renderSlide(run: PageRun, timeline: number, scene: number)
     scene,
     await readBuilt('page.css'),
   );
-}
-
-/** A browser cannot run the source, so these files come from dist/ even if replab runs from its source. */
-function readBuilt(name: string): Promise<string> {
-  const folder = import.meta.url.endsWith('.ts') ? '../../../dist' : '.';
-  return readFile(new URL(`${folder}/${name}`, import.meta.url), 'utf8');
-}
-
-function hashSource(text: string): string {
-  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }
 
 /** Shortens long strings, and makes characters visible that control a terminal or the direction of text. */
