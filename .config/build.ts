@@ -12,6 +12,7 @@ import { oldest } from '../bin/needs.js';
 import manifest from '../package.json' with { type: 'json' };
 import { withAsciiFlags } from './ascii-flags.ts';
 import { buildPage } from './build-page.ts';
+import { buildPlayground } from './build-playground.ts';
 import { buildChunks } from './chunks/build.ts';
 import { withDeferred } from './chunks/deferred.ts';
 import { collectNotices } from './notices.ts';
@@ -94,8 +95,9 @@ try {
 
 /** The files of dist/, by name. */
 async function bundle(): Promise<Map<string, string | Uint8Array>> {
-  const [page, ...scripts] = await Promise.all([
+  const [page, playground, ...scripts] = await Promise.all([
     buildPage(root),
+    buildPlayground(root),
     buildChunks(entryPoints, {
       ...options,
       plugins: [withAsciiFlags, withDeferred(deferred), withCommonCore(core, [...commandLines, ...deferred])],
@@ -108,7 +110,8 @@ async function bundle(): Promise<Map<string, string | Uint8Array>> {
     // A page travels without the package, so its script carries the licences of the code in it.
     ['page.js', `${page.script}/*!\n${collectNotices(root, page.inputs)}*/\n`],
     ['page.css', page.style],
-    ['licenses.txt', collectNotices(root, [...page.inputs, ...inputs])],
+    ['playground.html', playground.html],
+    ['licenses.txt', collectNotices(root, [...page.inputs, ...playground.inputs, ...inputs])],
   ]);
 }
 

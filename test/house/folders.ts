@@ -137,6 +137,10 @@ export const folders: Readonly<Record<string, Folder>> = {
   'app/report': {
     from: ['app/page', 'cluster/recording', 'cluster/load', ...kinds, ...clusterBase, ...records, ...model],
   },
+  'app/play': {
+    from: ['app/page', 'cluster/control', 'verify/sim', 'verify/checkers', 'verify/history', ...model],
+    packages: ['jsonata'],
+  },
   'app/page': { from: ['lib'], packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'] },
   'app/processes': {
     from: ['modes', 'engines', 'cluster/supervisor', 'cluster/load', 'cluster/proxy', ...clusterBase, 'lib'],

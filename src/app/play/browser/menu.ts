@@ -1,0 +1,64 @@
+/** The menu of a node, a link or a message. The clock stands still while it is open. */
+import { tag } from '../../page/markup.ts';
+import { listLinkActions, listNodeActions, type Action } from '../actions.ts';
+import type { Moment } from '../moment.ts';
+import { fill, find } from './dom.ts';
+
+const menu = find<HTMLDialogElement>('dialog');
+
+export function isMenuOpen(): boolean {
+  return menu.open;
+}
+
+/** `onChoice` gets the command of the action that the visitor has chosen. */
+export function connectMenu(readMoment: () => Moment, onChoice: (line: string) => void): void {
+  find('.stage').addEventListener('click', ({ target }) => {
+    const clicked = (target as Element).closest<HTMLElement>('[data-node], [data-link], [data-flight]');
+    if (clicked !== null) openMenu(clicked, readMoment());
+  });
+  menu.addEventListener('click', ({ target }) => {
+    // A click on the backdrop has the dialog as its target.
+    const line = (target as Element).closest('button')?.value;
+    if (target === menu || line !== undefined) menu.close();
+    if (line !== undefined) onChoice(line);
+  });
+  menu.addEventListener('keydown', (event) => {
+    const move = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    if (move === undefined) return;
+    event.preventDefault();
+    const buttons = [...menu.querySelectorAll('button')];
+    buttons.at((buttons.indexOf(event.target as HTMLButtonElement) + move) % buttons.length)!.focus();
+  });
+}
+
+function listActions({ dataset }: HTMLElement, moment: Moment): readonly [title: string, readonly Action[]] {
+  const { node, link, flight } = dataset;
+  if (node !== undefined) return [node, listNodeActions(moment.recording, moment.frame, node)];
+  if (link !== undefined) {
+    const [a, b] = link.split(' ') as [string, string];
+    return [`The link between ${a} and ${b}`, listLinkActions(moment.frame, a, b)];
+  }
+  const { from, to, deed } = moment.recording.flights[Number(flight)]!;
+  return [`${from} ${deed.replace('$', to)}`, [{ label: 'Drop', line: `drop ${flight}` }]];
+}
+
+function openMenu(clicked: HTMLElement, moment: Moment): void {
+  const [title, actions] = listActions(clicked, moment);
+  const buttons = actions.map(({ label, line }) =>
+    tag('button', { value: line }, tag('span', {}, label), !line.startsWith('drop') && tag('code', {}, line)),
+  );
+  fill(menu, tag('div', {}, tag('h2', { id: 'menu-title' }, title), buttons));
+  menu.showModal();
+
+  // It opens beside what was clicked, on the side with more room. On a phone, the style sheet puts it at the bottom.
+  const target = clicked.getBoundingClientRect();
+  const { width, height } = menu.getBoundingClientRect();
+  const anchor =
+    clicked instanceof HTMLButtonElement
+      ? target
+      : new DOMRect(target.x + target.width / 2, target.y + target.height / 2);
+  const left = anchor.right + width + 16 < innerWidth ? anchor.right + 8 : anchor.left - width - 8;
+  const top = Math.min(anchor.top + anchor.height / 2 - height / 2, innerHeight - height - 8);
+  menu.style.setProperty('--left', `${Math.max(8, left)}px`);
+  menu.style.setProperty('--top', `${Math.max(8, top)}px`);
+}

@@ -1,0 +1,127 @@
+/** The texts beside the drawing: the settings, the story so far, its script, and the task. */
+import { count } from '../../../lib/text.ts';
+import { tag, type Markup, type MarkupChild } from '../../page/markup.ts';
+import { findReply, type Moment } from '../moment.ts';
+import { writeRealScript } from '../real-script.ts';
+import type { Recording } from '../recording.ts';
+import { listSettings, playModes, type Setup } from '../setup.ts';
+import type { JudgedGoal, PlayTask } from '../task.ts';
+import { drawResult, fill, find } from './dom.ts';
+
+export function drawSettings(setup: Setup): void {
+  const sizes = [...new Set([3, 5, setup.nodes])].toSorted((a, b) => a - b).map(String);
+  const selects = listSettings(setup).map(({ name, label, choices }) => {
+    const options = choices.map((one) => tag('option', { selected: one === setup.options[name] }, one));
+    return label !== null && tag('label', {}, label, tag('select', { name }, options));
+  });
+
+  // A visitor who changes a setting by keyboard keeps the focus on it.
+  const form = find('form.settings');
+  const focused = form.contains(document.activeElement)
+    ? (document.activeElement as HTMLInputElement).name
+    : null;
+  form.innerHTML = tag(
+    'div',
+    {},
+    drawChoice('mode', 'Mode', playModes, setup.mode),
+    drawChoice('nodes', 'Nodes', sizes, String(setup.nodes)),
+    selects,
+  ).markup;
+  if (focused !== null)
+    form.querySelector<HTMLElement>(`select[name="${focused}"], [name="${focused}"]:checked`)?.focus();
+}
+
+function drawChoice(name: string, legend: string, values: readonly string[], chosen: string): Markup {
+  const radios = values.map((value) =>
+    tag('label', {}, tag('input', { type: 'radio', name, value, checked: value === chosen }), value),
+  );
+  return tag('fieldset', {}, tag('legend', {}, legend), tag('div', {}, radios));
+}
+
+/** Each step keeps its button, so that a visitor can go through them by keyboard while the story plays. */
+export function drawSteps({ steps, flights }: Recording): void {
+  const items = steps.map(({ line, command }, i) => {
+    const dropped = command.kind === 'drop' ? flights[command.flight] : undefined;
+    const text = dropped === undefined ? line : `drop "${dropped.label}" to ${dropped.to}`;
+    const button = tag(
+      'button',
+      { 'data-step': i, title: 'Go to this step' },
+      tag('code', {}, text),
+      tag('span'),
+    );
+    return tag('li', {}, button, tag('div'));
+  });
+  fill(find('.steps'), items);
+}
+
+export function updateSteps(moment: Moment): void {
+  const { steps, atMs, frame } = moment;
+  for (const [i, item] of [...find('.steps').children].entries()) {
+    const step = steps[i];
+    const state = step === undefined ? 'later' : i === steps.length - 1 ? 'current' : '';
+    if (state === 'current' && item.className !== state) keepInView(item as HTMLElement);
+    item.className = state;
+
+    const why = step && findReply(step, atMs)?.why;
+    const isNews = step !== undefined && (step.node !== null || why !== null);
+    fill(find('span', item), isNews && drawResult(moment, i));
+    const events = step?.events.filter((one) => one.atMs <= atMs && !one.isMinor) ?? [];
+    const verdict = frame.verdicts.get(i);
+    const notes = [why, verdict && `${verdict.mark}: ${verdict.why}`, ...events.map(({ text }) => text)];
+    fill(
+      find('div', item),
+      notes.map((text) => text != null && tag('p', {}, text)),
+    );
+  }
+}
+
+/** Scrolls only the list, and never the page. */
+function keepInView(item: HTMLElement): void {
+  const list = item.parentElement!;
+  list.scrollTop = item.offsetTop - list.clientHeight / 3;
+}
+
+export function drawScript(recording: Recording): void {
+  const { lines, caveats } = writeRealScript(recording);
+  const drawn = lines.map((line) => (line.startsWith('#') ? tag('mark', {}, `${line}\n`) : `${line}\n`));
+  fill(find('.real pre'), drawn);
+  fill(
+    find('.real .caveats'),
+    caveats > 0 && `A real run may differ in ${count(caveats, 'place')}; see the comments.`,
+  );
+}
+
+export function drawTask(task: PlayTask): void {
+  const commands = task.commands.map((line) =>
+    tag('button', { 'data-command': line }, tag('code', {}, line)),
+  );
+  fill(
+    find('.task'),
+    tag('h2', {}, `Your turn: ${task.title}`),
+    tag('p', {}, drawCodeSpans(task.brief)),
+    tag('div', { class: 'commands' }, commands),
+    tag('div', { class: 'goals', 'aria-live': 'polite' }),
+    task.hints.map((hint, i) =>
+      tag('details', {}, tag('summary', {}, `Hint ${i + 1}`), tag('p', {}, drawCodeSpans(hint))),
+    ),
+  );
+}
+
+/** `isFinal`: all commands have been answered, and the cluster is at rest. */
+export function drawGoals(goals: readonly JudgedGoal[], isFinal: boolean): void {
+  const missed = goals.find(({ isMet }) => !isMet);
+  const items = goals.map(({ isMet, sentence }) =>
+    tag(
+      'li',
+      { class: isMet ? 'met' : null },
+      tag('b', { role: 'img', 'aria-label': isMet ? 'met' : 'not met' }, isMet ? '✓' : '○'),
+      sentence,
+    ),
+  );
+  const verdict = missed === undefined ? tag('p', { class: 'solved' }, 'Solved.') : tag('p', {}, missed.miss);
+  fill(find('.goals'), tag('ul', {}, items), isFinal ? verdict : tag('p', {}, '…'));
+}
+
+function drawCodeSpans(markdown: string): MarkupChild {
+  return markdown.split('`').map((part, i) => (i % 2 === 0 ? part : tag('code', {}, part)));
+}

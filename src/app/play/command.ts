@@ -1,0 +1,83 @@
+/**
+ * Each click is a command of replab, such as `put order lamp --at n1` or `isolate n1`. A link stores these lines, and
+ * "Run this for real" prints them. A link is untrusted input, so the grammar has only the forms that a click, an example
+ * or a task needs. `drop 17` is the one form that replab lacks: it loses the message with that number.
+ */
+import type { FaultParams } from '../../faults/fault.ts';
+import { decodeFault } from '../../faults/faults.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { listNodes, StoryError, type Setup } from './setup.ts';
+
+export interface ClientCommand {
+  readonly kind: 'put' | 'get';
+  readonly key: string;
+  /** Null for a read. */
+  readonly value: string | null;
+  /** Null: the leader, or the first node that takes writes. */
+  readonly node: NodeId | null;
+  /** The value of `--w` or `--r`. */
+  readonly level: string | null;
+}
+
+export type PlayCommand =
+  | ClientCommand
+  | { readonly kind: 'kill' | 'start'; readonly node: NodeId }
+  | { readonly kind: 'promote'; readonly node: NodeId; readonly force: boolean }
+  | { readonly kind: 'failover' }
+  | { readonly kind: 'fault'; readonly fault: FaultParams }
+  /** No ids: all faults. */
+  | { readonly kind: 'heal'; readonly ids: readonly string[] }
+  | { readonly kind: 'drop'; readonly flight: number };
+
+const word = String.raw`[A-Za-z0-9][\w-]{0,9}`;
+const at = String.raw`(?: --at (?<node>n\d))?`;
+const forms: readonly RegExp[] = [
+  String.raw`put (?<key>${word}) (?<value>${word})${at}(?: --w (?<level>[1-5]|all))?`,
+  String.raw`get (?<key>${word})${at}(?: --r (?<level>[1-5]|all))?`,
+  String.raw`(?:kill|start|isolate) (?<node>n\d)`,
+  String.raw`promote (?<node>n\d)(?<force> --force)?`,
+  String.raw`failover`,
+  String.raw`cut [n\d,:]{5,30}`,
+  String.raw`link n\d:n\d --both --delay 200ms`,
+  String.raw`skew (?<node>n\d) --offset 45m`,
+  String.raw`heal(?: f\d\d?){0,20}`,
+  String.raw`drop \d{1,7}`,
+].map((form) => new RegExp(`^${form}$`));
+
+/** Throws StoryError if the line is no command of the playground, or does not fit the cluster. */
+export function parseCommand(line: string, setup: Setup): PlayCommand {
+  const refuse = (why: string): StoryError => new StoryError(`"${line.slice(0, 60)}": ${why}.`);
+  const match = forms.map((form) => form.exec(line)).find((one) => one !== null);
+  if (match === undefined) throw refuse('the playground has no such command');
+
+  const [name, ...args] = line.split(' ');
+  const { key, value = null, node = null, level = null, force } = match.groups ?? {};
+  const nodes = listNodes(setup);
+  if (node !== null && !nodes.includes(node)) throw refuse(`the cluster has no node ${node}`);
+  if (level !== null && (setup.mode !== 'leaderless' || Number(level) > setup.nodes))
+    throw refuse('the cluster has no such quorum');
+  if ((name === 'promote' || name === 'failover') && setup.mode !== 'single-leader')
+    throw refuse('it needs the mode single-leader');
+
+  switch (name) {
+    case 'put':
+    case 'get':
+      return { kind: name, key: key!, value, node, level };
+    case 'kill':
+    case 'start':
+      return { kind: name, node: node! };
+    case 'promote':
+      return { kind: name, node: node!, force: force !== undefined };
+    case 'failover':
+      return { kind: name };
+    case 'heal':
+      return { kind: name, ids: args };
+    case 'drop':
+      return { kind: name, flight: Number(args[0]) };
+    default: {
+      const fault = decodeFault(line, nodes);
+      if (typeof fault === 'string') throw refuse(fault);
+      return { kind: 'fault', fault };
+    }
+  }
+}

@@ -1,0 +1,110 @@
+import { createStory, type Story } from './story.ts';
+
+/** A story that the page offers. `#example=NAME` opens it. */
+export interface Example {
+  readonly name: string;
+  readonly title: string;
+  /** The lab whose situation it shows. The site links from that lab to it. */
+  readonly lab: string;
+  readonly story: Story;
+}
+
+export const examples: readonly Example[] = [
+  {
+    name: 'replication',
+    title: 'A follower catches up',
+    lab: 'leader-follower',
+    story: createStory('', ['put city Oslo', 'isolate n1', 'put city Lima', 'get city --at n2', 'heal']),
+  },
+  {
+    name: 'lost-write',
+    title: 'A failover loses a write',
+    lab: 'failover-lost-writes',
+    story: createStory('', [
+      'put order book',
+      'isolate n1',
+      'put order lamp',
+      'kill n1',
+      'promote n2',
+      'get order',
+      'heal',
+      'start n1',
+    ]),
+  },
+  {
+    name: 'split-brain',
+    title: 'Split brain: two leaders sell one seat',
+    lab: 'split-brain',
+    story: createStory('--failover naive --fencing off', [
+      'put seat free',
+      'isolate n1',
+      'put seat Alice --at n1',
+      'put seat Bob',
+    ]),
+  },
+  {
+    name: 'read-your-writes',
+    title: 'A read misses your own write',
+    lab: 'read-your-writes',
+    story: createStory('', ['put profile old', 'cut n1:n3', 'put profile new', 'get profile --at n3']),
+  },
+  {
+    name: 'last-write-wins',
+    title: 'The last write wins, and the milk is lost',
+    lab: 'try-multi-leader',
+    story: createStory('--mode multi-leader', [
+      'isolate n2',
+      'put drink milk --at n1',
+      'put drink tea --at n2',
+      'heal',
+      'get drink --at n1',
+    ]),
+  },
+  {
+    name: 'clock-skew',
+    title: 'A wrong clock lets the older write win',
+    lab: 'convergence-lww',
+    story: createStory('--mode multi-leader --nodes 2 --conflict lww-wall', [
+      'skew n1 --offset 45m',
+      'put title Draft --at n1',
+      'put title Final --at n2',
+      'get title --at n2',
+    ]),
+  },
+  {
+    name: 'read-repair',
+    title: 'A stale read, and read repair',
+    lab: 'read-repair',
+    story: createStory('--mode leaderless --r 1', [
+      'put color light --at n1',
+      'kill n3',
+      'put color dark --at n1',
+      'start n3',
+      'get color --at n3',
+      'get color --at n3',
+    ]),
+  },
+  {
+    name: 'quorums',
+    title: 'Quorums that do not overlap',
+    lab: 'quorums',
+    story: createStory('--mode leaderless --w 1 --r 1 --read-repair off', [
+      'put price 10 --at n1',
+      'isolate n3',
+      'put price 12 --at n1',
+      'get price --at n3',
+    ]),
+  },
+  {
+    name: 'siblings',
+    title: 'Concurrent writes become siblings',
+    lab: 'happens-before',
+    story: createStory('--mode leaderless --w 1 --r 1', [
+      'isolate n3',
+      'put cart milk --at n1',
+      'put cart eggs --at n3',
+      'heal',
+      'get cart --at n2 --r all',
+    ]),
+  },
+];

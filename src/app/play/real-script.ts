@@ -1,0 +1,75 @@
+/**
+ * "Run this for real": a story as a shell script for a real cluster. A command of replab waits for its answer, but not for
+ * the cluster, so the script waits wherever the story did:
+ *
+ *     replab put order book
+ *     replab wait converged
+ *     replab isolate n1
+ *
+ * What no script can repeat gets a comment, and counts as a caveat.
+ */
+import { findFrame, type PlayedStep, type Recording } from './recording.ts';
+import { formatSetup } from './setup.ts';
+
+export interface RealScript {
+  readonly lines: readonly string[];
+  /** The number of comments about places at which a real run may differ. */
+  readonly caveats: number;
+}
+
+export function writeRealScript(recording: Recording): RealScript {
+  const { story, steps } = recording;
+  const lines = [`replab up ${formatSetup(story.setup)}`];
+  let caveats = 0;
+  for (const [i, step] of steps.entries()) {
+    const found = listCaveats(recording, i);
+    caveats += found.length;
+    lines.push(...found.map((text) => `# ${text}`));
+    if (step.command.kind !== 'drop') lines.push(`replab ${step.line}`);
+
+    const nextMs = story.steps[i + 1]?.afterMs ?? null;
+    if (nextMs === null) lines.push(...listWaits(recording, step));
+    else if (nextMs >= 500) lines.push(`sleep ${(nextMs / 1000).toFixed(1)}`);
+  }
+  return { lines: [...lines, 'replab status', 'replab down'], caveats };
+}
+
+function listCaveats({ story, steps, flights }: Recording, index: number): readonly string[] {
+  const { command, events, reply } = steps[index]!;
+  if (command.kind === 'drop') {
+    const flight = flights[command.flight];
+    if (reply?.type !== 'ok' || flight === undefined) return [];
+    return [
+      `Not possible: no command drops one message ("${flight.label}" from ${flight.from} to ${flight.to}).`,
+    ];
+  }
+
+  const caveats: string[] = [];
+  const { afterMs } = story.steps[index]!;
+  if (afterMs !== null)
+    caveats.push(`May differ: this came ${afterMs} ms after the last step, before the cluster was at rest.`);
+  const winner = events.find(({ name }) => name === 'failover-chosen')?.node;
+  if (winner !== undefined)
+    caveats.push(
+      `May differ: real timeouts are random, so a node other than ${winner} may take over after this.`,
+    );
+  return caveats;
+}
+
+/** The commands that wait until a real cluster has done what the simulated one did after this step. */
+function listWaits(
+  recording: Recording,
+  { command, atMs, activeUntilMs, reply }: PlayedStep,
+): readonly string[] {
+  const doneMs = reply?.atMs ?? atMs;
+  const { snapshot } = findFrame(recording, activeUntilMs);
+  const isEqual = snapshot.health.shards[0]!.difference === '';
+  const hasSpread =
+    command.kind === 'put' || command.kind === 'get' || command.kind === 'heal' || command.kind === 'start';
+
+  // Timeouts leave no condition to wait for.
+  const seconds = Math.ceil((activeUntilMs - doneMs) / 1000);
+  if (seconds > 1) return [`sleep ${seconds + 1}`];
+  if (activeUntilMs === doneMs) return [];
+  return isEqual && hasSpread ? ['replab wait converged'] : ['sleep 1'];
+}

@@ -1,0 +1,61 @@
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { EventName } from '../../replication/events/event.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { PlayCommand } from './command.ts';
+import type { Conflict, NodeData } from './disks.ts';
+import type { ClientCall, Reply } from './reply.ts';
+import type { Story } from './story.ts';
+import type { Flight, Timeout } from './traffic.ts';
+import type { Verdicts } from './verdicts.ts';
+
+/** Everything that happens in a story, until the cluster is at rest after its last step. Times are virtual ms. */
+export interface Recording {
+  readonly story: Story;
+  /** The cluster is up and at rest. */
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly steps: readonly PlayedStep[];
+  /** One for each change of the cluster, in order. */
+  readonly frames: readonly Frame[];
+  readonly flights: readonly Flight[];
+  readonly timeouts: readonly Timeout[];
+  readonly calls: readonly ClientCall[];
+}
+
+export interface PlayedStep {
+  readonly line: string;
+  readonly command: PlayCommand;
+  readonly atMs: number;
+  /** The node that a client has asked. */
+  node: NodeId | null;
+  /** Null: no answer had come when the recording ended. */
+  reply: (Reply & { readonly atMs: number }) | null;
+  /** The events of the nodes until the next step. */
+  readonly events: PlayedEvent[];
+  /** The last time before the next step at which anything happened. */
+  activeUntilMs: number;
+}
+
+interface PlayedEvent {
+  readonly atMs: number;
+  readonly node: NodeId;
+  readonly name: EventName;
+  readonly text: string;
+  /** It is worth a caption, but no line in the story: each cut makes many nodes suspect each other. */
+  readonly isMinor: boolean;
+}
+
+/** The state of the cluster from `atMs` on. */
+export interface Frame {
+  readonly atMs: number;
+  /** The number of steps that have begun. */
+  readonly steps: number;
+  readonly snapshot: Snapshot;
+  readonly data: Readonly<Record<NodeId, NodeData>>;
+  readonly verdicts: Verdicts;
+  readonly conflicts: readonly Conflict[];
+}
+
+export function findFrame({ frames }: Recording, atMs: number): Frame {
+  return frames.findLast((frame) => frame.atMs <= atMs) ?? frames[0]!;
+}

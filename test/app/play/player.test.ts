@@ -1,0 +1,86 @@
+import { expect, test } from 'vitest';
+import { examples } from '../../../src/app/play/examples.ts';
+import { describeMoment, findCountdown } from '../../../src/app/play/moment.ts';
+import { Player } from '../../../src/app/play/player.ts';
+import { writeRealScript } from '../../../src/app/play/real-script.ts';
+import { recordStory } from '../../../src/app/play/session.ts';
+import { createStory } from '../../../src/app/play/story.ts';
+import { exampleOutcomes, listOutcomes } from './outcomes.ts';
+
+/** A player that shows the time `afterMs` after its last step. */
+function playUntil(up: string, lines: readonly string[], afterMs: number) {
+  const player = new Player(createStory(up, lines));
+  player.seek(player.pace.toPlayback(player.recording.steps.at(-1)!.atMs + afterMs));
+  return player;
+}
+
+test('each example shows what its title says', () => {
+  const outcomes = examples.map(({ name, story }) => [name, listOutcomes(recordStory(story))]);
+  expect(Object.fromEntries(outcomes)).toEqual(exampleOutcomes);
+});
+
+test('a write shows only its copies, and the confirmations if its client waits for them', () => {
+  const listShown = (up: string) =>
+    recordStory(createStory(up, ['put a fig']))
+      .flights.filter(({ isBackground, sentMs }) => !isBackground && sentMs > 1000)
+      .map(({ from, label }) => `${from} ${label}`);
+  expect(listShown('')).toEqual(['n1 fig', 'n1 fig']);
+  expect(listShown('--sync all')).toEqual(['n1 fig', 'n1 fig', 'n2 got it', 'n3 got it']);
+  expect(describeMoment(playUntil('', ['put a fig'], 10).moment)).toBe('n1 sends "fig" to n2 and n3.');
+});
+
+test('a dropped copy leaves its follower stale until the leader sends it again', () => {
+  const player = playUntil('', ['put a fig'], 10);
+  player.act(`drop ${player.moment.flights.find(({ flight }) => flight.to === 'n3')!.flight.number}`);
+  expect(player.moment.flights.map(({ flight }) => flight.to)).toEqual(['n2']);
+  player.seek(player.pace.toPlayback(player.moment.atMs + 50));
+  player.act('get a --at n3');
+
+  expect(listOutcomes(player.recording)).toEqual({
+    answers: ['ok', 'nothing STALE'],
+    values: ['fig', 'fig', 'fig'],
+  });
+  expect(writeRealScript(player.recording).lines.slice(1, -3)).toEqual([
+    'replab put a fig',
+    '# Not possible: no command drops one message ("fig" from n1 to n3).',
+    '# May differ: this came 50 ms after the last step, before the cluster was at rest.',
+    'replab get a --at n3',
+  ]);
+});
+
+test('a kill while the copies travel loses the write; a command in the past discards the later steps', () => {
+  const player = new Player(createStory('', ['put a fig', 'put a kiwi']));
+  player.seek(player.pace.toPlayback(player.recording.steps[0]!.atMs + 10));
+  player.act('kill n1');
+  player.seek(Infinity);
+  player.act('promote n2');
+  expect(listOutcomes(player.recording)).toEqual({ answers: ['ok LOST'], values: ['fig', '', ''] });
+});
+
+test('timeouts are drawn only while heartbeats or answers are late', () => {
+  const name = (up: string, lines: string[], afterMs: number, node: string) =>
+    findCountdown(playUntil(up, lines, afterMs).moment, node)?.name;
+  expect(name('', ['put a fig'], 1000, 'n2')).toBeUndefined();
+  expect(name('', ['isolate n1'], 1000, 'n2')).toBe('election timeout');
+  expect(name('--sync 1', ['isolate n1', 'put a fig'], 1000, 'n1')).toBe('request timeout');
+});
+
+test('a command that cannot be carried out is refused with the error of replab', () => {
+  const lines = [
+    'put a fig --at n2',
+    'heal f1',
+    'isolate n3',
+    'put a fig',
+    'kill n1',
+    'get a --at n1',
+    'put a fig',
+    'promote n3',
+  ];
+  expect(recordStory(createStory('', lines)).steps.flatMap(({ reply }) => reply!.why ?? [])).toEqual([
+    'n2 does not accept writes.',
+    'There is no fault f1.',
+    'Node n1 cannot be reached.',
+    'There is no leader.',
+    'Node n3 is behind n2.',
+  ]);
+});

@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { listLinkActions, listNodeActions } from '../../../src/app/play/actions.ts';
+import { describeMoment, findCountdown } from '../../../src/app/play/moment.ts';
+import { Player } from '../../../src/app/play/player.ts';
+import { writeRealScript } from '../../../src/app/play/real-script.ts';
+import type { Recording } from '../../../src/app/play/recording.ts';
+import { recordStory } from '../../../src/app/play/session.ts';
+import { listNodes, listSettings, playModes } from '../../../src/app/play/setup.ts';
+import { createStory, decodeLink, encodeLink } from '../../../src/app/play/story.ts';
+import { hash48 } from '../../../src/lib/hash.ts';
+import { createRng, type Rng } from '../../../src/lib/rng.ts';
+
+const clicks = 10;
+
+function drawStory(rng: Rng) {
+  const cluster = { mode: rng.pick(playModes), nodes: rng.pick([3, 3, 5]) };
+  const settings = listSettings(cluster).filter(({ label }) => label !== null);
+  const options = settings.map(({ name, choices }) => ` --${name} ${rng.pick(choices)}`).join('');
+  return createStory(`--mode ${cluster.mode} --nodes ${cluster.nodes}${options}`);
+}
+
+/** Clicks a message, a link or a node: at rest, during the last step, or at any earlier time. */
+function clickAtRandom(player: Player, rng: Rng) {
+  const { lengthMs } = player.pace;
+  const fromMs = rng.pick([lengthMs, lengthMs, player.positionMs, player.positionMs, lengthMs * 0.7]);
+  player.seek(fromMs + rng.next() * Math.min(1500, lengthMs - fromMs));
+
+  const { moment } = player;
+  const nodes = listNodes(moment.recording.story.setup);
+  const a = rng.pick(nodes.slice(0, -1));
+  const b = rng.pick(nodes.filter((id) => id > a));
+  const share = findCountdown(moment, a)?.share ?? 0;
+  expect(share).toBeLessThanOrEqual(1);
+  expect(describeMoment(moment)).not.toMatch(/undefined|null|\$/);
+
+  if (moment.flights.length > 0 && rng.chance(0.4))
+    return player.act(`drop ${rng.pick(moment.flights).flight.number}`);
+  const actions = rng.chance(0.25)
+    ? listLinkActions(moment.frame, a, b)
+    : listNodeActions(moment.recording, moment.frame, rng.pick(nodes));
+  player.act((rng.chance(0.25) ? actions[0]! : rng.pick(actions)).line);
+}
+
+function fingerprint(recording: Recording) {
+  const { steps, flights, frames, endMs } = recording;
+  const { data, verdicts, snapshot } = frames.at(-1)!;
+  const end = { endMs, data, verdicts: [...verdicts], summary: snapshot.health.summary };
+  return { steps, end, flights: hash48(JSON.stringify(flights)), script: writeRealScript(recording) };
+}
+
+function checkSeed(seed: number) {
+  const rng = createRng(seed);
+  const player = new Player(drawStory(rng), rng.chance(0.2));
+  for (let i = 0; i < clicks; i += 1) clickAtRandom(player, rng);
+
+  const link = encodeLink(player.recording.story, 'v');
+  const played = fingerprint(player.recording);
+  expect(fingerprint(recordStory(decodeLink(link, 'v').story)), link).toEqual(played);
+  expect(
+    player.recording.steps.filter(({ reply }) => reply === null),
+    link,
+  ).toEqual([]);
+  expect(
+    played.steps.map(({ reply }) => reply!.why).filter((why) => why?.includes('undefined')),
+    link,
+  ).toEqual([]);
+}
+
+test('the links of 10 random stories replay them exactly, and no click throws', () => {
+  for (let seed = 1; seed <= 10; seed += 1) checkSeed(seed);
+});
+
+test('so do the links of 190 more', { tags: 'full' }, () => {
+  for (let seed = 11; seed <= 200; seed += 1) checkSeed(seed);
+});
