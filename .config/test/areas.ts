@@ -12,11 +12,11 @@ interface Area {
 const areas: Readonly<Record<string, Area>> = {
   course: {
     files: [
-      'app/lab/**/*',
+      'app/{lab,play}/**/*',
       'app/tui/{lab,task}',
       'e2e/own-labs/*',
       'e2e/engines/labs',
-      'e2e/{lab*,course,exercises,paced-labs,site,task-screen}',
+      'e2e/{lab*,course,exercises,paced-labs,playground*,site,task-screen}',
       'releases/interface',
     ],
   },

@@ -21,6 +21,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
   Learn: [
     ['install', 'installation and requirements'],
     ['troubleshooting', 'common errors, with their causes and fixes'],
+    ['in-a-browser', 'the playground: break a simulated cluster by clicks, and share it as a link'],
     ['by-hand', 'a first cluster: a stale read, split brain and a lost write'],
     ['watching', 'the live view and its keys'],
     ['fault-kinds', 'fault injection and chaos testing: network, processes, disks and clocks'],

@@ -1,0 +1,49 @@
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { replaceUserFile, requireWritable } from '../../../cluster/user-files/replace.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { readBuilt } from '../../page/standalone.ts';
+import { defineCommand } from '../command.ts';
+import { text, withCompletion } from '../params.ts';
+import { files } from '../shared/completes.ts';
+
+const defaultFile = 'replab-playground.html';
+
+export const playgroundCommand = defineCommand({
+  name: 'playground',
+  summary: 'write a web page in which you break a simulated cluster by clicks',
+  notes: [
+    'The page is one file. It runs the replicas of the built-in nodes in a simulator, needs no server, and loads nothing. `replab help in-a-browser` explains it.',
+  ],
+  args: {},
+  options: {
+    output: {
+      ...withCompletion(files, text('FILE', `the HTML file to write; the default is ${defaultFile}`)),
+      short: 'o',
+    },
+  },
+  examples: [
+    { run: 'replab playground', does: `write ${defaultFile}, and print its address` },
+    { run: 'replab playground -o lecture.html', does: 'write it under another name' },
+  ],
+  async run(_, { options }) {
+    const file = options.output ?? defaultFile;
+    requireWritable('playground', file);
+    // A slip such as `-o notes.md` must not replace another kind of file.
+    if (!/\.html?$/i.test(file))
+      throw usageError('playground', `The name of a page ends in .html, and ${file} does not.`);
+
+    const html = await readBuilt('playground.html');
+    replaceUserFile('playground', file, html);
+    const bytes = Buffer.byteLength(html);
+    const url = pathToFileURL(file).href;
+    return {
+      kind: 'document',
+      json: { schema: 'replab.playground/1', file: resolve(file), url, bytes },
+      text: () =>
+        `${escapeControls(`wrote ${file} (${describeBytes(bytes)})`)}: open it in a browser\n${url}`,
+    };
+  },
+});

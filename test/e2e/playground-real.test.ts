@@ -1,0 +1,86 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { readTasks } from '../../.config/build-playground.ts';
+import { examples } from '../../src/app/play/examples.ts';
+import { writeRealScript } from '../../src/app/play/real-script.ts';
+import { recordStory } from '../../src/app/play/session.ts';
+import { listNodes } from '../../src/app/play/setup.ts';
+import { findKey } from '../../src/app/play/story.ts';
+import { judgeOrders } from '../app/play/orders.ts';
+import { listOutcomes } from '../app/play/outcomes.ts';
+import { root } from '../support/root.ts';
+import { folderOf, runJson } from './labs.ts';
+import { shell, type Shell } from './replab.ts';
+
+const mainStories = ['lost-write', 'last-write-wins', 'read-repair'];
+
+function formatRead({ value, siblings }: { value: string | null; siblings?: string[] | null }) {
+  return siblings?.join(' | ') || (value ?? 'nothing');
+}
+
+async function listLostValues(own: Shell, mode: string): Promise<string[]> {
+  if (mode === 'leaderless') return [];
+  const { stdout } = await own.say([mode === 'single-leader' ? 'lost' : 'conflicts', '--json']);
+  const { writes, conflicts } = JSON.parse(stdout) as {
+    writes?: { value: string }[];
+    conflicts?: { versions: { value: string; lost: boolean }[] }[];
+  };
+  const lost = writes ?? conflicts!.flatMap(({ versions }) => versions.filter((one) => one.lost));
+  return lost.map(({ value }) => value);
+}
+
+/** Runs the script of "Run this for real" as it stands, including its waits, up to its `down`. */
+async function compareWithRealRun({ story }: (typeof examples)[number]) {
+  const recording = recordStory(story);
+  const own = shell();
+  const calls: { written: string | undefined; answer: string }[] = [];
+  for (const line of writeRealScript(recording).lines.slice(0, -1)) {
+    const [program, ...words] = line.split(' ');
+    if (program === 'sleep') await execa('sleep', words);
+    if (program !== 'replab') continue;
+    const document = await own.json<{ value: string | null }>(...words);
+    if (words[0] === 'put') calls.push({ written: words[2], answer: 'ok' });
+    if (words[0] === 'get') calls.push({ written: undefined, answer: formatRead(document) });
+  }
+
+  const { mode } = story.setup;
+  const lost = await listLostValues(own, mode);
+  const answers = calls.map(({ written, answer }) => (lost.includes(written!) ? `${answer} LOST` : answer));
+  const values = [];
+  for (const node of listNodes(story.setup))
+    values.push(
+      formatRead(await own.json('get', findKey(story), mode === 'leaderless' ? '--replicas' : '--at', node)),
+    );
+
+  const simulated = listOutcomes(recording);
+  expect({ answers, values }).toEqual({
+    answers: simulated.answers.map((answer) => answer.replace(/ (?:STALE|CONFLICT)$/, '')),
+    values: simulated.values,
+  });
+}
+
+test.for(examples.filter(({ name }) => mainStories.includes(name)))(
+  'the script of $name has the same outcome on a real cluster',
+  compareWithRealRun,
+);
+
+test.for(examples.filter(({ name }) => !mainStories.includes(name)))(
+  'the script of $name has the same outcome on a real cluster too',
+  { tags: 'full' },
+  compareWithRealRun,
+);
+
+// `lab run` proves that each `solution` of a task reaches its goal, and that each `wrong` answer does not.
+test.for(readTasks(root))('$name: each order gets the verdict of the lab', { tags: 'full' }, async (task) => {
+  const blocks = (await judgeOrders(task)).map(
+    ({ lines, isSolved }) =>
+      `\`\`\`replab ${isSolved ? 'solution' : 'wrong'}\n${lines.join('\n')}\n\`\`\`\n\n`,
+  );
+  const lab = readFileSync(join(root, `labs/${task.name}.md`), 'utf8');
+  const dir = folderOf({ orders: lab.replace(/```replab solution[^]*(?=## Hints)/, blocks.join('')) });
+  const { verdict, labs } = await runJson(shell(), join(dir, 'orders.md'), '--ci');
+  expect(labs[0]!.findings).toEqual([]);
+  expect(verdict).toBe('passed');
+});

@@ -1,0 +1,168 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { hasBrowser, launchBrowser } from '../support/browser.ts';
+import { tempDir } from '../support/until.ts';
+import { shell } from './replab.ts';
+
+const own = shell();
+const dir = tempDir();
+let written: { file: string; url: string };
+beforeAll(async () => {
+  written = await own.json('playground', '-o', join(dir, 'a playground.html'));
+});
+
+test('the playground is one file of under 250 kB gzipped, and replaces no other kind of file', async () => {
+  expect(gzipSync(readFileSync(written.file)).length).toBeLessThan(250_000);
+
+  const notes = join(dir, 'notes.md');
+  writeFileSync(notes, 'mine');
+  expect(await own.say(['playground', '-o', notes])).toMatchObject({ exit: 3 });
+  expect(readFileSync(notes, 'utf8')).toBe('mine');
+});
+
+/** Presses a button, by a click or by Tab and Enter. */
+type Press = (page: Page, name: string | RegExp) => Promise<void>;
+
+const click: Press = (page, name) => page.getByRole('button', { name }).first().click();
+
+const type: Press = async (page, name) => {
+  const focused = page.getByRole('button', { name }).first().and(page.locator(':focus'));
+  for (let tabs = 0; (await focused.count()) === 0; tabs += 1) {
+    if (tabs > 60) throw new Error(`Tab does not reach ${name}`);
+    await page.keyboard.press('Tab');
+  }
+  await page.keyboard.press('Enter');
+};
+
+async function skipToRest(page: Page) {
+  await page.getByRole('slider').press('End');
+  await page.getByText('at rest', { exact: true }).waitFor();
+}
+
+/** Each choice is a node and an entry of its menu, such as `n1 Kill`. */
+async function choose(page: Page, press: Press, ...choices: string[]) {
+  for (const choice of choices) {
+    const [node, action] = choice.split(' ');
+    await press(page, new RegExp(`^${node},`));
+    await press(page, new RegExp(`^${action} (?!again)`));
+    await skipToRest(page);
+  }
+}
+
+function readStory(page: Page) {
+  return page
+    .locator('.steps button')
+    .evaluateAll((steps) =>
+      steps.map((step) => [...step.querySelectorAll('code, b')].map((part) => part.textContent).join(' ')),
+    );
+}
+
+describe.skipIf(!hasBrowser())('in Chromium', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await launchBrowser();
+  });
+  afterAll(() => browser.close());
+
+  /** The test fails if the page logs an error, or makes a request. */
+  async function open(url = written.url, options: BrowserContextOptions = {}) {
+    const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, offline: true, ...options });
+    const problems: string[] = [];
+    page.on('console', (message) => problems.push(message.text()));
+    page.on('pageerror', ({ message }) => problems.push(message));
+    page.on('request', (request) => request.url() === written.url || problems.push(request.url()));
+    onTestFinished(async () => {
+      await page.close();
+      expect(problems).toEqual([]);
+    });
+    await page.goto(url);
+    return page;
+  }
+
+  describe.for([
+    { by: 'clicks', press: click },
+    { by: 'keys', press: type },
+  ])('by $by', ({ press }) => {
+    test('a failover loses a write, and the link shows that in a new tab', async () => {
+      const page = await open();
+      await choose(page, press, 'n1 Write', 'n1 Isolate', 'n1 Write', 'n1 Kill', 'n2 Promote', 'n2 Read');
+      const story = await readStory(page);
+      expect(story).toEqual([
+        'put fruit apple --at n1 ok',
+        'isolate n1',
+        'put fruit pear --at n1 ok LOST',
+        'kill n1',
+        'promote n2',
+        'get fruit --at n2 apple',
+      ]);
+
+      const shared = await open(page.url());
+      await skipToRest(shared);
+      expect(await readStory(shared)).toEqual(story);
+      expect(await shared.getByRole('alert').count()).toBe(0);
+    });
+
+    test('the last write wins', async () => {
+      const page = await open();
+      await page.getByLabel('single-leader').press('ArrowRight');
+      await choose(page, press, 'n2 Isolate', 'n1 Write', 'n2 Write', 'n2 Reconnect', 'n1 Read');
+      expect(await readStory(page)).toEqual([
+        'isolate n2',
+        'put fruit apple --at n1 ok LOST',
+        'put fruit pear --at n2 ok CONFLICT',
+        'heal f1',
+        'get fruit --at n1 pear',
+      ]);
+    });
+
+    test('a stale read repairs its node', async () => {
+      const page = await open(`${written.url}#up=--mode+leaderless`);
+      await page.getByLabel('Read quorum').selectOption('1');
+      await choose(page, press, 'n1 Write', 'n3 Kill', 'n1 Write', 'n3 Start', 'n3 Read', 'n3 Read');
+      expect((await readStory(page)).slice(-2)).toEqual([
+        'get fruit --at n3 apple STALE',
+        'get fruit --at n3 pear',
+      ]);
+    });
+
+    test('a task says what a wrong order misses, and accepts the right one', async () => {
+      const page = await open(`${written.url}#task=try-single-leader`);
+      for (const line of ['put order lamp', 'isolate n1', 'failover']) await press(page, line);
+      await skipToRest(page);
+      await page.getByText('No acknowledged write is lost yet.').waitFor();
+
+      await press(page, 'Start again');
+      for (const line of ['isolate n1', 'put order lamp', 'failover']) await press(page, line);
+      await skipToRest(page);
+      await page.getByText('Solved.').waitFor();
+      expect(await page.getByRole('img', { name: 'met', exact: true }).count()).toBe(3);
+    });
+  });
+
+  test('on a phone, a visitor drops a message and cuts a link', async () => {
+    const phone = { viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' } as const;
+    const page = await open(`${written.url}#up=&do=put+fruit+fig`, phone);
+    await page.getByRole('slider').fill('1000');
+    await click(page, 'Message "fig" from n1 to n3');
+    await click(page, 'Drop');
+    await skipToRest(page);
+    await click(page, 'Link between n1 and n2');
+    await click(page, /^Cut/);
+
+    expect(await readStory(page)).toEqual(['put fruit fig ok', 'drop "fig" to n3', 'cut n1,n2:n1,n2']);
+    expect(await page.locator('.real pre').textContent()).toContain('# Not possible: no command drops');
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+  });
+
+  test('a bad link says why, shows its text as text, and leaves a cluster to play with', async () => {
+    const page = await open(`${written.url}#up=&do=<img+src=x>`);
+    expect(await page.getByRole('alert').textContent()).toBe(
+      'This link cannot be played. "<img src=x>": the playground has no such command.',
+    );
+    await choose(page, click, 'n1 Write');
+    expect(await readStory(page)).toEqual(['put fruit apple --at n1 ok']);
+  });
+});
