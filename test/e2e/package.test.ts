@@ -68,6 +68,7 @@ test('the package holds what runs, and what must be said of it: no source, no te
       'package.json',
     ]),
   );
+  expect(installed.files.filter((path) => path.startsWith('docs/site/'))).toEqual([]);
   expect(installed.files).toContain('dist/licenses.txt');
   // crash.test.ts shows that a stack needs these.
   expect(installed.files.filter((path) => /^dist\/(source-lines|.*\.map$)/.test(path))).toHaveLength(7);

@@ -10,14 +10,11 @@ import { installed } from '../support/installed.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 
-const hasGenerator = installed(
-  [join(root, '.config/site/node_modules/.bin/eleventy')],
-  'sh .config/site/setup.sh',
-);
+const hasGenerator = installed([join(root, 'docs/site/node_modules/.bin/eleventy')], 'sh docs/site/setup.sh');
 
 function buildSite(dir: string, ...labs: string[]) {
   const options = { cwd: root, env: { XDG_STATE_HOME: dir }, reject: false };
-  return execa(process.execPath, ['.config/site/build.ts', '--out', join(dir, 'a site'), ...labs], options);
+  return execa(process.execPath, ['docs/site/build.ts', '--out', join(dir, 'a site'), ...labs], options);
 }
 
 test('a task whose solution misses the goal fails the build of the site', async () => {

@@ -28,7 +28,9 @@ interface GeneratorConfig {
 const generator = '@11ty/eleventy';
 
 export async function writeManual(labs: readonly Lab[], out: string): Promise<readonly SitePage[]> {
-  const sources = globSync(['*.md', 'docs/**/*.md', 'labs/README.md'], { exclude: ['**/node_modules'] });
+  const sources = globSync(['*.md', 'docs/**/*.md', 'labs/README.md'], {
+    exclude: ['**/node_modules', 'docs/site'],
+  });
   const pictures = globSync('docs/*.svg');
   const published = new Map([
     ...sources.map((source) => [source, namePage(source)] as const),
@@ -55,10 +57,10 @@ export async function writeManual(labs: readonly Lab[], out: string): Promise<re
     }
   };
   const { Eleventy } = (await import(generator)) as Generator;
-  const site = new Eleventy('.config/site/pages', relative('.', out), { quietMode: true, config: configure });
+  const site = new Eleventy('docs/site/pages', relative('.', out), { quietMode: true, config: configure });
   const [, pages] = await site.write();
   for (const source of [...pictures, 'LICENSE']) copyFileSync(source, join(out, published.get(source)!));
-  copyFileSync('.config/site/browser/site.css', join(out, 'site.css'));
+  copyFileSync('docs/site/browser/site.css', join(out, 'site.css'));
   return pages;
 }
 

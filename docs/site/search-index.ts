@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 import type { Lab } from '../../src/app/lab/lab.ts';
 import { withoutLabTitle } from '../../src/app/lab/parse/lab-syntax.ts';
 import { dependsOnRun } from '../../src/app/lab/player/step-screen.ts';
-import { collectNotices } from '../notices.ts';
+import { collectNotices } from '../../.config/notices.ts';
 import type { Section } from './browser/section.ts';
 import type { SitePage } from './manual.ts';
 
