@@ -12,6 +12,9 @@ import type { PictureStory } from './story.ts';
 import { describeContext } from './version-labels.ts';
 import { nameSeenClient, showText, showSiblings, describeErrorCode, isRefusal } from './words.ts';
 
+/** In a picture with fewer columns, an operation often has no room beside the line to its node. */
+const narrowColumns = 60;
+
 const commandNames = new Map([
   ['write', 'put'],
   ['read', 'get'],
@@ -62,7 +65,10 @@ interface ClientArea {
   readonly arrowY: number;
 }
 
-/** Draws one row for each operation, the newest last, with a line down to `arrowY` above the node that answered. */
+/**
+ * Draws one row for each operation, the newest last, with a line down to `arrowY` above the node that answered. An
+ * operation without such a line fills its row, and names the node.
+ */
 export function drawClients(
   canvas: Canvas,
   story: PictureStory,
@@ -80,8 +86,12 @@ export function drawClients(
     const shade = (line: Line): Line => (stressedMs.has(operation.startMs) ? line : line.map(makePale));
     const mark: Line = gone.includes(operation) ? [' ', ['alarm', ` ${story.glyphs.cut} GONE `]] : [];
     const box = row.boxes.find(({ node }) => node.id === findNode(operation));
+    const fillRow = (): void => {
+      const whole = fitOperation(operation, story, canvas.columns - 1 - widthOfLine(mark), true);
+      canvas.write(1, y, shade(whole).concat(mark));
+    };
     if (box === undefined) {
-      canvas.write(1, y, shade(fitOperation(operation, story, canvas.columns - 1, true)).concat(mark));
+      fillRow();
       continue;
     }
     const [left, right] = [box.x + 2, box.x + row.width - 3];
@@ -91,6 +101,11 @@ export function drawClients(
       roomAfter >= roomBefore - 4 ||
       own.every((one) => widthOfLine(fitOperation(one, story, roomBefore)) <= roomAfter);
     const room = isAfter ? roomAfter : roomBefore;
+    const plain = describeOperation(operation, story, { width: 20, hasDetail: false, namesNode: false });
+    if (canvas.columns < narrowColumns && widthOfLine([...plain, ...mark]) > room) {
+      fillRow();
+      continue;
+    }
     const line = clipLine(
       shade(fitOperation(operation, story, room - widthOfLine(mark))).concat(mark),
       room,
@@ -179,7 +194,8 @@ function describeOperation(
       ['dim', hasDetail && isOnForkedLog(operation, story) ? ' the new leader lacks it' : ''],
     ];
   if (stale !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
-  return operation.missesLostWrite ? [...told, ['caution', '  ! newer write is lost']] : told;
+  if (!operation.missesLostWrite) return told;
+  return [...told, ['caution', namesNode && !hasDetail ? '  ! outdated' : '  ! newer write is lost']];
 }
 
 function describeAnswer(operation: SeenOperation, width: number, story: PictureStory): Span {
