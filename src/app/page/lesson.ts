@@ -58,8 +58,11 @@ const characters = new Intl.Segmenter();
 function writeCells(text: string): MarkupChild {
   if (plainCells.test(text)) return text;
   return Array.from(characters.segment(text), ({ segment }) =>
-    plainCells.test(segment)
-      ? segment
-      : tag('i', { class: countCells(segment) > 1 ? 'wide' : null }, segment),
+    plainCells.test(segment) ? segment : tag('i', { class: classifySign(segment) }, segment),
   );
+}
+
+function classifySign(sign: string): string | null {
+  if (sign === '■' || sign === '□') return 'square';
+  return countCells(sign) > 1 ? 'wide' : null;
 }

@@ -2,13 +2,11 @@ import type { PackedMotions } from '../lesson.ts';
 import type { LessonMotion } from '../page-data.ts';
 import { connectPredictions } from './predictions.ts';
 
-/** A screen that is too tall at `readable` scrolls. Only one that is too wide gets a smaller font. */
-const fontPixels = { min: 8, readable: 13, max: 36 };
-/** Prose keeps lines of several words in a narrow window. */
-const minLineEms = 20;
+/** A screen that is too tall at `readable` scrolls. Only a window that is too narrow gets a smaller font. */
+const fontPixels = { min: 8, readable: 16, max: 36 };
 const speeds = [0.5, 1, 2, 4];
 
-/** Shows the screens of a lesson one at a time, each as large as the window allows. */
+/** Shows the screens of a lesson one at a time, all in the largest font at which each fits the window. */
 export class Lesson {
   readonly #root: HTMLElement;
   readonly #screens: readonly HTMLElement[];
@@ -44,6 +42,7 @@ export class Lesson {
     root.classList.add('stepping');
     root.ariaLive = 'polite';
     this.#show(0);
+    this.#fit();
     new ResizeObserver(() => this.#fit()).observe(root);
   }
 
@@ -72,10 +71,14 @@ export class Lesson {
     return this.#screens[this.#at]!;
   }
 
-  /** The style chooses one of the screen's drawings by the width of the window. */
   get #motion(): LessonMotion<string> | null {
-    const drawings = [...this.#screen.querySelectorAll('.drawing')];
-    return this.#motions[this.#at]?.find((_, i) => drawings[i]!.getClientRects().length > 0) ?? null;
+    return this.#findMotion(this.#at);
+  }
+
+  /** The style chooses one of the screen's drawings by the width of the window. */
+  #findMotion(at: number): LessonMotion<string> | null {
+    const drawings = [...this.#screens[at]!.querySelectorAll('.drawing')];
+    return this.#motions[at]?.find((_, i) => drawings[i]!.getClientRects().length > 0) ?? null;
   }
 
   #addButton(textContent: string, key: string, act = (): unknown => this.press(key)): HTMLButtonElement {
@@ -117,21 +120,26 @@ export class Lesson {
     replay.disabled = !this.#motion;
     message.disabled = !this.#motion?.stops.length;
     this.#count.textContent = `${at + 1} / ${this.#screens.length}`;
-    this.#fit();
   }
 
+  /** Only a shown screen has a size, so each is shown in turn. The browser paints none of this. */
   #fit(): void {
-    const screen = this.#screen;
-    const { frames = [], stops = [] } = this.#motion ?? {};
-    // The tallest frame needs room too.
-    const rows = Math.max(0, ...[...frames, ...stops].map(({ length }) => length));
-    screen.style.setProperty('--rows', String(rows));
-    const max = Math.min(fontPixels.max, Math.floor(screen.clientWidth / minLineEms));
-    for (let pixels = max; pixels >= fontPixels.min; pixels -= 0.5) {
-      screen.style.fontSize = `${pixels}px`;
-      const fitsHeight = pixels <= fontPixels.readable || screen.scrollHeight <= screen.clientHeight;
-      if (fitsHeight && screen.scrollWidth <= screen.clientWidth) return;
+    const { scrollTop } = this.#screen;
+    let pixels = fontPixels.max;
+    this.#screen.classList.remove('shown');
+    for (const [at, screen] of this.#screens.entries()) {
+      screen.classList.add('shown');
+      // The tallest frame needs room too.
+      const { frames = [], stops = [] } = this.#findMotion(at) ?? {};
+      const rows = Math.max(0, ...[...frames, ...stops].map(({ length }) => length));
+      screen.style.setProperty('--rows', String(rows));
+      pixels = shrinkToFit(screen, pixels);
+      screen.classList.remove('shown');
     }
+
+    for (const screen of this.#screens) screen.style.fontSize = `${pixels}px`;
+    this.#screen.classList.add('shown');
+    this.#screen.scrollTop = scrollTop;
   }
 
   #play(from: number): void {
@@ -160,6 +168,16 @@ export class Lesson {
       part.ariaHidden = frame === undefined ? null : 'true';
     }
   }
+}
+
+/** Returns the largest font size, up to `maxPixels`, at which a shown screen fits. */
+function shrinkToFit(screen: HTMLElement, maxPixels: number): number {
+  for (let pixels = maxPixels; pixels > fontPixels.min; pixels -= 0.5) {
+    screen.style.fontSize = `${pixels}px`;
+    const fitsHeight = pixels <= fontPixels.readable || screen.scrollHeight <= screen.clientHeight;
+    if (fitsHeight && screen.scrollWidth <= screen.clientWidth) return pixels;
+  }
+  return fontPixels.min;
 }
 
 /** Has to be called before the figures listen, so that a key does not also move a figure at the edge of the window. */

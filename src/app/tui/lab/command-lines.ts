@@ -55,7 +55,7 @@ export function commandLines(
   paint?: Paint,
   mark: Span = ' ',
 ): readonly Line[] {
-  const width = Math.max(18, model.size.columns - 3);
+  const width = Math.max(18, (model.proseColumns ?? model.size.columns) - 3);
   return shellLines(text, width)
     .flatMap((line) => wrapWhole(safe(line, model.ascii), width))
     .map((line, i) => indented([i === 0 ? mark : ' ', ' ', paint === undefined ? line : [paint, line]]));

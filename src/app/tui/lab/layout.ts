@@ -7,10 +7,11 @@ import { proseLines } from './prose.ts';
 const margin = 1;
 
 /** The facts that the pages of labs and of tasks need to lay out text. */
-export type PageSetting = Pick<LabModel, 'size' | 'ascii' | 'glyphs'>;
+export type PageSetting = Pick<LabModel, 'size' | 'ascii' | 'glyphs'> &
+  Partial<Pick<LabModel, 'proseColumns'>>;
 
-export function widthOfPage({ size }: PageSetting): number {
-  return Math.max(20, Math.min(size.columns - 2 * margin, 100));
+export function widthOfPage({ size, proseColumns = size.columns }: PageSetting): number {
+  return Math.max(20, Math.min(proseColumns - 2 * margin, 100));
 }
 
 export function prose(model: PageSetting, markdown: string): readonly Line[] {

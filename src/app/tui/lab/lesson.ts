@@ -18,11 +18,26 @@ import { layOutCommands, layOutStepText } from './step-text.ts';
 
 /** With a few lines of text above it, a picture of this size fills a screen of 16:9. */
 const wideSize: Size = { columns: 84, rows: 17 };
+/** On a phone, the text has fewer columns than the picture, and so a larger font. `lesson.css` has both numbers too. */
 const narrowSize: Size = { columns: 52, rows: 19 };
+const narrowTextColumns = 42;
 /** A page keeps one in so many frames of the terminal, because all of them are drawn in advance. */
 const frameStride = 2;
 /** Each beat takes a frame of its own, and a step can have thousands. */
 const maxStops = 60;
+
+interface StepLayout {
+  readonly size: Size;
+  readonly proseColumns: number;
+  /** For the output of commands. */
+  readonly outputColumns: number;
+}
+
+const wideLayout: StepLayout = {
+  size: wideSize,
+  proseColumns: wideSize.columns,
+  outputColumns: wideSize.columns,
+};
 
 type DrawnStep = Omit<StepDrawing, 'text'> & { readonly text: readonly Line[] };
 
@@ -84,14 +99,14 @@ function* drawChapter(model: LabModel): Generator<LessonScreen> {
     else {
       const step = `step ${screens.indexOf(page) + 1} of ${screens.length}`;
       const hasVerdict = page.isAnswer && right !== null;
-      const wide = drawStep(model, page, wideSize, hasVerdict);
+      const wide = drawStep(model, page, wideLayout, hasVerdict);
       yield {
         place: position === '' ? step : `${position}, ${step}`,
         heading: page.heading ?? '',
         story: [],
         verdict: hasVerdict ? ask(right) : [],
         ...wide,
-        narrow: drawStep(model, page, chooseNarrowSize(wide), hasVerdict),
+        narrow: drawStep(model, page, chooseNarrowLayout(wide), hasVerdict),
       };
     }
   }
@@ -100,14 +115,17 @@ function* drawChapter(model: LabModel): Generator<LessonScreen> {
     if (text !== '') yield* tell(heading, [{ kind: 'text', markdown: text }]);
 }
 
-/** A folded table is harder to read than a small font. A line with three wide gaps counts as a row of one. */
-function chooseNarrowSize({ text }: DrawnStep): Size {
+/** A folded table is harder to read than one that scrolls sideways. A line with three wide gaps counts as a row of one. */
+function chooseNarrowLayout({ text }: DrawnStep): StepLayout {
   const rows = text.filter((line) => lineText(line).trim().split(/ {2,}/).length > 3);
-  return { ...narrowSize, columns: Math.max(narrowSize.columns, ...rows.map(widthOfLine)) };
+  const outputColumns = Math.max(narrowTextColumns, ...rows.map(widthOfLine));
+  return { size: narrowSize, proseColumns: narrowTextColumns, outputColumns };
 }
 
-function drawStep(model: LabModel, screen: StepScreen, size: Size, hasVerdict: boolean): DrawnStep {
-  model.resize(size);
+function drawStep(model: LabModel, screen: StepScreen, layout: StepLayout, hasVerdict: boolean): DrawnStep {
+  const { size, proseColumns, outputColumns } = layout;
+  model.resize({ ...size, columns: outputColumns });
+  model.proseColumns = proseColumns;
   const told = hasVerdict ? { ...screen, isAnswer: false } : screen;
   const brevity = { hasNotes: true, maxOutput: Infinity, hidden: 0 };
   const text = layOutStepText(model, told, brevity);

@@ -84,6 +84,8 @@ export class LabModel {
   readonly called: string;
   readonly position: CoursePosition | null;
   readonly #plans: readonly ChapterPlan[];
+  /** Set for a page that scrolls sideways: prose and commands then wrap earlier than output. */
+  proseColumns: number | undefined;
   #size: Size;
   #chapters: readonly ChapterState[];
   #answers: readonly (boolean | null)[];

@@ -132,9 +132,10 @@ function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity
 }
 
 /** Null if the last line has no room for `tail`. */
-function extendLastLine({ size }: LabModel, lines: readonly Line[], tail: Line): readonly Line[] | null {
+function extendLastLine(model: LabModel, lines: readonly Line[], tail: Line): readonly Line[] | null {
   const extended: Line = [...lines.at(-1)!, ...tail];
-  return widthOfLine(extended) <= size.columns ? [...lines.slice(0, -1), extended] : null;
+  const columns = model.proseColumns ?? model.size.columns;
+  return widthOfLine(extended) <= columns ? [...lines.slice(0, -1), extended] : null;
 }
 
 /** Adds a mark such as `… 3 more lines`. It takes a row of its own only if even `… +3` does not fit into the last one. */
