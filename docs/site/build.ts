@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { tourLabs } from '../../src/app/lab/course/syllabus.ts';
 import { writeManual } from './manual.ts';
 import { writeSearch } from './search-index.ts';
-import { readTourLab, writeTour } from './tour.ts';
+import { readTourLab, writeTour } from './record.ts';
 
 try {
   const { values, positionals } = parseArgs({ options: { out: { type: 'string' } }, allowPositionals: true });
