@@ -2,19 +2,19 @@
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { tourLabs } from '../../src/app/lab/course/syllabus.ts';
+import { planLabPages } from './lab-pages.ts';
 import { writeManual } from './manual.ts';
+import { writeLabPages } from './record.ts';
 import { writeSearch } from './search-index.ts';
-import { readTourLab, writeTour } from './record.ts';
 
 try {
   const { values, positionals } = parseArgs({ options: { out: { type: 'string' } }, allowPositionals: true });
   const out = resolve(values.out ?? join(import.meta.dirname, 'dist'));
-  const labs = (positionals.length > 0 ? positionals : tourLabs).map(readTourLab);
+  const labPages = planLabPages(positionals);
   // A folder that the user names may hold other files.
   if (values.out === undefined) rmSync(out, { recursive: true, force: true });
-  await writeTour(labs, out);
-  await writeSearch(await writeManual(labs, out), labs, out);
+  await writeLabPages(labPages, out);
+  await writeSearch(await writeManual(labPages, out), labPages, out);
   console.log(`Open ${join(out, 'index.html')}`);
 } catch (error) {
   const { message, originalError } = error as Error & { originalError?: Error };

@@ -1,8 +1,11 @@
 /** Lets Eleventy turn the Markdown files of the package into pages. */
 import { copyFileSync, existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { build } from 'esbuild';
 import { readTopics } from '../../src/app/cli/topics.ts';
-import type { Lab } from '../../src/app/lab/lab.ts';
+import { writeHead, writeHeader } from './frame.ts';
+import type { LabPage } from './lab-pages.ts';
+import { readText, summarize } from './plain-text.ts';
 
 export interface SitePage {
   /** From the root of the site, such as `/docs/install.html` or `/docs/`. */
@@ -22,33 +25,40 @@ interface Generator {
 interface GeneratorConfig {
   addTemplate(path: string, content: string, data: object): void;
   addGlobalData(name: string, value: unknown): void;
-  addFilter(name: string, filter: (html: string, source: string) => string): void;
+  addFilter(name: string, filter: (first: string, second: string) => unknown): void;
 }
 
 const generator = '@11ty/eleventy';
 
-export async function writeManual(labs: readonly Lab[], out: string): Promise<readonly SitePage[]> {
-  const sources = globSync(['*.md', 'docs/**/*.md', 'labs/README.md'], {
+export async function writeManual(labPages: readonly LabPage[], out: string): Promise<readonly SitePage[]> {
+  const sources = globSync(['*.md', 'docs/**/*.md', 'labs/{README,notes}.md'], {
     exclude: ['**/node_modules', 'docs/site'],
   });
   const pictures = globSync('docs/*.svg');
   const published = new Map([
     ...sources.map((source) => [source, namePage(source)] as const),
     ...pictures.map((source) => [source, source] as const),
-    ...labs.map(({ file, name }) => [file, `tour/${name}.html`] as const),
+    ...labPages.map(({ lab, url }) => [lab.file, url] as const),
     ['LICENSE', 'license.txt'],
   ]);
+  const tour = labPages.filter(({ isInTour }) => isInTour).map(({ lab }) => lab);
+  const topics = readTopics().map((topic) => ({ ...topic, title: readTitle(topic.text) }));
   const configure = (config: GeneratorConfig): void => {
     config.addGlobalData('layout', 'page.njk');
-    config.addGlobalData('labs', labs);
-    config.addGlobalData('groups', { ...Object.groupBy(readTopics(), ({ group }) => group) });
+    config.addGlobalData('root', '');
+    config.addGlobalData('labs', tour);
+    config.addGlobalData('groups', { ...Object.groupBy(topics, ({ group }) => group) });
+    config.addFilter('head', writeHead);
+    config.addFilter('header', writeHeader);
+    config.addFilter('description', describePage);
+    config.addFilter('sections', listHeadings);
     config.addFilter('anchors', addAnchors);
     config.addFilter('links', (html, source) => rewriteLinks(html, source, published));
     for (const source of sources) {
       const text = readFileSync(source, 'utf8');
       config.addTemplate(source, text, {
         source,
-        title: /^# (.+)/m.exec(text)?.[1]?.replaceAll('`', ''),
+        title: readTitle(text),
         permalink: namePage(source),
         root: '../'.repeat(source.split('/').length - 1),
         // The manual has `{{` in its examples.
@@ -60,12 +70,32 @@ export async function writeManual(labs: readonly Lab[], out: string): Promise<re
   const site = new Eleventy('docs/site/pages', relative('.', out), { quietMode: true, config: configure });
   const [, pages] = await site.write();
   for (const source of [...pictures, 'LICENSE']) copyFileSync(source, join(out, published.get(source)!));
-  copyFileSync('docs/site/browser/site.css', join(out, 'site.css'));
+  await build({
+    entryPoints: ['docs/site/browser/site.css', 'docs/site/browser/copy.ts'],
+    outdir: out,
+    bundle: true,
+  });
   return pages;
 }
 
 function namePage(source: string): string {
   return source === 'README.md' ? 'about.html' : source.replace('README', 'index').replace(/md$/, 'html');
+}
+
+function readTitle(markdown: string): string | undefined {
+  return /^# (.+)/m.exec(markdown)?.[1]?.replaceAll('`', '');
+}
+
+/** The start of the first paragraph that has text, and not only a picture. */
+function describePage(html: string): string {
+  const paragraphs = Array.from(html.matchAll(/<p>([^]*?)<\/p>/g), ([, inner]) => readText(inner!));
+  return summarize(paragraphs.find((text) => text !== '') ?? '');
+}
+
+/** The headings of the second level, for a page's table of contents. */
+function listHeadings(html: string): readonly { readonly id: string; readonly text: string }[] {
+  const headings = html.matchAll(/<h2 id="(.*?)">(.*?)<\/h2>/g);
+  return Array.from(headings, ([, id, inner]) => ({ id: id!, text: readText(inner!) }));
 }
 
 /** Headings get the ids that GitHub gives them, because the links of the manual use those. */

@@ -1,38 +1,44 @@
-/** Runs the labs of the tour, and links their reports to each other and to the manual. */
+/** Runs the labs, and writes the report of each as its page. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { findChallengeOfLab } from '../../src/app/commands/shared/lab-challenge.ts';
 import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
-import { readLab } from '../../src/app/lab/parse/read-lab.ts';
-import { escapeMarkup } from '../../src/app/page/markup.ts';
+import type { LabPage } from './lab-pages.ts';
+import { convertReport } from './report-to-page.ts';
 
 const bin = join(import.meta.dirname, '../../bin');
+/** Labs measure times, so more clusters at once would disturb each other on a small machine. */
+const parallelLabs = 2;
 
-export function readTourLab(nameOrFile: string): Lab {
-  const file = nameOrFile.endsWith('.md') ? nameOrFile : `labs/${nameOrFile}.md`;
-  return readLab(basename(file, '.md'), file, readFileSync(file, 'utf8'));
-}
-
-/** Throws at the first lab that does not pass. */
-export async function writeTour(labs: readonly Lab[], out: string): Promise<void> {
-  mkdirSync(join(out, 'tour'), { recursive: true });
-  // Ctrl-C also reaches the running lab. The build waits until that has stopped, and then deletes its folder.
-  const interruption = new AbortController();
-  const interrupt = (): void => interruption.abort(new Error('it was interrupted.'));
+/** Throws if a lab does not pass. No lab starts after that, and those that run come to their end first. */
+export async function writeLabPages(pages: readonly LabPage[], out: string): Promise<void> {
+  // Ctrl-C also reaches the running labs. The build waits until these have stopped, and then deletes their folder.
+  const failure = new AbortController();
+  const interrupt = (): void => failure.abort(new Error('it was interrupted.'));
   process.on('SIGINT', interrupt);
   const scratch = mkdtempSync(join(tmpdir(), 'rl-site-'));
-  try {
-    for (const [i, lab] of labs.entries()) {
-      console.log(`Running lab ${i + 1} of ${labs.length}: ${lab.name}`);
-      const report = await recordLab(lab, scratch).finally(() => interruption.signal.throwIfAborted());
-      writeFileSync(join(out, 'tour', `${lab.name}.html`), addNavigation(report, lab, labs[i + 1]));
+
+  // The workers share one iterator, so each lab goes to one of them.
+  const queue = pages.entries();
+  const work = async (): Promise<void> => {
+    for (const [i, page] of queue) {
+      if (failure.signal.aborted) return;
+      console.log(`Running lab ${i + 1} of ${pages.length}: ${page.lab.name}`);
+      const report = await recordLab(page.lab, scratch);
+      const file = join(out, page.url);
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, convertReport(report, page, pages));
     }
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-    process.off('SIGINT', interrupt);
-  }
+  };
+  const workers = Array.from({ length: parallelLabs }, () =>
+    work().catch((error: unknown) => failure.abort(error)),
+  );
+  await Promise.all(workers);
+
+  rmSync(scratch, { recursive: true, force: true });
+  process.off('SIGINT', interrupt);
+  failure.signal.throwIfAborted();
 }
 
 /** Returns the report. A lab that is only a task has no steps, so its solution runs in its place. */
@@ -52,13 +58,7 @@ async function recordLab(lab: Lab, scratch: string): Promise<string> {
     },
   );
   if (failed) throw new Error(`the lab ${lab.name} did not pass.\n\n${all}`);
-  const html = readFileSync(report, 'utf8');
-  // After the lesson, the report of a task is about a file that the reader does not have.
-  return replacePart(html, /<section class="timeline"[^]*?(?=<\/article>)/, (rest) =>
-    isTask
-      ? ''
-      : `<details><summary>The full report of this run (shows the answers)</summary>${rest}</details>`,
-  );
+  return readFileSync(report, 'utf8');
 }
 
 /** A lab that poses the task, gives its hints, plays its solution one command at a time, and checks its goal. */
@@ -82,31 +82,4 @@ function formatSolutionLab({ name, source, front, tasks: [task] }: Lab): string 
     '```\n\n## The goal is reached\n\nreplab has checked the cluster after these commands:\n',
     ...task.goal.flatMap(({ comment }) => (comment === null ? [] : `- ${comment}`)),
   ].join('\n');
-}
-
-/** The ending is the last screen of the lesson, and also stands at the foot of the page. */
-function addNavigation(report: string, lab: Lab, next: Lab | undefined): string {
-  const onward =
-    next === undefined
-      ? 'The tour ends here. <a rel="next" href="../labs/index.html">See all labs</a>'
-      : `Next: <a rel="next" href="${next.name}.html">${escapeMarkup(next.front.title)}</a>`;
-  const challenge = findChallengeOfLab(lab.name);
-  const build =
-    challenge === undefined
-      ? ''
-      : `<p>Then <a href="../docs/challenges/${challenge}.html">build it yourself</a>: <code>replab challenge ${challenge}</code></p>`;
-  const ending = `<div class="story"><p><b>${onward}</b></p>
-    <p>This page is the recording of one run. To run the lab on a cluster of your own,
-    <a href="../docs/install.html">install replab</a> and type:</p>
-    <p><code>replab lab run ${lab.name}</code></p>${build}</div>`;
-  const screen = `<section class="screen"><div class="place"><b>What next</b></div>${ending}</section>`;
-  const links = '<a href="../index.html">Tour</a><a href="../docs/index.html">Manual</a>';
-  let html = replacePart(report, /<\/header>/, (end) => links + end);
-  html = replacePart(html, /class="lesson"[^]*?(?=<script)/, (screens) => screens + screen);
-  return replacePart(html, /<\/main>/, (end) => `${end}<footer><h2>What next</h2>${ending}</footer>`);
-}
-
-function replacePart(html: string, part: RegExp, replace: (found: string) => string): string {
-  if (!part.test(html)) throw new Error(`a report has no part that matches ${part}.`);
-  return html.replace(part, replace);
 }

@@ -2,18 +2,15 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import type { Lab } from '../../src/app/lab/lab.ts';
-import { withoutLabTitle } from '../../src/app/lab/parse/lab-syntax.ts';
-import { dependsOnRun } from '../../src/app/lab/player/step-screen.ts';
 import { collectNotices } from '../../.config/notices.ts';
 import type { Section } from './browser/section.ts';
+import type { LabPage } from './lab-pages.ts';
 import type { SitePage } from './manual.ts';
-
-const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'" };
+import { readOpening, readText } from './plain-text.ts';
 
 export async function writeSearch(
   pages: readonly SitePage[],
-  labs: readonly Lab[],
+  labPages: readonly LabPage[],
   out: string,
 ): Promise<void> {
   // The changelog mentions every feature, and explains none.
@@ -21,7 +18,7 @@ export async function writeSearch(
   const { metafile } = await build({
     entryPoints: [join(import.meta.dirname, 'browser/search.ts')],
     outfile: join(out, 'search.js'),
-    define: { siteSections: JSON.stringify([...labs.map(describeLab), ...sections]) },
+    define: { siteSections: JSON.stringify([...labPages.map(describeLab), ...sections]) },
     banner: { js: '/* The licences of the bundled packages are in search-licenses.txt. */' },
     bundle: true,
     minify: true,
@@ -31,14 +28,9 @@ export async function writeSearch(
 }
 
 /** Only the opening of a lab is searched, because an excerpt of the rest could give an answer away. */
-function describeLab({ name, front, sections, tasks }: Lab): Section {
-  const opening = sections[0]!.parts.flatMap((part) =>
-    part.kind === 'text' && !dependsOnRun(part) ? withoutLabTitle(part.markdown) : [],
-  );
-  const markdown = opening.join(' ').trim() || (tasks[0]?.brief ?? '');
-  const text = markdown.replaceAll(/[*`[]|\]\(.*?\)/g, '').replaceAll(/\s+/g, ' ');
-  const title = `Tour: ${front.title}`;
-  return { url: `tour/${name}.html`, page: title, heading: title, text };
+function describeLab({ lab, url, isInTour }: LabPage): Section {
+  const title = `${isInTour ? 'Tour' : 'Lab'}: ${lab.front.title}`;
+  return { url, page: title, heading: title, text: readOpening(lab) };
 }
 
 function listSections({ url, content }: SitePage): readonly Section[] {
@@ -50,12 +42,4 @@ function listSections({ url, content }: SitePage): readonly Section[] {
     heading: readText(heading!),
     text: readText(body!),
   }));
-}
-
-function readText(html: string): string {
-  return html
-    .replaceAll(/<[^>]*>/g, '')
-    .replaceAll(/&(#?\w+);/g, (whole, name: string) => entities[name] ?? whole)
-    .replaceAll(/\s+/g, ' ')
-    .trim();
 }

@@ -1,10 +1,12 @@
 // @module-tag full
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { findNextInCourse, planLabPages } from '../../docs/site/lab-pages.ts';
+import { courseLabs } from '../../src/app/lab/course/syllabus.ts';
 import { hasBrowser, launchBrowser } from '../support/browser.ts';
 import { installed } from '../support/installed.ts';
 import { root } from '../support/root.ts';
@@ -24,6 +26,14 @@ test('a task whose solution misses the goal fails the build of the site', async 
   const { exitCode, stderr } = await buildSite(dir, join(dir, 'broken.md'));
   expect(stderr).toMatch(/^The site was not built: the lab broken did not pass[^]*ok .*put order[^]*expect/);
   expect(exitCode).toBe(1);
+});
+
+test('each lab of the course has a page, which leads on to that of the next lab', () => {
+  const pages = planLabPages([]);
+  const visited: string[] = [];
+  for (let page = pages[0]; page !== undefined; page = findNextInCourse(page, pages)) visited.push(page.url);
+  expect(visited.map((url) => basename(url, '.html'))).toEqual(courseLabs);
+  expect(visited.slice(0, 2)).toEqual(['tour/leader-follower.html', 'labs/why-latency.html']);
 });
 
 describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
@@ -74,8 +84,26 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     expect(await page.locator(':target').textContent()).toBe('Export a slide');
   });
 
-  test('finds a task of the tour, whose page has a hint, the solution and the goals', async () => {
+  test('gives a page a link preview, a table of contents, and a button that copies only commands', async () => {
     const page = await openSite(1280);
+    await page.getByRole('link', { name: 'Workloads and consistency checks' }).click();
+    const description = await page.locator('[property="og:description"]').getAttribute('content');
+    expect(description).toMatch(/^replab load runs a workload .*\.$/);
+    expect(await page.locator('.contents a').allTextContents()).toEqual(
+      await page.locator('h2').allTextContents(),
+    );
+    await page.getByRole('button', { name: 'Copy commands' }).click();
+    await page.getByRole('button', { name: 'Copied' }).waitFor();
+    await page.getByRole('searchbox').press('Control+v');
+    expect(await page.getByRole('searchbox').inputValue()).toBe(
+      'replab check history.ndjson --as linearizable',
+    );
+  });
+
+  test('searches from a lab, and finds a task, whose page has a hint, the solution and the goals', async () => {
+    const page = await openSite(1280);
+    await page.getByRole('link', { name: 'Start the tour' }).click();
+    await page.locator('.stepping').waitFor();
     await page.getByRole('searchbox').fill('lose a write');
     await page.keyboard.press('Enter');
     await page.getByRole('link', { name: 'Tour: Your turn' }).click();
@@ -143,6 +171,13 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     expect((await page.locator('.verdict:visible').innerText()).trim()).toMatch(verdict);
     const overflows = `[...document.querySelectorAll('html, .shown')].map((one) => one.scrollWidth - one.clientWidth)`;
     expect(await page.evaluate(overflows)).toEqual([0, 0]);
+    expect(await page.locator('.picture:visible').innerText()).not.toContain('…');
+    const fonts = await page.evaluate<string[]>(
+      `[...document.querySelectorAll('.screen :is(.story, pre:not(.picture))')]
+        .map((one) => getComputedStyle(one)).map(({ fontSize, fontFamily }) => fontSize + ' ' + fontFamily)`,
+    );
+    expect(new Set(fonts).size).toBe(1);
+    expect(Number.parseFloat(fonts[0]!)).toBeGreaterThanOrEqual(14);
     await goTo('[rel=next]');
     expect(await page.locator('.shown code').allInnerTexts()).toEqual([
       'replab lab run failover-lost-writes',
