@@ -16,9 +16,9 @@ import { shell, type Shell } from './replab.ts';
 
 const mainStories = ['lost-write', 'last-write-wins', 'read-repair'];
 
-function formatRead({ value, siblings }: { value: string | null; siblings?: string[] | null }) {
-  return siblings?.join(' | ') || (value ?? 'nothing');
-}
+type Read = { value: string | null; values?: string[] };
+
+const formatRead = ({ value, values }: Read) => values?.join(' | ') || (value ?? 'nothing');
 
 async function listLostValues(own: Shell, mode: string): Promise<string[]> {
   if (mode === 'leaderless') return [];
@@ -40,7 +40,7 @@ async function compareWithRealRun({ story }: (typeof examples)[number]) {
     const [program, ...words] = line.split(' ');
     if (program === 'sleep') await execa('sleep', words);
     if (program !== 'replab') continue;
-    const document = await own.json<{ value: string | null }>(...words);
+    const document = await own.json<Read>(...words);
     if (words[0] === 'put') calls.push({ written: words[2], answer: 'ok' });
     if (words[0] === 'get') calls.push({ written: undefined, answer: formatRead(document) });
   }

@@ -53,11 +53,8 @@ async function choose(page: Page, press: Press, ...choices: string[]) {
 }
 
 function readStory(page: Page) {
-  return page
-    .locator('.steps button')
-    .evaluateAll((steps) =>
-      steps.map((step) => [...step.querySelectorAll('code, b')].map((part) => part.textContent).join(' ')),
-    );
+  return page.evaluate<string[]>(`[...document.querySelectorAll('.steps button')].map((step) =>
+    [...step.querySelectorAll('code, b')].map((part) => part.textContent).join(' '))`);
 }
 
 describe.skipIf(!hasBrowser())('in Chromium', () => {

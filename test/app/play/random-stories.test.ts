@@ -48,7 +48,7 @@ function fingerprint(recording: Recording) {
   return { steps, end, flights: hash48(JSON.stringify(flights)), script: writeRealScript(recording) };
 }
 
-function checkSeed(seed: number) {
+function expectExactReplay(seed: number) {
   const rng = createRng(seed);
   const player = new Player(drawStory(rng), rng.chance(0.2));
   for (let i = 0; i < clicks; i += 1) clickAtRandom(player, rng);
@@ -67,9 +67,9 @@ function checkSeed(seed: number) {
 }
 
 test('the links of 10 random stories replay them exactly, and no click throws', () => {
-  for (let seed = 1; seed <= 10; seed += 1) checkSeed(seed);
+  for (let seed = 1; seed <= 10; seed += 1) expectExactReplay(seed);
 });
 
 test('so do the links of 190 more', { tags: 'full' }, () => {
-  for (let seed = 11; seed <= 200; seed += 1) checkSeed(seed);
+  for (let seed = 11; seed <= 200; seed += 1) expectExactReplay(seed);
 });

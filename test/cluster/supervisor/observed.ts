@@ -64,7 +64,7 @@ export function observations(
   const answersOf = (all: readonly NodeObservation[]): readonly ProbeAnswer[] =>
     all.flatMap(({ id, report }) => {
       if (report === null) return [];
-      const { disk, replicas } = report;
+      const { disk, replicas } = report as NodeReport;
       return [{ id, disk, replicas, atMs: replicas.map(() => 1000 - forMs) }];
     });
   const answers = answersOf(nodes);

@@ -4,11 +4,8 @@ import { findReply, type Moment } from '../moment.ts';
 const valueColours = 6;
 const filled = new WeakMap<Element, string>();
 
-export function find<E extends HTMLElement = HTMLElement>(
-  selector: string,
-  within: ParentNode = document,
-): E {
-  return within.querySelector<E>(selector)!;
+export function find(selector: string, within: ParentNode = document): HTMLElement {
+  return within.querySelector(selector)!;
 }
 
 /** Replaces the children of an element only if they differ, so that focus and selection survive a redraw. */

@@ -22,9 +22,9 @@ const isEmbedded = query.has('embed');
 const prefersStill = matchMedia('(prefers-reduced-motion: reduce)').matches;
 const replayAfterMs = 4000;
 
-const slider = find<HTMLInputElement>('.timeline input[type=range]');
-const heartbeats = find<HTMLInputElement>('.timeline input[type=checkbox]');
-const gallery = find<HTMLSelectElement>('.gallery');
+const slider = find('.timeline input[type=range]') as HTMLInputElement;
+const heartbeats = find('.timeline input[type=checkbox]') as HTMLInputElement;
+const gallery = find('.gallery') as HTMLSelectElement;
 
 let player: Player;
 let stage: Stage;
@@ -41,7 +41,8 @@ connectControls();
 requestAnimationFrame(tick);
 
 function openAddress(): void {
-  const text = location.hash.slice(1);
+  // The site has a copy of this page for each task.
+  const text = location.hash.slice(1) || (document.body.dataset['opens'] ?? '');
   const link = new URLSearchParams(text);
   const example = examples.find(({ name }) => name === link.get('example'));
   const namedTask = playTasks.find(({ name }) => name === link.get('task'));
@@ -83,11 +84,14 @@ function showStory(): void {
   draw();
 }
 
-/** Keeps the story in the address. The address of a task stays, so that a reload begins it again. */
-function saveAddress(): void {
+/**
+ * Keeps the story in the address. After `pushState`, the browser's Back button returns to the story before. The address of
+ * a task stays, so that a reload begins it again.
+ */
+function saveAddress(how: 'pushState' | 'replaceState'): void {
   if (task !== null) return;
   gallery.value = '';
-  history.replaceState(null, '', `${location.pathname}#${encodeLink(player.recording.story, version)}`);
+  history[how](null, '', `${location.pathname}#${encodeLink(player.recording.story, version)}`);
 }
 
 function tell(notice: string | null): void {
@@ -104,7 +108,7 @@ function give(line: string): void {
     return tell(error.message);
   }
   showStory();
-  saveAddress();
+  saveAddress('replaceState');
 }
 
 /** Another mode or size begins a new story. Another setting plays the same commands again, to show what it changes. */
@@ -115,7 +119,7 @@ function changeSetting({ name, value }: HTMLInputElement): void {
     const nodes = name === 'nodes' ? value : setup.nodes;
     open(createStory(`--mode ${mode} --nodes ${nodes}`));
   } else open(withoutTiming({ setup: { ...setup, options: { ...setup.options, [name]: value } }, steps }));
-  saveAddress();
+  saveAddress('pushState');
 }
 
 function seek(positionMs: number): void {
@@ -220,7 +224,7 @@ function connectControls(): void {
   });
   find('.again').addEventListener('click', () => {
     open(task === null ? { ...player.recording.story, steps: [] } : startTask(task), task);
-    saveAddress();
+    saveAddress('pushState');
   });
   connectCopy('.share', () => location.href);
   connectCopy('.real button', () => find('.real pre').textContent);

@@ -4,7 +4,7 @@ import { listLinkActions, listNodeActions, type Action } from '../actions.ts';
 import type { Moment } from '../moment.ts';
 import { fill, find } from './dom.ts';
 
-const menu = find<HTMLDialogElement>('dialog');
+const menu = find('dialog') as HTMLDialogElement;
 
 export function isMenuOpen(): boolean {
   return menu.open;
