@@ -13,7 +13,7 @@ import type { PlayTask } from '../src/app/play/task.ts';
 import { collectNotices } from './notices.ts';
 
 const folder = 'src/app/play/browser';
-const description =
+export const playgroundDescription =
   'Break a replicated cluster in your browser: cut links, kill leaders and lose writes, with single-leader, multi-leader and leaderless replication.';
 
 /** `inputs` are the bundled files, relative to `root`. */
@@ -47,9 +47,9 @@ function assemblePage(body: string, script: string, style: string): string {
     writePolicy(script, style),
     tag('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' }),
     tag('title', {}, 'replab playground'),
-    tag('meta', { name: 'description', content: description }),
+    tag('meta', { name: 'description', content: playgroundDescription }),
     tag('meta', { property: 'og:title', content: 'replab playground' }),
-    tag('meta', { property: 'og:description', content: description }),
+    tag('meta', { property: 'og:description', content: playgroundDescription }),
     tag('link', { rel: 'icon', href: 'data:,' }),
     tag('style', {}, { markup: style }),
   );

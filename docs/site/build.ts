@@ -1,9 +1,10 @@
 /** `npm run site [-- --out DIR] [LAB...]`. README.md in this folder describes the site. */
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { planLabPages } from './lab-pages.ts';
 import { writeManual } from './manual.ts';
+import { writePlayground } from './playground.ts';
 import { writeLabPages } from './record.ts';
 import { writeSearch } from './search-index.ts';
 
@@ -14,6 +15,7 @@ try {
   // A folder that the user names may hold other files.
   if (values.out === undefined) rmSync(out, { recursive: true, force: true });
   await writeLabPages(labPages, out);
+  writeFileSync(join(out, 'playground.html'), writePlayground());
   await writeSearch(await writeManual(labPages, out), labPages, out);
   console.log(`Open ${join(out, 'index.html')}`);
 } catch (error) {

@@ -1,4 +1,5 @@
-/** What every page of the site has, be it a page of the manual or a lab: the icon, the link preview and the header. */
+/** What every page of the site has, be it the manual, a lab or the playground: the icon, the link preview and the header. */
+import { createHash } from 'node:crypto';
 import { joinMarkup, tag } from '../../src/app/page/markup.ts';
 
 /** A leader above its two followers. */
@@ -11,7 +12,8 @@ const icon =
 
 /** The paths are from the root of the site. */
 const headerLinks: readonly (readonly [text: string, path: string])[] = [
-  ['Tour', 'index.html'],
+  ['Playground', 'playground.html'],
+  ['Tour', 'index.html#the-tour'],
   ['Labs', 'labs/index.html'],
   ['Manual', 'docs/index.html'],
 ];
@@ -30,7 +32,12 @@ export function writeHead(title: string, description: string): string {
 
 /** `root` leads from the page to the root of the site, such as `../`. */
 export function writeHeader(root: string): string {
-  const home = tag('a', { href: `${root}about.html` }, { markup: icon }, tag('b', {}, 'replab'));
+  const home = tag(
+    'a',
+    { href: `${root}index.html`, 'aria-label': 'replab' },
+    { markup: icon },
+    tag('b', {}, 'replab'),
+  );
   const links = headerLinks.map(([text, path]) => tag('a', { href: root + path }, text));
   const field = tag('input', {
     type: 'search',
@@ -41,4 +48,21 @@ export function writeHeader(root: string): string {
   const search = tag('form', { action: `${root}search.html`, role: 'search' }, field);
   // A report styles each `header` element, and adds its theme switch to the first.
   return tag('div', { class: 'site-header', role: 'banner' }, home, links, search).markup;
+}
+
+/**
+ * A report or the playground stands alone, and its Content-Security-Policy forbids other styles and all forms. This
+ * gives it the head of the site, and permits `style` and the search form of the header.
+ */
+export function adoptPage(page: string, head: string, style: string): string {
+  const styleHash = createHash('sha256').update(style).digest('base64');
+  let html = replacePart(page, /style-src/, (directive) => `${directive} 'sha256-${styleHash}'`);
+  html = replacePart(html, /; form-action 'none'/, () => '');
+  html = replacePart(html, /<title>.*?<link rel="icon".*?>/, () => head);
+  return replacePart(html, /<\/head>/, (end) => `<style>${style}</style>${end}`);
+}
+
+export function replacePart(html: string, part: RegExp, replace: (found: string) => string): string {
+  if (!part.test(html)) throw new Error(`a page has no part that matches ${part}.`);
+  return html.replace(part, replace);
 }

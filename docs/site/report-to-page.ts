@@ -1,42 +1,33 @@
-/**
- * The HTML report of a lab stands alone: it links nowhere, and its Content-Security-Policy forbids other styles and all
- * forms. As a page of the site it gets the site's header, and an ending that leads on to the next lab.
- */
-import { createHash } from 'node:crypto';
+/** Turns the HTML report of a lab into a page of the site: it gets the site's header, and an ending that leads on. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findChallengeOfLab } from '../../src/app/commands/shared/lab-challenge.ts';
-import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
+import type { Lab } from '../../src/app/lab/lab.ts';
 import { tag } from '../../src/app/page/markup.ts';
-import { writeHead, writeHeader } from './frame.ts';
+import { examples } from '../../src/app/play/examples.ts';
+import { adoptPage, replacePart, writeHead, writeHeader } from './frame.ts';
 import { findNextInCourse, findNextInTour, type LabPage } from './lab-pages.ts';
 import { readOpening, summarize } from './plain-text.ts';
 
 const frameStyle = readFileSync(join(import.meta.dirname, 'browser/frame.css'), 'utf8');
 
 export function convertReport(report: string, page: LabPage, pages: readonly LabPage[]): string {
-  const folded = foldResults(report, page.lab);
+  const folded = foldResults(report);
   const framed = addFrame(folded, page.lab);
   return addEnding(framed, writeEnding(page, pages));
 }
 
-/** After the lesson, the report of a task is about a file that the reader does not have. */
-function foldResults(report: string, lab: Lab): string {
-  return replacePart(report, /<section class="timeline"[^]*?(?=<\/article>)/, (results) =>
-    blocksOf(lab).length === 0
-      ? ''
-      : `<details><summary>The full report of this run (shows the answers)</summary>${results}</details>`,
+function foldResults(report: string): string {
+  return replacePart(
+    report,
+    /<section class="timeline"[^]*?(?=<\/article>)/,
+    (results) =>
+      `<details><summary>The full report of this run (shows the answers)</summary>${results}</details>`,
   );
 }
 
 function addFrame(report: string, lab: Lab): string {
-  const styleHash = createHash('sha256').update(frameStyle).digest('base64');
-  let html = replacePart(report, /style-src/, (directive) => `${directive} 'sha256-${styleHash}'`);
-  html = replacePart(html, /; form-action 'none'/, () => '');
-
-  const head = writeHead(lab.front.title, summarize(readOpening(lab)));
-  html = replacePart(html, /<title>.*?<\/title><link rel="icon".*?>/, () => head);
-  html = replacePart(html, /<\/head>/, (end) => `<style>${frameStyle}</style>${end}`);
+  const html = adoptPage(report, writeHead(lab.front.title, summarize(readOpening(lab))), frameStyle);
 
   // The report's own header moves below that of the site, beside the title.
   return replacePart(
@@ -55,9 +46,15 @@ function addEnding(report: string, ending: string): string {
 
 function writeEnding(page: LabPage, pages: readonly LabPage[]): string {
   const { lab } = page;
-  const hasFurtherTask = blocksOf(lab).length > 0 && lab.tasks.length > 0;
+  const hasFurtherTask = lab.tasks.length > 0;
   const challenge = findChallengeOfLab(lab.name);
+  const example = examples.find((one) => one.lab === lab.name);
   const paragraphs = [
+    ...(example === undefined
+      ? []
+      : [
+          `<b><a href="../playground.html#example=${example.name}">Break it yourself in the playground</a></b>`,
+        ]),
     ...listOnwardLinks(page, pages),
     'This page is the recording of one run. To run the lab on a cluster of your own' +
       (hasFurtherTask ? ', and to solve the task at its end' : '') +
@@ -72,7 +69,7 @@ function writeEnding(page: LabPage, pages: readonly LabPage[]): string {
 }
 
 /** A reader of the whole course passes through the stops of the tour, so these lead on in both orders. */
-function listOnwardLinks(page: LabPage, pages: readonly LabPage[]): readonly string[] {
+export function listOnwardLinks(page: LabPage, pages: readonly LabPage[]): readonly string[] {
   const inCourse = findNextInCourse(page, pages);
   const next = page.isInTour ? findNextInTour(page, pages) : inCourse;
   const links = [
@@ -87,9 +84,4 @@ function listOnwardLinks(page: LabPage, pages: readonly LabPage[]): readonly str
 
 function linkLab({ lab, url }: LabPage, rel: 'next' | null): string {
   return tag('a', { rel, href: `../${url}` }, lab.front.title).markup;
-}
-
-function replacePart(html: string, part: RegExp, replace: (found: string) => string): string {
-  if (!part.test(html)) throw new Error(`a report has no part that matches ${part}.`);
-  return html.replace(part, replace);
 }

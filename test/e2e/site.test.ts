@@ -1,5 +1,5 @@
 // @module-tag full
-import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
@@ -7,10 +7,12 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findNextInCourse, planLabPages } from '../../docs/site/lab-pages.ts';
 import { courseLabs } from '../../src/app/lab/course/syllabus.ts';
+import { examples } from '../../src/app/play/examples.ts';
 import { hasBrowser, launchBrowser } from '../support/browser.ts';
 import { installed } from '../support/installed.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
+import { folderOf, labOf } from './labs.ts';
 
 const hasGenerator = installed([join(root, 'docs/site/node_modules/.bin/eleventy')], 'sh docs/site/setup.sh');
 
@@ -19,12 +21,10 @@ function buildSite(dir: string, ...labs: string[]) {
   return execa(process.execPath, ['docs/site/build.ts', '--out', join(dir, 'a site'), ...labs], options);
 }
 
-test('a task whose solution misses the goal fails the build of the site', async () => {
-  const dir = tempDir();
-  const task = readFileSync(join(root, 'labs/try-single-leader.md'), 'utf8');
-  writeFileSync(join(dir, 'broken.md'), task.replace(/^failover\n/m, ''));
-  const { exitCode, stderr } = await buildSite(dir, join(dir, 'broken.md'));
-  expect(stderr).toMatch(/^The site was not built: the lab broken did not pass[^]*ok .*put order[^]*expect/);
+test('a lab that does not pass fails the build of the site', async () => {
+  const dir = folderOf({ broken: labOf({ after: "expect '$count(nodes) = 9'" }) });
+  const { exitCode, stderr } = await buildSite(tempDir(), join(dir, 'broken.md'));
+  expect(stderr).toMatch(/^The site was not built: the lab broken did not pass[^]*ok .*put x[^]*expect/);
   expect(exitCode).toBe(1);
 });
 
@@ -71,7 +71,9 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     const works = (url: URL): boolean =>
       url.href.startsWith(base) &&
       existsSync(url) &&
-      (url.hash === '' || readFileSync(url, 'utf8').includes(` id="${url.hash.slice(1)}"`));
+      (url.hash === '' ||
+        examples.some(({ name }) => url.hash === `#example=${name}`) ||
+        readFileSync(url, 'utf8').includes(` id="${url.hash.slice(1)}"`));
     expect(links.map(String)).toContain(`${base}docs/lost-writes.html#in-a-report`);
     expect(links.filter((url) => !works(url)).map(String)).toEqual([]);
   });
@@ -86,6 +88,7 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
 
   test('gives a page a link preview, a table of contents, and a button that copies only commands', async () => {
     const page = await openSite(1280);
+    await page.getByRole('link', { name: 'Manual' }).click();
     await page.getByRole('link', { name: 'Workloads and consistency checks' }).click();
     const description = await page.locator('[property="og:description"]').getAttribute('content');
     expect(description).toMatch(/^replab load runs a workload .*\.$/);
@@ -100,19 +103,33 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     );
   });
 
-  test('searches from a lab, and finds a task, whose page has a hint, the solution and the goals', async () => {
+  test('searches from a lab, and finds a task, which is played in the playground', async () => {
     const page = await openSite(1280);
     await page.getByRole('link', { name: 'Start the tour' }).click();
     await page.locator('.stepping').waitFor();
     await page.getByRole('searchbox').fill('lose a write');
     await page.keyboard.press('Enter');
     await page.getByRole('link', { name: 'Tour: Your turn' }).click();
-    const text = await page.locator('.stepping').textContent();
-    expect(text).toMatch(
-      /Hint: [^]*replab isolate n1[^]*n2 or n3 has taken over\.\s*An acknowledged write is lost/,
-    );
-    expect(text).not.toContain('start anew');
+    for (const name of ['isolate n1', 'put order lamp', 'failover'])
+      await page.getByRole('button', { name }).click();
+    await page.getByRole('slider').press('End');
+    await page.getByText('Solved.').waitFor();
+    expect(await page.locator('[rel=next]').textContent()).toBe('See all labs');
   });
+
+  test.for([390, 1280])(
+    'at %i px, the first screen plays a split brain, which a visitor takes over',
+    async (width) => {
+      const page = await openSite(width);
+      await page.frameLocator('iframe').locator('.health', { hasText: 'split brain' }).waitFor();
+      const takeOver = page.getByRole('link', { name: 'Take over' });
+      const { y, height } = (await takeOver.boundingBox())!;
+      expect(y + height).toBeLessThan(720);
+      await takeOver.click();
+      await page.getByRole('button', { name: 'n1, leader, has Alice' }).waitFor();
+      await page.getByRole('button', { name: 'n2, leader, has Bob' }).waitFor();
+    },
+  );
 
   test('holds back the point of a step without a verdict, for a time that the speed sets', async () => {
     const page = await openSite(390);
@@ -183,6 +200,8 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
       'replab lab run failover-lost-writes',
       'replab challenge failover',
     ]);
+    await page.locator('.shown').getByRole('link', { name: 'in the playground' }).click();
+    await page.getByRole('button', { name: 'put order lamp' }).waitFor();
   });
 
   test('unfolds a diagram that names faults in words, with no edge of a bar through a name', async () => {
