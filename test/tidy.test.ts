@@ -209,6 +209,8 @@ describe('files', () => {
   test('name the built-in engine only for stored records: other code asks for an ability', () => {
     const naming = [...source].filter(([, text]) => /\bbuiltInEngine\b/.test(text)).map(([path]) => path);
     expect(naming.toSorted()).toEqual([
+      // A snapshot records its engine, and the playground simulates only this one.
+      'src/app/play/cluster.ts',
       'src/cluster/load/setup.ts',
       'src/faults/connectivity.ts',
       'src/model/spec.ts',

@@ -1,5 +1,4 @@
 /** A simulated cluster without random faults, observed as the supervisor observes a real one. */
-import { connectivityUnder, type Connectivity } from '../../faults/connectivity.ts';
 import { formatFault } from '../../faults/faults.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { builtInEngine } from '../../model/spec.ts';
@@ -39,10 +38,6 @@ export class PlayCluster {
     if (setup.mode !== 'single-leader') this.world.configure({ options, layout: firstLayout(nodes) });
     const readConfiguration = () => this.world.configuration ?? undefined;
     this.observer = mode.observe({ shards: 1, options, readConfiguration, replaced: [] });
-  }
-
-  get connectivity(): Connectivity {
-    return connectivityUnder(this.world.ids, this.world.faults, builtInEngine);
   }
 
   /** Probes all nodes, and returns what `replab status --json` would print. */

@@ -1,4 +1,5 @@
 /** Carries out the commands of a story on a simulated cluster, as replab's commands and its supervisor do on a real one. */
+import { connectivityOf } from '../../faults/connectivity.ts';
 import { formatFault } from '../../faults/faults.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -133,7 +134,7 @@ export class PlayOperator {
     if (node !== null && this.#cluster.world.node(node).state === 'down')
       return onReply(refuse(describeError('node-down', { node })));
 
-    const { cutBy } = this.#cluster.connectivity;
+    const { cutBy } = connectivityOf(this.#cluster.takeSnapshot());
     const reaches = (a: NodeId, b: NodeId): boolean => cutBy(a, b).length + cutBy(b, a).length === 0;
     const onChosen = (chosen: NodeId): void => void (node = chosen);
     this.#isPromoting = true;
