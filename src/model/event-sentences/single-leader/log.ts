@@ -1,5 +1,6 @@
 import type { logFields } from '../../../replication/events/event-fields.ts';
 import { describeBytes } from '../../../lib/size.ts';
+import { writeKinds } from '../../../replication/log/entry.ts';
 import { describeConfig, listNotableSettings } from '../../../replication/single-leader/observer/wording.ts';
 import { sayCount, sayEntry, sayIf, sayTime, type EventSentences } from '../sentence.ts';
 
@@ -37,10 +38,11 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
     return `${by === undefined ? who : `${how}, which`} rewound its log ${extent}${sayIf(errant, `: the errant ${errant}`)}`;
   },
   discarded: {
-    sentence: (who, { at, key, acknowledged }) => {
+    sentence: (who, { at, key, entry, acknowledged }) => {
       const write = acknowledged ? 'an acknowledged write' : 'a write';
       if (typeof key === 'string') return `${who} discarded ${write} of ${key || '""'} (${sayEntry(at)})`;
-      return `${who} discarded ${sayEntry(at)}${sayIf(acknowledged, `, ${write}`)}`;
+      const isWrite = entry == null || writeKinds.some((kind) => kind === entry);
+      return `${who} discarded ${sayEntry(at)}${sayIf(isWrite && acknowledged, `, ${write}`)}`;
     },
     label: ({ key, at }) => `discards ${key ?? at}`,
     loss: ({ key, at }) => `discards ${key ?? at}`,
