@@ -1,14 +1,27 @@
 import { build } from 'esbuild';
 
-/**
- * Bundles the script and the style that each page of a report contains. `inputs` are the bundled files, relative to
- * `root`.
- */
-export async function buildPage(root: string): Promise<{ script: string; style: string; inputs: string[] }> {
+/** `inputs` are the bundled files, relative to the root. */
+export interface BrowserBundle {
+  readonly script: string;
+  readonly style: string;
+  readonly inputs: readonly string[];
+}
+
+/** Bundles the script and the style that each page of a report contains. */
+export function buildPage(root: string): Promise<BrowserBundle> {
+  return bundleForBrowser(root, ['src/app/page/browser/main.ts', 'src/app/page/browser/page.css']);
+}
+
+export async function bundleForBrowser(
+  root: string,
+  entryPoints: [script: string, style: string],
+  define: Record<string, string> = {},
+): Promise<BrowserBundle> {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     outdir: 'dist',
-    entryPoints: ['src/app/page/browser/main.ts', 'src/app/page/browser/page.css'],
+    entryPoints,
+    define,
     bundle: true,
     format: 'esm',
     target: 'es2024',

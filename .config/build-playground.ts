@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
 import { tourLabs } from '../src/app/lab/course/syllabus.ts';
 import type { Lab } from '../src/app/lab/lab.ts';
@@ -10,6 +9,7 @@ import { readLab } from '../src/app/lab/parse/read-lab.ts';
 import { tag } from '../src/app/page/markup.ts';
 import { writePolicy } from '../src/app/page/standalone.ts';
 import type { PlayTask } from '../src/app/play/task.ts';
+import { bundleForBrowser } from './build-page.ts';
 import { collectNotices } from './notices.ts';
 
 const folder = 'src/app/play/browser';
@@ -17,26 +17,17 @@ export const playgroundDescription =
   'Break a replicated cluster in your browser: cut links, kill leaders and lose writes, with single-leader, multi-leader and leaderless replication.';
 
 /** `inputs` are the bundled files, relative to `root`. */
-export async function buildPlayground(root: string): Promise<{ html: string; inputs: string[] }> {
-  const { outputFiles, metafile } = await build({
-    absWorkingDir: root,
-    outdir: 'dist',
-    entryPoints: [`${folder}/main.ts`, `${folder}/play.css`],
-    define: { playTasks: JSON.stringify(readTasks(root)) },
-    bundle: true,
-    format: 'esm',
-    target: 'es2024',
-    minify: true,
-    logLevel: 'silent',
-    metafile: true,
-    write: false,
-  });
-  const inputs = Object.keys(metafile.inputs);
-  const read = (ending: string): string => outputFiles.find(({ path }) => path.endsWith(ending))!.text;
+export async function buildPlayground(root: string): Promise<{ html: string; inputs: readonly string[] }> {
+  const define = { playTasks: JSON.stringify(readTasks(root)) };
+  const { script, style, inputs } = await bundleForBrowser(
+    root,
+    [`${folder}/main.ts`, `${folder}/play.css`],
+    define,
+  );
   // The file travels without the package, so its script carries the licences of the code in it.
-  const script = `${read('.js')}/*!\n${collectNotices(root, inputs)}*/\n`;
+  const licensed = `${script}/*!\n${collectNotices(root, inputs)}*/\n`;
   const body = readFileSync(join(root, folder, 'page.html'), 'utf8');
-  return { html: assemblePage(body, script, read('.css')), inputs };
+  return { html: assemblePage(body, licensed, style), inputs };
 }
 
 function assemblePage(body: string, script: string, style: string): string {
