@@ -7,7 +7,7 @@ import { examples } from '../../src/app/play/examples.ts';
 import { writeRealScript } from '../../src/app/play/real-script.ts';
 import { recordStory } from '../../src/app/play/session.ts';
 import { listNodes } from '../../src/app/play/setup.ts';
-import { findKey } from '../../src/app/play/story.ts';
+import { createStory, findKey, type Story } from '../../src/app/play/story.ts';
 import { judgeOrders } from '../app/play/orders.ts';
 import { listOutcomes } from '../app/play/outcomes.ts';
 import { root } from '../support/root.ts';
@@ -15,6 +15,8 @@ import { folderOf, runJson } from './labs.ts';
 import { shell, type Shell } from './replab.ts';
 
 const mainStories = ['lost-write', 'last-write-wins', 'read-repair'];
+
+const failures: Record<number, string> = { 8: 'refused', 9: 'unknown' };
 
 type Read = { value: string | null; values?: string[] };
 
@@ -32,7 +34,7 @@ async function listLostValues(own: Shell, mode: string): Promise<string[]> {
 }
 
 /** Runs the script of "Run this for real" as it stands, including its waits, up to its `down`. */
-async function compareWithRealRun({ story }: (typeof examples)[number]) {
+async function compareWithRealRun({ story }: { story: Story }) {
   const recording = recordStory(story);
   const own = shell();
   const calls: { written: string | undefined; answer: string }[] = [];
@@ -40,9 +42,12 @@ async function compareWithRealRun({ story }: (typeof examples)[number]) {
     const [program, ...words] = line.split(' ');
     if (program === 'sleep') await execa('sleep', words);
     if (program !== 'replab') continue;
-    const document = await own.json<Read>(...words);
-    if (words[0] === 'put') calls.push({ written: words[2], answer: 'ok' });
-    if (words[0] === 'get') calls.push({ written: undefined, answer: formatRead(document) });
+    const { exit, stdout, stderr } = await own.say([...words, '--json']);
+    const isCall = words[0] === 'put' || words[0] === 'get';
+    if (!isCall) expect(exit, `${line}: ${stdout}${stderr}`).toBe(0);
+    else if (exit !== 0) calls.push({ written: undefined, answer: failures[exit!] ?? stdout });
+    else if (words[0] === 'put') calls.push({ written: words[2], answer: 'ok' });
+    else calls.push({ written: undefined, answer: formatRead(JSON.parse(stdout) as Read) });
   }
 
   const { mode } = story.setup;
@@ -71,6 +76,12 @@ test.for(examples.filter(({ name }) => !mainStories.includes(name)))(
   { tags: 'full' },
   compareWithRealRun,
 );
+
+test('a refused write and one of unknown outcome end alike on a real cluster', { tags: 'full' }, async () => {
+  const story = createStory('--sync 1', ['put a fig --at n2', 'isolate n1', 'put a kiwi', 'heal']);
+  expect(listOutcomes(recordStory(story)).answers).toEqual(['refused', 'unknown']);
+  await compareWithRealRun({ story });
+});
 
 // `lab run` proves that each `solution` of a task reaches its goal, and that each `wrong` answer does not.
 test.for(readTasks(root))('$name: each order gets the verdict of the lab', { tags: 'full' }, async (task) => {

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { playModes } from '../../src/app/play/setup.ts';
+import { createRng } from '../../src/lib/rng.ts';
 import { hasBrowser, launchBrowser } from '../support/browser.ts';
 import { tempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
@@ -11,7 +13,7 @@ const own = shell();
 const dir = tempDir();
 let written: { file: string; url: string };
 beforeAll(async () => {
-  written = await own.json('playground', '-o', join(dir, 'a playground.html'));
+  written = await own.json('playground', join(dir, 'a playground.html'));
 });
 
 test('the playground is one file of under 250 kB gzipped, and replaces no other kind of file', async () => {
@@ -19,7 +21,7 @@ test('the playground is one file of under 250 kB gzipped, and replaces no other 
 
   const notes = join(dir, 'notes.md');
   writeFileSync(notes, 'mine');
-  expect(await own.say(['playground', '-o', notes])).toMatchObject({ exit: 3 });
+  expect(await own.say(['playground', notes])).toMatchObject({ exit: 3 });
   expect(readFileSync(notes, 'utf8')).toBe('mine');
 });
 
@@ -129,12 +131,12 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
       const page = await open(`${written.url}#task=try-single-leader`);
       for (const line of ['put order lamp', 'isolate n1', 'failover']) await press(page, line);
       await skipToRest(page);
-      await page.getByText('No acknowledged write is lost yet.').waitFor();
+      await page.getByText('Not solved. No acknowledged write is lost yet.').waitFor();
 
       await press(page, 'Start again');
       for (const line of ['isolate n1', 'put order lamp', 'failover']) await press(page, line);
       await skipToRest(page);
-      await page.getByText('Solved.').waitFor();
+      await page.getByText('✓ Solved.').waitFor();
       expect(await page.getByRole('img', { name: 'met', exact: true }).count()).toBe(3);
     });
   });
@@ -142,7 +144,8 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
   test('on a phone, a visitor drops a message and cuts a link', async () => {
     const phone = { viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' } as const;
     const page = await open(`${written.url}#up=&do=put+fruit+fig`, phone);
-    await page.getByRole('slider').fill('1000');
+    await page.getByRole('slider').press('Home');
+    await click(page, 'Step');
     await click(page, 'Message "fig" from n1 to n3');
     await click(page, 'Drop');
     await skipToRest(page);
@@ -152,6 +155,40 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
     expect(await readStory(page)).toEqual(['put fruit fig ok', 'drop "fig" to n3', 'cut n1,n2:n1,n2']);
     expect(await page.locator('.real pre').textContent()).toContain('# Not possible: no command drops');
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+  });
+
+  test('another setting keeps the timing or is refused, and Back restores discarded steps', async () => {
+    const page = await open(`${written.url}#up=&do=put+a+b&do=12~kill+n1&do=promote+n2`);
+    const story = ['put a b ok LOST', 'kill n1', 'promote n2'];
+    await page.getByLabel('Fencing').selectOption('off');
+    await page.getByLabel('Failover').selectOption('quorum');
+    expect(await page.getByRole('alert').textContent()).toContain('quorum needs fencing=on');
+    expect(await page.getByLabel('Failover').inputValue()).toBe('manual');
+    await skipToRest(page);
+    expect(await readStory(page)).toEqual(story);
+
+    await page.getByRole('slider').press('Home');
+    await choose(page, click, 'n2 Read');
+    expect(await readStory(page)).toEqual(['get a --at n2 nothing']);
+    await page.goBack();
+    await page.getByRole('button', { name: 'promote n2' }).waitFor();
+    await skipToRest(page);
+    expect(await readStory(page)).toEqual(story);
+  });
+
+  test.for(playModes)('no random click in %s mode throws', { tags: 'full' }, async (mode) => {
+    const page = await open(`${written.url}#up=--mode+${mode}+--nodes+5`);
+    const rng = createRng(mode);
+    const draws = Array.from({ length: 15 }, () => [rng.next(), rng.next(), rng.next()]);
+    await page.evaluate(`for (const [time, target, action] of ${JSON.stringify(draws)}) {
+      const pick = (selector, share) => [...document.querySelectorAll(selector)].at(share * document.querySelectorAll(selector).length);
+      const slider = document.querySelector('[type=range]');
+      slider.value = slider.max - time * 3000;
+      slider.dispatchEvent(new Event('input'));
+      pick('[data-node], [data-flight], .handle[data-link^=n1]', target).click();
+      pick('dialog button', action).click();
+    }`);
+    expect((await readStory(page)).length).toBeGreaterThan(3);
   });
 
   test('a bad link says why, shows its text as text, and leaves a cluster to play with', async () => {

@@ -1,7 +1,7 @@
 /** What a click on a node or a link offers at one moment, and the story that follows from a choice. */
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { findFrame, type Frame, type Recording } from './recording.ts';
+import { findFrame, isAtRest, type Frame, type Recording } from './recording.ts';
 import { findKey, type Step, type Story } from './story.ts';
 
 export interface Action {
@@ -15,14 +15,14 @@ const fruits = ['apple', 'pear', 'plum', 'fig', 'kiwi', 'lime', 'mango', 'peach'
 export function listNodeActions({ story, steps }: Recording, frame: Frame, id: NodeId): readonly Action[] {
   const { nodes, faults } = frame.snapshot;
   const { mode } = story.setup;
-  const node = nodes.find((one) => one.id === id)!;
+  const node = nodes.find((view) => view.id === id)!;
   if (node.state !== 'running') return [{ label: 'Start', line: `start ${id}` }];
 
   // Each write has a new value, so that a read shows which write it has seen.
   const written = steps
     .slice(0, frame.steps)
     .flatMap(({ command }) => (command.kind === 'put' ? command.value : []));
-  const value = fruits.find((one) => !written.includes(one)) ?? `v${written.length + 1}`;
+  const value = fruits.find((fruit) => !written.includes(fruit)) ?? `v${written.length + 1}`;
   const key = findKey(story);
   const toggle = (line: string, label: string, undo: string): Action => {
     const fault = faults.find(({ text }) => text === line);
@@ -67,10 +67,12 @@ export function readLink({ snapshot }: Frame, a: NodeId, b: NodeId): LinkState {
 export function listLinkActions(frame: Frame, a: NodeId, b: NodeId): readonly Action[] {
   const { cuts, delays } = readLink(frame, a, b);
   const heal = (ids: readonly string[]): string => `heal ${ids.join(' ')}`;
+  // The end of an isolation heals other links too, so the label names it.
+  const isolation = frame.snapshot.faults.find(({ id, kind }) => kind === 'isolate' && cuts.includes(id));
   const actions = [
     cuts.length === 0
       ? { label: 'Cut', line: `cut ${a},${b}:${a},${b}` }
-      : { label: 'Heal', line: heal(cuts) },
+      : { label: isolation?.text.replace('isolate', 'Reconnect') ?? 'Heal', line: heal(cuts) },
     delays.length === 0
       ? { label: 'Slow down', line: `link ${a}:${b} --both --delay 200ms` }
       : { label: 'Speed up', line: heal(delays) },
@@ -83,11 +85,9 @@ export function listLinkActions(frame: Frame, a: NodeId, b: NodeId): readonly Ac
 export function branchStory(recording: Recording, atMs: number, line: string): Story {
   const { story, steps } = recording;
   const kept = story.steps.slice(0, findFrame(recording, atMs).steps);
-  const last = steps[kept.length - 1];
-  const isAwaited = steps.slice(0, kept.length).some(({ reply }) => (reply?.atMs ?? Infinity) > atMs);
-  // A step that the next one has interrupted had more to come than its record shows.
-  const wasInterrupted = (story.steps[kept.length]?.afterMs ?? null) !== null;
-  const isAtRest = last === undefined || (atMs >= last.activeUntilMs && !isAwaited && !wasInterrupted);
-  const step: Step = { line, afterMs: isAtRest ? null : Math.floor(atMs - last.atMs) };
+  const sinceMs = atMs - (steps[kept.length - 1]?.atMs ?? recording.startMs);
+  // Heartbeats travel at rest too, and one can be dropped only before it arrives.
+  const canWait = isAtRest(recording, atMs) && !line.startsWith('drop ');
+  const step: Step = { line, afterMs: canWait ? null : Math.floor(sinceMs) };
   return { setup: story.setup, steps: [...kept, step] };
 }

@@ -44,13 +44,11 @@ export class PlayCluster {
   takeSnapshot(): Snapshot {
     const { world, observer } = this;
     const nowMs = world.clock.now;
-    const seen = [...world.nodes.values()].map(({ id, disk, status }) => ({
-      id,
-      disk,
-      state: status === null ? ('killed' as const) : ('running' as const),
-      replicas: status === null ? null : [status],
-      isAudited: true,
-    }));
+    const nodes = [...world.nodes.values()].map(observeNode);
+    const seen = nodes.map(({ id, disk, state }) => {
+      const { status } = world.node(id);
+      return { id, disk, state, replicas: status === null ? null : [status], isAudited: true };
+    });
     observer.note(
       seen.flatMap(({ id, disk, replicas }) =>
         replicas === null ? [] : { id, disk, replicas, atMs: [nowMs] },
@@ -67,7 +65,7 @@ export class PlayCluster {
       tMs: nowMs,
       nowMs,
       phase: 'ready',
-      nodes: [...world.nodes.values()].map(observeNode),
+      nodes,
       report: observer.report(seen, nowMs),
       fields: this.mode.fields,
       entrances: { addresses: [] },

@@ -47,7 +47,7 @@ const forms: readonly RegExp[] = [
 /** Throws StoryError if the line is no command of the playground, or does not fit the cluster. */
 export function parseCommand(line: string, setup: Setup): PlayCommand {
   const refuse = (why: string): StoryError => new StoryError(`"${line.slice(0, 60)}": ${why}.`);
-  const match = forms.map((form) => form.exec(line)).find((one) => one !== null);
+  const match = forms.map((form) => form.exec(line)).find((found) => found !== null);
   if (match === undefined) throw refuse('the playground has no such command');
 
   const [name, ...args] = line.split(' ');

@@ -4,8 +4,10 @@ import { createStory, type Story } from './story.ts';
 export interface Example {
   readonly name: string;
   readonly title: string;
-  /** The lab whose situation it shows. The site links from that lab to it. */
-  readonly lab: string;
+  /** Its point, and what to try next. The page shows it when the story has ended. */
+  readonly lesson: string;
+  /** The stop of the tour whose situation it shows. The site links from that stop to it. */
+  readonly lab?: string;
   readonly story: Story;
 }
 
@@ -13,12 +15,16 @@ export const examples: readonly Example[] = [
   {
     name: 'replication',
     title: 'A follower catches up',
+    lesson:
+      'A follower that is cut off serves old data, and catches up when the cut ends. Now write again, and drop a copy on its way.',
     lab: 'leader-follower',
     story: createStory('', ['put city Oslo', 'isolate n1', 'put city Lima', 'get city --at n2', 'heal']),
   },
   {
     name: 'lost-write',
     title: 'A failover loses a write',
+    lesson:
+      'n1 acknowledged "lamp" before a follower had it, so the failover lost it. Now try 1 synchronous follower.',
     lab: 'failover-lost-writes',
     story: createStory('', [
       'put order book',
@@ -34,24 +40,29 @@ export const examples: readonly Example[] = [
   {
     name: 'split-brain',
     title: 'Split brain: two leaders sell one seat',
+    lesson:
+      "Two leaders have sold the same seat, and only Bob's write can survive. Now turn fencing on, and reconnect n1: it steps down.",
     lab: 'split-brain',
-    story: createStory('--failover naive --fencing off', [
+    story: createStory('--fencing off', [
       'put seat free',
       'isolate n1',
+      'failover',
       'put seat Alice --at n1',
-      'put seat Bob',
+      'put seat Bob --at n2',
     ]),
   },
   {
     name: 'read-your-writes',
     title: 'A read misses your own write',
+    lesson: 'The client wrote "new", and then read "old" from a lagging follower. Now read at the leader.',
     lab: 'read-your-writes',
     story: createStory('', ['put profile old', 'cut n1:n3', 'put profile new', 'get profile --at n3']),
   },
   {
     name: 'last-write-wins',
     title: 'The last write wins, and the milk is lost',
-    lab: 'try-multi-leader',
+    lesson:
+      'Both writes were acknowledged, but last-write-wins silently discards one. Now try the conflict rule merge.',
     story: createStory('--mode multi-leader', [
       'isolate n2',
       'put drink milk --at n1',
@@ -63,6 +74,8 @@ export const examples: readonly Example[] = [
   {
     name: 'clock-skew',
     title: 'A wrong clock lets the older write win',
+    lesson:
+      '"Final" came later, but the wrong clock of n1 gave "Draft" the later timestamp. Now try the conflict rule lww-hlc.',
     lab: 'convergence-lww',
     story: createStory('--mode multi-leader --nodes 2 --conflict lww-wall', [
       'skew n1 --offset 45m',
@@ -74,6 +87,8 @@ export const examples: readonly Example[] = [
   {
     name: 'read-repair',
     title: 'A stale read, and read repair',
+    lesson:
+      'The first read was stale, but it also fetched the newer value: read repair. Now turn read repair off.',
     lab: 'read-repair',
     story: createStory('--mode leaderless --r 1', [
       'put color light --at n1',
@@ -87,6 +102,8 @@ export const examples: readonly Example[] = [
   {
     name: 'quorums',
     title: 'Quorums that do not overlap',
+    lesson:
+      'With w + r ≤ n, a read can miss all replicas that have a write. Now set w and r to 2: n3 refuses the read.',
     lab: 'quorums',
     story: createStory('--mode leaderless --w 1 --r 1 --read-repair off', [
       'put price 10 --at n1',
@@ -98,6 +115,8 @@ export const examples: readonly Example[] = [
   {
     name: 'siblings',
     title: 'Concurrent writes become siblings',
+    lesson:
+      'Neither write knew the other, so the replicas keep both as siblings. Now write again, to replace them.',
     lab: 'happens-before',
     story: createStory('--mode leaderless --w 1 --r 1', [
       'isolate n3',

@@ -1,12 +1,9 @@
 /** What the page shows at one virtual time of a recording. */
-import { describeFault } from '../../faults/fault-words.ts';
 import { parseDuration } from '../../lib/duration.ts';
-import { beginSentence, joinWithAnd } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { runnableModes } from '../../replication/replicas.ts';
-import { findFrame, type Frame, type PlayedStep, type Recording } from './recording.ts';
+import { findFrame, findReply, isAtRest, type Frame, type PlayedStep, type Recording } from './recording.ts';
 import { locateFlight, type FlightPlace } from './route.ts';
-import { listNodes } from './setup.ts';
 
 export interface Moment {
   readonly recording: Recording;
@@ -39,11 +36,6 @@ export function viewMoment(recording: Recording, atMs: number, showsBackground: 
   return { recording, atMs, frame, steps: recording.steps.slice(0, frame.steps), flights };
 }
 
-/** Null while the client waits. */
-export function findReply({ reply }: PlayedStep, atMs: number): PlayedStep['reply'] {
-  return reply !== null && reply.atMs <= atMs ? reply : null;
-}
-
 export function findCountdown({ recording, atMs, steps }: Moment, node: NodeId): Countdown | null {
   const waiting = steps.find((step) => step.node === node && findReply(step, atMs) === null);
   if (waiting !== undefined && atMs - waiting.atMs > lateMs) {
@@ -53,39 +45,11 @@ export function findCountdown({ recording, atMs, steps }: Moment, node: NodeId):
   }
 
   const timeout = recording.timeouts.find(
-    (one) => one.node === node && one.fromMs + lateMs < atMs && atMs < one.endMs,
+    (timer) => timer.node === node && timer.fromMs + lateMs < atMs && atMs < timer.endMs,
   );
-  if (timeout === undefined) return null;
+  // At rest, a timeout that still runs will have no effect.
+  if (timeout === undefined || isAtRest(recording, atMs)) return null;
   const share = (atMs - timeout.fromMs) / (timeout.dueMs - timeout.fromMs);
   // The timeout of an hour, with which a task turns suspicion off, never gets this far.
   return share < 0.05 ? null : { name: 'election timeout', share };
-}
-
-/** One sentence: the messages that move, or else the newest thing that has happened. */
-export function describeMoment({ recording, atMs, frame, steps, flights }: Moment): string {
-  const moving = flights
-    .filter(({ flight, isHeld }) => !isHeld && !flight.isBackground)
-    .map(({ flight }) => flight);
-  if (moving.length > 0) {
-    const groups = [...Map.groupBy(moving, ({ from, deed }) => `${from} ${deed}`)].slice(0, 2);
-    const clauses = groups.map(([deed, same]) =>
-      deed.replace('$', joinWithAnd([...new Set(same.map(({ to }) => to))])),
-    );
-    return `${clauses.join('; ')}.`;
-  }
-
-  const step = steps.at(-1);
-  if (step === undefined) return '';
-  const reply = findReply(step, atMs);
-  const verdict = frame.verdicts.get(steps.length - 1);
-  if (reply?.why != null) return reply.why;
-  if (verdict !== undefined) return `${verdict.mark}: ${verdict.why}.`;
-  if (step.node !== null)
-    return reply === null ? `The client waits for ${step.node}.` : `${step.node} answers: ${reply.text}.`;
-
-  const happened = step.events.filter((one) => one.atMs <= atMs);
-  const event = happened.findLast(({ isMinor }) => !isMinor) ?? happened.at(-1);
-  if (event !== undefined) return `${event.text}.`;
-  if (step.command.kind !== 'fault') return '';
-  return `${beginSentence(describeFault(step.line, listNodes(recording.story.setup), []))}.`;
 }

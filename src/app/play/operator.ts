@@ -13,7 +13,7 @@ import type { PlayCluster } from './cluster.ts';
 import type { ClientCommand, PlayCommand } from './command.ts';
 import { readData } from './disks.ts';
 import {
-  describeError,
+  quoteError,
   done,
   listValues,
   refuse,
@@ -73,7 +73,7 @@ export class PlayOperator {
     const { world } = this.#cluster;
     switch (command.kind) {
       case 'kill':
-        if (world.node(command.node).state === 'up') world.kill(command.node);
+        if (world.node(command.node).state !== 'down') world.kill(command.node);
         return done;
       case 'start':
         if (world.node(command.node).state === 'down') world.start(command.node);
@@ -84,7 +84,7 @@ export class PlayOperator {
         return done;
       case 'heal': {
         const unknown = command.ids.find((id) => world.faults.every((fault) => fault.id !== id));
-        if (unknown !== undefined) return refuse(describeError('no-such-fault', { id: unknown }));
+        if (unknown !== undefined) return refuse(quoteError('no-such-fault', { id: unknown }));
         for (const id of command.ids.length === 0 ? [null] : command.ids) world.heal(id);
         return done;
       }
@@ -97,8 +97,8 @@ export class PlayOperator {
     const { world, mode } = this.#cluster;
     const node = command.node ?? this.#cluster.takeSnapshot().health.shards[0]!.writers[0] ?? null;
     if (node === null || world.node(node).state === 'down') {
-      const noWriter = mode.name === 'single-leader' ? describeError('no-leader') : 'No node is running.';
-      onReply(refuse(node === null ? noWriter : describeError('node-down', { node })));
+      const noWriter = mode.name === 'single-leader' ? quoteError('no-leader') : 'No node is running.';
+      onReply(refuse(node === null ? noWriter : quoteError('node-down', { node })));
       return node;
     }
 
@@ -132,7 +132,7 @@ export class PlayOperator {
     let node = command.kind === 'promote' ? command.node : null;
     if (this.#isPromoting) return onReply(refuse('Another promotion is under way.'));
     if (node !== null && this.#cluster.world.node(node).state === 'down')
-      return onReply(refuse(describeError('node-down', { node })));
+      return onReply(refuse(quoteError('node-down', { node })));
 
     const { cutBy } = connectivityOf(this.#cluster.takeSnapshot());
     const reaches = (a: NodeId, b: NodeId): boolean => cutBy(a, b).length + cutBy(b, a).length === 0;

@@ -1,6 +1,6 @@
 /**
  * Maps the virtual time of a recording to the time of its playback. The links stay fast, because slow links would make
- * the replicas time out. Instead the clock slows down: the 20 ms of a message take a second, a timeout passes at about its
+ * the replicas time out. Instead the clock slows down: the 20 ms of a message take 1.5 s, a timeout passes at about its
  * real speed, and the quiet time before the next command is skipped.
  */
 import { findBoundary } from '../../lib/sorted.ts';
@@ -8,8 +8,8 @@ import type { Recording } from './recording.ts';
 import { listLegs } from './route.ts';
 import { linkMs } from './traffic.ts';
 
-/** The playback time of a message, of one on a slow link, of a heartbeat, and of the pause after a command. */
-const showMs = { message: 1000, slowMessage: 4000, background: 300, pause: 900 };
+/** The playback time of a message, of one on a slow link, of a heartbeat, and of the pause before each command. */
+const showMs = { message: 1500, slowMessage: 5000, background: 400, pause: 1800 };
 /** Playback ms for each virtual ms, while the cluster only waits. */
 const waitingStretch = 1.2;
 
@@ -62,8 +62,18 @@ export class Pace {
   }
 }
 
-function listSpans({ steps, flights, endMs, story }: Recording, showsBackground: boolean): readonly Span[] {
-  const spans: Span[] = [];
+function listSpans(
+  { steps, flights, startMs, endMs, story }: Recording,
+  showsBackground: boolean,
+): readonly Span[] {
+  const leadMs = (steps[0]?.atMs ?? endMs) - startMs;
+  const spans: Span[] = [
+    {
+      fromMs: startMs,
+      toMs: startMs + leadMs,
+      stretch: steps.length === 0 ? 1 : showMs.pause / Math.max(leadMs, 500),
+    },
+  ];
   for (const [i, { atMs, activeUntilMs }] of steps.entries()) {
     const nextMs = steps[i + 1]?.atMs ?? endMs;
     const comesToRest = (story.steps[i + 1]?.afterMs ?? null) === null && nextMs > activeUntilMs;

@@ -1,5 +1,6 @@
 /** The state of the page: a recorded story, and the position of its playback. */
 import { branchStory } from './actions.ts';
+import { describeMoment } from './caption.ts';
 import { viewMoment, type Moment } from './moment.ts';
 import { Pace } from './pace.ts';
 import type { Recording } from './recording.ts';
@@ -41,6 +42,13 @@ export class Player {
   /** Goes to the beginning of a step. */
   seekStep(index: number): void {
     this.seek(this.pace.toPlayback(this.recording.steps[index]!.atMs));
+  }
+
+  /** Goes on to the next sentence of the caption, and a little further, so that its messages have left their nodes. */
+  seekNextSentence(): void {
+    const sentence = describeMoment(this.moment);
+    while (!this.isAtEnd && describeMoment(this.moment) === sentence) this.seek(this.positionMs + 100);
+    if (this.moment.flights.some(({ isHeld }) => !isHeld)) this.seek(this.positionMs + 400);
   }
 
   showBackground(isShown: boolean): void {

@@ -35,7 +35,7 @@ export function writeRealScript(recording: Recording): RealScript {
 }
 
 function listCaveats({ story, steps, flights }: Recording, index: number): readonly string[] {
-  const { command, events, reply } = steps[index]!;
+  const { command, events, reply, isCutShort } = steps[index]!;
   if (command.kind === 'drop') {
     const flight = flights[command.flight];
     if (reply?.type !== 'ok' || flight === undefined) return [];
@@ -53,6 +53,7 @@ function listCaveats({ story, steps, flights }: Recording, index: number): reado
     caveats.push(
       `May differ: real timeouts are random, so a node other than ${winner} may take over after this.`,
     );
+  if (isCutShort) caveats.push('May differ: the cluster did not come to rest after this.');
   return caveats;
 }
 
@@ -63,9 +64,10 @@ function listWaits(
 ): readonly string[] {
   const doneMs = reply?.atMs ?? atMs;
   const { snapshot } = findFrame(recording, activeUntilMs);
-  const isEqual = snapshot.health.shards[0]!.difference === '';
-  const hasSpread =
-    command.kind === 'put' || command.kind === 'get' || command.kind === 'heal' || command.kind === 'start';
+  // A real cluster has not converged while a fault holds messages back, even if all nodes have the same data.
+  const isEqual =
+    snapshot.health.shards[0]!.difference === '' && snapshot.faults.every(({ kind }) => kind === 'skew');
+  const hasSpread = ['put', 'get', 'heal', 'start'].includes(command.kind);
 
   // Timeouts leave no condition to wait for.
   const seconds = Math.ceil((activeUntilMs - doneMs) / 1000);

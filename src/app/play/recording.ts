@@ -34,6 +34,8 @@ export interface PlayedStep {
   readonly events: PlayedEvent[];
   /** The last time before the next step at which anything happened. */
   activeUntilMs: number;
+  /** The cluster was still busy when the step reached its time limit, as when leaders keep replacing each other. */
+  isCutShort: boolean;
 }
 
 interface PlayedEvent {
@@ -58,4 +60,18 @@ export interface Frame {
 
 export function findFrame({ frames }: Recording, atMs: number): Frame {
   return frames.findLast((frame) => frame.atMs <= atMs) ?? frames[0]!;
+}
+
+/** Null while the client waits. */
+export function findReply({ reply }: PlayedStep, atMs: number): PlayedStep['reply'] {
+  return reply !== null && reply.atMs <= atMs ? reply : null;
+}
+
+/** True if all commands until this time have been answered, and nothing more would happen without another one. */
+export function isAtRest(recording: Recording, atMs: number): boolean {
+  const begun = recording.steps.slice(0, findFrame(recording, atMs).steps);
+  // If a kill came 5 ms after a write, the record of the write does not show what else would have followed.
+  const wasInterrupted = (recording.story.steps[begun.length]?.afterMs ?? null) !== null;
+  const isAnswered = begun.every((step) => findReply(step, atMs) !== null);
+  return !wasInterrupted && isAnswered && atMs >= (begun.at(-1)?.activeUntilMs ?? 0);
 }

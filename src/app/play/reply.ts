@@ -5,6 +5,7 @@ import {
   unknownCodes,
   type ErrorCode,
 } from '../../cluster/control/errors/error-table.ts';
+import { beginSentence } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Outcome } from '../../replication/requests/request.ts';
 import type { Promoted } from '../../replication/single-leader/operator/promotion-plan.ts';
@@ -41,7 +42,7 @@ export function refuse(why: string): Reply {
 }
 
 /** The first sentence of an error. It needs only a few of the error's facts. */
-export function describeError(code: ErrorCode, facts: object = {}): string {
+export function quoteError(code: ErrorCode, facts: object = {}): string {
   return errorTable[code].what(facts as never);
 }
 
@@ -58,9 +59,16 @@ export function formatValues(values: readonly string[]): string {
 export function replyToClient({ command, node, outcome, values }: ClientCall): Reply {
   const facts = { node, reads: command.kind === 'get' };
   if (outcome?.type === 'ok') return facts.reads ? { ...done, text: formatValues(values) } : done;
-  if (outcome?.type === 'refused') return refuse(describeError(refusedCodes[outcome.code], facts));
+  if (outcome?.type === 'refused') {
+    // The detail says whether w or r was missed, and which nodes are suspected.
+    if (outcome.code === 'unavailable' && outcome.detail !== undefined)
+      return refuse(`${beginSentence(outcome.detail)}.`);
+    // A node that is cut off cannot know whether the others have a leader.
+    if (outcome.code === 'no-leader') return refuse(`${node} knows no leader.`);
+    return refuse(quoteError(refusedCodes[outcome.code], facts));
+  }
 
-  const why = describeError(outcome === null ? 'connection-lost' : unknownCodes[outcome.code], facts);
+  const why = quoteError(outcome === null ? 'connection-lost' : unknownCodes[outcome.code], facts);
   return facts.reads ? refuse(why) : { type: 'unknown', text: 'unknown', why };
 }
 
@@ -70,5 +78,5 @@ export function replyToPromotion(result: Promoted, node: NodeId | null): Reply {
   const codes = { silent: 'node-silent', 'not-taken': 'not-taken-over', cancelled: 'interrupted' } as const;
   const code = result.type in codes ? codes[result.type as keyof typeof codes] : (result.type as ErrorCode);
   const ahead = result.type === 'behind' ? result.ahead.id : null;
-  return refuse(describeError(code, { ...result, node, ahead }));
+  return refuse(quoteError(code, { ...result, node, ahead }));
 }

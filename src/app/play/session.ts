@@ -3,7 +3,7 @@
  * recording. A command at the end continues the session, and one at an earlier moment replays the story up to there.
  *
  * After `isolate n1` under automatic failover, nothing moves for 1.5 s, and then an election begins. So the cluster counts
- * as *at rest* only after a quiet time that is longer than any election timeout.
+ * as *at rest* only after a quiet time that is longer than the default election timeout.
  */
 import { describeEvent } from '../../model/event-sentences/describe-event.ts';
 import { isOneOf, type TraceEvent } from '../../replication/events/event.ts';
@@ -17,7 +17,7 @@ import type { Frame, PlayedStep, Recording } from './recording.ts';
 import type { Setup } from './setup.ts';
 import { findKey, storyLimits, type Step, type Story } from './story.ts';
 import { Traffic } from './traffic.ts';
-import { Judge } from './verdicts.ts';
+import { judgeCalls, listConflicts } from './verdicts.ts';
 
 const quietMs = 2500;
 /** Enough for the first promotion, and for all nodes to hear each other. */
@@ -34,7 +34,6 @@ export class Session {
   readonly #cluster: PlayCluster;
   readonly #operator: PlayOperator;
   readonly #traffic: Traffic;
-  readonly #judge: Judge;
   readonly #given: Step[] = [];
   readonly #steps: PlayedStep[] = [];
   readonly #frames: Frame[] = [];
@@ -48,20 +47,18 @@ export class Session {
     const { world, mode } = this.#cluster;
     this.#traffic = new Traffic(world, mode, (node) => this.#operator.hasClient(node));
     this.#operator = new PlayOperator(this.#cluster, this.#traffic);
-    this.#judge = new Judge(this.#cluster);
     world.watchers.push(this.#traffic, { turned: (turn) => this.#noteTurn(turn) });
 
     this.#operator.startCluster();
     world.run(startUpMs);
     this.#takeFrame();
-    this.#runUntil(() => firstStepMs);
   }
 
   /** Adds steps to the story, and runs until the cluster is at rest. Throws StoryError for a line that is no command. */
   play(steps: readonly Step[]): Recording {
     for (const step of steps) {
       if (step.afterMs === null) this.#runToRest();
-      else this.#runUntil(() => (this.#steps.at(-1)?.atMs ?? firstStepMs) + step.afterMs!);
+      else this.#runUntil(() => (this.#steps.at(-1)?.atMs ?? startUpMs) + step.afterMs!);
       this.#begin(step);
     }
     this.#runToRest();
@@ -94,6 +91,7 @@ export class Session {
       reply: null,
       events: [],
       activeUntilMs: atMs,
+      isCutShort: false,
     };
     this.#given.push(step);
     this.#steps.push(played);
@@ -109,12 +107,13 @@ export class Session {
 
   #runToRest(): void {
     const last = this.#steps.at(-1);
-    if (last === undefined) return;
+    if (last === undefined) return this.#runUntil(() => firstStepMs);
     this.#runUntil(() => {
       const isAwaited = this.#steps.some(({ reply }) => reply === null);
       const restMs = isAwaited ? Infinity : Math.ceil(last.activeUntilMs) + quietMs;
       return Math.min(restMs, last.atMs + storyLimits.stepMs);
     });
+    last.isCutShort = this.#now < last.activeUntilMs + quietMs;
   }
 
   /** Runs one event after another. Each event can put off the end, so `findEndMs` is asked again after it. */
@@ -149,7 +148,7 @@ export class Session {
     if (isOneOf(event.name, 'config', 'subscribed', 'caught-up', 'write-unknown')) return;
     const text = describeEvent(event);
     const events = this.#steps.at(-1)?.events;
-    if (events === undefined || events.some((one) => one.text === text)) return;
+    if (events === undefined || events.some((earlier) => earlier.text === text)) return;
     const isMinor = isOneOf(event.name, 'suspected', 'unsuspected', 'following', 'failover-reconfigured');
     events.push({ atMs: this.#now, node, name: event.name, text, isMinor });
     this.#noteActivity();
@@ -163,8 +162,8 @@ export class Session {
       steps: this.#steps.length,
       snapshot: this.#cluster.takeSnapshot(),
       data: Object.fromEntries(world.ids.map((id) => [id, read(world.node(id).store, this.#key, world)])),
-      verdicts: this.#judge.judge(this.#operator.calls),
-      conflicts: this.#judge.listConflicts(),
+      verdicts: judgeCalls(this.#cluster, this.#operator.calls),
+      conflicts: listConflicts(this.#cluster),
     };
     const last = this.#frames.at(-1);
     if (last?.atMs === frame.atMs && last.steps === frame.steps) this.#frames.pop();

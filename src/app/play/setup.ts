@@ -1,4 +1,5 @@
 import type { ModeName } from '../../replication/modes.ts';
+import { conflictPolicies, type PolicyName } from '../../replication/multi-leader/data/policies.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { runnableModes } from '../../replication/replicas.ts';
@@ -49,6 +50,14 @@ export function listSettings({ mode, nodes }: Omit<Setup, 'options'>): readonly 
   return byMode[mode];
 }
 
+/** The meaning of a setting, from the help of `replab up`. */
+export function explainSetting(mode: ModeName, { name, choices }: Setting): string {
+  const { summary } = runnableModes[mode].options.find((option) => option.name === name)!;
+  if (name === 'r') return `${summary}; a write also reads first, to learn which versions it replaces`;
+  if (name !== 'conflict') return summary;
+  return choices.map((policy) => `${policy}: ${conflictPolicies[policy as PolicyName].summary}`).join('; ');
+}
+
 /** The options for the replicas. Every node keeps the one key of a story, so a leaderless cluster has n = nodes. */
 export function listOptions({ mode, nodes, options }: Setup): ModeOptions {
   return mode === 'leaderless' && nodes > 3 ? { n: String(nodes), ...options } : options;
@@ -62,7 +71,7 @@ export function formatSetup(setup: Setup): string {
 
 /** Reads the arguments of `up`. Throws StoryError for all that the playground does not offer. */
 export function parseSetup(text: string): Setup {
-  if (!/^(?: ?--[a-z-]{1,20} [\w-]{1,20})*$/.test(text))
+  if (!/^(?: ?--[a-z-]{1,20} [\w-]{1,20})*$/.test(text.trim()))
     throw new StoryError('The options of its cluster are malformed.');
   const given = Object.fromEntries([...text.matchAll(/--(\S+) (\S+)/g)].map((pair) => [pair[1]!, pair[2]!]));
   const { mode: modeName = 'single-leader', nodes: size = '3', n = size, ...options } = given;
@@ -74,10 +83,14 @@ export function parseSetup(text: string): Setup {
 
   const nodes = Number(size);
   for (const [name, value] of Object.entries(options)) {
-    const setting = listSettings({ mode, nodes }).find((one) => one.name === name);
+    const setting = listSettings({ mode, nodes }).find((offered) => offered.name === name);
     if (setting?.choices.includes(value) !== true)
       throw new StoryError(`The playground has no setting "--${name} ${value}" for this cluster.`);
     if (value === setting.choices[0]) delete options[name];
   }
-  return { mode, nodes, options };
+
+  const setup = { mode, nodes, options };
+  const mistake = runnableModes[mode].findOptionsMistake(listOptions(setup), listNodes(setup));
+  if (mistake !== null) throw new StoryError(`The settings do not fit together: ${mistake}.`);
+  return setup;
 }

@@ -59,7 +59,7 @@ export function decodeLink(
   if (text.length > storyLimits.linkCharacters)
     throw new StoryError(`It has more than ${storyLimits.linkCharacters} characters.`);
   const link = new URLSearchParams(text);
-  if (!link.has('up')) throw new StoryError('It names no cluster, example or task.');
+  if (!link.has('up')) throw new StoryError('It names no cluster, and no example or task of this version.');
   if (link.getAll('do').length > storyLimits.steps)
     throw new StoryError(`It has more than ${storyLimits.steps} commands.`);
 

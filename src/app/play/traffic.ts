@@ -16,6 +16,7 @@ import type { SimNode } from '../../verify/sim/node.ts';
 import type { Turn } from '../../verify/sim/turn.ts';
 import type { Watcher } from '../../verify/sim/watcher.ts';
 import type { World } from '../../verify/sim/world.ts';
+import { formatValues } from './reply.ts';
 
 /** The latency of every link, in virtual ms. */
 export const linkMs = 20;
@@ -82,7 +83,7 @@ export class Traffic implements Watcher {
   /** False: the message is not under way. */
   drop(number: number): boolean {
     for (const [message, flights] of this.#underWay) {
-      const flight = flights.find((one) => one.number === number && one.vanishedMs === Infinity);
+      const flight = flights.find((sent) => sent.number === number && sent.vanishedMs === Infinity);
       if (flight === undefined) continue;
       this.#world.network.drop(flight.to, message);
       flight.vanishedMs = this.#world.clock.now;
@@ -100,7 +101,7 @@ export class Traffic implements Watcher {
 
   told(status: FrameStatus, _from: Sender, to: NodeId, message: Message): void {
     const flights = this.#underWay.get(message) ?? [];
-    const flight = flights.find((one) => one.to === to);
+    const flight = flights.find((sent) => sent.to === to);
     if (flight === undefined || status === 'delayed') return;
     if (status === 'held') {
       flight.heldMs ??= this.#world.clock.now;
@@ -124,12 +125,13 @@ export class Traffic implements Watcher {
     const notes = this.#mode.notes!;
     const meaning = notes.explain(message.class, notes.take(message, from));
     const { now } = this.#world.clock;
+    const isBackground = this.#isBackground(from, to, message.class, meaning);
     const flight: Flight = {
       number: this.flights.length,
       from,
       to,
-      ...describeMessage(message.class, meaning),
-      isBackground: this.#isBackground(from, to, message.class, meaning),
+      ...describeMessage(message.class, meaning, isBackground),
+      isBackground,
       sentMs: now,
       heldMs: null,
       endMs: Infinity,
@@ -170,9 +172,12 @@ export class Traffic implements Watcher {
 function describeMessage(
   name: MessageClass,
   { text, gist, writes = [] }: MessageMeaning,
+  isBackground: boolean,
 ): Pick<Flight, 'label' | 'deed' | 'value'> {
+  if (isBackground && 'isRoutine' in messageClasses[name])
+    return { label: name, deed: `sends $ a routine "${name}" message`, value: null };
   if (gist?.kind === 'answer') {
-    const held = gist.values.join(' | ') || 'nothing';
+    const held = formatValues(gist.values);
     return { label: `has ${held}`, deed: `tells $ that it has ${held}`, value: gist.values.at(-1) ?? null };
   }
 

@@ -3,7 +3,7 @@
  * "lamp" and n2 takes over without it, that write is LOST. A read that returns "book" while "lamp" still survives on
  * another node is STALE.
  */
-import { comparePositions, formatPosition } from '../../replication/log/position.ts';
+import { comparePositions, formatPosition, type Position } from '../../replication/log/position.ts';
 import { survivalOf } from '../../replication/log/survival.ts';
 import { findStaleReads } from '../../verify/checkers/staleness/stale-reads.ts';
 import type { Operation } from '../../verify/history/operation.ts';
@@ -21,71 +21,55 @@ export interface Verdict {
 /** By the index of the step. */
 export type Verdicts = ReadonlyMap<number, Verdict>;
 
-export class Judge {
-  readonly #cluster: PlayCluster;
-  /** The steps whose writes a failover has lost. */
-  readonly #lostInFailover = new Set<number>();
+/** The conflicts that the leaders have found. A conflict comes once for each leader that knows it. */
+export function listConflicts({ mode, world }: PlayCluster): readonly Conflict[] {
+  if (mode.name !== 'multi-leader') return [];
+  return [...world.nodes.values()].flatMap(({ store }) => readConflicts(store));
+}
 
-  constructor(cluster: PlayCluster) {
-    this.#cluster = cluster;
+export function judgeCalls(cluster: PlayCluster, calls: readonly ClientCall[]): Verdicts {
+  const verdicts = new Map<number, Verdict>();
+  const conflicting = listConflicts(cluster).flatMap(({ versions }) => versions);
+  for (const { step, command, outcome, values } of calls) {
+    if (outcome?.type !== 'ok') continue;
+    const verdict =
+      command.kind === 'put' ? judgeWrite(cluster, outcome.at, conflicting) : judgeSiblings(values);
+    if (verdict !== null) verdicts.set(step, verdict);
   }
 
-  /** The conflicts that the leaders have found. A conflict comes once for each leader that knows it. */
-  listConflicts(): readonly Conflict[] {
-    const { mode, world } = this.#cluster;
-    if (mode.name !== 'multi-leader') return [];
-    return [...world.nodes.values()].flatMap(({ store }) => readConflicts(store));
+  const isLost = ({ id }: Operation): boolean => verdicts.get(id)?.mark === 'LOST';
+  const header = { siblings: cluster.mode.hasSiblings(cluster.world.options.modeOptions) };
+  const stale = findStaleReads({ header, operations: calls.map(toOperation), keyed: false }, isLost) ?? [];
+  for (const { read, missed } of stale) {
+    const why = `it misses the acknowledged write of "${missed.input as string}"`;
+    if (!isLost(missed)) verdicts.set(read.id, { mark: 'STALE', why });
+  }
+  return verdicts;
+}
+
+function judgeSiblings(values: readonly string[]): Verdict | null {
+  return values.length > 1 ? { mark: 'CONFLICT', why: 'concurrent writes have left siblings' } : null;
+}
+
+function judgeWrite(
+  { mode, world }: PlayCluster,
+  at: Position,
+  conflicting: Conflict['versions'],
+): Verdict | null {
+  if (mode.name === 'single-leader') {
+    // As for `replab lost`, the disks of nodes that are down count too.
+    const logs = [...world.nodes.values()].map(({ store: { log } }) => ({
+      epochs: log.epochs(),
+      last: log.last(),
+    }));
+    const furthest = logs.toSorted((a, b) => comparePositions(b.last, a.last)).slice(0, 1);
+    if (survivalOf(at, furthest, true) !== 'lost') return null;
+    return { mark: 'LOST', why: 'it was acknowledged, but the newest leader does not have it' };
   }
 
-  judge(calls: readonly ClientCall[]): Verdicts {
-    const verdicts = new Map<number, Verdict>();
-    const conflicts = this.listConflicts().flatMap(({ versions }) => versions);
-    for (const call of calls) {
-      const verdict = this.#judgeWrite(call, conflicts);
-      if (verdict !== null) verdicts.set(call.step, verdict);
-    }
-
-    const isLost = ({ id }: Operation): boolean => verdicts.get(id)?.mark === 'LOST';
-    const { mode, world } = this.#cluster;
-    const header = { siblings: mode.hasSiblings(world.options.modeOptions) };
-    const stale = findStaleReads({ header, operations: calls.map(toOperation), keyed: false }, isLost) ?? [];
-    for (const { read, missed } of stale) {
-      if (isLost(missed)) continue;
-      verdicts.set(read.id, {
-        mark: 'STALE',
-        why: `it misses the acknowledged write of "${missed.input as string}"`,
-      });
-    }
-    return verdicts;
-  }
-
-  #judgeWrite(
-    { step, command, outcome, values }: ClientCall,
-    conflicts: Conflict['versions'],
-  ): Verdict | null {
-    if (command.kind === 'get' && values.length > 1)
-      return { mark: 'CONFLICT', why: 'concurrent writes have left siblings' };
-    if (command.kind !== 'put' || outcome?.type !== 'ok') return null;
-
-    if (this.#cluster.mode.name === 'single-leader') {
-      const nodes = [...this.#cluster.world.nodes.values()];
-      const logs = nodes
-        .filter(({ state }) => state === 'up')
-        .map(({ store: { log } }) => ({ epochs: log.epochs(), last: log.last() }));
-      const furthest = logs.toSorted((a, b) => comparePositions(b.last, a.last)).slice(0, 1);
-      const survival = survivalOf(outcome.at, furthest, logs.length === nodes.length);
-      // While the nodes that know the answer are down, the last verdict stays.
-      if (survival === 'lost') this.#lostInFailover.add(step);
-      if (survival === 'kept') this.#lostInFailover.delete(step);
-      const why = 'it was acknowledged, but the newest leader does not have it';
-      return this.#lostInFailover.has(step) ? { mark: 'LOST', why } : null;
-    }
-
-    const own = conflicts.filter(({ at }) => at === formatPosition(outcome.at));
-    if (own.some(({ lost }) => lost))
-      return { mark: 'LOST', why: 'it was acknowledged, but lost a conflict' };
-    return own.length === 0 ? null : { mark: 'CONFLICT', why: 'it conflicts with a write at another leader' };
-  }
+  const own = conflicting.filter((version) => version.at === formatPosition(at));
+  if (own.some(({ lost }) => lost)) return { mark: 'LOST', why: 'it was acknowledged, but lost a conflict' };
+  return own.length === 0 ? null : { mark: 'CONFLICT', why: 'it has survived a conflict with another write' };
 }
 
 function toOperation(call: ClientCall): Operation {

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { tourLabs } from '../../../src/app/lab/course/syllabus.ts';
+import { describeMoment } from '../../../src/app/play/caption.ts';
 import { examples } from '../../../src/app/play/examples.ts';
-import { describeMoment, findCountdown } from '../../../src/app/play/moment.ts';
+import { findCountdown } from '../../../src/app/play/moment.ts';
 import { Player } from '../../../src/app/play/player.ts';
 import { writeRealScript } from '../../../src/app/play/real-script.ts';
 import { recordStory } from '../../../src/app/play/session.ts';
@@ -17,6 +19,64 @@ function playUntil(up: string, lines: readonly string[], afterMs: number) {
 test('each example shows what its title says', () => {
   const outcomes = examples.map(({ name, story }) => [name, listOutcomes(recordStory(story))]);
   expect(Object.fromEntries(outcomes)).toEqual(exampleOutcomes);
+  const stops = tourLabs.filter((name) => !name.startsWith('try-'));
+  expect(examples.flatMap(({ lab }) => lab ?? []).toSorted()).toEqual(stops.toSorted());
+});
+
+test.for([
+  ['lost-write', { sync: '1' }, [], ['ok', 'unknown', 'book']],
+  ['last-write-wins', { conflict: 'merge' }, [], ['ok CONFLICT', 'ok CONFLICT', 'milk/tea']],
+  ['clock-skew', { conflict: 'lww-hlc' }, [], ['ok', 'ok', 'Final']],
+  ['read-repair', { 'read-repair': 'off' }, [], ['ok', 'ok', 'light STALE', 'light STALE']],
+  ['quorums', { w: '2', r: '2' }, [], ['ok', 'ok', 'refused']],
+  ['split-brain', { fencing: 'on' }, ['heal', 'get seat --at n1'], ['ok', 'ok LOST', 'ok', 'Bob']],
+  ['siblings', {}, ['put cart fig', 'get cart'], ['ok', 'ok', 'milk | eggs CONFLICT', 'ok', 'fig']],
+] as const)(
+  'the advice at the end of %s has the effect that it suggests',
+  ([name, options, lines, answers]) => {
+    const { setup, steps } = examples.find((example) => example.name === name)!.story;
+    const more = lines.map((line) => ({ line, afterMs: null }));
+    const story = {
+      setup: { ...setup, options: { ...setup.options, ...options } },
+      steps: [...steps, ...more],
+    };
+    expect(listOutcomes(recordStory(story)).answers).toEqual(answers);
+  },
+);
+
+test('a lost write stays lost while only its old leader runs, and the caption names it when it is lost', () => {
+  const lines = ['isolate n1', 'put a fig', 'promote n2 --force'];
+  expect(describeMoment(playUntil('', lines, 2000).moment)).toMatch(/^The write of "fig" is marked LOST/);
+  expect(listOutcomes(recordStory(createStory('', [...lines, 'kill n2', 'kill n3']))).answers).toEqual([
+    'ok LOST',
+  ]);
+});
+
+test('the discarded beginning of an epoch is not called a write', () => {
+  const lines = ['isolate n2', 'promote n2 --force', 'promote n3 --force', 'promote n1 --force', 'heal'];
+  const events = recordStory(createStory('', lines)).steps.at(-1)!.events;
+  expect(events.map(({ text }) => text)).toContain('n2 discarded entry 3');
+});
+
+test('a heartbeat can be dropped while the cluster is at rest, also before the first command', () => {
+  for (const lines of [[], ['put a fig']]) {
+    const player = new Player(createStory('', lines), true);
+    player.seek(player.pace.toPlayback(player.recording.flights.at(-9)!.sentMs + 5));
+    player.act(`drop ${player.moment.flights[0]!.flight.number}`);
+    expect(player.recording.steps.at(-1)!.reply!.type).toBe('ok');
+  }
+});
+
+test('the script waits for convergence only without a cut, and says if the cluster never came to rest', () => {
+  const script = (up: string, lines: string[]) =>
+    writeRealScript(recordStory(createStory(up, lines))).lines.join('\n');
+  expect(script('--mode multi-leader', ['put a fig --at n3'])).toContain('wait converged');
+  expect(script('--mode multi-leader', ['cut n1,n2:n1,n2', 'put a fig --at n3'])).not.toContain(
+    'wait converged',
+  );
+
+  const slow = ['link n2:n3 --both --delay 200ms', 'link n1:n3 --both --delay 200ms'];
+  expect(script('--failover naive', [...slow, 'cut n1,n2:n1,n2'])).toContain('did not come to rest');
 });
 
 test('a write shows only its copies, and the confirmations if its client waits for them', () => {
@@ -63,6 +123,7 @@ test('timeouts are drawn only while heartbeats or answers are late', () => {
   expect(name('', ['put a fig'], 1000, 'n2')).toBeUndefined();
   expect(name('', ['isolate n1'], 1000, 'n2')).toBe('election timeout');
   expect(name('--sync 1', ['isolate n1', 'put a fig'], 1000, 'n1')).toBe('request timeout');
+  expect(name('', ['isolate n2', 'kill n2', 'start n2'], 1000, 'n2')).toBeUndefined();
 });
 
 test('a command that cannot be carried out is refused with the error of replab', () => {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { listLinkActions, listNodeActions } from '../../../src/app/play/actions.ts';
-import { describeMoment, findCountdown } from '../../../src/app/play/moment.ts';
+import { describeMoment } from '../../../src/app/play/caption.ts';
+import { findCountdown } from '../../../src/app/play/moment.ts';
 import { Player } from '../../../src/app/play/player.ts';
 import { writeRealScript } from '../../../src/app/play/real-script.ts';
 import type { Recording } from '../../../src/app/play/recording.ts';
@@ -16,7 +17,8 @@ function drawStory(rng: Rng) {
   const cluster = { mode: rng.pick(playModes), nodes: rng.pick([3, 3, 5]) };
   const settings = listSettings(cluster).filter(({ label }) => label !== null);
   const options = settings.map(({ name, choices }) => ` --${name} ${rng.pick(choices)}`).join('');
-  return createStory(`--mode ${cluster.mode} --nodes ${cluster.nodes}${options}`);
+  const fitting = options.replace('quorum --fencing off', 'quorum');
+  return createStory(`--mode ${cluster.mode} --nodes ${cluster.nodes}${fitting}`);
 }
 
 /** Clicks a message, a link or a node: at rest, during the last step, or at any earlier time. */

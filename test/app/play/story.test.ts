@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { StoryError } from '../../../src/app/play/setup.ts';
+import { listSettings, playModes, StoryError } from '../../../src/app/play/setup.ts';
 import { createStory, decodeLink, encodeLink } from '../../../src/app/play/story.ts';
+import { runnableModes } from '../../../src/replication/replicas.ts';
 
 const story = {
   setup: createStory('--mode leaderless --nodes 5 --w 1').setup,
@@ -29,6 +30,7 @@ test.for([
   ['up=--nodes+1000', '2, 3 or 5 nodes'],
   ['up=--election-timeout+1ms', 'no setting'],
   ['up=--mode+leaderless+--w+4', 'no setting'],
+  ['up=--failover+quorum+--fencing+off', 'quorum needs fencing=on'],
   ['up=--sync', 'malformed'],
   ['up=&do=kill+n4', 'no node n4'],
   ['up=&do=cut+n1:n9', 'no node "n9"'],
@@ -43,4 +45,12 @@ test.for([
 ])('the link %.40s is refused', ([link, why]) => {
   expect(() => decodeLink(link!, 'a')).toThrow(StoryError);
   expect(() => decodeLink(link!, 'a')).toThrow(why);
+});
+
+test.for(playModes)('the first choice of each setting of %s is the default of `up`', (mode) => {
+  const settings = listSettings({ mode, nodes: 3 });
+  const defaults = settings.map(
+    ({ name }) => runnableModes[mode].options.find((option) => option.name === name)!.fallback,
+  );
+  expect(settings.map(({ choices }) => choices[0])).toEqual(defaults);
 });

@@ -6,7 +6,7 @@ import { escapeControls } from '../../../lib/controls.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { readBuilt } from '../../page/standalone.ts';
 import { defineCommand } from '../command.ts';
-import { text, withCompletion } from '../params.ts';
+import { optional, withCompletion } from '../params.ts';
 import { files } from '../shared/completes.ts';
 
 const defaultFile = 'replab-playground.html';
@@ -17,21 +17,18 @@ export const playgroundCommand = defineCommand({
   notes: [
     'The page is one file. It runs the replicas of the built-in nodes in a simulator, needs no server, and loads nothing. `replab help in-a-browser` explains it.',
   ],
-  args: {},
-  options: {
-    output: {
-      ...withCompletion(files, text('FILE', `the HTML file to write; the default is ${defaultFile}`)),
-      short: 'o',
-    },
+  args: {
+    file: withCompletion(files, optional('FILE', `the HTML file to write; the default is ${defaultFile}`)),
   },
+  options: {},
   examples: [
     { run: 'replab playground', does: `write ${defaultFile}, and print its address` },
-    { run: 'replab playground -o lecture.html', does: 'write it under another name' },
+    { run: 'replab playground lecture.html', does: 'write it under another name' },
   ],
-  async run(_, { options }) {
-    const file = options.output ?? defaultFile;
+  async run(_, { args }) {
+    const file = args.file ?? defaultFile;
     requireWritable('playground', file);
-    // A slip such as `-o notes.md` must not replace another kind of file.
+    // A slip such as `replab playground notes.md` must not replace another kind of file.
     if (!/\.html?$/i.test(file))
       throw usageError('playground', `The name of a page ends in .html, and ${file} does not.`);
 

@@ -1,5 +1,6 @@
 import { joinMarkup, tag, type Markup, type MarkupChild } from '../../page/markup.ts';
-import { findReply, type Moment } from '../moment.ts';
+import type { Moment } from '../moment.ts';
+import { findReply } from '../recording.ts';
 
 const valueColours = 6;
 const filled = new WeakMap<Element, string>();

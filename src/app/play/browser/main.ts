@@ -1,15 +1,24 @@
 /** Opens what the address names, connects the controls, and runs the clock. `page.html` has the elements. */
 import { messageOf } from '../../../lib/text.ts';
-import { tag } from '../../page/markup.ts';
-import { examples } from '../examples.ts';
-import { describeMoment, type Moment } from '../moment.ts';
+import { tag, type MarkupChild } from '../../page/markup.ts';
+import { describeMoment } from '../caption.ts';
+import { examples, type Example } from '../examples.ts';
+import type { Moment } from '../moment.ts';
 import { Player } from '../player.ts';
-import { StoryError } from '../setup.ts';
+import { formatSetup, parseSetup, StoryError } from '../setup.ts';
 import { createStory, decodeLink, encodeLink, withoutTiming, type Story } from '../story.ts';
 import { judgeTask, startTask, type PlayTask } from '../task.ts';
 import { fill, find } from './dom.ts';
-import { connectMenu, isMenuOpen } from './menu.ts';
-import { drawGoals, drawScript, drawSettings, drawSteps, drawTask, updateSteps } from './panels.ts';
+import { closeMenu, connectMenu, isMenuOpen } from './menu.ts';
+import {
+  drawGoals,
+  drawScript,
+  drawSettings,
+  drawSteps,
+  drawTask,
+  drawTaskVerdict,
+  updateSteps,
+} from './panels.ts';
 import { Stage } from './stage.ts';
 
 /** The build takes them from the lab files. */
@@ -20,15 +29,18 @@ const query = new URLSearchParams(location.search);
 /** The first screen of the site shows only the drawing, and plays it again and again. */
 const isEmbedded = query.has('embed');
 const prefersStill = matchMedia('(prefers-reduced-motion: reduce)').matches;
-const replayAfterMs = 4000;
+const replayAfterMs = 6000;
 
 const slider = find('.timeline input[type=range]') as HTMLInputElement;
 const heartbeats = find('.timeline input[type=checkbox]') as HTMLInputElement;
+const speed = find('.speed') as HTMLSelectElement;
 const gallery = find('.gallery') as HTMLSelectElement;
 
 let player: Player;
 let stage: Stage;
 let task: PlayTask | null = null;
+/** The example that is shown, until the visitor changes it. */
+let example: Example | undefined;
 let isPaused = false;
 let lastTickMs = 0;
 let restedMs = 0;
@@ -36,6 +48,7 @@ let restedMs = 0;
 document.body.classList.toggle('embedded', isEmbedded);
 drawGallery();
 openAddress();
+if (isEmbedded) rewind();
 if (query.has('end') || (isEmbedded && prefersStill)) seek(Infinity);
 connectControls();
 requestAnimationFrame(tick);
@@ -44,7 +57,7 @@ function openAddress(): void {
   // The site has a copy of this page for each task.
   const text = location.hash.slice(1) || (document.body.dataset['opens'] ?? '');
   const link = new URLSearchParams(text);
-  const example = examples.find(({ name }) => name === link.get('example'));
+  example = examples.find(({ name }) => name === link.get('example'));
   const namedTask = playTasks.find(({ name }) => name === link.get('task'));
   try {
     if (namedTask !== undefined) open(startTask(namedTask), namedTask);
@@ -62,6 +75,7 @@ function openAddress(): void {
 }
 
 function open(story: Story, openedTask: PlayTask | null = null): void {
+  closeMenu();
   player = new Player(story, heartbeats.checked);
   stage = new Stage(story.setup);
   task = openedTask;
@@ -90,6 +104,7 @@ function showStory(): void {
  */
 function saveAddress(how: 'pushState' | 'replaceState'): void {
   if (task !== null) return;
+  example = undefined;
   gallery.value = '';
   history[how](null, '', `${location.pathname}#${encodeLink(player.recording.story, version)}`);
 }
@@ -98,28 +113,62 @@ function tell(notice: string | null): void {
   fill(find('.notice'), notice);
 }
 
-function give(line: string): void {
+/** Shows the message of a StoryError that `change` throws. */
+function attempt(change: () => void): void {
   try {
-    if (task === null) player.act(line);
-    else if (player.recording.steps.length - task.setUp.length < task.maxCommands) player.enqueue(line);
-    else throw new StoryError(`This task allows ${task.maxCommands} commands. Start again.`);
+    change();
   } catch (error) {
     if (!(error instanceof StoryError)) throw error;
-    return tell(error.message);
+    tell(error.message);
   }
+}
+
+function give(line: string): void {
+  const before = player.recording.story.steps.length;
+  player.act(line);
+  const hasDiscarded = player.recording.steps.length <= before;
+  saveAddress(hasDiscarded || example !== undefined ? 'pushState' : 'replaceState');
   showStory();
-  saveAddress('replaceState');
+  // A dropped message takes the focus with it.
+  if (document.activeElement === document.body) find('.play').focus({ preventScroll: true });
+}
+
+function answerTask({ setUp, maxCommands }: PlayTask, line: string): void {
+  if (player.recording.steps.length - setUp.length >= maxCommands)
+    throw new StoryError(`This task allows ${maxCommands} commands. Start again.`);
+  player.enqueue(line);
+  showStory();
+  find('.view').scrollIntoView({ block: 'nearest' });
 }
 
 /** Another mode or size begins a new story. Another setting plays the same commands again, to show what it changes. */
 function changeSetting({ name, value }: HTMLInputElement): void {
   const { setup, steps } = player.recording.story;
-  if (name === 'mode' || name === 'nodes') {
-    const mode = name === 'mode' ? value : setup.mode;
-    const nodes = name === 'nodes' ? value : setup.nodes;
-    open(createStory(`--mode ${mode} --nodes ${nodes}`));
-  } else open(withoutTiming({ setup: { ...setup, options: { ...setup.options, [name]: value } }, steps }));
+  // If the change is refused, the controls show the old settings again.
+  drawSettings(setup);
+  const isNewCluster = name === 'mode' || name === 'nodes';
+  const kept = isNewCluster ? `--mode ${setup.mode} --nodes ${setup.nodes}` : formatSetup(setup);
+  const story = { setup: parseSetup(`${kept} --${name} ${value}`), steps: isNewCluster ? [] : steps };
+
+  const hasDrop = story.steps.some(({ line }) => line.startsWith('drop '));
+  open(hasDrop ? withoutTiming(story) : story);
   saveAddress('pushState');
+  if (hasDrop)
+    tell(
+      'Other settings cause other messages, so the commands now play without their timing and dropped messages.',
+    );
+}
+
+function startAgain(): void {
+  const { setup } = player.recording.story;
+  open(task === null ? { setup, steps: [] } : startTask(task), task);
+  saveAddress('pushState');
+}
+
+/** The first screen of the site begins with the fault, because its visitors wait for no prelude. */
+function rewind(): void {
+  player.seekStep(1);
+  draw();
 }
 
 function seek(positionMs: number): void {
@@ -137,10 +186,11 @@ function tick(nowMs: number): void {
   const elapsedMs = Math.min(nowMs - lastTickMs, 250);
   lastTickMs = nowMs;
   restedMs = player.isAtEnd ? restedMs + elapsedMs : 0;
-  // A visitor who is about to choose a message needs it to stand still.
-  const isChoosing = isMenuOpen() || document.querySelector('.message:focus-visible') !== null;
-  if (!isPaused && !isChoosing && !player.isAtEnd) seek(player.positionMs + elapsedMs);
-  else if (isEmbedded && !prefersStill && !isPaused && restedMs > replayAfterMs) seek(0);
+  // What a visitor is about to choose has to stand still.
+  const isChoosing =
+    isMenuOpen() || document.querySelector('.message:focus-visible, .stage button:active') !== null;
+  if (!isPaused && !isChoosing && !player.isAtEnd) seek(player.positionMs + elapsedMs * Number(speed.value));
+  else if (isEmbedded && !prefersStill && !isPaused && restedMs > replayAfterMs) rewind();
   requestAnimationFrame(tick);
 }
 
@@ -150,32 +200,42 @@ function draw(): void {
   updateSteps(moment);
   const { level, summary } = moment.frame.snapshot.health;
   fill(find('.health'), tag('b', { class: level }, { good: '●', caution: '▲', bad: '✕' }[level]), summary);
-  const step = moment.steps.at(-1);
-  fill(
-    find('.caption'),
-    step !== undefined && step.command.kind !== 'drop' && tag('code', {}, step.line),
-    step === undefined ? invite() : describeMoment(moment),
-  );
+  if (task === null) fill(find('.caption'), drawCaption(moment));
+  else void drawTaskState(task, moment);
 
   const seconds = `${((moment.atMs - moment.recording.startMs) / 1000).toFixed(2)} s`;
   slider.max = String(Math.ceil(pace.lengthMs));
   slider.value = isAtEnd ? slider.max : String(player.positionMs);
   slider.ariaValueText = `${seconds}, after step ${moment.steps.length}`;
-  fill(find('.timeline .clock'), isAtEnd ? 'at rest' : seconds);
-  fill(find('.timeline button'), isAtEnd ? 'Replay' : isPaused ? 'Play' : 'Pause');
-  if (task !== null) void judgeGoals(task, moment, isAtEnd);
+  fill(find('.timeline .clock'), isAtEnd && moment.steps.at(-1)?.isCutShort !== true ? 'at rest' : seconds);
+  fill(find('.play'), isAtEnd ? 'Replay' : isPaused ? 'Play' : 'Pause');
 }
 
-function invite(): string {
-  if (player.recording.steps.length > 0) return '';
-  return task === null
-    ? 'Click a node to write, read or kill it, or a link to cut it.'
-    : 'Choose the first command.';
+function drawCaption(moment: Moment): MarkupChild {
+  const step = moment.steps.at(-1);
+  if (task !== null && player.recording.steps.length === task.setUp.length)
+    return 'Choose the first command.';
+  if (player.recording.steps.length === 0)
+    return 'Click a node to write, read or kill it, or a link to cut it.';
+  if (step === undefined) return tag('b', {}, example?.title ?? '');
+
+  if (player.isAtEnd && step.isCutShort)
+    return 'The cluster does not come to rest, so the playground has stopped its clock.';
+  // The first screen of the site has no controls with which to try anything.
+  if (player.isAtEnd && example !== undefined)
+    return isEmbedded ? example.lesson.replace(/ Now .*/, '') : example.lesson;
+  return [step.command.kind !== 'drop' && tag('code', {}, step.line), describeMoment(moment)];
 }
 
-async function judgeGoals(judged: PlayTask, { recording, frame }: Moment, isFinal: boolean): Promise<void> {
-  const goals = await judgeTask(judged, recording, frame);
-  if (judged === task) drawGoals(goals, isFinal);
+async function drawTaskState(shown: PlayTask, moment: Moment): Promise<void> {
+  const { isAtEnd } = player;
+  const caption = drawCaption(moment);
+  const goals = await judgeTask(shown, moment.recording, moment.frame);
+  if (shown !== task) return;
+
+  drawGoals(goals);
+  const hasUsedAll = moment.steps.length >= shown.setUp.length + shown.commands.length;
+  fill(find('.caption'), (isAtEnd ? drawTaskVerdict(goals, hasUsedAll) : null) ?? caption);
 }
 
 function drawGallery(): void {
@@ -194,11 +254,21 @@ function drawGallery(): void {
 }
 
 function connectControls(): void {
-  connectMenu(() => player.moment, give);
+  connectMenu(
+    () => player.moment,
+    (line) => attempt(() => give(line)),
+  );
   addEventListener('hashchange', openAddress);
   gallery.addEventListener('change', () => (location.hash = gallery.value));
-  find('form.settings').addEventListener('change', ({ target }) => changeSetting(target as HTMLInputElement));
-  find('.timeline button').addEventListener('click', togglePlaying);
+  find('form.settings').addEventListener('change', ({ target }) =>
+    attempt(() => changeSetting(target as HTMLInputElement)),
+  );
+  find('.play').addEventListener('click', togglePlaying);
+  find('.next').addEventListener('click', () => {
+    isPaused = true;
+    player.seekNextSentence();
+    draw();
+  });
   slider.addEventListener('input', () => {
     isPaused = true;
     seek(Number(slider.value));
@@ -216,15 +286,13 @@ function connectControls(): void {
   });
 
   find('aside').addEventListener('click', ({ target }) => {
-    const { command, step } = (target as Element).closest('button')?.dataset ?? {};
-    if (command !== undefined) give(command);
+    const button = (target as Element).closest('button');
+    const { command, step } = button?.dataset ?? {};
+    if (command !== undefined) attempt(() => answerTask(task!, command));
+    if (button?.className === 'again') startAgain();
     if (step === undefined) return;
     player.seekStep(Number(step));
     draw();
-  });
-  find('.again').addEventListener('click', () => {
-    open(task === null ? { ...player.recording.story, steps: [] } : startTask(task), task);
-    saveAddress('pushState');
   });
   connectCopy('.share', () => location.href);
   connectCopy('.real button', () => find('.real pre').textContent);

@@ -10,13 +10,19 @@ export function isMenuOpen(): boolean {
   return menu.open;
 }
 
+export function closeMenu(): void {
+  menu.close();
+}
+
 /** `onChoice` gets the command of the action that the visitor has chosen. */
 export function connectMenu(readMoment: () => Moment, onChoice: (line: string) => void): void {
   find('.stage').addEventListener('click', ({ target }) => {
     const clicked = (target as Element).closest<HTMLElement>('[data-node], [data-link], [data-flight]');
     if (clicked !== null) openMenu(clicked, readMoment());
   });
-  menu.addEventListener('click', ({ target }) => {
+  menu.addEventListener('click', ({ target, detail }) => {
+    // The second half of a double click on a node must not choose the entry that has opened under the pointer.
+    if (detail > 1) return;
     // A click on the backdrop has the dialog as its target.
     const line = (target as Element).closest('button')?.value;
     if (target === menu || line !== undefined) menu.close();

@@ -1,19 +1,28 @@
 /** The texts beside the drawing: the settings, the story so far, its script, and the task. */
 import { count } from '../../../lib/text.ts';
 import { tag, type Markup, type MarkupChild } from '../../page/markup.ts';
-import { findReply, type Moment } from '../moment.ts';
+import type { Moment } from '../moment.ts';
 import { writeRealScript } from '../real-script.ts';
-import type { Recording } from '../recording.ts';
-import { listSettings, playModes, type Setup } from '../setup.ts';
+import { findReply, type Recording } from '../recording.ts';
+import { explainSetting, listSettings, playModes, type Setup } from '../setup.ts';
 import type { JudgedGoal, PlayTask } from '../task.ts';
 import { drawResult, fill, find } from './dom.ts';
 
 export function drawSettings(setup: Setup): void {
   const sizes = [...new Set([3, 5, setup.nodes])].toSorted((a, b) => a - b).map(String);
-  const selects = listSettings(setup).map(({ name, label, choices }) => {
-    const options = choices.map((one) => tag('option', { selected: one === setup.options[name] }, one));
-    return label !== null && tag('label', {}, label, tag('select', { name }, options));
-  });
+  const selects: Markup[] = [];
+  const meanings: Markup[] = [];
+  for (const setting of listSettings(setup)) {
+    const { name, label, choices } = setting;
+    if (label === null) continue;
+    const meaning = explainSetting(setup.mode, setting);
+    const options = choices.map((choice) =>
+      tag('option', { selected: choice === setup.options[name] }, choice),
+    );
+    selects.push(tag('label', { title: meaning }, label, tag('select', { name }, options)));
+    meanings.push(tag('dt', {}, label), tag('dd', {}, meaning));
+  }
+  fill(find('.legend .meanings'), meanings);
 
   // A visitor who changes a setting by keyboard keeps the focus on it.
   const form = find('form.settings');
@@ -65,7 +74,7 @@ export function updateSteps(moment: Moment): void {
     const why = step && findReply(step, atMs)?.why;
     const isNews = step !== undefined && (step.node !== null || why !== null);
     fill(find('span', item), isNews && drawResult(moment, i));
-    const events = step?.events.filter((one) => one.atMs <= atMs && !one.isMinor) ?? [];
+    const events = step?.events.filter((event) => event.atMs <= atMs && !event.isMinor) ?? [];
     const verdict = frame.verdicts.get(i);
     const notes = [why, verdict && `${verdict.mark}: ${verdict.why}`, ...events.map(({ text }) => text)];
     fill(
@@ -99,27 +108,29 @@ export function drawTask(task: PlayTask): void {
     find('.task'),
     tag('h2', {}, `Your turn: ${task.title}`),
     tag('p', {}, drawCodeSpans(task.brief)),
-    tag('div', { class: 'commands' }, commands),
-    tag('div', { class: 'goals', 'aria-live': 'polite' }),
+    tag('div', { class: 'commands' }, commands, tag('button', { class: 'again' }, 'Start again')),
+    tag('ul', { class: 'goals' }),
     task.hints.map((hint, i) =>
       tag('details', {}, tag('summary', {}, `Hint ${i + 1}`), tag('p', {}, drawCodeSpans(hint))),
     ),
   );
 }
 
-/** `isFinal`: all commands have been answered, and the cluster is at rest. */
-export function drawGoals(goals: readonly JudgedGoal[], isFinal: boolean): void {
+export function drawGoals(goals: readonly JudgedGoal[]): void {
+  const items = goals.map(({ isMet, sentence }) => {
+    const sign = tag('b', { role: 'img', 'aria-label': isMet ? 'met' : 'not met' }, isMet ? '✓' : '○');
+    return tag('li', { class: isMet ? 'met' : null }, sign, sentence);
+  });
+  fill(find('.goals'), items);
+}
+
+/** The caption of a task at rest. `hasUsedAll`: the visitor has given as many commands as a solution has. */
+export function drawTaskVerdict(goals: readonly JudgedGoal[], hasUsedAll: boolean): MarkupChild {
   const missed = goals.find(({ isMet }) => !isMet);
-  const items = goals.map(({ isMet, sentence }) =>
-    tag(
-      'li',
-      { class: isMet ? 'met' : null },
-      tag('b', { role: 'img', 'aria-label': isMet ? 'met' : 'not met' }, isMet ? '✓' : '○'),
-      sentence,
-    ),
-  );
-  const verdict = missed === undefined ? tag('p', { class: 'solved' }, 'Solved.') : tag('p', {}, missed.miss);
-  fill(find('.goals'), tag('ul', {}, items), isFinal ? verdict : tag('p', {}, '…'));
+  if (missed === undefined) return [tag('b', { class: 'solved' }, '✓ Solved. '), goals.at(-1)!.sentence];
+  return hasUsedAll
+    ? [tag('b', {}, 'Not solved. '), missed.miss, ' Start again, and try another order.']
+    : null;
 }
 
 function drawCodeSpans(markdown: string): MarkupChild {

@@ -8,6 +8,7 @@ import { runnableModes } from '../../../replication/replicas.ts';
 import { joinMarkup, tag, type Markup, type MarkupChild } from '../../page/markup.ts';
 import { readLink } from '../actions.ts';
 import { findCountdown, type Moment } from '../moment.ts';
+import { findReply } from '../recording.ts';
 import { formatValues } from '../reply.ts';
 import type { FlightPlace } from '../route.ts';
 import { listNodes, type Setup } from '../setup.ts';
@@ -22,7 +23,8 @@ const layouts: Readonly<Record<number, readonly Point[]>> = {
   3: [[50, 23], [18, 75], [82, 75]],
   5: [[50, 20], [14, 42], [26, 79], [74, 79], [86, 42]],
 };
-const maxLogCells = 4;
+/** A phone has room for fewer entries of each log. */
+const narrowPx = 500;
 /** The messages of the two directions pass each other at this distance from their link, in radii of a disc. */
 const laneOffset = 0.35;
 
@@ -42,7 +44,7 @@ export class Stage {
       for (const other of ids.slice(i + 1)) this.#pairs.push([id, other]);
     }
     this.#board.dataset['nodes'] = String(setup.nodes);
-    this.#board.innerHTML = joinMarkup([this.#drawLines(), ids.map(drawNodeFrame), this.#drawHandles()]);
+    this.#board.innerHTML = joinMarkup([this.#drawLines(), ids.map(drawNodeShell), this.#drawHandles()]);
 
     for (const [id, point] of this.#points) {
       const node = find(`.node.${id}`);
@@ -56,7 +58,12 @@ export class Stage {
   draw(moment: Moment): void {
     if (moment.frame !== this.#drawnFrame) for (const [a, b] of this.#pairs) drawLink(moment, a, b);
     this.#drawnFrame = moment.frame;
-    for (const node of moment.frame.snapshot.nodes) drawNode(moment, node);
+    const { nodes } = moment.frame.snapshot;
+    const maxCells = this.#board.clientWidth > narrowPx ? 4 : nodes.length > 3 ? 2 : 3;
+    for (const node of nodes) {
+      drawDisc(moment, node);
+      drawBeside(moment, node, maxCells);
+    }
     this.#drawMessages(moment);
   }
 
@@ -111,6 +118,9 @@ export class Stage {
     button.title = `Message "${label}" from ${from} to ${to}${isHeld ? ', held at the cut' : ''}`;
     button.ariaLabel = button.title;
     fill(button, !isBackground && label, more > 0 && ` +${more}`);
+    const [[x1, y1], [x2, y2]] = [this.#points.get(from)!, this.#points.get(to)!];
+    const heading = Math.atan2((y2 - y1) * this.#board.clientHeight, (x2 - x1) * this.#board.clientWidth);
+    button.style.setProperty('--heading', `${heading}rad`);
     place(button, this.#findPoint(from, to, prefersStill.matches && !isHeld ? 0.3 : share, laneOffset));
   }
 
@@ -135,7 +145,7 @@ function place({ style }: HTMLElement, [x, y]: Point): void {
   style.top = `${y}%`;
 }
 
-function drawNodeFrame(id: NodeId): Markup {
+function drawNodeShell(id: NodeId): Markup {
   const parts = [
     tag('i', { class: 'ring' }),
     tag('button', { 'data-node': id }),
@@ -158,67 +168,54 @@ function drawLink({ frame }: Moment, a: NodeId, b: NodeId): void {
   );
 }
 
-function drawNode(moment: Moment, view: NodeView): void {
+function drawDisc(moment: Moment, view: NodeView): void {
   const { id, state } = view;
-  const { frame, recording } = moment;
-  const { mode } = recording.story.setup;
-  const { values, log } = frame.data[id]!;
-  const isUp = state === 'running';
-  const role = isUp ? view.role! : 'down';
-  const epoch = isUp
-    ? runnableModes[mode].fields.picture.sketch({ ...view }, frame.snapshot.options).epoch
-    : undefined;
+  const { snapshot, data } = moment.frame;
+  const { values } = data[id]!;
+  const role = state === 'running' ? view.role! : 'down';
+  const { picture } = runnableModes[moment.recording.story.setup.mode].fields;
+  const epoch = role === 'leader' ? picture.sketch({ ...view }, snapshot.options).epoch : undefined;
+  find(`.node.${id}`).dataset['role'] = role;
 
-  const element = find(`.node.${id}`);
-  element.dataset['role'] = role;
-  const button = find('button', element);
+  const button = find(`[data-node="${id}"]`);
   button.className = values.length === 1 ? paintValue(moment, values[0]!) : '';
   button.ariaLabel = `${id}, ${role}, has ${formatValues(values)}`;
-  // Long values, and several, get a smaller font.
-  button.style.setProperty(
-    '--length',
-    String(Math.max(values.length * 4, ...values.map(({ length }) => length), 1)),
-  );
-  const drawnValues = values.slice(-3).map((value) => tag('b', { class: paintValue(moment, value) }, value));
+  const texts = values.length > 2 ? [`${values.length} values`] : values;
+  // Long values, and siblings, get a smaller font.
+  const length = Math.max(1, texts.length * 4, ...texts.map((text) => text.length));
+  button.style.setProperty('--length', String(length));
+
+  const drawnValues = texts.map((text) => tag('b', { class: paintValue(moment, text) }, text));
+  const sign = { leader: '★ ', down: '✕ ' }[role] ?? '';
   fill(
     button,
     tag('span', { class: 'name' }, id),
     tag('span', { class: 'values' }, values.length === 0 ? '–' : drawnValues),
-    tag(
-      'span',
-      { class: 'role' },
-      { leader: '★ ', down: '✕ ' }[role] ?? '',
-      role,
-      role === 'leader' && epoch !== undefined && ` e${epoch}`,
-    ),
+    tag('span', { class: 'role' }, sign, role, epoch !== undefined && ` e${epoch}`),
   );
+}
 
+/** The ring of a timeout, the end of the log, and either a client's request or a note. */
+function drawBeside(moment: Moment, { id, suspects }: NodeView, maxCells: number): void {
   const countdown = findCountdown(moment, id);
   const share = countdown?.share ?? 0;
-  find('.ring', element).style.setProperty(
-    '--share',
-    String(prefersStill.matches ? Math.ceil(share * 4) / 4 : share),
-  );
-  const suspects = view.suspects?.length ? `suspects ${view.suspects.join(' ')}` : null;
-  const cells = log
-    .slice(-maxLogCells)
-    .map(({ value, mark }) =>
-      tag(
-        'span',
-        { class: value === null ? 'epoch' : paintValue(moment, value) },
-        value,
-        mark !== '' && tag('small', {}, mark),
-      ),
-    );
+  const drawnShare = prefersStill.matches ? Math.ceil(share * 4) / 4 : share;
+  find(`.${id} .ring`).style.setProperty('--share', String(drawnShare));
+
+  const { snapshot, data } = moment.frame;
+  const { log } = data[id]!;
+  const cells = log.slice(-maxCells).map(({ value, mark }) => {
+    const paint = value === null ? 'epoch' : paintValue(moment, value);
+    return tag('span', { class: paint }, value, mark !== '' && tag('small', {}, mark));
+  });
+
+  const isSkewed = snapshot.faults.some(({ text }) => text.startsWith(`skew ${id} `));
+  const suspicion = suspects?.length ? `suspects ${suspects.join(' ')}` : null;
+  const note = countdown?.name ?? (isSkewed ? 'clock +45 min' : suspicion);
   fill(
-    find('.beside', element),
-    tag(
-      'div',
-      { class: 'log', title: mode === 'leaderless' ? 'versions' : 'log' },
-      log.length > maxLogCells && '…',
-      cells,
-    ),
-    drawClient(moment, id) ?? tag('div', { class: 'note' }, countdown?.name ?? suspects),
+    find(`.${id} .beside`),
+    tag('div', { class: 'log' }, log.length > maxCells && '…', cells),
+    drawClient(moment, id) ?? tag('div', { class: 'note' }, note),
   );
 }
 
@@ -228,7 +225,7 @@ function drawClient(moment: Moment, id: NodeId): MarkupChild {
   const index = steps.findLastIndex(({ node }) => node === id);
   const step = steps[index];
   if (step === undefined || !('key' in step.command)) return null;
-  const isCurrent = index === steps.length - 1 || (step.reply?.atMs ?? Infinity) > atMs;
+  const isCurrent = index === steps.length - 1 || findReply(step, atMs) === null;
   if (!isCurrent && frame.verdicts.get(index)?.mark !== 'LOST') return null;
 
   const { value } = step.command;
