@@ -11,6 +11,7 @@ import { writeSearch } from './search-index.ts';
 try {
   const { values, positionals } = parseArgs({ options: { out: { type: 'string' } }, allowPositionals: true });
   const out = resolve(values.out ?? join(import.meta.dirname, 'dist'));
+  if (out === resolve('.')) throw new Error('--out needs a folder other than the repository.');
   const labPages = planLabPages(positionals);
   // A folder that the user names may hold other files.
   if (values.out === undefined) rmSync(out, { recursive: true, force: true });

@@ -21,7 +21,7 @@ export function writeTaskPage(page: LabPage, pages: readonly LabPage[]): string 
   const html = addFrame(writeHead(lab.front.title, summarize(readOpening(lab))), '../');
   const opened = replacePart(html, /<body/, (start) => `${start} data-opens="task=${lab.name}"`);
   const [next] = listOnwardLinks(page, pages);
-  return replacePart(opened, /<\/h1>/, (end) => `${end}<p>${next!}</p>`);
+  return replacePart(opened, /<section class="story">/, (story) => `<p>${next!}</p>${story}`);
 }
 
 function addFrame(head: string, root: string): string {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findChallengeOfLab } from '../../src/app/commands/shared/lab-challenge.ts';
 import type { Lab } from '../../src/app/lab/lab.ts';
-import { tag } from '../../src/app/page/markup.ts';
+import { escapeMarkup, tag } from '../../src/app/page/markup.ts';
 import { examples } from '../../src/app/play/examples.ts';
 import { adoptPage, replacePart, writeHead, writeHeader } from './frame.ts';
 import { findNextInCourse, findNextInTour, type LabPage } from './lab-pages.ts';
@@ -53,7 +53,7 @@ function writeEnding(page: LabPage, pages: readonly LabPage[]): string {
     ...(example === undefined
       ? []
       : [
-          `<b><a href="../playground.html#example=${example.name}">Break it yourself in the playground</a></b>`,
+          `<b>Break it yourself in the playground: <a href="../playground.html#example=${example.name}">${escapeMarkup(example.title)}</a></b>`,
         ]),
     ...listOnwardLinks(page, pages),
     'This page is the recording of one run. To run the lab on a cluster of your own' +

@@ -113,7 +113,7 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     for (const name of ['isolate n1', 'put order lamp', 'failover'])
       await page.getByRole('button', { name }).click();
     await page.getByRole('slider').press('End');
-    await page.getByText('Solved.').waitFor();
+    await page.getByText('✓ Solved.').waitFor();
     expect(await page.locator('[rel=next]').textContent()).toBe('See all labs');
   });
 
@@ -200,7 +200,7 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
       'replab lab run failover-lost-writes',
       'replab challenge failover',
     ]);
-    await page.locator('.shown').getByRole('link', { name: 'in the playground' }).click();
+    await page.locator('.shown').getByRole('link', { name: 'A failover loses a write' }).click();
     await page.getByRole('button', { name: 'put order lamp' }).waitFor();
   });
 
