@@ -45,7 +45,7 @@ async function compareWithRealRun({ story }: { story: Story }) {
     const { exit, stdout, stderr } = await own.say([...words, '--json']);
     const isCall = words[0] === 'put' || words[0] === 'get';
     if (!isCall) expect(exit, `${line}: ${stdout}${stderr}`).toBe(0);
-    else if (exit !== 0) calls.push({ written: undefined, answer: failures[exit!] ?? stdout });
+    else if (exit !== 0) calls.push({ written: undefined, answer: failures[exit] ?? stdout });
     else if (words[0] === 'put') calls.push({ written: words[2], answer: 'ok' });
     else calls.push({ written: undefined, answer: formatRead(JSON.parse(stdout) as Read) });
   }

@@ -72,7 +72,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
     const problems: string[] = [];
     page.on('console', (message) => problems.push(message.text()));
     page.on('pageerror', ({ message }) => problems.push(message));
-    page.on('request', (request) => request.url() === written.url || problems.push(request.url()));
+    page.on('request', (request) => request.url().startsWith(written.url) || problems.push(request.url()));
     onTestFinished(async () => {
       await page.close();
       expect(problems).toEqual([]);
@@ -158,7 +158,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
   });
 
   test('another setting keeps the timing or is refused, and Back restores discarded steps', async () => {
-    const page = await open(`${written.url}#up=&do=put+a+b&do=12~kill+n1&do=promote+n2`);
+    const page = await open(`${written.url}?end#up=&do=put+a+b&do=12~kill+n1&do=promote+n2`);
     const story = ['put a b ok LOST', 'kill n1', 'promote n2'];
     await page.getByLabel('Fencing').selectOption('off');
     await page.getByLabel('Failover').selectOption('quorum');

@@ -121,7 +121,7 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     'at %i px, the first screen plays a split brain, which a visitor takes over',
     async (width) => {
       const page = await openSite(width);
-      await page.frameLocator('iframe').locator('.health', { hasText: 'split brain' }).waitFor();
+      await page.frameLocator('iframe').locator('.health', { hasText: '2 leaders' }).waitFor();
       const takeOver = page.getByRole('link', { name: 'Take over' });
       const { y, height } = (await takeOver.boundingBox())!;
       expect(y + height).toBeLessThan(720);

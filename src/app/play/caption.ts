@@ -62,6 +62,10 @@ function describeCommand({ command, line }: PlayedStep, { recording, frame }: Mo
       );
       return joinWithAnd(ended.map(({ text }) => describeFaultEnd(text, nodes, [])));
     }
+    case 'drop': {
+      const { label, to } = recording.flights[command.flight]!;
+      return `the message "${label}" to ${to} was dropped`;
+    }
     default:
       return '';
   }

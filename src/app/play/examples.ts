@@ -41,9 +41,9 @@ export const examples: readonly Example[] = [
     name: 'split-brain',
     title: 'Split brain: two leaders sell one seat',
     lesson:
-      "Two leaders have sold the same seat, and only Bob's write can survive. Now turn fencing on, and reconnect n1: it steps down.",
+      "Two leaders have sold the same seat, and only Bob's write can survive. Now reconnect n1: it hears of the newer epoch, and steps down.",
     lab: 'split-brain',
-    story: createStory('--fencing off', [
+    story: createStory('', [
       'put seat free',
       'isolate n1',
       'failover',

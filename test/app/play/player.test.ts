@@ -29,7 +29,7 @@ test.for([
   ['clock-skew', { conflict: 'lww-hlc' }, [], ['ok', 'ok', 'Final']],
   ['read-repair', { 'read-repair': 'off' }, [], ['ok', 'ok', 'light STALE', 'light STALE']],
   ['quorums', { w: '2', r: '2' }, [], ['ok', 'ok', 'refused']],
-  ['split-brain', { fencing: 'on' }, ['heal', 'get seat --at n1'], ['ok', 'ok LOST', 'ok', 'Bob']],
+  ['split-brain', {}, ['heal', 'get seat --at n1'], ['ok', 'ok LOST', 'ok', 'Bob']],
   ['siblings', {}, ['put cart fig', 'get cart'], ['ok', 'ok', 'milk | eggs CONFLICT', 'ok', 'fig']],
 ] as const)(
   'the advice at the end of %s has the effect that it suggests',
@@ -93,7 +93,12 @@ test('a dropped copy leaves its follower stale until the leader sends it again',
   const player = playUntil('', ['put a fig'], 10);
   player.act(`drop ${player.moment.flights.find(({ flight }) => flight.to === 'n3')!.flight.number}`);
   expect(player.moment.flights.map(({ flight }) => flight.to)).toEqual(['n2']);
+  const shown = player.recording.flights.filter(
+    ({ isBackground, label }) => !isBackground && label === 'fig',
+  );
+  expect(shown.map(({ to }) => to)).toEqual(['n2', 'n3', 'n3']);
   player.seek(player.pace.toPlayback(player.moment.atMs + 50));
+  expect(describeMoment(player.moment)).toBe('The message "fig" to n3 was dropped.');
   player.act('get a --at n3');
 
   expect(listOutcomes(player.recording)).toEqual({

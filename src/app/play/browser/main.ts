@@ -1,25 +1,16 @@
-/** Opens what the address names, connects the controls, and runs the clock. `page.html` has the elements. */
+/** Opens what the address names, and changes the story at the visitor's commands. `page.html` has the elements. */
 import { messageOf } from '../../../lib/text.ts';
 import { tag, type MarkupChild } from '../../page/markup.ts';
 import { describeMoment } from '../caption.ts';
 import { examples, type Example } from '../examples.ts';
 import type { Moment } from '../moment.ts';
-import { Player } from '../player.ts';
 import { formatSetup, parseSetup, StoryError } from '../setup.ts';
 import { createStory, decodeLink, encodeLink, withoutTiming, type Story } from '../story.ts';
 import { judgeTask, startTask, type PlayTask } from '../task.ts';
 import { fill, find } from './dom.ts';
-import { closeMenu, connectMenu, isMenuOpen } from './menu.ts';
-import {
-  drawGoals,
-  drawScript,
-  drawSettings,
-  drawSteps,
-  drawTask,
-  drawTaskVerdict,
-  updateSteps,
-} from './panels.ts';
-import { Stage } from './stage.ts';
+import { closeMenu, connectMenu } from './menu.ts';
+import { drawGoals, drawScript, drawSettings, drawSteps, drawTask, drawTaskVerdict } from './panels.ts';
+import { Playback } from './playback.ts';
 
 /** The build takes them from the lab files. */
 declare const playTasks: readonly PlayTask[];
@@ -29,29 +20,26 @@ const query = new URLSearchParams(location.search);
 /** The first screen of the site shows only the drawing, and plays it again and again. */
 const isEmbedded = query.has('embed');
 const prefersStill = matchMedia('(prefers-reduced-motion: reduce)').matches;
-const replayAfterMs = 6000;
-
-const slider = find('.timeline input[type=range]') as HTMLInputElement;
-const heartbeats = find('.timeline input[type=checkbox]') as HTMLInputElement;
-const speed = find('.speed') as HTMLSelectElement;
 const gallery = find('.gallery') as HTMLSelectElement;
 
-let player: Player;
-let stage: Stage;
+const playback = new Playback((moment) => {
+  if (task === null) fill(find('.caption'), drawCaption(moment));
+  else void drawTaskState(task, moment);
+});
 let task: PlayTask | null = null;
 /** The example that is shown, until the visitor changes it. */
 let example: Example | undefined;
-let isPaused = false;
-let lastTickMs = 0;
-let restedMs = 0;
 
 document.body.classList.toggle('embedded', isEmbedded);
 drawGallery();
 openAddress();
-if (isEmbedded) rewind();
-if (query.has('end') || (isEmbedded && prefersStill)) seek(Infinity);
 connectControls();
-requestAnimationFrame(tick);
+if (query.has('end') || (isEmbedded && prefersStill)) playback.seek(Infinity);
+else if (isEmbedded) {
+  // It begins with the fault, because a first screen has no time for a prelude.
+  playback.repeatsFrom = 1;
+  playback.seekStep(1);
+}
 
 function openAddress(): void {
   // The site has a copy of this page for each task.
@@ -76,8 +64,7 @@ function openAddress(): void {
 
 function open(story: Story, openedTask: PlayTask | null = null): void {
   closeMenu();
-  player = new Player(story, heartbeats.checked);
-  stage = new Stage(story.setup);
+  playback.load(story);
   task = openedTask;
   document.body.classList.toggle('has-task', task !== null);
   // A task is about the order of its commands, so it offers no others.
@@ -85,17 +72,16 @@ function open(story: Story, openedTask: PlayTask | null = null): void {
   drawSettings(story.setup);
   if (task !== null) {
     drawTask(task);
-    player.seek(Infinity);
+    playback.player.seek(Infinity);
   }
   showStory();
 }
 
 function showStory(): void {
   tell(null);
-  drawSteps(player.recording);
-  drawScript(player.recording);
-  isPaused = false;
-  draw();
+  drawSteps(playback.player.recording);
+  drawScript(playback.player.recording);
+  playback.resume();
 }
 
 /**
@@ -106,7 +92,7 @@ function saveAddress(how: 'pushState' | 'replaceState'): void {
   if (task !== null) return;
   example = undefined;
   gallery.value = '';
-  history[how](null, '', `${location.pathname}#${encodeLink(player.recording.story, version)}`);
+  history[how](null, '', `${location.pathname}#${encodeLink(playback.player.recording.story, version)}`);
 }
 
 function tell(notice: string | null): void {
@@ -124,6 +110,7 @@ function attempt(change: () => void): void {
 }
 
 function give(line: string): void {
+  const { player } = playback;
   const before = player.recording.story.steps.length;
   player.act(line);
   const hasDiscarded = player.recording.steps.length <= before;
@@ -134,6 +121,7 @@ function give(line: string): void {
 }
 
 function answerTask({ setUp, maxCommands }: PlayTask, line: string): void {
+  const { player } = playback;
   if (player.recording.steps.length - setUp.length >= maxCommands)
     throw new StoryError(`This task allows ${maxCommands} commands. Start again.`);
   player.enqueue(line);
@@ -143,7 +131,7 @@ function answerTask({ setUp, maxCommands }: PlayTask, line: string): void {
 
 /** Another mode or size begins a new story. Another setting plays the same commands again, to show what it changes. */
 function changeSetting({ name, value }: HTMLInputElement): void {
-  const { setup, steps } = player.recording.story;
+  const { setup, steps } = playback.player.recording.story;
   // If the change is refused, the controls show the old settings again.
   drawSettings(setup);
   const isNewCluster = name === 'mode' || name === 'nodes';
@@ -160,58 +148,13 @@ function changeSetting({ name, value }: HTMLInputElement): void {
 }
 
 function startAgain(): void {
-  const { setup } = player.recording.story;
+  const { setup } = playback.player.recording.story;
   open(task === null ? { setup, steps: [] } : startTask(task), task);
   saveAddress('pushState');
 }
 
-/** The first screen of the site begins with the fault, because its visitors wait for no prelude. */
-function rewind(): void {
-  player.seekStep(1);
-  draw();
-}
-
-function seek(positionMs: number): void {
-  player.seek(positionMs);
-  draw();
-}
-
-function togglePlaying(): void {
-  isPaused = !isPaused && !player.isAtEnd;
-  seek(player.isAtEnd ? 0 : player.positionMs);
-}
-
-function tick(nowMs: number): void {
-  // A tab in the background gets no ticks, and goes on where it was.
-  const elapsedMs = Math.min(nowMs - lastTickMs, 250);
-  lastTickMs = nowMs;
-  restedMs = player.isAtEnd ? restedMs + elapsedMs : 0;
-  // What a visitor is about to choose has to stand still.
-  const isChoosing =
-    isMenuOpen() || document.querySelector('.message:focus-visible, .stage button:active') !== null;
-  if (!isPaused && !isChoosing && !player.isAtEnd) seek(player.positionMs + elapsedMs * Number(speed.value));
-  else if (isEmbedded && !prefersStill && !isPaused && restedMs > replayAfterMs) rewind();
-  requestAnimationFrame(tick);
-}
-
-function draw(): void {
-  const { moment, pace, isAtEnd } = player;
-  stage.draw(moment);
-  updateSteps(moment);
-  const { level, summary } = moment.frame.snapshot.health;
-  fill(find('.health'), tag('b', { class: level }, { good: '●', caution: '▲', bad: '✕' }[level]), summary);
-  if (task === null) fill(find('.caption'), drawCaption(moment));
-  else void drawTaskState(task, moment);
-
-  const seconds = `${((moment.atMs - moment.recording.startMs) / 1000).toFixed(2)} s`;
-  slider.max = String(Math.ceil(pace.lengthMs));
-  slider.value = isAtEnd ? slider.max : String(player.positionMs);
-  slider.ariaValueText = `${seconds}, after step ${moment.steps.length}`;
-  fill(find('.timeline .clock'), isAtEnd && moment.steps.at(-1)?.isCutShort !== true ? 'at rest' : seconds);
-  fill(find('.play'), isAtEnd ? 'Replay' : isPaused ? 'Play' : 'Pause');
-}
-
 function drawCaption(moment: Moment): MarkupChild {
+  const { player } = playback;
   const step = moment.steps.at(-1);
   if (task !== null && player.recording.steps.length === task.setUp.length)
     return 'Choose the first command.';
@@ -228,7 +171,7 @@ function drawCaption(moment: Moment): MarkupChild {
 }
 
 async function drawTaskState(shown: PlayTask, moment: Moment): Promise<void> {
-  const { isAtEnd } = player;
+  const { isAtEnd } = playback.player;
   const caption = drawCaption(moment);
   const goals = await judgeTask(shown, moment.recording, moment.frame);
   if (shown !== task) return;
@@ -255,44 +198,20 @@ function drawGallery(): void {
 
 function connectControls(): void {
   connectMenu(
-    () => player.moment,
+    () => playback.player.moment,
     (line) => attempt(() => give(line)),
   );
-  addEventListener('hashchange', openAddress);
+  addEventListener('popstate', openAddress);
   gallery.addEventListener('change', () => (location.hash = gallery.value));
   find('form.settings').addEventListener('change', ({ target }) =>
     attempt(() => changeSetting(target as HTMLInputElement)),
   );
-  find('.play').addEventListener('click', togglePlaying);
-  find('.next').addEventListener('click', () => {
-    isPaused = true;
-    player.seekNextSentence();
-    draw();
-  });
-  slider.addEventListener('input', () => {
-    isPaused = true;
-    seek(Number(slider.value));
-  });
-  slider.addEventListener('keydown', (event) => {
-    const moveMs = { ArrowLeft: -200, ArrowRight: 200 }[event.key];
-    if (moveMs === undefined) return;
-    event.preventDefault();
-    isPaused = true;
-    seek(player.positionMs + moveMs);
-  });
-  heartbeats.addEventListener('change', () => {
-    player.showBackground(heartbeats.checked);
-    draw();
-  });
-
   find('aside').addEventListener('click', ({ target }) => {
     const button = (target as Element).closest('button');
     const { command, step } = button?.dataset ?? {};
     if (command !== undefined) attempt(() => answerTask(task!, command));
     if (button?.className === 'again') startAgain();
-    if (step === undefined) return;
-    player.seekStep(Number(step));
-    draw();
+    if (step !== undefined) playback.seekStep(Number(step));
   });
   connectCopy('.share', () => location.href);
   connectCopy('.real button', () => find('.real pre').textContent);
