@@ -26,8 +26,8 @@ const weights: readonly (readonly [weight: number, globs: readonly string[]])[] 
       'e2e/engines/{conformance-leaderless,couchdb-mesh,couchdb/*}',
     ],
   ],
-  // These run loads, or two drills at once.
-  [1, ['e2e/{chaos,drill,leaderless-repair,load,soak}', 'e2e/own-labs/{leaderless,multi-leader}']],
+  // These run loads, a browser, or two drills at once.
+  [1, ['e2e/{chaos,drill,leaderless-repair,load,playground,soak}', 'e2e/own-labs/{leaderless,multi-leader}']],
   [lightest, ['e2e/**/*', 'releases/{accepted-results,interface}']],
 ];
 
