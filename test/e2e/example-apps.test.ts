@@ -1,6 +1,4 @@
 // @module-tag full
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { codeBlocksOf } from '../house/markdown.ts';
@@ -8,20 +6,11 @@ import { sourcesIn } from '../house/sources.ts';
 import { missingLines } from '../house/transcripts.ts';
 import { longLimit } from '../support/limits.ts';
 import { has } from '../support/missing.ts';
-import { root } from '../support/root.ts';
-import { tempDir } from '../support/until.ts';
 import { works } from './engines/foreign-program.ts';
 import { isEngineInstalled } from './engines/installed.ts';
-import { shell } from './replab.ts';
+import { copyExample, hasPytest } from './example-copy.ts';
 
-/** Debian's packages are only for this one. */
-const python = '/usr/bin/python3';
-const hasPython = has(
-  'pytest',
-  await works(python, '-c', 'import psycopg2, pytest'),
-  'apt install python3-psycopg2 python3-pytest',
-);
-
+const hasPython = hasPytest();
 const hasPgBouncer = has(
   'pgbouncer',
   await works('sh', '-c', 'PATH=$PATH:/usr/sbin pgbouncer -V'),
@@ -61,31 +50,6 @@ const programs = [
     bugs: [/follows the leader\nAssertionError: promise rejected "ReplyError: READONLY/],
   },
 ];
-
-/** A copy from `init --example`. To save time, it gets links to the packages that it declares, and Debian's Python. */
-async function copyExample(name: string) {
-  const [own, dir] = [shell(), tempDir()];
-  await own.run(['init', '--example', name], { cwd: dir });
-  const cwd = join(dir, name);
-  if (existsSync(join(cwd, 'package.json'))) {
-    const manifest = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8')) as Record<string, object>;
-    mkdirSync(join(cwd, 'node_modules'));
-    for (const entry of [
-      '.bin',
-      ...Object.keys({ ...manifest['dependencies'], ...manifest['devDependencies'] }),
-    ])
-      symlinkSync(join(root, 'node_modules', entry), join(cwd, 'node_modules', entry));
-  }
-  symlinkSync(python, join(dir, 'python3'));
-  const run = async (...words: string[]) => {
-    const { exit, stdout, stderr } = await own.run(words, {
-      cwd,
-      env: { PATH: `${dir}:${own.env['PATH']}` },
-    });
-    return { exit, text: stdout + stderr };
-  };
-  return { cwd, run };
-}
 
 test.for(programs)(
   'the $folder program on $engine fails for each of its bugs, and passes with the fix',
