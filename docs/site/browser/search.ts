@@ -10,8 +10,13 @@ const excerptWords = { before: 10, all: 36 };
 
 const index = new MiniSearch({
   fields: ['page', 'heading', 'text'],
-  processTerm: (word) => stemmer(word),
-  searchOptions: { boost: { heading: 3, page: 2 }, prefix: (term) => term.length > 2 },
+  // The word is indexed beside its stem, because the prefix `replicat` is longer than the stem `replic`.
+  processTerm: (word) => [...new Set([stemmer(word), word.toLowerCase()])],
+  searchOptions: {
+    processTerm: (word) => stemmer(word),
+    boost: { heading: 3, page: 2 },
+    prefix: (term) => term.length > 2,
+  },
 });
 index.addAll(siteSections.map((section, id) => ({ ...section, id })));
 
@@ -35,7 +40,8 @@ function showResults(): void {
 
 function writeResult({ id, terms }: SearchResult): Markup {
   const { url, page, heading, text } = siteSections[id as number]!;
-  const isHit = (word: string): boolean => word.split(/\W/).some((part) => terms.includes(stemmer(part)));
+  const isHit = (word: string): boolean =>
+    word.split(/\W/).some((part) => terms.includes(stemmer(part)) || terms.includes(part.toLowerCase()));
   const words = text.split(' ');
   const from = Math.max(0, words.findIndex(isHit) - excerptWords.before);
   const to = from + excerptWords.all;

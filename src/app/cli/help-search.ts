@@ -1,6 +1,8 @@
 /**
- * `replab help WORDS`: a full-text search of commands, pages and labs. It ranks whole documents, and shows the sentence
- * of each that has most of the words. The index is built for each search, so it can never be out of date.
+ * `replab help WORDS`: a full-text search of the commands, the README, the manual and the labs. A word also matches its
+ * other forms and the words that begin with it: `idempotency` finds `idempotent`, and `hikari` finds `HikariCP`.
+ *
+ * It ranks whole documents, and shows the sentence of each that has most of the words. The index is built for each search, so it can never be out of date.
  */
 import { readFileSync } from 'node:fs';
 import MiniSearch from 'minisearch';
@@ -13,7 +15,7 @@ import { findLabFile, labNames, ownLabs } from '../commands/shared/lab-names.ts'
 import { typedAs } from './called-as.ts';
 import type { HelpLayout } from './help.ts';
 import { findSynonym, meantCommand } from './meant.ts';
-import { readTopics } from './topics.ts';
+import { readTopicsWithReadme } from './topics.ts';
 
 interface HelpDocument {
   /** The command line that opens it, without `replab`. */
@@ -26,6 +28,8 @@ interface HelpDocument {
 }
 
 const maxResults = 5;
+/** A shorter term, such as `ci`, begins too many words. */
+const minPrefixLength = 3;
 const stopWords = new Set(
   'a an and are can do does for how i in is it my of on the to what why with'.split(' '),
 );
@@ -36,7 +40,7 @@ export async function searchHelp(query: string, { style, width, called }: HelpLa
   if (found.length === 0) {
     const meant = meantCommand(
       query,
-      readTopics().map(({ name }) => name),
+      readTopicsWithReadme().map(({ name }) => name),
     );
     throw usageError(
       null,
@@ -58,7 +62,7 @@ function rankDocuments(documents: readonly HelpDocument[], query: string): reado
   const index = new MiniSearch<HelpDocument>({
     fields: ['name', 'summary', 'headings', 'body'],
     tokenize: listIndexTerms,
-    searchOptions: { tokenize: listTerms, boost: { summary: 3, headings: 2 } },
+    searchOptions: { tokenize: listTerms, prefix: isPrefix, boost: { summary: 3, headings: 2 } },
   });
   index.addAll(documents);
   const withAllWords = index.search(query, { combineWith: 'AND' });
@@ -72,15 +76,27 @@ function rankDocuments(documents: readonly HelpDocument[], query: string): reado
   return [...ids].flatMap((id) => documents.filter((document) => document.id === id));
 }
 
-/** The stems of the words, so that `idempotency` finds `idempotent`. */
-function listTerms(text: string): string[] {
-  const words: readonly string[] = text.toLowerCase().match(/[\p{L}\d_]+/gu) ?? [];
-  return words.filter((word) => !stopWords.has(word)).map(stem);
+/** The terms of a query: the stems of its words. */
+function listTerms(query: string): string[] {
+  return listWords(query).map(stem);
 }
 
-/** A name such as `pg_hba` can also be found by its parts. */
+/**
+ * The terms under which a text can be found: its words and their stems. Both are needed, because the prefix `replicat`
+ * is longer than the stem `replic`. A name such as `pg_hba` can also be found by its parts.
+ */
 function listIndexTerms(text: string): string[] {
-  return listTerms(text.replaceAll(/\b\w+_\w+/g, (name) => `${name} ${name.replaceAll('_', ' ')}`));
+  const withParts = text.replaceAll(/\b\w+_\w+/g, (name) => `${name} ${name.replaceAll('_', ' ')}`);
+  return listWords(withParts).flatMap((word) => (stem(word) === word ? [word] : [word, stem(word)]));
+}
+
+function listWords(text: string): string[] {
+  const words: readonly string[] = text.toLowerCase().match(/[\p{L}\d_]+/gu) ?? [];
+  return words.filter((word) => !stopWords.has(word));
+}
+
+function isPrefix(term: string): boolean {
+  return term.length >= minPrefixLength;
 }
 
 /** Most words occur many times, and stemming would take half of the time of a search. */
@@ -93,15 +109,33 @@ function stem(word: string): string {
 
 /** The first excerpt that shows most of the terms. */
 function findContext(body: string, terms: readonly string[], width: number): string | null {
-  const countMatches = (text: string): number =>
-    new Set(listIndexTerms(text)).intersection(new Set(terms)).size;
-  const excerpts = body.split('\n').flatMap((line) => {
+  let best: string | null = null;
+  let bestScore = 0;
+  for (const line of body.split('\n')) {
     const words = line.trim().split(' ');
-    const first = words.findIndex((word) => countMatches(word) > 0);
-    const fromMatch = `… ${words.slice(Math.max(0, first - 4)).join(' ')}`;
-    return first < 0 ? [] : [line.trim(), fromMatch].map((text) => shortenToCells(text, width));
-  });
-  return excerpts.toSorted((a, b) => countMatches(b) - countMatches(a))[0] ?? null;
+    const firstMatch = words.findIndex((word) => scoreText(word, terms) > 0);
+    if (firstMatch < 0) continue;
+
+    // A long sentence may be truncated before its matches, so it also competes without its beginning.
+    const fromMatch = `… ${words.slice(Math.max(0, firstMatch - 4)).join(' ')}`;
+    for (const candidate of [line.trim(), fromMatch]) {
+      const excerpt = shortenToCells(candidate, width);
+      const score = scoreText(excerpt, terms);
+      if (score > bestScore) [best, bestScore] = [excerpt, score];
+    }
+  }
+  return best;
+}
+
+/** One point for each term that is a word of the text, and half a point for each that only begins one. */
+function scoreText(text: string, terms: readonly string[]): number {
+  const indexed = listIndexTerms(text);
+  let score = 0;
+  for (const term of terms) {
+    if (indexed.includes(term)) score += 1;
+    else if (isPrefix(term) && indexed.some((word) => word.startsWith(term))) score += 0.5;
+  }
+  return score;
 }
 
 async function listDocuments(): Promise<readonly HelpDocument[]> {
@@ -116,7 +150,7 @@ async function listDocuments(): Promise<readonly HelpDocument[]> {
       ];
       return { id: `help ${name}`, name, summary, ...splitMarkdown(paragraphs.join('\n\n')) };
     }),
-    ...readTopics().map(({ name, summary, text }) => ({
+    ...readTopicsWithReadme().map(({ name, summary, text }) => ({
       id: `help ${name}`,
       name,
       summary,

@@ -16,7 +16,7 @@ export function readable(markdown: string, width: number, colour: boolean): stri
 /** A terminal shows only the text of a link. So a link to another page gets the command that prints that page. */
 function nameLinkedTopics(markdown: string): string {
   return markdown.replaceAll(
-    /\[([^\]]+)\]\(([a-z-]+)\.md(?:#[^)]*)?\)/g,
+    /\[([^\]]+)\]\((?:docs\/)?([a-z-]+)\.md(?:#[^)]*)?\)/g,
     (link, text: string, topic: string) =>
       text.includes(`help ${topic}`) ? link : `${link} (\`replab help ${topic}\`)`,
   );

@@ -94,14 +94,32 @@ export function readTopics(): readonly Topic[] {
       group,
       summary,
       formerNames,
-      text: readFileSync(ownFile(`docs/${name}.md`), 'utf8').replaceAll(browserOnly, ''),
+      text: readPage(`docs/${name}.md`),
     })),
   );
+}
+
+/** All that `replab help TOPIC` prints: the README, which is no part of the manual's index, and the pages of `docs/`. */
+export function readTopicsWithReadme(): readonly Topic[] {
+  const readme: Topic = {
+    name: 'readme',
+    group: 'Learn',
+    summary: 'what replab does, its limits, and a comparison with other tools',
+    formerNames: [],
+    text: readPage('README.md'),
+  };
+  return [readme, ...readTopics()];
+}
+
+function readPage(path: string): string {
+  return readFileSync(ownFile(path), 'utf8').replaceAll(browserOnly, '');
 }
 
 /** The topic that has or had this name. */
 export function findTopic(word: string): Topic | null {
   return (
-    readTopics().find(({ name, formerNames }) => findSpelled(word, [name, ...formerNames]) !== null) ?? null
+    readTopicsWithReadme().find(
+      ({ name, formerNames }) => findSpelled(word, [name, ...formerNames]) !== null,
+    ) ?? null
   );
 }

@@ -45,6 +45,7 @@ test('commands', async () => {
     'repair',
     'restart',
     'resume',
+    'readme',
     'regions',
     'reports',
     'redis',
