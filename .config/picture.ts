@@ -1,6 +1,10 @@
 /**
- * Draws the two pictures of the docs from real runs. docs/watch.svg is an animation of `watch`: its frames come from
- * the model and views of the screen, and only the terminal is left out. docs/scene.svg is a scene of a lab's page.
+ * Draws the pictures of the docs from real runs. It needs Chromium.
+ *
+ * - docs/watch.svg and docs/dashboard.svg are animations of `watch`. Their frames come from the model and views of the
+ *   screen, and only the terminal is left out.
+ * - docs/scene.svg is a scene of a lab's page.
+ * - docs/playground.png is a screenshot of an example of the playground.
  *
  *   npm run picture
  */
@@ -9,7 +13,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { withCluster } from '../src/app/commands/shared/with-cluster.ts';
 import { ClusterObserver, observeCluster } from '../src/app/observe/observe-cluster.ts';
 import { frameOf } from '../src/app/tui/frame.ts';
@@ -18,6 +22,7 @@ import { ScreenModel } from '../src/app/tui/model.ts';
 import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
 import { TrafficReader } from '../src/app/observe/motion/seen-traffic.ts';
 import { requestEvents } from '../src/cluster/control/client.ts';
+import { launchBrowser } from '../test/support/browser.ts';
 import { animateScreens, type TimedScreen } from './svg.ts';
 
 /** The command of each frame, and the condition that the frame waits for. */
@@ -30,9 +35,11 @@ const steps: readonly (readonly [line: string, condition?: string])[] = [
   ['put seat Bob --at n2 --as bob', 'caught-up n3'],
   ['heal', 'caught-up'],
 ];
-/** The commands of the dashboard's part, each with the number of frames after it. */
+/** The first frames of the dashboard are left out: they only fill its graphs. */
+const warmUpFrames = 52;
+/** The commands of the dashboard's animation, each with the number of frames after it. */
 const busySteps: readonly (readonly [line: string, frames: number])[] = [
-  ['load register --read follower --background', 4],
+  ['load register --read follower --background', warmUpFrames + 4],
   ['isolate n3', 8],
   ['heal', 3],
   ['kill n1', 3],
@@ -46,18 +53,46 @@ const stateHome = mkdtempSync(join(tmpdir(), 'rl-picture-'));
 
 try {
   replab('up --election-timeout 1h');
-  const screens = await withCluster({ cluster: null, root: join(stateHome, 'replab') }, playSteps);
-  const about = {
-    columns: size.columns,
-    still: screens.flatMap((one, i) => (one.seconds === stillSeconds ? [i] : []))[5]!,
-    label:
-      'replab watch: a write travels to the followers, then a stale read, two leaders and a lost write; then the dashboard of a busy cluster, with lag and a failover',
-  };
-  writeFileSync(join(root, 'docs/watch.svg'), animateScreens(screens, about));
+  const target = { cluster: null, root: join(stateHome, 'replab') };
+  drawBoxes(await withCluster(target, playSteps));
+  drawDashboard(await withCluster(target, playBusySteps));
+  await drawPlayground();
   replab('lab run split-brain --ci --report docs/scene.svg');
 } finally {
   replab('down');
   rmSync(stateHome, { recursive: true, force: true });
+}
+
+function drawBoxes(screens: readonly TimedScreen[]): void {
+  const results = screens.filter(({ seconds }) => seconds === stillSeconds);
+  const about = {
+    columns: size.columns,
+    still: screens.indexOf(results[5]!),
+    label: 'replab watch: a write travels to the followers, then a stale read, two leaders and a lost write',
+  };
+  writeFileSync(join(root, 'docs/watch.svg'), animateScreens(screens, about));
+}
+
+function drawDashboard(screens: readonly TimedScreen[]): void {
+  const about = {
+    columns: size.columns,
+    // The last frame in which n3 is cut off.
+    still: busySteps[0]![1] + busySteps[1]![1] - warmUpFrames - 1,
+    label: 'replab watch: the dashboard of a busy cluster, with replication lag, stale reads and a failover',
+  };
+  writeFileSync(join(root, 'docs/dashboard.svg'), animateScreens(screens, about));
+}
+
+async function drawPlayground(): Promise<void> {
+  const browser = await launchBrowser();
+  try {
+    const page = await browser.newPage({ viewport: { width: 1100, height: 680 } });
+    await page.goto(`${pathToFileURL(join(root, 'dist/playground.html')).href}?end#example=split-brain`);
+    await page.getByText('at rest', { exact: true }).waitFor();
+    await page.screenshot({ path: join(root, 'docs/playground.png') });
+  } finally {
+    await browser.close();
+  }
 }
 
 async function openScreen(cluster: ClusterConnection): Promise<ScreenModel> {
@@ -90,13 +125,12 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
       screens.push({ lines: frameOf(model.scene(), size).lines, seconds: frameMs / 1000 });
     screens.push({ lines: frameOf(model.scene(), size).lines, seconds: stillSeconds });
   }
-  return [...screens, ...(await playBusySteps(cluster))];
+  return screens;
 }
 
 /** These frames pass in real time, because the graphs show it. */
 async function playBusySteps(cluster: ClusterConnection): Promise<readonly TimedScreen[]> {
   replab('reset');
-  // The slow motion has moved the clock of the first screen ahead.
   const model = await openScreen(cluster);
   const observer = new ClusterObserver(cluster, {});
   const screens: TimedScreen[] = [];
@@ -117,7 +151,7 @@ async function playBusySteps(cluster: ClusterConnection): Promise<readonly Timed
       taken += 1;
     }
   }
-  return [...screens, { ...screens.at(-1)!, seconds: stillSeconds }];
+  return [...screens.slice(warmUpFrames), { ...screens.at(-1)!, seconds: stillSeconds }];
 }
 
 function showCommand(model: ScreenModel, line: string): void {

@@ -34,7 +34,7 @@ export async function writeManual(labPages: readonly LabPage[], out: string): Pr
   const sources = globSync(['*.md', 'docs/**/*.md', 'labs/{README,notes}.md'], {
     exclude: ['**/node_modules', 'docs/site'],
   });
-  const pictures = globSync('docs/*.svg');
+  const pictures = globSync('docs/*.{svg,png}');
   const published = new Map([
     ...sources.map((source) => [source, namePage(source)] as const),
     ...pictures.map((source) => [source, source] as const),

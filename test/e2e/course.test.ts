@@ -4,7 +4,8 @@ import { expect, test } from 'vitest';
 import { markLabDone, saveProgress } from '../../src/app/lab/course/progress.ts';
 import { openLab } from '../../src/app/lab/catalogue.ts';
 import { courseLabs, tourLabs } from '../../src/app/lab/course/syllabus.ts';
-import { missingLines, readmeTranscript } from '../house/transcripts.ts';
+import { findSample } from '../house/samples.ts';
+import { missingLines, splitTranscript } from '../house/transcripts.ts';
 import { tempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
 import { expectEnd, inTerminal } from './watching.ts';
@@ -55,8 +56,8 @@ test('the tour passes over the other labs, and a reader who leaves `lab step` se
 });
 
 test('the tour shows the picture of the README', { tags: 'commit' }, async () => {
-  const { shown } = readmeTranscript('replab lab next --tour')[0]!;
-  const watching = inTerminal(shell(), 'lab next --tour', { env: { CI: '' }, columns: 100, rows: 30 });
+  const { shown } = splitTranscript(findSample('README.md', 'lab next --tour'))[0]!;
+  const watching = inTerminal(shell(), 'lab next --tour', { env: { CI: '' }, columns: 78, rows: 30 });
   const { terminal } = watching;
   await terminal.shows('Enter starts the cluster');
   terminal.type('\r');

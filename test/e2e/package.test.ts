@@ -3,9 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { codeBlocksOf } from '../house/markdown.ts';
-import { read } from '../house/sources.ts';
-import { missingLines, readmeTranscript } from '../house/transcripts.ts';
+import { expectSample, findSample } from '../house/samples.ts';
+import { splitTranscript } from '../house/transcripts.ts';
 import { installTools } from '../install/node-tools.ts';
 import { createUser, expectWorking, type, ways } from '../install/ways.ts';
 import { longLimitMs } from '../support/limits.ts';
@@ -106,16 +105,19 @@ describe.runIf(hasRegistry)('the installed package', () => {
     if (!(await isEngineInstalled('postgres')) || !hasClients()) skip();
     const env = { ...shell().env, PATH: `${home}/node_modules/replab/bin:${PATH}` };
     const inShell = execa({ cwd: tempDir(), env, extendEnv: false, shell: true, all: true, reject: false });
-    const [failure, recovery] = codeBlocksOf('docs/drills.md', 'text');
 
-    const broken = await inShell(/^replab init --example .+/m.exec(read('README.md'))![0]);
+    const [firstScreen] = splitTranscript(findSample('README.md', 'init --example'));
+    const broken = await inShell(firstScreen!.line);
     expect(broken.exitCode, broken.all).toBe(1);
-    for (const shown of [readmeTranscript('replab drill')[0]!.shown, failure!])
-      expect(missingLines(shown, broken.stdout), broken.all).toEqual([]);
+    // How soon the server recovers, and how many probes fail before, depends on the machine.
+    const timing = [/(?<=recovered ).+; \d+ probes?(?= failed)/g];
+    expectSample('README.md', 'init --example', broken.stdout);
+    expectSample('README.md', '1 failure', broken.stdout, timing);
+    expectSample('docs/drills.md', 'never recovered', broken.stdout, timing);
 
     const fixed = await inShell('cd orders && git apply fix.patch && replab drill --only stale-dns');
     expect(fixed.exitCode, fixed.all).toBe(0);
-    expect(missingLines(recovery!, fixed.stdout), fixed.all).toEqual([]);
+    expectSample('docs/drills.md', '✓ DNS moves late', fixed.stdout, timing);
   });
 
   test.for([

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { codeBlocksOf } from '../house/markdown.ts';
-import { missingLines, readmeTranscript } from '../house/transcripts.ts';
+import { findSample } from '../house/samples.ts';
+import { missingLines, splitTranscript } from '../house/transcripts.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
@@ -23,8 +24,7 @@ function installedClone(): string {
 
 test('the commands of the README work from top to bottom, at human speed', async () => {
   // The tour runs in course.test.ts, and the drill in package.test.ts.
-  expect(codeBlocksOf('README.md', 'console')).toHaveLength(3);
-  const byHand = readmeTranscript('replab up');
+  const byHand = splitTranscript(findSample('README.md', '$ replab up'));
   const install = codeBlocksOf('README.md', 'sh').join('').trimEnd().split('\n');
   const lines = [...install, ...byHand.map(({ line }) => line)];
   const script = lines.map((line) => `echo '>>> ${line}'\n${line}`).join(`\n${typing}\n`);

@@ -3,7 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { labNames, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
 import { root } from '../support/root.ts';
 import { brokenLinks } from './markdown.ts';
-import { read } from './sources.ts';
+import { findSample, listSamples } from './samples.ts';
+import { read, sourcesIn } from './sources.ts';
 import { missingLines } from './transcripts.ts';
 
 const files = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' })
@@ -17,15 +18,35 @@ describe('the README', () => {
     expect(lines.length).toBeLessThanOrEqual(125);
   });
 
-  test('shows a picture, and how to install, learn and drill, in its first 24 lines', () => {
+  test('shows a picture, and how to install, test, learn and drill, in its first 24 lines', () => {
     const screen = lines.slice(0, 24).join('\n');
-    for (const part of ['](docs/watch.svg)', 'npm run demo', 'lab next', 'replab init', 'replab drill'])
-      expect(screen).toContain(part);
+    const parts = [
+      '](docs/dashboard.svg)',
+      'npm run demo',
+      'npm test',
+      'lab next',
+      'replab init',
+      'replab drill',
+    ];
+    for (const part of parts) expect(screen).toContain(part);
   });
 
   test('has the number of the labs', () => {
     expect(lines.join(' ')).toContain(`[${labNames(ownLabs()).length} short labs]`);
   });
+});
+
+test('each sample of output in the manual is named by a test', () => {
+  const calls = [...sourcesIn('test', /\.test\.ts$/).values()].flatMap((text) => [
+    ...text.matchAll(/\b(?:expect|find)Sample\(\s*'([^']+)',\s*'([^']+)'/g),
+  ]);
+  const tested = new Set(calls.map(([, page, marker]) => findSample(page!, marker!)));
+  const pages = files.filter((path) => /^(README\.md|docs\/)/.test(path));
+  const untested = pages.flatMap((page) =>
+    listSamples(page).flatMap((sample) => (tested.has(sample) ? [] : [`${page}: ${sample.split('\n')[0]!}`])),
+  );
+  expect(tested.size).toBeGreaterThan(10);
+  expect(untested).toEqual([]);
 });
 
 test('the check of transcripts finds a line that has changed or moved', () => {

@@ -1,5 +1,3 @@
-import { codeBlocksOf } from './markdown.ts';
-
 /** The lines of `shown` that `output` lacks, or has in another order. In a line, `…` stands for any text. */
 export function missingLines(shown: string, output: string): string[] {
   const printed = output.split('\n').map((line) => line.trim());
@@ -16,9 +14,8 @@ export function missingLines(shown: string, output: string): string[] {
   });
 }
 
-/** The `console` block of the README that begins with this command: each command, with the output below it. */
-export function readmeTranscript(first: string): { line: string; shown: string }[] {
-  const block = codeBlocksOf('README.md', 'console').find((text) => text.startsWith(`$ ${first}\n`))!;
+/** Each command of a `console` block, with the output below it. */
+export function splitTranscript(block: string): { line: string; shown: string }[] {
   return [...block.matchAll(/^\$ (.+)\n((?:(?!\$ ).*\n)*)/gm)].map(([, line, shown]) => ({
     line: line!,
     shown: shown!,
