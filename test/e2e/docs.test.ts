@@ -19,7 +19,7 @@ const scripts = readTopics().flatMap(({ name }) => {
 /** The statements of a page about the output of its commands. */
 const promised: Readonly<Record<string, RegExp>> = {
   'docs/by-hand.md':
-    /^Oslo$[^]*^Lima$[^]*: 2 leaders[^]*n1 has 1 entry that n2 lacks[^]*1 acknowledged write is lost[^]*"Rome"[^]*^Kyiv$/m,
+    /^ok 1@n1\/3, on 1 of 3 nodes$[^]*^Oslo$[^]*^Lima$[^]*: 2 leaders[^]*n1 has 1 entry that n2 lacks[^]*1 acknowledged write is lost[^]*"Rome"[^]*^Kyiv$/m,
   'docs/failovers.md': /^no acknowledged write is lost$[^]*order-1 +"book"/m,
   'docs/fault-kinds.md': /^f1 +link n1:n2[^]*^f2 +isolate n3/m,
   'docs/sweeps.md': /^written twice[^]*visits is 2; the clean run left 1[^]*^exit 1$/m,
