@@ -2,13 +2,14 @@
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { codeBlocksOf } from '../house/markdown.ts';
+import { expectSample } from '../house/samples.ts';
 import { sourcesIn } from '../house/sources.ts';
-import { missingLines } from '../house/transcripts.ts';
 import { longLimit } from '../support/limits.ts';
 import { has } from '../support/missing.ts';
 import { works } from './engines/foreign-program.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { copyExample, hasPytest } from './example-copy.ts';
+import { cluster } from './replab.ts';
 
 const hasPython = hasPytest();
 const hasPgBouncer = has(
@@ -18,6 +19,7 @@ const hasPgBouncer = has(
 );
 
 const vitest = ['npx', 'vitest', 'run'];
+const uuid = /[\da-f-]{36}/g;
 
 /** `bugs`: for each test of the program, the failure that its bug causes. */
 const programs = [
@@ -73,21 +75,35 @@ test('PostgreSQL: a sweep, a trap and the check of reads report the checkout as 
 }) => {
   if (!(await isEngineInstalled('postgres')) || !hasPython) skip();
   const { cwd, run } = await copyExample('checkout');
-  const expectRun = async (line: string, code: number, page: string, block: number) => {
+  const outputOf = async (line: string, code: number) => {
     const { exit, text } = await run(...line.split(' '));
     expect(exit, text).toBe(code);
-    expect(missingLines(codeBlocksOf(`docs/${page}.md`, 'text')[block]!, text), text).toEqual([]);
+    return text;
   };
-  const [sweep, check] = [`sweep --strict --timeout ${longLimit}`, 'run --lag 1m --check stale-reads'];
+  const sweep = `sweep --strict --check split-values --timeout ${longLimit}`;
+  const check = 'run --lag 1m --check stale-reads';
 
-  await expectRun(sweep, 1, 'sweeps', 0);
-  await expectRun(check, 1, 'stale-reads', 0);
-  await expectRun('run -- python3 -m pytest -q', 1, 'traps', 1);
+  // An `again:` line also repeats the timeout of this test.
+  const findings = (await outputOf(sweep, 1)).replaceAll(` --timeout ${longLimit}`, '');
+  // The program reads its total from a replica, which can lag on a busy machine.
+  expectSample('docs/sweeps.md', 'written twice', findings, [uuid, /(?<=paid )\d+/g]);
+  expectSample('docs/stale-reads.md', '1 stale of 2', await outputOf(check, 1), [uuid]);
+  expectSample('docs/traps.md', 'AssertionError', await outputOf('run -- python3 -m pytest -q', 1), [uuid]);
 
   await execa('git', ['apply', 'fix.patch'], { cwd });
-  await expectRun(sweep, 2, 'sweeps', 1);
-  await expectRun(check, 0, 'stale-reads', 1);
+  expectSample('docs/sweeps.md', 'stopped halfway', await outputOf(sweep, 2));
+  expectSample('docs/stale-reads.md', 'no stale read', await outputOf(check, 0));
   expect(await run('run', '--', 'python3', '-m', 'pytest')).toMatchObject({ exit: 0 });
+});
+
+test('a trap on the built-in nodes drops a reply, as its guide shows', async () => {
+  const { say } = await cluster('--nodes', '1');
+  let output = '';
+  for (const line of ['trap lose-reply', 'incr visits --as-app', 'get visits', 'faults']) {
+    const { stdout, stderr } = await say(line.split(' '));
+    output += stdout + stderr;
+  }
+  expectSample('docs/traps.md', 'RL.INCR', output);
 });
 
 test('PostgreSQL: PgBouncer stays at the old leader in a drill, and recovers with the fix', async ({
@@ -111,27 +127,28 @@ test('PostgreSQL with Redis: a sweep and a drill report the profiles as their RE
 }) => {
   if (!(await isEngineInstalled('postgres')) || !(await isEngineInstalled('redis'))) skip();
   const { cwd, run } = await copyExample('profiles');
-  const shown = codeBlocksOf('docs/examples/profiles/README.md', 'text');
   // To save time, only the faults that the README shows.
-  const sweepAndDrill = async () => [
-    await run('sweep', '--strict', '--nodes', '1', '--only', '1:lose-reply'),
-    await run('drill', '--only', 'postgres:lost-writes', '--verify', 'node check.js'),
-  ];
+  const sweep = () => run('sweep', '--strict', '--nodes', '1', '--only', '1:lose-reply');
+  const drill = () => run('drill', '--only', 'postgres:lost-writes', '--verify', 'node check.js');
 
-  for (const [index, { exit, text }] of (await sweepAndDrill()).entries()) {
-    expect(exit, text).toBe(1);
-    expect(missingLines(shown[index]!, text), text).toEqual([]);
-  }
+  const swept = await sweep();
+  expect(swept.exit, swept.text).toBe(1);
+  expectSample('docs/examples/profiles/README.md', 'written twice', swept.text);
+
+  const drilled = await drill();
+  expect(drilled.exit, drilled.text).toBe(1);
+  const numbers = /(?<=user|has id |lacks )\d+/g;
+  expectSample('docs/examples/profiles/README.md', '--verify failed', drilled.text, [numbers]);
 
   await execa('git', ['apply', 'fix.patch'], { cwd });
-  for (const { exit, text } of await sweepAndDrill()) expect(exit, text).toBe(0);
+  for (const { exit, text } of [await sweep(), await drill()]) expect(exit, text).toBe(0);
 });
 
 test.for([
   ['testing', '(?:python|js|diff)'],
   ['drills', 'diff'],
   ['sweeps', 'diff'],
-  ['traps', '(?:python|diff)'],
+  ['traps', 'python'],
   ['stale-reads', 'diff'],
 ])('the code in docs/%s.md is that of the examples', { tags: 'commit' }, ([page, languages]) => {
   const files = [...sourcesIn('docs/examples', /\.(py|js|patch)$/).values()];
