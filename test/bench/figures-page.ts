@@ -15,6 +15,7 @@ const tables: Readonly<Record<string, Readonly<Partial<Record<PartName, number>>
   commands: { commands: 3 },
   engines: { engines: 3, couchdb: 3 },
   baseline: { baseline: 3 },
+  init: { 'init-10mb': 1 },
   programs: { drill: 1, sweep: 1, serve: 1 },
   data: { data: 1 },
   check: { check: 1 },

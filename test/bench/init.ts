@@ -137,6 +137,7 @@ async function measureKind(bench: Bench, kind: FileKind, megabytes: number): Pro
     {
       name: `${name}, peak memory`,
       unit: 'MB',
+      isDetail: true,
       values: [ours.mb],
       beside: [{ name: client, values: [(kibibytes! * 1024) / 1e6] }],
     },

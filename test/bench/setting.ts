@@ -38,7 +38,7 @@ export async function readSetting(): Promise<Setting> {
         await ask(join(dirname(found.server), tool));
   }
   peers.push(`nginx ${await ask('nginx', '-v')}`, `HAProxy ${await ask('haproxy', '-v')}`);
-  for (const tool of ['redis-server', 'redis-cli', 'redis-benchmark', 'mariadb', 'curl', gnuTime])
+  for (const tool of ['redis-server', 'redis-cli', 'redis-benchmark', 'mariadb', 'sqlite3', 'curl', gnuTime])
     await ask(tool);
   if (!missing.includes('nginx') && !hasStreamModule()) missing.push('the stream module of nginx');
   if (missing.length > 0)
