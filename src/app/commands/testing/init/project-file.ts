@@ -1,4 +1,15 @@
-/** Writes the replab.yaml of `init`: a line for each detected value, and a commented line for each other. */
+/**
+ * `replab init` writes replab.yaml: the options with which replab tests the user's application against failovers.
+ * `detectProject` guesses values from the project's files. Each key of `template` becomes a comment and one of these:
+ *
+ *     the guess                        in replab.yaml
+ *     `npm start`, from package.json   serve: npm start
+ *     the same, but with a `risk`      # serve: npm start             (with a warning)
+ *     none                             # serve: ./server --port $PORT (the `sample`)
+ *
+ * The command then prints what it has detected, and what the user must still fill in for a drill (`replab drill`, which
+ * sends requests to the application while the database fails over).
+ */
 import { lstatSync } from 'node:fs';
 import { stringify } from 'yaml';
 import { usageError } from '../../../../cluster/control/errors/errors.ts';
@@ -21,7 +32,7 @@ interface TemplateEntry {
   readonly comment: string;
   /** The YAML value in the commented line, if no value was detected. */
   readonly sample?: string;
-  /** An active line instead. */
+  /** A line that is not commented out, in place of the sample. */
   readonly fallback?: string;
 }
 
@@ -90,58 +101,64 @@ export async function writeProjectFile(): Promise<DocumentResult> {
       'init',
       `${existing} already exists, and init overwrites nothing. Edit it, or remove it first.`,
     );
-  const { values, warnings: found, downloads, needsUpstream } = await detectProject();
+
+  const { values, warnings: detectionWarnings, downloads, needsUpstream } = await detectProject();
   replaceUserFile('init', path, formatFile(values));
 
-  const active = template.flatMap(({ key }) => values.filter((one) => one.key === key && !one.risk));
-  const detected: readonly Omit<Detected, 'risk'>[] = active.map(({ key, value, source, migrates }) => ({
-    key,
-    value,
-    source,
-    ...(migrates && { migrates }),
-  }));
-  const warnings = [...found, ...describeRisks(values)];
+  const detected = listActiveValues(values);
   const isKnown = (key: string): boolean => detected.some((entry) => entry.key === key);
   const missing = ['engine', 'serve', 'probe'].filter((key) => !isKnown(key));
-  // `run` and `sweep` still need an engine, but a drill can use the project's own server.
-  const missingForDrill = missing.map((key) => (key === 'engine' && needsUpstream ? 'upstream' : key));
-  const sentences = [
-    ...warnings.map((warning) => `warning: ${escapeControls(warning)}`),
-    ...(isKnown('engine') || needsUpstream ? [] : ['replab refuses the file until you fill in engine.']),
-    `For a drill, fill in ${joinWithAnd(missingForDrill)}.${needsUpstream ? '' : adviseOnSchema(isKnown)}`,
-    `If your program has the address of its database in other variables, add them to env. replab cannot see an address in its source or configuration.`,
-  ];
+  const warnings = [...detectionWarnings, ...describeRisks(values)];
 
-  // Most test suites start the application themselves, and would find its port taken.
+  const sentences = warnings.map((warning) => `warning: ${escapeControls(warning)}`);
+  if (needsUpstream) {
+    // replab has no engine for the project's database. `run` and `sweep` need one, but a drill can use the user's server.
+    const missingForDrill = missing.map((key) => (key === 'engine' ? 'upstream' : key));
+    sentences.push(`For a drill, fill in ${joinWithAnd(missingForDrill)}.`);
+  } else {
+    if (!isKnown('engine')) sentences.push('replab refuses the file until you fill in engine.');
+    sentences.push(`For a drill, fill in ${joinWithAnd(missing)}.${adviseOnSchema(isKnown)}`);
+  }
+  sentences.push(
+    `If your program has the address of its database in other variables, add them to env. replab cannot see an address in its source or configuration.`,
+  );
+
+  const nextCommands = downloads.map((engine) => advise('engines', null, ['install', engine]));
+  nextCommands.push(advise('drill', null));
+  // Suggests `--serve none`: most test suites start the application themselves, and would find its port taken.
   const runTests = advise('run', null, [], { serve: isKnown('serve') && 'none' });
+  if (isKnown('engine') && isKnown('test')) nextCommands.push(runTests);
+
   const json = { schema: 'replab.init/1', path, detected, missing, warnings };
   return {
     kind: 'document',
     json,
-    text: (style, columns) =>
-      [
-        `Wrote ${path}.`,
-        ...(detected.length === 0
-          ? []
-          : ['', table(['KEY', 'VALUE', 'FROM'], listRows(detected, columns), style), '']),
-        ...sentences.flatMap((sentence) => fold(sentence, textWidth(columns))),
-      ].join('\n'),
-    next: [
-      ...downloads.map((word) => advise('engines', null, ['install', word])),
-      advise('drill', null),
-      ...(isKnown('engine') && isKnown('test') ? [runTests] : []),
-    ],
+    text: (style, columns) => {
+      const lines = [`Wrote ${path}.`];
+      if (detected.length > 0)
+        lines.push('', table(['KEY', 'VALUE', 'FROM'], listRows(detected, columns), style), '');
+      for (const sentence of sentences) lines.push(...fold(sentence, textWidth(columns)));
+      return lines.join('\n');
+    },
+    next: nextCommands,
   };
+}
+
+/** The values that are not commented out, in the order of the file, with the fields that `--json` prints. */
+function listActiveValues(values: readonly Detected[]): readonly Omit<Detected, 'risk'>[] {
+  const active: Omit<Detected, 'risk'>[] = [];
+  for (const entry of template)
+    for (const { key, value, source, risk, migrates } of values)
+      if (key === entry.key && !risk) active.push({ key, value, source, ...(migrates && { migrates }) });
+  return active;
 }
 
 /** A long value is truncated to fit a terminal, because the file has all of it. */
 function listRows(detected: readonly Detected[], columns = Infinity): readonly (readonly string[])[] {
-  const others = Math.max(...detected.map(({ source }) => source.length)) + 'engine'.length + 4;
-  return detected.map(({ key, value, source }) => [
-    key,
-    shortenToCells(value, Math.max(20, columns - others)),
-    source,
-  ]);
+  const sourceWidth = Math.max(...detected.map(({ source }) => source.length));
+  const keyAndGapsWidth = 'engine'.length + 4;
+  const valueWidth = Math.max(20, columns - sourceWidth - keyAndGapsWidth);
+  return detected.map(({ key, value, source }) => [key, shortenToCells(value, valueWidth), source]);
 }
 
 function describeRisks(values: readonly Detected[]): readonly string[] {
@@ -158,20 +175,25 @@ function adviseOnSchema(isKnown: (key: ProjectKey) => boolean): string {
 }
 
 function formatFile(values: readonly Detected[]): string {
-  const blocks = template.map(({ key, comment, sample, fallback }) => {
-    const own = values.filter((entry) => entry.key === key);
-    const risk = own[0]?.risk;
-    const notes =
-      risk === undefined ? comment : `${comment} Check this guess first: ${escapeControls(risk)}.`;
-    const head = commentOut(fold(notes, 78).join('\n'));
-    if (own.length === 0) return head + (fallback ?? commentOut(`${key}: ${sample}`));
-    const setting = stringify({ [key]: key === 'env' ? toMap(own) : own[0]!.value }, { lineWidth: 0 });
-    return head + (risk === undefined ? setting : commentOut(setting));
-  });
+  const blocks = template.map((entry) => formatBlock(entry, values));
   return ['# Options for replab. `replab help running` describes this file.\n', ...blocks].join('\n');
 }
 
-function toMap(entries: readonly Detected[]): ReadonlyMap<string, string> {
+/** The comment and the setting of one key. */
+function formatBlock({ key, comment, sample, fallback }: TemplateEntry, values: readonly Detected[]): string {
+  const guesses = values.filter((guess) => guess.key === key);
+  const risk = guesses[0]?.risk;
+  const notes = risk === undefined ? comment : `${comment} Check this guess first: ${escapeControls(risk)}.`;
+  const head = commentOut(fold(notes, 78).join('\n'));
+  if (guesses.length === 0) return head + (fallback ?? commentOut(`${key}: ${sample}`));
+
+  const value = key === 'env' ? toEnvMap(guesses) : guesses[0]!.value;
+  const setting = stringify({ [key]: value }, { lineWidth: 0 });
+  return head + (risk === undefined ? setting : commentOut(setting));
+}
+
+/** Splits each value, such as `DB_URL=leader`, at its first `=`. */
+function toEnvMap(entries: readonly Detected[]): ReadonlyMap<string, string> {
   return new Map(entries.map(({ value }) => value.split(/=(.*)/, 2) as [string, string]));
 }
 
