@@ -1,3 +1,12 @@
+/**
+ * Injects the fault of one scenario of a drill, which tests whether the user's application survives a database failover.
+ * Here, the "server" is that application. A "probe" is the user's command that makes it write once, and a "burst" is
+ * several probes at once. replab also makes "own writes", straight to the database, to see when that is back.
+ *
+ * A scenario (`scenarios.ts`) is a short script that calls the methods of this class. For example, `inject` runs `crash`:
+ * it kills the leader, which starts the probes, waits 2 s, and promotes a follower. If the new leader takes an own write
+ * at 2.4 s, `inject` returns that time, and the caller measures from there how long the server needs to recover.
+ */
 import { doClosedPortsRefuse, noRefusal } from '../../../cluster/os/loopback.ts';
 import { assert } from '../../../lib/assert.ts';
 import { awaitAll } from '../../../lib/await-all.ts';
@@ -18,24 +27,25 @@ export interface FaultParts extends HolderParts {
   readonly scenario: DrillScenario;
   /** The value of `--outage`. */
   readonly outageMs: number | null;
-  /** `--only` or `--check` names the scenario. It has not just come with `--all`. */
+  /** The user has named the scenario with `--only` or `--check`. False if it is merely one of `--all`. */
   readonly isAskedFor: boolean;
 }
 
 /** What the probes have done at the old leader while replication was cut. */
 interface ReplicationCut {
+  /** How many have certainly passed there. */
   readonly passed: number;
-  /** The database acknowledges each write, so it is the server that insists on a follower, as with WAIT in Redis. */
+  /** None has passed although replication is asynchronous. So the server insists on a follower, as with WAIT in Redis. */
   readonly isRefused: boolean;
   /** Also true if a probe has passed around an election, at either leader. */
   readonly mayHavePassed: boolean;
 }
 
-/** The limits of replab's own writes during the fault and after it. */
+/** The timeouts of replab's own writes during the fault and after it. */
 const ownWriteMs = { during: 1000, after: 30_000 };
-/** Few clients wait longer before they connect again. */
+/** How long to wait for the server to reconnect. Few clients back off for longer. */
 const reconnectMs = 15_000;
-/** PostgreSQL logs a sequence 32 values ahead, so a new leader reuses ids only after more lost rows than that. */
+/** How many writes to lose. PostgreSQL logs a sequence 32 values ahead, so a new leader reuses ids only if more are lost. */
 const lostProbes = 40;
 /** Semi-synchronous replication acknowledges writes without a follower after a timeout, which is 10 s in MySQL. */
 const semiSyncMs = 12_000;
@@ -43,10 +53,10 @@ const semiSyncMs = 12_000;
 const afterFallbackMs = 2000;
 const bypassedSync =
   'the server got them acknowledged in spite of --sync, as with synchronous_commit=off or a cancelled query';
-/** With a fast probe, a client that retries once after a second gets through. */
+/** How long Redis answers LOADING. It is so short that, with a fast probe, a client that retries after 1 s gets through. */
 const loadingMs = { untilRequest: 3000, afterRequest: 300 };
 
-/** Injects the fault of one scenario, and records its course. Its methods throw ScenarioStop. */
+/** Its methods throw ScenarioStop to end the scenario without a verdict on the server. Times are those of `prober.nowMs`. */
 export class ScenarioFault implements ScenarioActor {
   readonly database: DrilledDatabase;
   readonly ownWrites: ScenarioCourse['ownWrites'][number][] = [];
@@ -54,7 +64,7 @@ export class ScenarioFault implements ScenarioActor {
   readonly caveats = new Set<string>();
   /** The time of the first step that has changed the cluster. */
   beganMs = 0;
-  /** The fault has not reached the server in full, so a recovery proves nothing. */
+  /** Set if the fault has not fully reached the server. The caller then throws this instead of reporting a recovery. */
   miss: ScenarioStop | null = null;
   lostWrites: LostWrites | undefined;
   readonly #parts: FaultParts;
@@ -73,34 +83,40 @@ export class ScenarioFault implements ScenarioActor {
     return this.#parts.cluster;
   }
 
-  /** Returns the time at which the database was back. An idle pool would escape most faults, so probes go on meanwhile. */
+  /** Runs the scenario, and returns the time at which the database was back. `use` says which addresses the server uses. */
   async inject(use: DatabaseUse): Promise<number> {
     const { scenario, database, prober, progress } = this.#parts;
     this.#use = use;
     if (scenario.testsRefusal === true && !(await doClosedPortsRefuse()))
       this.miss = new ScenarioStop('not-decided', noRefusal.reason, { fix: noRefusal.fix });
-    const over = new AbortController();
+
+    // The database reports each step, such as a kill. The first starts the probes: an idle pool would escape most faults.
+    const faultOver = new AbortController();
     database.onStep = (text) => {
       if (this.steps.length === 0) {
         this.beganMs = prober.nowMs;
-        this.#startTraffic(over.signal);
+        this.#startTraffic(faultOver.signal);
       }
       this.steps.push({ atMs: prober.nowMs, text });
       progress(text);
     };
+
     try {
       await scenario.act(this);
       assert(this.steps.length > 0, 'a scenario has called onStep, which starts the probes');
       await this.requireOwnWrite();
-      // An order to change the leader returns only when the other nodes follow, which can be seconds after the first write.
-      const first = this.ownWrites.find(({ node }) => node !== null && node !== database.leader);
-      const backMs = Math.max(this.steps.at(-1)!.atMs, first?.toMs ?? prober.nowMs);
+
+      // The database is back at the first write on a new leader (`database.leader` stays the old one). That can be seconds
+      // ago, because an order to change the leader returns only when the other nodes follow.
+      const newLeaderWrite = this.ownWrites.find(({ node }) => node !== null && node !== database.leader);
+      const backMs = Math.max(this.steps.at(-1)!.atMs, newLeaderWrite?.toMs ?? prober.nowMs);
       this.steps.push({ atMs: backMs, text: 'the clock starts' });
-      // A node that comes back moves the readers, so the verdict has to wait for that. The clock does not.
+
+      // Readers are moved when a node rejoins, so the verdict has to wait for that. The recovery time still counts from `backMs`.
       if (scenario.losesLeader !== true) await database.settle();
       return backMs;
     } finally {
-      over.abort();
+      faultOver.abort();
     }
   }
 
@@ -108,10 +124,12 @@ export class ScenarioFault implements ScenarioActor {
     return this.#parts.prober.burst();
   }
 
+  /** Runs `work` while the proxy in front of the database holds back the request of one probe. */
   duringRequest(work: () => Promise<void>): Promise<unknown> {
     return this.#parts.prober.hold(1, work);
   }
 
+  /** Waits for `defaultMs`. A longer `--outage` extends that, unless the server crashes. */
   async awaitOutage(defaultMs: number): Promise<void> {
     const { prober, server, outageMs, progress } = this.#parts;
     const fromMs = prober.nowMs;
@@ -124,6 +142,7 @@ export class ScenarioFault implements ScenarioActor {
     await prober.until(hasCrashed, outageMs - defaultMs, 250);
   }
 
+  /** An automatic election would end `--outage` early, so clients are then cut off from the followers too. */
   async awaitLeaderOutage(defaultMs: number): Promise<void> {
     const { database, outageMs } = this.#parts;
     if (!database.elects || outageMs === null) return await this.awaitOutage(defaultMs);
@@ -131,26 +150,32 @@ export class ScenarioFault implements ScenarioActor {
     database.onStep('the outage ends');
   }
 
-  async awaitHit(miss: string, hasHit: () => Promise<boolean>, maxMs = reconnectMs): Promise<void> {
+  /** Waits until the fault has reached the server (`hasHit`), or the server has exited. Otherwise it records a miss. */
+  async awaitHit(missReason: string, hasHit: () => Promise<boolean>, maxMs = reconnectMs): Promise<void> {
     const { prober, server, withinMs } = this.#parts;
-    if (!(await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, maxMs))))
-      this.miss = new ScenarioStop('not-decided', miss, {
+    const isHit = await prober.until(() => server.exit !== null || hasHit(), Math.min(withinMs, maxMs));
+    if (!isHit)
+      this.miss = new ScenarioStop('not-decided', missReason, {
         fix: 'let the probe use each connection of the server, and let the server reconnect sooner',
       });
   }
 
+  /** The server can make no write during `work`. So a probe that passes meanwhile hides errors, or does not write. */
   async withoutWrites(why: string, work: () => Promise<void>): Promise<void> {
     const { scenario, prober, isSecondStore } = this.#parts;
     const fromMs = prober.nowMs;
     await work();
-    // Only the migration of a client of several hosts may have used the address.
+
+    // A server that knows the single nodes finds the leader itself. Perhaps only its migration used the cluster address.
     if (scenario.needs === 'address' && this.#use!.nodes && prober.hasPassedSince(fromMs))
       throw new ScenarioStop('does-not-apply', unmetNeeds.address);
+    // A server may rightly work without its second store, the Redis of `--with`.
     if (!isSecondStore) this.#checks.requireNoPass(fromMs, why);
     else if (prober.hasPassedSince(fromMs))
       this.caveats.add(`probes passed while ${why}; that suits a cache, but may not suit a queue or a lock`);
   }
 
+  /** Freezes the nodes. First the proxy holds back each kind of query once, so that each has to run into a timeout. */
   async pauseDuringQueries(nodes: readonly NodeId[]): Promise<void> {
     const { scenario, database, prober, progress } = this.#parts;
     const step = { atMs: prober.nowMs, text: 'the proxy holds queries' };
@@ -169,27 +194,30 @@ export class ScenarioFault implements ScenarioActor {
             fix: 'let the server write, and not the probe itself',
           });
     }
-    const miss = await holder.holdEachQuery(samples);
-    if (miss !== null)
-      this.miss = new ScenarioStop('not-decided', miss, {
+
+    const missReason = await holder.holdEachQuery(samples);
+    if (missReason !== null)
+      this.miss = new ScenarioStop('not-decided', missReason, {
         fix: 'close a connection whose query has timed out, and give --within more time than the timeouts and pauses of the server',
       });
+
     await database.order('pause', nodes);
-    this.steps.unshift(step);
+    this.steps.unshift(step); // Only now, because `onStep` starts the probes only if `steps` is empty.
     await holder.holdOld();
   }
 
-  /** The requests that wait without harm. */
+  /** Counts the unanswered requests that are only heartbeats of the server's driver, and so wait without harm. */
   countHeartbeats(waiting: readonly WaitingRequest[]): number {
     return waiting.filter((request) => this.#holder?.isHeartbeat(request) === true).length;
   }
 
+  /** Cuts replication, lets probes write to the leader, kills it, and counts the writes that the new leader lacks. */
   async loseWrites(): Promise<void> {
     const { cluster } = this;
     const countDrops = await cluster.watchDrops();
-    const from = this.#parts.prober.probes.length;
+    const probesBeforeCut = this.#parts.prober.probes.length;
     const cut = await cluster.cutReplication(async () => {
-      const probed = await this.#probeWithoutFollowers(from);
+      const probed = await this.#probeWithoutFollowers(probesBeforeCut);
       await cluster.order('kill', [cluster.leader]);
       return probed;
     });
@@ -201,7 +229,10 @@ export class ScenarioFault implements ScenarioActor {
     else this.#recordWithoutPass(cut, drops);
   }
 
-  /** Probes have passed without a follower, so writes that may have waited for one count too. */
+  /**
+   * `yes`, `perhaps` and `no` count the dropped writes by whether the database had acknowledged them. `unknown` says why
+   * there may be more. Probes have passed without a follower, so those under `perhaps` count as lost too.
+   */
   #recordLoss(probes: number, { yes, perhaps, no, unknown }: DropCounts): void {
     if (yes + perhaps > 0 || unknown !== null) this.lostWrites = { count: yes + perhaps, unknown, probes };
     else if (no > 0) this.lostWrites = { count: 0, unknown: bypassedSync, probes };
@@ -212,6 +243,7 @@ export class ScenarioFault implements ScenarioActor {
       );
   }
 
+  /** No probe has certainly passed at the old leader, so only writes that were certainly acknowledged count as lost. */
   #recordWithoutPass({ isRefused, mayHavePassed }: ReplicationCut, drops: DropCounts): void {
     const { yes, perhaps, no, unknown } = drops;
     if (yes > 0 && !isRefused) this.lostWrites = { count: yes, unknown, probes: 0 };
@@ -230,52 +262,57 @@ export class ScenarioFault implements ScenarioActor {
     }
   }
 
-  /** Sends bursts until enough probes have passed at the old leader, or until it is clear that none will. `from` probes are older than the cut. */
-  async #probeWithoutFollowers(from: number): Promise<ReplicationCut> {
+  /** Sends bursts until enough probes have passed at the old leader, or until it is clear that no more will. */
+  async #probeWithoutFollowers(probesBeforeCut: number): Promise<ReplicationCut> {
     const { prober, server, withinMs, isAskedFor, progress } = this.#parts;
     const { cluster } = this;
-    // Probes may give up before semi-synchronous replication does, so a verdict has to wait for the latter.
+    // A semi-synchronous leader goes on alone after a timeout. Probes may give up sooner, so the cut has to outlast it.
     const cutMs = isAskedFor ? Math.max(semiSyncMs, cluster.syncTimeoutMs + afterFallbackMs) : 0;
     const endMs = prober.nowMs + cutMs;
 
-    for (let passed = 0; ;) {
+    let passedBefore = 0;
+    for (;;) {
       const burstMs = Math.max(prober.patienceMs, Math.min(withinMs, semiSyncMs), endMs - prober.nowMs);
       const burst = await prober.burst(burstMs);
-      const now = prober.probes.slice(from).filter(({ exit }) => exit === 0).length;
+      const passed = prober.probes.slice(probesBeforeCut).filter(({ exit }) => exit === 0).length;
       const hasWaitedOut = isAskedFor && prober.nowMs >= endMs;
-      const isRefused = now === 0 && cluster.isAsynchronous && (hasWaitedOut || burst.every(hasFailed));
-      const cut = { passed, isRefused, mayHavePassed: now > 0 };
-      // After an election, probes pass at the new leader, which keeps their writes.
-      if (isRefused || server.exit !== null || !(await cluster.hasSameLeader())) return cut;
-      if (now >= lostProbes) return { ...cut, passed: now };
+      const isRefused = passed === 0 && cluster.isAsynchronous && (hasWaitedOut || burst.every(hasFailed));
 
-      if (now === 0 && !isAskedFor) throw skipLostWrites();
-      if (now === passed && (now > 0 || hasWaitedOut)) return cut;
-      if (now === 0) progress('no probe passes; waiting whether the leader goes on without its followers');
-      passed = now;
+      // The last burst counts only if the leader is the same. After an election, its writes may be safe at the new one.
+      const withoutLastBurst = { passed: passedBefore, isRefused, mayHavePassed: passed > 0 };
+      if (isRefused || server.exit !== null || !(await cluster.hasSameLeader())) return withoutLastBurst;
+      if (passed >= lostProbes) return { ...withoutLastBurst, passed };
+
+      if (passed === 0 && !isAskedFor) throw skipLostWrites();
+      const hasStalled = passed === passedBefore && (passed > 0 || hasWaitedOut);
+      if (hasStalled) return withoutLastBurst;
+      if (passed === 0) progress('no probe passes; waiting whether the leader goes on without its followers');
+      passedBefore = passed;
     }
   }
 
+  /** Makes Redis answer LOADING, as after a restart, until the server has sent it a request. */
   async answerLoading(): Promise<void> {
     const { prober } = this.#parts;
     const { cluster } = this;
-    // A request can also come from a loop of the server. A probe has sent its own once it would usually have ended.
-    const usualMs = Math.min(...prober.probes.map(({ fromMs, toMs }) => toMs! - fromMs));
+    // The first request may come from a background loop of the server. So also wait as long as the fastest probe took.
+    const probeMs = Math.min(...prober.probes.map(({ fromMs, toMs }) => toMs! - fromMs));
+    const hasRequest = async (): Promise<boolean> =>
+      prober.nowMs > this.beganMs + probeMs && (await cluster.viewGate()).kinds.length > 0;
     await cluster.whileLoading(async () => {
       await new QueryHolder(this.#parts, [cluster.leader, ...cluster.followers]).watch();
       cluster.onStep('the nodes answer LOADING');
       await this.awaitHit(
         'the probe is too slow, or the server sent no request while the nodes were loading',
-        async () => prober.nowMs > this.beganMs + usualMs && (await cluster.viewGate()).kinds.length > 0,
+        hasRequest,
         loadingMs.untilRequest,
       );
       await prober.wait(loadingMs.afterRequest);
     });
-    const from = this.beganMs;
-    if (
-      (await cluster.viewGate()).fromProbes > 0 &&
-      prober.probes.some((one) => one.fromMs >= from && hasFailed(one))
-    )
+
+    // The gate is the part of the proxy that watches requests. A probe that uses Redis itself can fail without the server.
+    const doProbesUseDatabase = (await cluster.viewGate()).fromProbes > 0;
+    if (doProbesUseDatabase && prober.probes.some((run) => run.fromMs >= this.beganMs && hasFailed(run)))
       this.miss = new ScenarioStop(
         'not-decided',
         'a probe failed, perhaps at its own request to the database',
@@ -293,40 +330,48 @@ export class ScenarioFault implements ScenarioActor {
       );
   }
 
-  /** A write that still waits for the old leader when the fault is `over` would make the outage look longer. */
+  /** Returns whether the database takes a write of replab. */
   async tryOwnWrite(withinMs = ownWriteMs.after, over?: AbortSignal): Promise<boolean> {
     const { prober, cluster } = this.#parts;
-    // replab never logs in to the user's server. There the proxy makes the outage, so it knows the end.
+    // With `--upstream`, replab never logs in to the user's database. Its proxy makes the outage, so it knows the end.
     if (cluster === null) return true;
     const fromMs = prober.nowMs;
     const node = await cluster.write(withinMs);
+    // A write that still waited for the old leader when the fault was `over` would make the outage look longer.
     if (over?.aborted !== true) this.ownWrites.push({ fromMs, toMs: prober.nowMs, node });
     return node !== null;
   }
 
   async requireOwnWrite(): Promise<void> {
-    if (!(await this.#parts.prober.until(() => this.tryOwnWrite(ownWriteMs.after / 6), ownWriteMs.after)))
+    const attempt = (): Promise<boolean> => this.tryOwnWrite(ownWriteMs.after / 6);
+    if (!(await this.#parts.prober.until(attempt, ownWriteMs.after)))
       throw new ScenarioStop('not-decided', 'the database took no write of replab either', {
         fix: clusterFix,
       });
   }
 
+  /** Runs probes and own writes in the background, each in a loop, until the fault is `over`. */
   #startTraffic(over: AbortSignal): void {
     const { scenario, prober } = this.#parts;
     const repeat = async (step: () => Promise<unknown>): Promise<void> => {
       while (!over.aborted) await step();
     };
-    // In a long outage, probes that wait must leave room for those that show the recovery.
-    const probe = (): Promise<void> =>
-      prober.probes.filter(({ exit }) => exit === null).length < maxOpen / 2 ? this.probe() : prober.wait();
+    const probe = (): Promise<void> => {
+      // In a long outage, hanging probes must leave room for those that show the recovery.
+      const hanging = prober.probes.filter(({ exit }) => exit === null).length;
+      return hanging < maxOpen / 2 ? this.probe() : prober.wait();
+    };
     const write = (): Promise<unknown> =>
       awaitAll<unknown>([this.tryOwnWrite(ownWriteMs.during, over), prober.wait(250)]);
-    // A loop fails only when the prober has stopped, which the next step of the trial reports.
-    void Promise.allSettled((scenario.countsTraffic === true ? [probe] : [probe, write]).map(repeat));
+
+    // Own writes would distort a scenario that counts the requests or writes of the server.
+    const loops = scenario.countsTraffic === true ? [probe] : [probe, write];
+    // A loop fails only when the prober has stopped, which the caller's next step reports.
+    void Promise.allSettled(loops.map(repeat));
   }
 }
 
-/** `--all --sync` has passed in earlier releases, so it must not get a failover that could fail it. */
+/** A drill with `--all --sync` passed in earlier releases. To keep it so, this failover runs only if the user asks for it. */
 function skipLostWrites(): ScenarioStop {
   return new ScenarioStop('does-not-apply', 'no probe passed at the old leader while replication was cut', {
     notes: ['--check lost-writes goes on with the failover, and checks that it loses nothing'],
