@@ -1,3 +1,14 @@
+/**
+ * A client's connection to one node of a real database, such as PostgreSQL. It wraps the engine's driver, and adds a
+ * deadline, read-your-writes, and an exact account of a failure, which tells the caller whether a retry is safe:
+ *
+ *                         before the operation was sent   after that, so it may have taken effect
+ *     the time is up      late                            silent
+ *     the driver throws   unreachable                     lost
+ *
+ * For example, a `put` with a limit of 1 s to a paused server is `late` if the login hangs, and `silent` if the
+ * connection was open already. Each of the four but `late` ends the connection for good: later requests are `unreachable`.
+ */
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/requests/request.ts';
@@ -15,11 +26,11 @@ import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { pollUntil } from '../../os/poll.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';
 
-const pauseMs = 10;
+/** The pause between two looks at the log of a lagging replica. */
+const pollMs = 10;
 /** A server ends a statement this long after its client gave up, so that the client reports its own timeout. */
 const sqlGraceMs = 200;
 
-/** Talks to one server of a real engine. */
 export class DriverConnection implements NodeConnection {
   readonly #engine: ServerEngine;
   readonly #cluster: ClusterConnection;
@@ -37,14 +48,15 @@ export class DriverConnection implements NodeConnection {
   }
 
   async ask(op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
-    const end = performance.now() + withinMs;
+    const deadline = performance.now() + withinMs;
     const { name, kind, attached } = this.#cluster;
     if (!kind.descriptor.accepted.operations.includes(op.kind)) {
       const detail = `${kind.engine.title} does not have the operation \`${op.kind}\``;
       return answerWith({ type: 'refused', code: 'unsupported', detail });
     }
+    // An attached cluster is the user's own. The guard throws if the operation could change the user's data.
     if (attached !== undefined) guardAttached(attached, name, kind.descriptor, op);
-    return await this.#turns.run(() => this.#askNow(op, parts, end));
+    return await this.#turns.run(() => this.#askNow(op, parts, deadline));
   }
 
   close(): void {
@@ -53,22 +65,27 @@ export class DriverConnection implements NodeConnection {
     this.#driver = null;
   }
 
-  async #askNow(op: ClientOp, parts: RequestParts, end: number): Promise<Exchange> {
+  async #askNow(op: ClientOp, parts: RequestParts, deadline: number): Promise<Exchange> {
     if (this.#ended.signal.aborted) return { type: 'unreachable', detail: 'the connection has ended' };
+    // The snapshot is replab's view of the cluster: its nodes, their roles, and the settings.
     const snapshot = await this.#cluster.recentSnapshot();
-    if (end <= performance.now()) return { type: 'late' };
-    const late = new AbortController();
+    if (deadline <= performance.now()) return { type: 'late' };
+
+    // At the deadline, closing the driver makes its pending call throw.
+    const timeUp = new AbortController();
     const timer = setTimeout(() => {
-      late.abort();
+      timeUp.abort();
       this.#driver?.close();
-    }, end - performance.now());
+    }, deadline - performance.now());
+
     let isSent = false;
     let outcome: DriverOutcome;
     try {
-      const driver = await this.#connect(AbortSignal.any([late.signal, this.#ended.signal]));
-      const unseen = await this.#awaitSeen(driver, snapshot, parts, end);
-      if (unseen !== null) return answerWith(unseen);
-      late.signal.throwIfAborted();
+      const driver = await this.#connect(AbortSignal.any([timeUp.signal, this.#ended.signal]));
+      const refusal = await this.#awaitCatchUp(driver, snapshot, parts, deadline);
+      if (refusal !== null) return answerWith(refusal);
+      timeUp.signal.throwIfAborted();
+
       isSent = true;
       const members = snapshot.nodes.map(({ id }) => id);
       const options = findOptionsInForce(snapshot, this.#cluster.spec.options);
@@ -77,23 +94,28 @@ export class DriverConnection implements NodeConnection {
         options,
         members,
         isLocal: parts.local === true,
-        sqlEndMs: end + sqlGraceMs,
+        sqlEndMs: deadline + sqlGraceMs,
       });
     } catch (error) {
-      if (error instanceof ReplabError && !isSent) throw error;
-      // A login or a question about the log that gets no answer has changed nothing.
-      if (late.signal.aborted && !isSent) return { type: 'late' };
-      this.close();
-      if (late.signal.aborted) return { type: 'silent' };
-      const type = isSent ? 'lost' : 'unreachable';
-      const serverError = quoteServerError(error, this.#cluster.attached?.servers[this.#target.node]);
-      return serverError === null
-        ? { type, detail: (error as Error).message }
-        : { type, detail: serverError, serverError };
+      return this.#handleFailure(error, isSent, timeUp.signal.aborted);
     } finally {
       clearTimeout(timer);
     }
     return answerWith(await this.#translate(outcome, snapshot));
+  }
+
+  /** Applies the table at the top of this file. An error of replab itself, before the operation was sent, is thrown. */
+  #handleFailure(error: unknown, isSent: boolean, isTimeUp: boolean): Exchange {
+    if (error instanceof ReplabError && !isSent) throw error;
+    // Only the login or a look at the log got no answer. That has changed nothing, so the next request may connect again.
+    if (isTimeUp && !isSent) return { type: 'late' };
+
+    this.close();
+    if (isTimeUp) return { type: 'silent' };
+    const type = isSent ? 'lost' : 'unreachable';
+    const serverError = quoteServerError(error, this.#cluster.attached?.servers[this.#target.node]);
+    if (serverError === null) return { type, detail: (error as Error).message };
+    return { type, detail: serverError, serverError };
   }
 
   async #connect(signal: AbortSignal): Promise<Driver> {
@@ -107,42 +129,52 @@ export class DriverConnection implements NodeConnection {
     return driver;
   }
 
-  /** Real engines know no sessions, so the client asks the server where its log is. Null: it has what is needed. */
-  async #awaitSeen(
+  /**
+   * Read-your-writes, which the servers do not offer themselves. `after` has the log positions that the client has
+   * written or seen. This polls the server for up to `waitMs`, until its log contains them. Returns null if the operation
+   * may be sent, and else a refusal, such as `behind`.
+   */
+  async #awaitCatchUp(
     driver: Driver,
     snapshot: Snapshot,
     { after = [], waitMs = 0 }: RequestParts,
-    end: number,
+    deadline: number,
   ): Promise<Outcome | null> {
+    // Only an engine whose nodes share one log has rules to compare positions.
     const { points } = this.#cluster.kind.rules;
     if (after.length === 0 || points === undefined) return null;
-    const poll = async (): Promise<Extract<Outcome, { readonly type: 'refused' }> | null> => {
-      const { point } = await driver.locate();
-      if (point === null) return { type: 'refused', code: 'copying' };
-      return await points.refuseUnseen(this.#cluster, snapshot, point, after);
+
+    const findRefusal = async (): Promise<Extract<Outcome, { readonly type: 'refused' }> | null> => {
+      const { point: logEnd } = await driver.locate();
+      if (logEnd === null) return { type: 'refused', code: 'copying' }; // It has no data yet.
+      return await points.refuseUnseen(this.#cluster, snapshot, logEnd, after);
     };
-    return await pollUntil(poll, {
-      pauseMs,
-      withinMs: Math.min(waitMs, end - 10 * pauseMs - performance.now()),
+    return await pollUntil(findRefusal, {
+      pauseMs: pollMs,
+      withinMs: Math.min(waitMs, deadline - 10 * pollMs - performance.now()),
       signal: this.#ended.signal,
-      isDone: (unseen) => unseen?.code !== 'behind',
+      isDone: (refusal) => refusal?.code !== 'behind',
     });
   }
 
+  /** Puts a driver's answer into replab's terms. A point in the engine's log, such as an LSN, becomes the position `at`. */
   async #translate(outcome: DriverOutcome, snapshot: Snapshot): Promise<Outcome> {
     const { rules } = this.#cluster.kind;
-    const resolve = async (point: LogPoint | undefined): Promise<Position> =>
-      (point && (await rules.points?.resolve(this.#cluster, snapshot, point))) ?? zeroPosition;
     if (outcome.type === 'refused') {
+      // If another node may take the write, as after `not-leader`, the refusal names the leader.
       const leader = snapshot.health.shards[0]!.writers.find((id) => id !== this.#target.node) ?? null;
       return rules.leader?.refusals.includes(outcome.code) === true ? { ...outcome, leader } : outcome;
     }
+
+    const toPosition = async (point: LogPoint | undefined): Promise<Position> =>
+      (point && (await rules.points?.resolve(this.#cluster, snapshot, point))) ?? zeroPosition;
+    // `ok` always has a position, if only the zero one. Any other outcome has one only if the driver gave a point.
     if (outcome.type === 'ok') {
       const { point, ...rest } = outcome;
-      return { ...rest, at: await resolve(point) };
+      return { ...rest, at: await toPosition(point) };
     }
     const { point, ...rest } = outcome;
-    return point === undefined ? rest : { ...rest, at: await resolve(point) };
+    return point === undefined ? rest : { ...rest, at: await toPosition(point) };
   }
 }
 
@@ -150,6 +182,7 @@ function answerWith(outcome: Outcome): Exchange {
   return { type: 'answer', outcome, leaderAddress: null };
 }
 
+/** The settings of the cluster now. One that the snapshot does not know keeps its value from the start. */
 export function findOptionsInForce({ options }: Snapshot, atStart: ModeOptions): ModeOptions {
   const known = Object.entries(options).filter((pair): pair is [string, string] => pair[1] !== null);
   return { ...atStart, ...Object.fromEntries(known) };
