@@ -1,3 +1,12 @@
+/**
+ * Chooses the SQL files that `--init PATH` loads into a new cluster, and their order. A folder with the layout of a
+ * migration tool (Flyway, Prisma, goose, ...) runs as that tool would run it on an empty database. Any other folder runs
+ * as plain scripts, sorted by name, each on its own connection.
+ *
+ *     the folder has                            tool             files that run
+ *     2_a.up.sql, 2_a.down.sql, 10_b.up.sql     golang-migrate   2_a.up.sql, then 10_b.up.sql
+ *     schema.sql, data.sql, notes.txt           none             data.sql, then schema.sql
+ */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
@@ -27,53 +36,54 @@ import {
 
 /** The files of one `--init`. */
 export interface InitFiles {
-  /** One list for each connection, with whole paths as names. */
+  /** The files in their order, with one list for each database connection. Their names include the folder. */
   readonly sessions: MigrationLayout['sessions'];
   readonly layout?: MigrationLayout;
   readonly report?: FolderReport;
   /** Notes and warnings about the choice of the files. */
   readonly messages: readonly string[];
-  /** About the chosen files that may be down migrations. */
+  /** A warning for each chosen file that may be a down migration, which undoes another one. */
   readonly downWarnings?: readonly string[];
 }
 
 /**
- * The ways to read a folder. Each later one is a fallback that keeps the folders of a release loading.
- * - `required` (0.3.0) skips the optional callbacks of a layout.
- * - `by-name` (0.3.0) also sorts numbered files by name, if they may be plain scripts.
- * - `plain` (0.2.0) knows no tool, but skips down migrations.
+ * The ways to read a folder. The caller tries them in this order, until the files load. All but the first imitate an
+ * earlier release of replab, so that a folder that loaded then still loads.
+ * - `full` runs all that the tool would run.
+ * - `required` (0.3.0) skips the tool's optional callbacks, such as Flyway's afterMigrate.sql.
+ * - `by-name` (0.3.0) also sorts numbered files by name (10 before 2), if they may be plain scripts.
+ * - `plain` (0.2.0) ignores the tool, but skips down migrations. Where that would give wrong data, it is like `required`.
  */
 export const folderRules = ['full', 'required', 'by-name', 'plain'] as const;
 export type FolderRule = (typeof folderRules)[number];
 
 export function listInitFiles(path: string, rule: FolderRule, options: InitOptions): InitFiles {
-  // If the path cannot be read at all, `readInitFile` says why.
   const entries = path === '-' ? null : tryOr(() => readdirSync(path), null);
-  if (entries === null) {
-    // The user may have added a file that the folder's tool skips. As a plain script, it must not run twice.
-    const isInFolder = options.paths.some((folder) => resolve(folder) === resolve(path, '..'));
-    const isCovered =
-      rule === 'plain' && isInFolder && listPlainScripts(dirname(path)).includes(basename(path));
-    return { sessions: isCovered ? [] : [[{ name: path }]], messages: [] };
-  }
-  const top = entries.filter((name) => !name.startsWith('.')).toSorted();
-  const isPlain = rule === 'plain' && listPlainScripts(path).length > 0;
-  const seen = top.filter((name) => !isPlain || !sureDownName.test(name));
-  const layout = isPlain ? null : findLayout(path, seen, options.sql);
-  const byName = layout === null || (rule === 'by-name' && layout.mayGoByName === true);
+  // It is standard input, a file, or unreadable. In the last case, `readInitFile` later says why.
+  if (entries === null)
+    return { sessions: runsWithItsFolder(path, rule, options) ? [] : [[{ name: path }]], messages: [] };
+
+  // Find the tool. Null: the folder has plain scripts.
+  const names = entries.filter((name) => !name.startsWith('.')).toSorted();
+  const ignoresTool = rule === 'plain' && listPlainScripts(path).length > 0;
+  const candidates = ignoresTool ? names.filter((name) => !sureDownName.test(name)) : names;
+  const layout = ignoresTool ? null : findLayout(path, candidates, options.sql);
+
+  // Choose the files.
+  const goesByName = layout === null || (rule === 'by-name' && layout.mayGoByName === true);
   const runs = ({ name }: Migration): boolean => rule === 'full' || layout?.optional?.includes(name) !== true;
-  const files = byName
-    ? listScripts(path, seen, isPlain)
+  const chosen = goesByName
+    ? listScripts(path, candidates, ignoresTool)
     : layout.sessions.map((session) => session.filter(runs));
-  const sessions = files.map((session) => session.map((file) => ({ ...file, name: join(path, file.name) })));
-  const applied = new Set(files.flat().map(({ name }) => name));
-  const leftOut = (layout?.names ?? top).filter((name) => !applied.has(name));
-  const downWarnings = [...applied]
-    .filter((name) => (layout === null || layout.isGuess === true) && downName.test(name))
-    .map(
-      (name) =>
-        `warning: --init runs ${join(path, name)}, although its name looks like that of a down migration. If it is one, run its tool with --setup.`,
-    );
+  const withFolder = (file: Migration): Migration => ({ ...file, name: join(path, file.name) });
+  const sessions = chosen.map((session) => session.map(withFolder));
+
+  // Tell the user what runs, and what does not.
+  const applied = new Set(chosen.flat().map(({ name }) => name));
+  const leftOut = (layout?.names ?? names).filter((name) => !applied.has(name));
+  const isToolCertain = layout !== null && layout.isGuess !== true;
+  const mayBeDown = isToolCertain ? [] : [...applied].filter((name) => downName.test(name));
+  const downWarnings = mayBeDown.map((name) => warnOfDownMigration(join(path, name)));
   if (layout === null)
     return { sessions, downWarnings, messages: describeScripts(path, [...applied], leftOut, options) };
   const report = { path, tool: layout.tool, applied: [...applied], leftOut };
@@ -81,34 +91,54 @@ export function listInitFiles(path: string, rule: FolderRule, options: InitOptio
 }
 
 /**
- * Empty if plain scripts would give wrong data: a subfolder may have migrations, only Flyway knows when a file runs, or
- * the names sort differently from the versions.
+ * With `--init db --init db/seed.sql`, the user adds a file that the folder's tool skips. But under the rule `plain`, the
+ * folder runs that file too, and it must not run twice.
  */
+function runsWithItsFolder(file: string, rule: FolderRule, { paths }: InitOptions): boolean {
+  const isFolderGiven = paths.some((folder) => resolve(folder) === resolve(file, '..'));
+  return rule === 'plain' && isFolderGiven && listPlainScripts(dirname(file)).includes(basename(file));
+}
+
+function warnOfDownMigration(file: string): string {
+  return `warning: --init runs ${file}, although its name looks like that of a down migration. If it is one, run its tool with --setup.`;
+}
+
+/** The SQL files of a folder without down migrations. Empty if running them by name would give wrong data. */
 function listPlainScripts(path: string): readonly string[] {
   const names = listFiles(path, maxLevels);
   const scripts = names.filter((name) => sqlName.test(name) && !sureDownName.test(name));
-  const versions = scripts.flatMap((name) => {
-    const [, prefix, version] = /^(V?)(\d+(?:[._]\d+)*)/.exec(name) ?? [];
-    return version === undefined ? [] : prefix + padVersion(version);
-  });
-  const isUnfit =
-    names.some((name) => /\/$|\.sql\.conf$/.test(name)) ||
-    scripts.some((name) => /\/|^(?:(?:before|after)[A-Z]|R__|B[\d._]+__)/.test(name)) ||
-    versions.slice(1).some((version, i) => version < versions[i]!);
-  return isUnfit ? [] : scripts;
+
+  // A subfolder has SQL, or may have some: a name that ends with a slash is a folder that cannot be read.
+  if (scripts.some((name) => name.includes('/')) || names.some((name) => name.endsWith('/'))) return [];
+  // Only Flyway knows when to run a file with a .conf, a callback, or a repeatable (R) or baseline (B) migration.
+  if (names.some((name) => name.endsWith('.sql.conf'))) return [];
+  if (scripts.some((name) => /^(?:(?:before|after)[A-Z]|R__|B[\d._]+__)/.test(name))) return [];
+
+  // The names must sort as their versions do, which V10__b.sql and V2__a.sql do not.
+  let previousVersion = '';
+  for (const name of scripts) {
+    const [, prefix, digits] = /^(V?)(\d+(?:[._]\d+)*)/.exec(name) ?? [];
+    if (digits === undefined) continue;
+    const version = prefix + padVersion(digits);
+    if (version < previousVersion) return [];
+    previousVersion = version;
+  }
+  return scripts;
 }
 
-function findLayout(path: string, top: readonly string[], sql: SqlDialect): MigrationLayout | null {
+/** Null if no tool has made the folder. Throws if one has, but replab cannot run the folder as that tool would. */
+function findLayout(path: string, names: readonly string[], sql: SqlDialect): MigrationLayout | null {
   const refuse = (sentence: string): Error => usageError('up', escapeControls(sentence));
   let layout: MigrationLayout | null;
   try {
-    layout = findMigrationLayout(path, top);
+    layout = findMigrationLayout(path, names);
   } catch (error) {
     if (!(error instanceof MigrationRefusal)) throw error;
     throw refuse(
       `${error.message}. Correct the folder, or ${adviseTool(error.tool, sql)}. With one --init for each file, they run as plain SQL.`,
     );
   }
+
   const unreadable = layout?.names.find((name) => name.endsWith('/'));
   if (unreadable !== undefined)
     throw refuse(`${join(path, unreadable)} cannot be read, and may have migrations.`);
@@ -117,18 +147,22 @@ function findLayout(path: string, top: readonly string[], sql: SqlDialect): Migr
   return layout;
 }
 
-/** Any other folder stands for its SQL files in the order of their names, as docker-entrypoint-initdb.d does. */
+/**
+ * The SQL files in the order of their names, as docker-entrypoint-initdb.d runs them. With `guessesLineRules`, a file
+ * with a mark such as `-- +goose Down` still runs without its down part.
+ */
 function listScripts(
   path: string,
-  top: readonly string[],
+  names: readonly string[],
   guessesLineRules: boolean,
-): readonly (readonly Migration[])[] {
-  // Releases skipped a file such as `rollback.SQL`, and running it would destroy the data that they loaded.
-  const sql = top.filter((name) => (downName.test(name) ? lowerSqlName : sqlName).test(name));
-  if (sql.length === 0) {
-    const inner = listFiles(path, 3).find((name) => sqlName.test(name));
+): InitFiles['sessions'] {
+  // The extension may have any case, except in a name such as `rollback.SQL`. Earlier releases skipped that file, and
+  // running it now would destroy the data that the other files load.
+  const scripts = names.filter((name) => (downName.test(name) ? lowerSqlName : sqlName).test(name));
+  if (scripts.length === 0) {
+    const nested = listFiles(path, 3).find((name) => sqlName.test(name));
     const hint =
-      inner === undefined ? '' : ` The folder ${join(path, dirname(inner).split('/')[0]!)} has some.`;
+      nested === undefined ? '' : ` The folder ${join(path, dirname(nested).split('/')[0]!)} has some.`;
     throw usageError(
       'up',
       escapeControls(
@@ -136,5 +170,5 @@ function listScripts(
       ),
     );
   }
-  return sql.map((name) => [{ name, ...(guessesLineRules && guessLineRules(join(path, name))) }]);
+  return scripts.map((name) => [{ name, ...(guessesLineRules && guessLineRules(join(path, name))) }]);
 }
