@@ -1,3 +1,19 @@
+/**
+ * Coordinates a put or a deletion in leaderless (Dynamo-style) replication. It makes the new version of the key, and
+ * passes it to `WriteCopies`, which sends it to the other replicas and answers when a write quorum has it.
+ *
+ * Each version has a unique *dot* (who made it, and a counter). A write brings a *context*: the version vector of what its
+ * client has read. It replaces the versions that the context covers, and concurrent ones stay as *siblings*:
+ *
+ *     write at n1   context   new dot   values of the key
+ *     put milk      empty     n1:1      milk
+ *     put eggs      n1:1      n1:2      eggs
+ *     put ham       n1:1      n1:3      eggs, ham (this client has not read eggs)
+ *
+ * With `versions=lww` (last write wins), only the version with the newest timestamp stays. A deletion writes a tombstone.
+ * The *homes* of a key (`task.replicas`) are the nodes that store it. In a sloppy quorum, a *stand-in* takes the place of a
+ * home that is suspected to be down, and keeps the write as a hint.
+ */
 import { exceedsJsonBytes } from '../../lib/text.ts';
 import { describeQuorum, isRegional, unmetIn } from '../requests/levels.ts';
 import { maxEntryBytes, maxSiblings } from '../requests/limits.ts';
@@ -32,14 +48,15 @@ import type { Task } from './task.ts';
 
 /** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */
 const maxSkip = 2 ** 40;
-/** With a wrong clock, every write of a load can lose. */
+/** Limits the `conflict` events: under `lww`, every write of a node whose clock is behind can cause one. */
 const conflictEventsPerSecond = 5;
 
-/** Makes the versions that clients ask for. */
+/** The replica asks `canMake` (if not, it forwards the write), reads the key if `needsRead`, and calls `begin`. */
 export class Writes {
   readonly #parts: LeaderlessParts;
   readonly #copies: WriteCopies;
   #made = 0;
+  /** The writes that have lost at once under `lww`, in the current second. */
   #overruled = { sinceMs: -Infinity, count: 0 };
 
   constructor(parts: LeaderlessParts, copies: WriteCopies) {
@@ -52,7 +69,7 @@ export class Writes {
     return this.#made;
   }
 
-  /** A home makes a write while its disk has room. A stand-in does so only if it suspects all homes. */
+  /** Whether this node may coordinate the write. A stand-in may only if it suspects all homes. */
   canMake({ replicas, standIns, settings }: Task): boolean {
     const { core, detector } = this.#parts;
     if (core.store.local.isFull()) return false;
@@ -61,8 +78,9 @@ export class Writes {
   }
 
   /**
-   * A write without a context replaces the versions at the replicas, so it has to read them first. Only the put of a
-   * client with a name is different: if this client has read nothing, its write replaces nothing.
+   * Whether the key must first be read from its homes. A deletion must know what there is to remove. A blind put (no
+   * context and no client name, as from a Redis client) is to replace whatever they have. A named client without a context
+   * has read nothing, so its put replaces nothing.
    */
   needsRead({ op, request, context, settings }: Task): boolean {
     if (op.kind === 'del') return true;
@@ -70,42 +88,44 @@ export class Writes {
     return isBlind && settings.versions !== 'lww';
   }
 
+  /** Carries out the write, or refuses it. `read` is what the homes showed, or null if the write needed no read. */
   begin(task: Task, read: FirstRead | null): void {
     const { core, keys, hints } = this.#parts;
-    const { key, replicas, request, settings } = task;
+    const { asker, key, replicas, request, settings } = task;
     if (this.refuseIfHopeless(task)) return;
-    // Stand-ins do not know the values on the homes, so these would all stay.
-    if (task.op.kind === 'del' && task.context === null && read?.sources.copies === 0)
-      return core.refuse(
-        task.asker,
-        `a deletion must read the key at one of ${nodeList(replicas)}`,
-        replicas,
-      );
+
+    // If only stand-ins have answered, the read has missed the values on the homes, and these would survive the deletion.
+    const isDeletion = task.op.kind === 'del';
+    if (isDeletion && task.context === null && read?.sources.copies === 0)
+      return core.refuse(asker, `a deletion must read the key at one of ${nodeList(replicas)}`, replicas);
+
+    // A retry gets the version that its first attempt has made.
     const old = replicas.includes(core.self) ? keys.get(key) : hints.get(key);
-    const repeated = old.siblings.find((one) => isOf(one, request.client, request.seq));
-    if (repeated !== undefined) this.#copies.begin(this.#describe(task, repeated, old));
-    else if (read !== null && task.op.kind === 'del' && !isThere(read.seen, task.context, settings.versions))
-      this.#keepDeleted(read);
-    else this.#write(task, old, task.context ?? contextOf(read?.seen ?? null, old));
+    const repeated = old.siblings.find((version) => isMadeBy(version, request.client, request.seq));
+    if (repeated !== undefined) this.#copies.begin(this.#prepareAnswer(task, repeated, old));
+    else if (isDeletion && read !== null && !hasSomethingToDelete(read.seen, task.context, settings.versions))
+      this.#finishEmptyDeletion(read);
+    else this.#write(task, old, task.context ?? inferContext(read?.seen ?? null, old));
   }
 
+  /** Refuses the write, and returns true, if suspected nodes leave no quorum or this node has no place for the key. */
   refuseIfHopeless(task: Task): boolean {
     const { core, detector } = this.#parts;
     const { asker, replicas, need, settings } = task;
     const suspects = replicas.filter((node) => detector.isSuspected(node));
     const standIns = new StandIns(this.#parts, task);
-    standIns.choose(() => false);
+    standIns.choose(/* hasAnswered */ () => false);
+
     const unmet = unmetIn(need, (home) => !suspects.includes(home) || standIns.mayCover(home));
     if (unmet.length > 0) {
       const level = task.request.level ?? settings.writeLevel;
+      const needed = describeQuorum(unmet) + (isRegional(level) ? ` for ${level}` : '');
       const others = task.isSloppy ? '; too few nodes without the key are left to stand in' : '';
-      core.refuse(
-        asker,
-        `the write needs ${describeQuorum(unmet)}${isRegional(level) ? ` for ${level}` : ''}, but ${core.self} suspects ${nodeList(suspects)}${others}`,
-        suspects,
-      );
+      const why = `the write needs ${needed}, but ${core.self} suspects ${nodeList(suspects)}${others}`;
+      core.refuse(asker, why, suspects);
       return true;
     }
+
     if (replicas.includes(core.self) || standIns.has(core.self) || settings.coordinator === 'any')
       return false;
     core.refuse(asker, `${core.self} has no replica of the key, and cannot stand in for one`, suspects);
@@ -113,13 +133,14 @@ export class Writes {
   }
 
   /**
-   * Ends a deletion with nothing to remove. The versions that replaced a value may be on one home, for example if the
-   * client repeats a deletion whose outcome was unknown. So they have to reach as many homes as a new one would.
+   * Ends a deletion with nothing to remove: it makes no tombstone, and counts 0 keys. But the versions that it found must
+   * still reach a write quorum. They may be on one home only, as when a client repeats a deletion whose outcome was unknown.
    */
-  #keepDeleted({ task, seen, sources }: FirstRead): void {
+  #finishEmptyDeletion({ task, seen, sources }: FirstRead): void {
     const { core } = this.#parts;
     const newest = seen.siblings.at(-1);
-    if (newest !== undefined) return this.#copies.begin(this.#describe(task, newest, seen, false));
+    if (newest !== undefined) return this.#copies.begin(this.#prepareAnswer(task, newest, seen, false));
+
     const context = core.formatContext(task.key, knownClock(seen));
     core.answer(task.asker, {
       type: 'ok',
@@ -130,19 +151,22 @@ export class Writes {
     });
   }
 
+  /** Makes the new version from `old`, this node's copy of the key. A home stores it at once. */
   #write(task: Task, old: KeyVersions, context: VersionVector): void {
     const { core, keys } = this.#parts;
     const { asker, op, key, request } = task;
     const rule = task.settings.versions;
     const value = op.kind === 'put' ? op.value.toWellFormed() : null;
-    if (rule !== 'lww' && hasTooMany(old, context, value))
+    if (rule !== 'lww' && hasTooManySiblings(old, context, value))
       return core.answer(asker, { type: 'refused', code: 'too-many-siblings' });
     if (core.store.local.isFull()) return core.refuse(asker, `the disk of ${core.self} is full`);
+
+    // The new counter exceeds those in the context: one that was typed by hand can name versions that this node has yet
+    // to make, and must not cover this one. Under `single`, all nodes share one sequence of version numbers.
     const isHome = task.replicas.includes(core.self);
-    // A context that was typed by hand can name versions that this disk has yet to make. They must not cover this one.
-    const named = joinClocks(knownClock(old), context);
-    const { actor, counter } = core.clocks.nextDot(partitionOf(key), isHome, (own) =>
-      Math.min(rule === 'single' ? highestCounter(named) : counterIn(named, own), maxSkip),
+    const known = joinClocks(knownClock(old), context);
+    const { actor, counter } = core.clocks.nextDot(partitionOf(key), isHome, (ownActor) =>
+      Math.min(rule === 'single' ? highestCounter(known) : counterIn(known, ownActor), maxSkip),
     );
     const version: Sibling = {
       actor,
@@ -152,19 +176,22 @@ export class Writes {
       ...(request.client === undefined ? {} : { client: request.client }),
       ...(request.seq === undefined ? {} : { seq: request.seq }),
     };
+
     const written = writeVersion(old, version, context, rule);
     if (rule === 'lww') this.#reportOverruled(key, version, written.siblings[0]!);
     this.#made += 1;
     if (isHome) keys.set(key, written);
-    this.#copies.begin(this.#describe(task, version, written), isHome ? [core.self] : []);
+    this.#copies.begin(this.#prepareAnswer(task, version, written), isHome ? [core.self] : []);
   }
 
-  /** The client gets "ok" and no message has the version, so only this event shows that a write lost at once. */
+  /** Reports an `lww` write that is older than the stored version. Its client gets "ok", so nothing else shows the loss. */
   #reportOverruled(key: string, version: Sibling, winner: Sibling): void {
     const { core } = this.#parts;
     if (winner === version) return;
     if (core.now - this.#overruled.sinceMs >= 1000) this.#overruled = { sinceMs: core.now, count: 0 };
-    if ((this.#overruled.count += 1) > conflictEventsPerSecond) return;
+    this.#overruled.count += 1;
+    if (this.#overruled.count > conflictEventsPerSecond) return;
+
     core.trace('conflict', {
       key: key.slice(0, 100),
       versions: `${formatDot(version)} ${formatDot(winner)}`,
@@ -175,20 +202,23 @@ export class Writes {
   }
 
   /** `isChange` is false for a deletion that had nothing to remove, and copies the versions that it found. */
-  #describe(task: Task, dot: Dot, written: KeyVersions, isChange = true): MadeWrite {
-    const { result, context } = this.#contents(task, written, isChange);
+  #prepareAnswer(task: Task, dot: Dot, written: KeyVersions, isChange = true): MadeWrite {
+    const { result, context } = this.#showKey(task, written, isChange);
     return { task, written, answer: { at: positionOfDot(dot), result, context } };
   }
 
   /**
    * The key after the write, for the client. The client's next write must not replace values that it has never seen. So
-   * the answer to a put shows all values, and the context of a deletion marks those that are left as hidden.
+   * the answer to a put shows all values, and the context of a deletion marks those that are left as hidden, which
+   * keeps the next write from replacing them.
    */
-  #contents(task: Task, written: KeyVersions, isChange: boolean): Omit<MadeWrite['answer'], 'at'> {
+  #showKey(task: Task, written: KeyVersions, isChange: boolean): Omit<MadeWrite['answer'], 'at'> {
     const { core } = this.#parts;
     const values = valuesOf(written);
     const context = core.formatContext(task.key, written.clock);
     if (task.op.kind === 'put') return { result: { kind: 'siblings', values }, context };
+
+    // Under `lww`, a value that outlives the deletion was newer than the tombstone.
     const isOverruled = task.settings.versions === 'lww' && values.length > 0;
     const result: Result = { kind: 'count', count: isChange && !isOverruled ? 1 : 0 };
     if (values.length === 0) return { result, context };
@@ -197,48 +227,46 @@ export class Writes {
   }
 }
 
-function isOf(version: Sibling, client: string | undefined, seq: number | undefined): boolean {
+function isMadeBy(version: Sibling, client: string | undefined, seq: number | undefined): boolean {
   return client !== undefined && seq !== undefined && version.client === client && version.seq === seq;
 }
 
 /**
- * True if there is something to delete: replicas showed a value that the deletion replaces, or the client has seen more
- * versions than they have.
+ * True if the read (`seen`) showed a value that the deletion replaces, or if the client's context has versions that the
+ * read has missed.
  */
-function isThere(seen: KeyVersions, context: VersionVector | null, rule: VersionRule): boolean {
-  const isRemoved = (one: Sibling): boolean => context === null || rule === 'lww' || covers(context, one);
-  return (
-    seen.siblings.some((one) => one.value !== null && isRemoved(one)) ||
-    !includesClock(knownClock(seen), context ?? [])
-  );
+function hasSomethingToDelete(seen: KeyVersions, context: VersionVector | null, rule: VersionRule): boolean {
+  const isRemoved = (version: Sibling): boolean =>
+    context === null || rule === 'lww' || covers(context, version);
+  if (seen.siblings.some((version) => version.value !== null && isRemoved(version))) return true;
+  return !includesClock(knownClock(seen), context ?? []);
 }
 
 /**
  * The context of a write that brought none. It covers the versions that were read, and those that have come to this
  * node since then. So blind writes through one node never leave siblings.
  */
-function contextOf(seen: KeyVersions | null, old: KeyVersions): VersionVector {
+function inferContext(seen: KeyVersions | null, old: KeyVersions): VersionVector {
   return seen === null ? [] : joinClocks(seen.clock, old.clock);
 }
 
-/**
- * Times have milliseconds, and clocks differ a little. If a write follows a version within this time, it gets a later
- * time than the version, so that it wins.
- */
+/** Timestamps this close count as tied, because clocks count whole milliseconds and differ a little. */
 const tieMs = 10;
 /** The step between two tied timestamps. It is shorter than any write, so a busy key stays within `tieMs` of the clock. */
 const tieStepMs = 1 / 1024;
 
+/** The timestamp of an `lww` write: the wall clock, or just after the stored version if that is ahead by under `tieMs`. */
 function timeAfter({ siblings }: KeyVersions, wall: number): number {
   const newest = siblings.at(-1)?.wall ?? -Infinity;
   return newest >= wall && newest - wall < tieMs ? newest + tieStepMs : wall;
 }
 
 /** True if the write would leave too many versions, or versions that are too large for one message. */
-function hasTooMany(old: KeyVersions, context: VersionVector, value: string | null): boolean {
+function hasTooManySiblings(old: KeyVersions, context: VersionVector, value: string | null): boolean {
   const kept = old.siblings.filter((version) => !covers(context, version));
   // The size of the new value is checked already.
   if (kept.length === 0) return false;
   if (kept.length >= maxSiblings) return true;
-  return exceedsJsonBytes(kept.map((version) => version.value ?? '').join('') + (value ?? ''), maxEntryBytes);
+  const keptText = kept.map((version) => version.value ?? '').join('');
+  return exceedsJsonBytes(keptText + (value ?? ''), maxEntryBytes);
 }
