@@ -1,3 +1,17 @@
+/**
+ * A follower of single-leader replication, for one epoch (Raft's term). It copies the leader's log, applies the entries to
+ * its state, acknowledges them, and serves reads. It does no I/O: the replica calls the `on…` methods in *turns*, each of
+ * which is one transaction on the disk, and `core` collects the messages, replies and timers.
+ *
+ * Entries arrive on a *stream*, which the follower opens by a `subscribe` with a new id and the end of its log. Appends and
+ * rejects with another id are ignored, so late ones do no harm. If the log ends at entry 5, the leader may answer:
+ *
+ *     append 6 and 7          store and apply them, and acknowledge 7 once it is durable
+ *     append 8 and 9          a gap: store nothing, and open a new stream
+ *     reject: fork after 3    4 and 5 are from a deposed leader: undo them (rewind), and open a new stream
+ *     reject: needs-snapshot  copy a snapshot, and then open a new stream
+ *     reject: diverged        the logs hold different entries at one position: *halt*, which is to take no more entries
+ */
 import { unreachable } from '../../../lib/assert.ts';
 import type { Entry } from '../../log/entry.ts';
 import type { NodeId } from '../../node-id.ts';
@@ -30,6 +44,7 @@ import { SnapshotReceiver } from './snapshot-receiver.ts';
 import type { Halt } from '../status.ts';
 import { Trimmer } from './trimmer.ts';
 
+/** How much of the log is read at a time to apply it. */
 const pageBytes = 1024 * 1024;
 
 export interface FollowerStart {
@@ -43,23 +58,22 @@ const resubscribeMs = 300;
 /** Gaps cause a new stream at most this often. */
 const gapMs = 100;
 
-/**
- * Takes entries from the leader of the epoch that it promised, on one stream at a time, which it opens itself. Each
- * epoch gets a new Follower.
- */
 export class Follower {
   halt: Halt | null;
+  /** Decides whether writes that the leader lacks may be discarded. */
   readonly rejoin: Rejoin;
   readonly deposed: boolean;
   readonly copy: SnapshotReceiver;
   readonly #core: Core;
   readonly #trimmer: Trimmer;
+  /** The failure detector: it knows the leader and its newest heartbeat. */
   readonly #watch: LeaderWatch;
   #stream: StreamId | null = null;
   /** The leader accepted this stream, so the log is a prefix of the leader's. */
   #accepted = false;
   /** The leader sent entries that do not form a log, and this was reported. */
   #reportedRefusal = false;
+  /** The leader allows the entries up to this index to be deleted from the log. */
   #trimLimit = 0;
   #subscribedAt = Number.NEGATIVE_INFINITY;
 
@@ -87,13 +101,18 @@ export class Follower {
 
   onHeartbeat(input: MessageInput, message: Heartbeat): void {
     if (!this.#watch.hear(input, message)) return;
+
+    // Subscribe if there is no stream yet, and again if the leader does not serve it, as after its restart.
     if (this.#stream === null && this.halt === null) this.#newStream();
     if (message.stream !== this.#stream || !this.#accepted) this.#subscribeAfter(resubscribeMs);
+
+    // Applying on a full disk would abort the turn, and the ack with it. `isFull` comes last, because the statistics of the
+    // fault count each `true` as a refused write.
     this.#updateCommitted(message.committed);
-    // A write to a full disk would end the turn, and the answer with it. The question counts as a refused write.
     const { store, committed } = this.#core;
     if (store.state.applied().index < committed.index && !store.local.isFull()) this.#apply();
-    this.#ack(true);
+    this.#ack(/* answersHeartbeat */ true);
+
     if (this.#accepted) this.copy.checkCaughtUp(message.last);
     this.#trimLimit = this.#accepted ? message.trimLimit : 0;
     this.#trimmer.step(this.#trimLimit);
@@ -111,8 +130,9 @@ export class Follower {
 
   onAppend(message: Append): void {
     if (message.stream !== this.#stream || this.halt !== null) return;
-    // Either this message or the offer is late, and only a new stream can tell.
+    // No entries are sent during a snapshot. So this append or the snapshot's offer is stale; a new stream tells which.
     if (this.copy.isCopying) return this.#newStreamAfter(gapMs);
+
     const { log } = this.#core.store;
     const lastBefore = log.last();
     const received = log.receive(message.previous, message.previousChain, message.entries);
@@ -120,6 +140,7 @@ export class Follower {
       case 'gap':
         this.#newStreamAfter(gapMs);
         return;
+      // The log has a different entry at a position that the append names.
       case 'fork':
         this.#haltFor(divergedAt(message.previous));
         return;
@@ -127,16 +148,23 @@ export class Follower {
         this.#refuseEntries(message.previous, 'the entries do not follow one another, or were changed');
         return;
       case 'ok':
-        this.#accepted = true;
-        if (message.entries.some((entry) => entry.body.kind === 'config')) this.#core.forgetConfig();
-        this.#core.receivedInTurn.push(...message.entries.filter(({ at }) => at.index > lastBefore.index));
-        this.#updateCommitted(message.committed);
-        this.#apply();
-        if (samePosition(lastBefore, log.last())) this.#ack(false);
-        return;
+        return this.#onReceived(message, lastBefore);
       default:
         unreachable(received);
     }
+  }
+
+  /** The log now has the entries of the append. It ended at `lastBefore`. */
+  #onReceived({ entries, committed }: Append, lastBefore: Position): void {
+    this.#accepted = true;
+    const changesSettings = entries.some((entry) => entry.body.kind === 'config');
+    if (changesSettings) this.#core.forgetConfig();
+    this.#core.receivedInTurn.push(...entries.filter(({ at }) => at.index > lastBefore.index));
+    this.#updateCommitted(committed);
+    this.#apply();
+
+    // `onAppended` acknowledges new entries once they are durable. An empty or repeated append is acknowledged here.
+    if (samePosition(lastBefore, this.#core.store.log.last())) this.#ack(false);
   }
 
   /** A reject counts only for the current stream, because a late one must not cut a log that has changed since. */
@@ -162,7 +190,7 @@ export class Follower {
     }
   }
 
-  /** Called after the commit: the received entries are durable now, and may be acknowledged. */
+  /** Called after the turn's commit: the received entries are durable now, and may be acknowledged. */
   onAppended(): void {
     if (this.#accepted) this.#ack(false);
   }
@@ -189,7 +217,7 @@ export class Follower {
     return !this.#accepted && this.#core.tailInDoubt();
   }
 
-  /** True if it answers this operation itself once it has the entries for it. */
+  /** True if this follower can answer the request, at once or when it has copied the data. */
   serves(request: Request): boolean {
     const refusal = findFollowerRefusal(this.#core, this, request);
     return refusal === null || (refusal.type === 'refused' && refusal.code === 'copying');
@@ -209,32 +237,34 @@ export class Follower {
     this.#applyUpTo(this.#core.store.log.last());
   }
 
-  /** The state then lacks the changes of this entry for ever. */
+  /** Ends a halt by skipping the entry that could not be applied (the misfit). The state lacks its changes for ever. */
   skip(entry: Entry): void {
     this.#core.store.state.skip(entry);
     this.#core.trace('skipped', { at: formatPosition(entry.at) });
-    this.halt = this.#core.misfit = null;
+    this.#core.misfit = null;
+    this.halt = null;
     this.#apply();
     this.#newStream();
   }
 
   #onOffer(offer: SnapshotOffer): void {
-    // A late offer must not take back entries that this log has gained since.
+    // A snapshot that is not ahead of this log is stale, and would remove the entries that came since.
     if (comparePositions(offer.header.head.last, this.#core.store.log.last()) <= 0)
       return this.#newStreamAfter(gapMs);
     this.#accepted = false;
     this.copy.onOffer(offer);
   }
 
+  /** Rewinds the log to `fork`, the last position that it shares with the leader's. */
   #onFork(fork: Position): void {
-    // The other entries of this turn are not committed yet, so they cannot be read back. The next subscription gets
-    // this reject again.
+    // A rewind cannot read back the entries of the running turn. The next subscription gets this reject again.
     if (!samePosition(this.#core.durable, this.#core.store.log.last())) return;
     if (!this.rejoin.admit(fork)) return;
     rewind(this.#core, fork, this.rejoin);
     this.#newStream();
   }
 
+  /** Drops the stream now, and subscribes to a new one no sooner than `ms` after the last subscription. */
   #newStreamAfter(ms: number): void {
     const due = this.#subscribedAt + ms;
     if (this.#core.now >= due) this.#newStream();
@@ -249,13 +279,14 @@ export class Follower {
     this.#subscribe();
   }
 
+  /** Takes a new stream id, so that the messages of the old stream no longer count. */
   #drawStream(): void {
     this.#stream = this.#core.drawId();
     this.copy.cancel();
     this.#accepted = false;
   }
 
-  /** Sends the same stream id again. A leader that already serves this stream answers with an empty append. */
+  /** Repeats the subscription if `ms` have passed. A leader that already serves this stream answers with an empty append. */
   #subscribeAfter(ms: number): void {
     if (this.#core.now >= this.#subscribedAt + ms) this.#subscribe();
   }
@@ -278,13 +309,12 @@ export class Follower {
     this.#haltFor(misfitOf(misfit.entry, misfit.why));
   }
 
-  /**
-   * Takes over the position that the leader's rule covers, as far as this log has it and the leader has accepted the
-   * stream.
-   */
+  /** Advances the commit position to `covered`, the leader's, but not beyond the entries that are durable here. */
   #updateCommitted(covered: Position): void {
     const { durable, committed, store, promised } = this.#core;
+    // If a rewind discards these writes later, it can tell that they were acknowledged.
     if (sameEpoch(covered.epoch, promised)) this.#core.acknowledged.markUpTo(covered);
+
     if (!this.#accepted || covered.index <= committed.index) return;
     const reachable = covered.index <= durable.index ? covered : durable;
     if (store.log.contains(reachable) === 'yes') this.#core.committed = reachable;
@@ -298,7 +328,8 @@ export class Follower {
   }
 
   /**
-   * This disk is sound, so the node goes on: the leader may be repaired, or another node may take over. Reported once.
+   * Reports damaged data from the leader once, and subscribes again. The follower does not halt, because its own disk is
+   * sound: the leader may be repaired, or another node may take over.
    */
   #refuseEntries(after: Position, why: string): void {
     if (!this.#reportedRefusal) {
@@ -314,16 +345,19 @@ export class Follower {
   }
 }
 
-/** Applies the log up to `index`. Returns the first entry that does not fit, or null. */
+/** Applies the log up to `index`. Returns the first entry that the state rejects, or null. */
 function applyLog(
   { store, receivedInTurn, pastDigests }: Core,
   index: number,
 ): { readonly entry: Entry; readonly why: string } | null {
   const { log, state } = store;
   while (state.applied().index < index) {
-    const offset = state.applied().index + 1 - (receivedInTurn[0]?.at.index ?? Number.POSITIVE_INFINITY);
+    // `log.read` has only the entries of earlier turns. Those of the running turn are in memory.
+    const firstInTurn = receivedInTurn[0]?.at.index ?? Number.POSITIVE_INFINITY;
+    const offset = state.applied().index + 1 - firstInTurn;
     const entries = offset >= 0 ? receivedInTurn.slice(offset) : log.read(state.applied(), pageBytes);
     if (entries.length === 0) break;
+
     for (const entry of entries) {
       if (entry.at.index > index) break;
       const applied = state.apply(entry);
@@ -343,11 +377,13 @@ function buildSubscribe({ store: { log }, promised, undoFloor, format }: Core, s
     epochs: log.epochs(),
     last,
     chain: log.chainAt(last)!,
+    // This follower cannot rewind below here, so an earlier fork needs a snapshot.
     baseIndex: Math.max(log.base().index, undoFloor),
     ...(format.kind === 'wal' && { pageSize: format.pageSize }),
   };
 }
 
+/** An ack claims only what is durable, also while the running turn has received or applied more. */
 function buildAck(
   { durable, promised, store }: Core,
   { stream, echo, answersHeartbeat }: Pick<Ack, 'stream' | 'echo' | 'answersHeartbeat'>,

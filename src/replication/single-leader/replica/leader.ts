@@ -1,6 +1,20 @@
+/**
+ * The leader of single-leader replication, for one epoch (Raft's term). It appends writes to its log, streams the log to
+ * the followers, and holds back each answer until the *rule* (the setting `sync`) *covers* the write: enough followers
+ * have it. It does no I/O: the replica calls the `on…` methods, and `core` collects the messages, replies and timers.
+ *
+ * With `sync 1` and two followers:
+ *
+ *     onRequest    a put becomes entry 7, and its client waits
+ *     onAppended   entry 7 is on the leader's disk, and goes to n2 and n3
+ *     onAck        n2 has entry 7, so the rule covers index 7, and the client gets "ok"
+ *
+ * If no follower acknowledges within `sync-timeout`, `on-sync-lost` decides: `block` waits on, `degrade` answers without the
+ * followers, and `handover` names another synchronous follower. After `write-timeout`, the client gets "unknown".
+ */
 import { epochAt, formatPosition, type Epoch, type Position } from '../../log/position.ts';
 import type { Entry } from '../../log/entry.ts';
-import type { NodeId } from '../../node-id.ts';
+import type { DiskId, NodeId } from '../../node-id.ts';
 import type { FollowerStatus, Takeover } from '../status.ts';
 import type { MessageInput } from '../../protocol.ts';
 import type { Request, RequestId } from '../../requests/request.ts';
@@ -17,17 +31,21 @@ import type { SingleLeaderSettings } from '../settings.ts';
 import { Subscriptions } from './subscriptions.ts';
 import { SyncWatch } from './sync-watch.ts';
 
-/** Leads one epoch, from its promotion (or restart) until it steps down. */
+/** Lives from a promotion (or restart) until the node steps down. `#advance` is the main step. */
 export class Leader {
   readonly epoch: Epoch;
+  /** Notices that the synchronous followers are lost. */
   readonly sync: SyncWatch;
+  /** Tells whether a majority still follows this leader, and whether it holds its lease. */
   readonly backing: Backing;
   readonly subscriptions: Subscriptions;
   readonly #core: Core;
   readonly #peers: Peers;
+  /** Runs the requests of clients, and keeps the answers that wait. */
   readonly #answers: Answers;
+  /** Measures how long the followers take to join after a failover. */
   readonly #reconfiguration: ReconfigurationTimer | null;
-  /** The number of the last heartbeat that was sent early, for barrier reads. */
+  /** The number of the last heartbeat that `#sendBarrier` has sent. */
   #barrierSeq = 0;
   #deadlineMs: number | null = null;
 
@@ -53,26 +71,31 @@ export class Leader {
     for (const peer of this.#peers.all()) endCopy(peer, 'the leader stepped down');
   }
 
+  /** Appends a config entry with these settings, which are in force at once. Returns its position. */
   changeSettings(settings: SingleLeaderSettings): Position {
-    const { membership, disk } = this.#core;
-    const formerMs = this.#core.settings.electionTimeoutMs;
-    // Only quorum failover keeps the list of voters up to date, so it begins with the disks that count now.
-    const beginsQuorum = settings.failover === 'quorum' && this.#core.settings.failover !== 'quorum';
-    const disks = [...this.#peers.all()]
-      .flatMap((peer) => peer.disk ?? [])
-      .filter((one) => this.#core.counts(one));
-    const at = this.#core.appendConfig(
-      settings,
-      beginsQuorum ? withVoters(membership, [...disks, disk]) : membership,
-    );
-    if (formerMs < settings.electionTimeoutMs) this.backing.noteReplacedTimeout(formerMs, at.index);
+    const { settings: former, membership } = this.#core;
+
+    // Only quorum failover keeps the list of voters up to date, so a switch to it starts the list afresh.
+    const beginsQuorum = settings.failover === 'quorum' && former.failover !== 'quorum';
+    const members = beginsQuorum ? withVoters(membership, this.#listCountingDisks()) : membership;
+    const at = this.#core.appendConfig(settings, members);
+
+    // A follower that lacks this entry still uses the shorter timeout, so the lease must too.
+    if (former.electionTimeoutMs < settings.electionTimeoutMs)
+      this.backing.noteReplacedTimeout(former.electionTimeoutMs, at.index);
     if (beginsQuorum) this.backing.awaitEntry(at.index);
     this.sync.restart();
     this.#armDeadline();
     return at;
   }
 
-  /** Takes one step towards the members that the cluster should have, if the step before is safe. */
+  /** Voters are disks, because a node with a new disk has forgotten its votes and entries. */
+  #listCountingDisks(): readonly DiskId[] {
+    const peerDisks = [...this.#peers.all()].flatMap((peer) => peer.disk ?? []);
+    return [...peerDisks.filter((disk) => this.#core.counts(disk)), this.#core.disk];
+  }
+
+  /** Makes the next change of membership, one node at a time. Under quorum failover, a majority must have the one before. */
   changeMembers(): void {
     const next = this.backing.isEstablished ? findMemberChange(this.#core, this.#peers.all()) : null;
     if (next === null || this.#core.store.local.isFull()) return;
@@ -82,6 +105,7 @@ export class Leader {
     this.#core.trace('members', { change: next.change, node: next.node, at: formatPosition(at) });
   }
 
+  /** A follower asks for a stream: the entries after the end of its log. */
   onSubscribe(input: MessageInput, message: Subscribe): void {
     const peer = this.#peers.markAlive(input);
     this.#reconfiguration?.check(this.#peers.all());
@@ -92,22 +116,28 @@ export class Leader {
     this.#peers.markAlive(input).copy?.onAck(message);
   }
 
-  /** Its positions count only for this epoch, the current stream and the disk that subscribed. */
+  /** An ack tells how far a follower's log goes, and echoes the newest heartbeat that it has heard. */
   onAck(input: MessageInput, message: Ack): void {
     const peer = this.#peers.markAlive(input);
     const hasNewEcho = this.#peers.noteEcho(peer, message);
+
+    // Its positions count only for this epoch, the current stream and the disk that subscribed.
     const { stream } = peer;
     const isCurrent = stream !== null && stream.stream === message.stream && stream.disk === input.disk;
     const counts = isCurrent && this.#core.store.log.contains(message.received) === 'yes';
-    if ((counts && stream.onAck(message)) || hasNewEcho) this.#advance([]);
+    const hasProgressed = counts && stream.onAck(message);
+    if (hasProgressed || hasNewEcho) this.#advance([]);
   }
 
   onRequest(id: RequestId, request: Request): void {
-    if (!this.#answers.take(id, request)) return;
+    const mayBeDue = this.#answers.take(id, request);
+    if (!mayBeDue) return;
     this.#advance([]);
+    // `copies` waits for a number of replicas, with a timeout of its own.
     if (request.op.kind === 'copies') this.#armDeadline();
   }
 
+  /** Called when these entries are durable on the leader's own disk. */
   onAppended(entries: readonly Entry[]): void {
     this.#advance(entries);
   }
@@ -143,24 +173,28 @@ export class Leader {
   }
 
   /**
-   * Decides what is acknowledged and what is sent. A write is answered only if its index is committed here and covered
-   * by the rule in force. Followers get only committed entries, and only within their windows.
+   * Answers the clients whose writes are durable here and covered by the rule, and sends the followers more of the log:
+   * only durable entries, and only as many as flow control allows. `fresh` are those that have just become durable.
    */
   #advance(fresh: readonly Entry[]): void {
     this.backing.update();
     const covered = this.#coveredNow();
+
+    // Without its lease, the leader may have been replaced, so it acknowledges nothing. Null: the settings use no lease.
     if (this.backing.hasLease !== false) {
       const answerable = this.sync.degraded ? this.#core.durable : covered;
       this.#core.cover(covered, answerable);
       this.#answers.release(answerable.index);
     }
     this.#answers.answerCopies();
+
     for (const stream of this.#peers.streams()) stream.pump(fresh);
     this.sync.updateCovered(covered);
     this.#sendBarrier();
     if (this.#deadlineMs === null) this.#armDeadline();
   }
 
+  /** The highest position that enough followers have for the rule (Raft's commit index). */
   #coveredNow(): Position {
     const { fullMembers: members, self, settings, store, durable, epochFirst, configIndex } = this.#core;
     const epochs = store.log.epochs();
@@ -172,12 +206,18 @@ export class Leader {
       epochFirst,
       configIndex,
     };
-    const index =
-      this.backing.isEstablished || settings.sync.kind === 'none' ? coveredIndex(settings, facts) : 0;
+
+    // Under quorum failover, a leader is established once a majority has the start of its epoch and the newest change of
+    // members. Until then a node with another history can win an election, so only `sync none` covers anything.
+    const mayCover = this.backing.isEstablished || settings.sync.kind === 'none';
+    const index = mayCover ? coveredIndex(settings, facts) : 0;
     return { epoch: epochAt(epochs, index), index };
   }
 
-  /** One early heartbeat is in flight at a time. All reads that arrive meanwhile share the next one. */
+  /**
+   * Sends an early heartbeat for barrier reads, which wait until a majority confirms this leader (Raft's ReadIndex). One
+   * is in flight at a time, and all reads that arrive meanwhile share the next one.
+   */
   #sendBarrier(): void {
     if (!this.#answers.needsHeartbeat || this.backing.confirmedSeq < this.#barrierSeq) return;
     this.#peers.sendHeartbeats(this.subscriptions.trimLimit);
@@ -203,12 +243,14 @@ export class Leader {
     this.#advance([]);
   }
 
-  /** Since when writes wait for the rule; null if none does. A write may also wait for the lease alone. */
+  /** Since when the oldest write has waited for followers. Null if none waits, or if only the lease is missing. */
   #waitingForRuleMs(): number | null {
-    const isCovered = this.backing.hasLease === false && this.#coveredNow().index >= this.#core.durable.index;
-    return isCovered ? null : this.#answers.oldestWriteMs;
+    const lacksOnlyLease =
+      this.backing.hasLease === false && this.#coveredNow().index >= this.#core.durable.index;
+    return lacksOnlyLease ? null : this.#answers.oldestWriteMs;
   }
 
+  /** Applies `on-sync-lost` if a write has waited for `sync-timeout` without progress. */
   #checkSync(): void {
     const sinceMs = this.#waitingForRuleMs();
     if (sinceMs === null) return;
@@ -217,7 +259,7 @@ export class Leader {
     if (policy === 'handover') this.#handOver();
   }
 
-  /** Another follower replaces the one that was lost, once it has the config entry that names it. */
+  /** Names another synchronous follower in place of the lost one. It counts once it has that config entry. */
   #handOver(): void {
     const { settings } = this.#core;
     const lost = settings.sync.kind === 'node' ? settings.sync.node : null;
@@ -234,6 +276,7 @@ export class Leader {
     this.#core.timer('deadline', due);
   }
 
+  /** The earliest time at which a request times out, or the synchronous followers count as lost. */
   #nextDeadline(): number | null {
     const due = this.#answers.deadlines();
     const oldest = this.#waitingForRuleMs();
