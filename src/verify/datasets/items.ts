@@ -1,3 +1,14 @@
+/**
+ * Splits the data of a database into *items*, so that two runs of a program can be compared as multisets, whether they used
+ * SQL tables or Redis keys. An item then splits into *leaves*, its single values, so that a comparison can ignore some:
+ *
+ *     data                                  items                         leaves
+ *     the row (1, '{"tags":["a","b"]}')     one `row`                     id = 1, doc.tags = a, doc.tags = b
+ *     the hash user:1 with name = Ann       one `key`                     name = Ann
+ *     the list jobs with x, x               two equal items of `member`   x in each
+ *
+ * To compare two datasets, `contrast` cheaply drops most of what they share, and `cancelEqual` drops the rest of it.
+ */
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { dropCommon, pickEach } from '../../lib/paged.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -11,7 +22,7 @@ export interface DataItem {
   /** The name of its table or key. */
   readonly owner: string;
   readonly fields: DataFields;
-  /** The names of the fields that tell it from the other items of its owner. */
+  /** The fields that identify it within its table or key, such as the columns of a primary key. */
   readonly key: readonly string[];
   readonly expiresAtMs?: number | undefined;
   /** Equal for items that are exactly equal. */
@@ -24,18 +35,18 @@ export interface DataLeaf {
   readonly value: string;
 }
 
-/** A key that expires has this field. The time itself depends on the run. */
+/** An extra field of each key that expires. Its value is always `set`, because the time differs from run to run. */
 export const ttlField = '(TTL)';
 
 const deepestJson = 32;
 
-/** The items of a dataset. A baseline may have millions, so an item exists only while a loop or a comparison needs it. */
+/** The items of a dataset. There may be millions, so an item exists only while a loop or a comparison needs it. */
 export class DataItems implements Iterable<DataItem> {
   readonly data: Dataset;
   readonly #hidden: ReadonlySet<string>;
-  #sizes: readonly OwnerSize[] | undefined;
+  #memberCounts: readonly OwnerSize[] | undefined;
 
-  /** `hidden`: the tables and keys that have no items. */
+  /** `hidden`: the names of the tables and keys to leave out. */
   constructor(data: Dataset, hidden: ReadonlySet<string> = new Set()) {
     this.data = data;
     this.#hidden = hidden;
@@ -47,26 +58,30 @@ export class DataItems implements Iterable<DataItem> {
     for (const key of this.data.keys) yield* this.listOfKey(key);
   }
 
-  /** The items of both datasets, without most of those that both have. `cancelEqual` leaves the same of them as of all. */
+  /**
+   * `[items of this dataset, items of the other]`, without the rows and keys that are the same in both. Some equal items
+   * remain, such as the unchanged members of a changed list. The result of `cancelEqual` is as if none had been dropped.
+   */
   contrast(other: DataItems): TwoSides<DataItem> {
-    const twins = Map.groupBy(other.data.tables, identifyTable);
-    const rows = this.data.tables.map((table) => table.rows);
+    const ownTables = [...this.data.tables];
     const otherRows = new Map<DataTable, DataTable['rows']>();
+
+    // A table without a twin (same name and columns) keeps all its rows.
+    const twins = Map.groupBy(other.data.tables, identifyTable);
     for (const [at, table] of this.data.tables.entries()) {
       const twin = twins.get(identifyTable(table))?.shift();
       if (twin === undefined) continue;
-      const [own, others] = dropCommonRows(table, twin);
-      rows[at] = own;
-      otherRows.set(twin, others);
+      const [rows, twinRows] = dropCommonRows(table, twin);
+      ownTables[at] = { ...table, rows };
+      otherRows.set(twin, twinRows);
     }
-    const keys = dropCommon(this.data.keys, other.data.keys, { areUnique: true });
-    return [
-      this.#listPart(rows, keys[0]),
-      other.#listPart(
-        other.data.tables.map((table) => otherRows.get(table) ?? table.rows),
-        keys[1],
-      ),
-    ];
+    const otherTables = other.data.tables.map((table) => ({
+      ...table,
+      rows: otherRows.get(table) ?? table.rows,
+    }));
+
+    const [ownKeys, otherKeys] = dropCommon(this.data.keys, other.data.keys, { areUnique: true });
+    return [this.#listItems(ownTables, ownKeys), other.#listItems(otherTables, otherKeys)];
   }
 
   /** The number of rows or members in the tables or keys that `isWanted` accepts. */
@@ -74,13 +89,13 @@ export class DataItems implements Iterable<DataItem> {
     const sizes =
       kind === 'row'
         ? this.data.tables.map(({ name, rows }): OwnerSize => [name, rows.length])
-        : (this.#sizes ??= [...pickEach(this.data.keys, countMembers)]);
-    return sizes.reduce(
-      (sum, [name, size]) => (!this.#hidden.has(name) && isWanted(name) ? sum + size : sum),
-      0,
-    );
+        : (this.#memberCounts ??= [...pickEach(this.data.keys, countMembers)]);
+    let total = 0;
+    for (const [name, size] of sizes) if (!this.#hidden.has(name) && isWanted(name)) total += size;
+    return total;
   }
 
+  /** One item for the fields of the key, if it has any, and one for each member. A bare value has the field name `''`. */
   listOfKey(key: DataKey): readonly DataItem[] {
     const { name, expiresAtMs } = key;
     if (this.#hidden.has(name)) return [];
@@ -91,8 +106,7 @@ export class DataItems implements Iterable<DataItem> {
     ];
   }
 
-  #listPart(rows: readonly DataTable['rows'][], keys: readonly DataKey[]): readonly DataItem[] {
-    const tables = this.data.tables.map((table, at) => ({ ...table, rows: rows[at]! }));
+  #listItems(tables: readonly DataTable[], keys: readonly DataKey[]): readonly DataItem[] {
     return [...new DataItems({ ...this.data, tables, keys }, this.#hidden)];
   }
 }
@@ -108,7 +122,7 @@ function identifyTable({ name, columns }: DataTable): string {
   return JSON.stringify([name, columns]);
 }
 
-/** Rows with other columns have nothing in common. */
+/** The rows of each table, without those that both have equally often. Only twins have rows in common. */
 export function dropCommonRows(
   one: DataTable,
   other: DataTable,
@@ -119,14 +133,14 @@ export function dropCommonRows(
 
 function splitKey(key: DataKey): { readonly fields: DataFields; readonly members: readonly DataFields[] } {
   const expiry: DataFields = key.expiresAtMs === undefined ? [] : [[ttlField, 'set']];
-  const own = 'fields' in key ? key.fields : [];
-  return {
-    fields: [...own.filter((field) => !isNumberedRecord(field)), ...expiry],
-    members: 'members' in key ? key.members : own.filter(isNumberedRecord).map((field) => [field]),
-  };
+  if ('members' in key) return { fields: expiry, members: key.members };
+
+  const plainFields = key.fields.filter((field) => !isNumberedRecord(field));
+  const records = key.fields.filter(isNumberedRecord);
+  return { fields: [...plainFields, ...expiry], members: records.map((record) => [record]) };
 }
 
-/** A hash of JSON objects by their ids serves as a table, so each object is an item. */
+/** A JSON object under a number or UUID, as in `17 = {…}`. Such a hash serves as a table, so this is a member. */
 function isNumberedRecord([name, value]: DataFields[number]): boolean {
   return /^(?:\d+|[\da-f-]{36})$/.test(name) && value?.startsWith('{') === true;
 }
@@ -146,27 +160,35 @@ function makeItem(
   return { kind, owner, fields, key, expiresAtMs, text: JSON.stringify([kind, owner, fields]) };
 }
 
+/** A value with a type tag, such as `{ blob: 'ff' }`, gives the text inside. */
 export function cellToText(value: ColumnValue): string | null {
   if (value === null) return null;
   return typeof value === 'object' ? Object.values(value)[0]! : String(value);
 }
 
-/** A null has no leaf. All elements of an array have the path of the array. */
+/** The values in an item's fields, also inside JSON. A null has no leaf, and an empty `[]` or `{}` is one. */
 export function listLeaves({ fields }: DataItem): readonly DataLeaf[] {
   const leaves: DataLeaf[] = [];
-  const add = (path: readonly string[], value: unknown): void => {
-    if (value === null) return;
-    const inner = typeof value === 'string' ? parseIfJson(value) : (value as object);
-    if (typeof inner !== 'object') leaves.push({ path, value: inner });
-    else if (Object.keys(inner).length === 0) leaves.push({ path, value: JSON.stringify(inner) });
-    else if (Array.isArray(inner)) for (const element of inner) add(path, element);
-    else for (const [name, child] of Object.entries(inner)) add([...path, name], child);
-  };
-  for (const [name, value] of fields) add(name === '' ? [] : [name], value);
+  for (const [name, value] of fields) addLeaves(leaves, name === '' ? [] : [name], value);
   return leaves;
 }
 
-/** Returns other texts unchanged. Numbers stay texts, because a double would round long ones. */
+function addLeaves(leaves: DataLeaf[], path: readonly string[], value: unknown): void {
+  if (value === null) return;
+  const parsed = typeof value === 'string' ? parseIfJson(value) : (value as object);
+  if (typeof parsed !== 'object') {
+    leaves.push({ path, value: parsed });
+  } else if (Object.keys(parsed).length === 0) {
+    leaves.push({ path, value: JSON.stringify(parsed) });
+  } else if (Array.isArray(parsed)) {
+    // The index is no part of the path.
+    for (const element of parsed) addLeaves(leaves, path, element);
+  } else {
+    for (const [name, child] of Object.entries(parsed)) addLeaves(leaves, [...path, name], child);
+  }
+}
+
+/** Parses a JSON object or array, and returns any other text as it is. Numbers stay text: a double would round long ones. */
 function parseIfJson(text: string): object | string {
   if (!/^\s*[[{]/.test(text) || isJsonDeeperThan(text, deepestJson)) return text;
   const revive = (_: string, value: unknown, context?: { readonly source?: string }): unknown =>
@@ -176,9 +198,15 @@ function parseIfJson(text: string): object | string {
 
 export type TwoSides<T> = readonly [readonly T[], readonly T[]];
 
-/** Removes pairs with the same text from two multisets. */
+/** The multiset difference in both directions: `[a, a, b]` and `[a, c]` leave `[a, b]` and `[c]`. */
 export function cancelEqual<T>([left, right]: TwoSides<T>, textOf: (item: T) => string): TwoSides<T> {
-  const open = Map.groupBy(right.toReversed(), textOf);
-  const onlyLeft = left.filter((item) => open.get(textOf(item))?.pop() === undefined);
-  return [onlyLeft, [...open.values()].flat().toReversed()];
+  // The groups are reversed, so that `pop` takes the earliest item.
+  const unmatched = Map.groupBy(right.toReversed(), textOf);
+  const onlyLeft: T[] = [];
+  for (const item of left) {
+    const match = unmatched.get(textOf(item))?.pop();
+    if (match === undefined) onlyLeft.push(item);
+  }
+  const onlyRight = [...unmatched.values()].flat().toReversed();
+  return [onlyLeft, onlyRight];
 }

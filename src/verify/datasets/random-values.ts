@@ -1,12 +1,25 @@
 /**
- * A mask hides a whole field if one of its values differs between the clean runs. But in a table of names and values, only the
- * salt is random, and the counter beside it is not. So a value still counts if both clean runs have it in the same row.
- * Dice agree in some rows by chance, so it must not look like a random draw.
+ * Finds wrong values in a field that is random in some rows only.
+ *
+ * A sweep runs a program twice without a fault (the clean runs), then with one (the trapped run), and compares the data. If
+ * a field differs between the clean runs, `masks.ts` hides it in all rows. That hides too much in this column of values:
+ *
+ *     name     clean run 1   clean run 2   trapped run
+ *     salt     'x7Kq29fA'    'p0Lm44zB'    'c3Rt81uW'     random: ignore it
+ *     visits   1             1             2              the clean runs agree, so 2 is suspect
+ *
+ * So this file compares a hidden value after all, if both clean runs have it in the same row. Two rolls of a die can agree
+ * by luck, so it skips a value that resembles the field's *draws*: the values on which the clean runs disagree.
  */
 import type { FieldChange } from './differences.ts';
 import { cancelEqual, type TwoSides } from './items.ts';
 import type { MaskedItem, MaskedLeaf } from './masks.ts';
 import { uuidMark } from './text-mask.ts';
+
+/** Two draws do not agree by luck if their random part has this many characters. */
+const minUniqueLength = 8;
+/** Widens the range of plausible draws, because half and twice of a small number are close together. */
+const drawMargin = 5;
 
 /** A field of a table or key whose value no comparison can predict. */
 export interface RandomField {
@@ -18,97 +31,127 @@ export interface RandomField {
   readonly isNumeric: boolean;
 }
 
-interface RowValue {
+/** One value (`leaf`), with the row or key that holds it. `leaf.name` names its field, such as `settings.value`. */
+interface Cell {
   readonly row: MaskedItem;
   readonly leaf: MaskedLeaf;
 }
 
 export class RandomValues {
+  /** One entry for each draw and each UUID, so a field can occur several times. */
   readonly fields: readonly RandomField[];
-  /** The values that differ between the clean runs, by the name of their field. */
-  readonly #draws: ReadonlyMap<string, readonly string[]>;
+  readonly #drawsByField: ReadonlyMap<string, readonly Cell[]>;
 
-  /** Takes the items that differ between the clean runs. */
+  /** Takes the items that differ between the two clean runs. */
   constructor(clean: TwoSides<MaskedItem>) {
-    const differing = contrastValues(clean).flat();
-    const byName = Map.groupBy(differing, ({ leaf }) => leaf.name);
-    this.#draws = new Map(Array.from(byName, ([name, all]) => [name, all.map(({ leaf }) => leaf.value)]));
-    const uuids = clean[0].flatMap((row) =>
-      row.leaves.flatMap((leaf) => (leaf.value === uuidMark ? { row, leaf } : [])),
-    );
-    const dropDigits = (name: string, value: string): string => name + value.replaceAll(/[-\d.,]+/g, '0');
-    const shapes = Map.groupBy(differing, ({ leaf }) => dropDigits(leaf.name, leaf.value));
-    this.fields = [...differing, ...uuids].map(({ row, leaf: { name, field, value } }) => ({
+    const draws = dropEqualCells(clean).flat();
+    this.#drawsByField = Map.groupBy(draws, ({ leaf }) => leaf.name);
+
+    // Masking has made all new UUIDs equal, so the draws lack them.
+    const uuids = clean[0]
+      .flatMap((row) => row.leaves.map((leaf) => ({ row, leaf })))
+      .filter(({ leaf }) => leaf.value === uuidMark);
+
+    const drawsByShape = Map.groupBy(draws, ({ leaf }) => shapeOf(leaf));
+    const isFormattedNumber = (leaf: MaskedLeaf): boolean =>
+      /\d/.test(leaf.value) && drawsByShape.get(shapeOf(leaf))!.length > 1;
+    this.fields = [...draws, ...uuids].map(({ row, leaf }) => ({
       owner: row.item.owner,
-      name,
-      field,
-      isNumeric: isNumber(value) || (/\d/.test(value) && shapes.get(dropDigits(name, value))!.length > 1),
+      name: leaf.name,
+      field: leaf.field,
+      isNumeric: isNumber(leaf.value) || isFormattedNumber(leaf),
     }));
   }
 
-  /** Takes the items that differ between a run and each clean run. */
-  listChanges(first: TwoSides<MaskedItem>, second: TwoSides<MaskedItem>): readonly FieldChange[] {
-    const [extra, lacking] = contrastValues(first);
-    const alsoLacking = new Set(contrastValues(second)[1].map(identifyValue));
-    const replacements = Map.groupBy(extra, identifyField);
-    const changes = lacking
-      .filter((value) => alsoLacking.has(identifyValue(value)))
-      .map((value): FieldChange => {
-        const found = replacements.get(identifyField(value)) ?? [];
-        const { row, leaf } = value;
-        return {
+  /**
+   * The hidden values on which the clean runs agree, and which the trapped run has replaced.
+   * Each argument is `[items of the trapped run, items of one clean run]`.
+   */
+  listChanges(
+    againstFirst: TwoSides<MaskedItem>,
+    againstSecond: TwoSides<MaskedItem>,
+  ): readonly FieldChange[] {
+    const [onlyInTrapped, onlyInFirst] = dropEqualCells(againstFirst);
+    const [, onlyInSecond] = dropEqualCells(againstSecond);
+
+    const inSecond = new Set(onlyInSecond.map(identifyValue));
+    const agreed = onlyInFirst.filter((cell) => inSecond.has(identifyValue(cell)));
+    const replacements = Map.groupBy(onlyInTrapped, identifyLocation);
+
+    const changes: FieldChange[] = [];
+    for (const [name, cells] of Map.groupBy(agreed, ({ leaf }) => leaf.name)) {
+      const mayBeDraw = createDrawTest(this.#listDraws(name));
+      for (const expected of cells) {
+        const found = replacements.get(identifyLocation(expected));
+        // The trapped run has no other value in this row and field, so there is nothing to compare.
+        if (found === undefined) continue;
+        if (mayBeDraw(expected) || found.every(mayBeDraw)) continue;
+        changes.push({
           kind: 'changed',
-          one: found[0]?.row ?? row,
-          clean: row,
-          field: leaf.field,
-          found: found.map((other) => other.leaf),
-          expected: [leaf],
-        };
-      });
-    return [...Map.groupBy(changes, ({ expected }) => expected[0]!.name)].flatMap(([name, all]) => {
-      const mayBeDraw = prepareDrawTest(this.#draws.get(name) ?? []);
-      return all.filter(({ found, expected }) => !expected.some(mayBeDraw) && !found.every(mayBeDraw));
-    });
+          one: found[0]!.row,
+          clean: expected.row,
+          field: expected.leaf.field,
+          found: found.map(({ leaf }) => leaf),
+          expected: [expected.leaf],
+        });
+      }
+    }
+    return changes;
   }
 
-  /** The draws of this field are so long that two runs never share one by chance. */
+  /** Whether two runs never share a draw of this field by luck: the parts that vary are long, and some have a digit. */
   hasUniqueDraws(name: string): boolean {
-    const draws = this.#draws.get(name) ?? [];
-    const [sample = ''] = draws;
-    let start = 0;
-    let end = 0;
-    while (start < sample.length && draws.every((draw) => draw[start] === sample[start])) start += 1;
-    while (end < sample.length && draws.every((draw) => draw.at(-end - 1) === sample.at(-end - 1))) end += 1;
-    const cores = draws.map((draw) => draw.slice(start, draw.length - end));
-    return cores.every(({ length }) => length >= 8) && cores.some((core) => /\d/.test(core));
+    const randomParts = dropCommonEnds(this.#listDraws(name));
+    const hasDigit = randomParts.some((part) => /\d/.test(part));
+    return hasDigit && randomParts.every(({ length }) => length >= minUniqueLength);
+  }
+
+  #listDraws(name: string): readonly string[] {
+    return (this.#drawsByField.get(name) ?? []).map(({ leaf }) => leaf.value);
   }
 }
 
-function contrastValues(sides: TwoSides<MaskedItem>): TwoSides<RowValue> {
-  const list = (rows: readonly MaskedItem[]): readonly RowValue[] =>
+/** Lists the hidden values of each side, without those that the other side has in the same row. */
+function dropEqualCells([left, right]: TwoSides<MaskedItem>): TwoSides<Cell> {
+  const listCells = (rows: readonly MaskedItem[]): readonly Cell[] =>
     rows.flatMap((row) => row.randomLeaves.map((leaf) => ({ row, leaf })));
-  return cancelEqual([list(sides[0]), list(sides[1])], identifyValue);
+  return cancelEqual([listCells(left), listCells(right)], identifyValue);
 }
 
-/** All values that the masks leave identify a row, because its key may be new or random. */
-function identifyField({ row, leaf }: RowValue): string {
+/** The row and the field. A primary key may be random too, so the values that are not hidden identify the row. */
+function identifyLocation({ row, leaf }: Cell): string {
   return `${row.text}\n${leaf.field}`;
 }
 
-function identifyValue(value: RowValue): string {
-  return `${identifyField(value)}\n${value.leaf.value}`;
+function identifyValue(cell: Cell): string {
+  return `${identifyLocation(cell)}\n${cell.leaf.value}`;
 }
 
-/** A number may be a draw from half the lowest one to twice the highest, with a margin for small numbers. */
-function prepareDrawTest(draws: readonly string[]): (leaf: MaskedLeaf) => boolean {
+/** The field's name and the value without its numbers: `$1,000.00` and `$7.50` have the same shape. */
+function shapeOf({ name, value }: MaskedLeaf): string {
+  return name + value.replaceAll(/[-\d.,]+/g, '0');
+}
+
+/** A value may be a draw if it is one, or if it is a number near them. The draws 40 and 60 admit 15 to 125. */
+function createDrawTest(draws: readonly string[]): (cell: Cell) => boolean {
   const known = new Set(draws);
-  const bounds = draws
-    .filter(isNumber)
-    .flatMap((draw) => [Number(draw) / 2, Number(draw) * 2])
-    .toSorted((a, b) => a - b);
-  const [min = NaN, max = NaN] = [bounds[0], bounds.at(-1)];
-  return ({ value }) =>
-    known.has(value) || (isNumber(value) && Number(value) >= min - 5 && Number(value) <= max + 5);
+  // Half of a negative draw is its upper bound. Without a numeric draw, the range stays empty.
+  const bounds = draws.filter(isNumber).flatMap((draw) => [Number(draw) / 2, Number(draw) * 2]);
+  const min = bounds.reduce((a, b) => Math.min(a, b), Infinity) - drawMargin;
+  const max = bounds.reduce((a, b) => Math.max(a, b), -Infinity) + drawMargin;
+  return ({ leaf: { value } }) =>
+    known.has(value) || (isNumber(value) && min <= Number(value) && Number(value) <= max);
+}
+
+/** `['id-12.png', 'id-97.png']` becomes `['12', '97']`. */
+function dropCommonEnds(texts: readonly string[]): readonly string[] {
+  const [sample = ''] = texts;
+  const agreeAt = (index: number): boolean => texts.every((text) => text.at(index) === sample.at(index));
+  let prefix = 0;
+  while (prefix < sample.length && agreeAt(prefix)) prefix += 1;
+  let suffix = 0;
+  while (suffix < sample.length && agreeAt(-1 - suffix)) suffix += 1;
+  return texts.map((text) => text.slice(prefix, text.length - suffix));
 }
 
 function isNumber(text: string): boolean {
