@@ -1,59 +1,66 @@
+/**
+ * Resets a MySQL or MariaDB cluster to its *baseline*, the data saved before a test, without a restart. The usual reset
+ * stops the servers and puts saved copies of their disks back, which is slow. Here each server keeps a copy of its rows
+ * in temporary tables, and restores them itself (`RowReset`):
+ *
+ *     begin(true), keep()   the baseline is saved, and each server copies its 10 orders
+ *     (a test runs)         now there are 12 orders
+ *     restore()             true: each server has the 10 orders again, and clients are locked out
+ *     admitClients()        the next test can connect
+ *
+ * Copies and restores bypass the binary log, so the servers stay equal only if all are at the same log position throughout.
+ * A failure is no error: `restore` returns false, and the caller resets from the saved disks and calls `keep` again.
+ */
 import { awaitAll } from '../../../lib/await-all.ts';
 import { pollUntil, within } from '../../os/poll.ts';
 import type { RowReset } from '../../servers/baseline-control.ts';
 import type { ManagedNode } from '../nodes/node.ts';
 
-/** A program that has needed the disks so often in a row will go on to, and more copies would only cost time. */
-const maxMisses = 3;
-/** The disks are faster than a follower that needs longer. */
+/** After this many failed restores in a row, `keep` stops copying: the next would fail too, and copies cost time. */
+const maxFailedRestores = 3;
+/** How long a restore waits for lagging followers. Beyond that, a reset from the disks is faster. */
 const catchUpMs = 1000;
+/** A copy or restore that takes longer has failed. */
 const hangMs = 30_000;
 
-/**
- * Steers the `RowReset` of all servers. Their work is in no log, so it is right only while all logs end at the same
- * position. A failure is no error, because the disks can replace whatever it has left.
- */
 export class KeptRows {
-  /** The reason why the last copy or restore has failed. */
+  /** Why the last attempt to copy or restore failed; null if it succeeded. */
   obstacle: string | null = null;
   readonly #nodes: readonly ManagedNode[];
-  /** The end of the log on the saved disks. Null: the cluster keeps no rows. */
-  #position: string | null = null;
+  /** The log position of the baseline. Null: this kind of reset is not wanted, or not possible. */
+  #baselinePosition: string | null = null;
   /** The servers that have a copy. */
   #servers: readonly RowReset[] = [];
-  #misses = 0;
+  #failedRestores = 0;
 
   constructor(nodes: readonly ManagedNode[]) {
     this.#nodes = nodes;
   }
 
-  /** Call it before the disks are saved. */
+  /** Forgets the old copies, and notes the log position of a new baseline. Call it before the disks are saved. */
   async begin(isWanted: boolean): Promise<void> {
-    const [first] = isWanted ? this.#listServers() : [];
-    this.#position = (await first?.readPosition().catch(() => null)) ?? null;
-    [this.#servers, this.#misses] = [[], 0];
+    const server = isWanted ? this.#listServers()[0] : undefined;
+    this.#baselinePosition = (await server?.readPosition().catch(() => null)) ?? null;
+    this.#servers = [];
+    this.#failedRestores = 0;
   }
 
-  /** Call it when all nodes have the data of the saved disks. */
+  /** Has each server copy its rows. Call it when all nodes have the data of the baseline. */
   async keep(): Promise<void> {
-    if (this.#position === null || this.#misses >= maxMisses) return;
+    if (this.#baselinePosition === null || this.#failedRestores >= maxFailedRestores) return;
     const servers = this.#listServers();
     const isKept = await this.#attempt(async () => {
       await awaitAll(servers.map((server) => server.keep()));
-      await requirePosition(servers, this.#position);
+      await requirePosition(servers, this.#baselinePosition);
     });
     this.#servers = isKept ? servers : [];
   }
 
-  /** False: the reset needs the disks. In both cases, clients stay out until `admitClients` or a restart. */
+  /** True if the baseline is back. Either way, clients may stay locked out until `admitClients` or a restart. */
   async restore(): Promise<boolean> {
-    const [servers, present] = [this.#servers, this.#listServers()];
-    const haveCopies =
-      servers.length > 0 &&
-      servers.length === present.length &&
-      servers.every((one) => present.includes(one));
-    const isRestored = haveCopies && (await this.#attempt(() => restoreAll(servers)));
-    this.#misses = isRestored ? 0 : this.#misses + 1;
+    const servers = this.#servers;
+    const isRestored = this.#haveAllCopies() && (await this.#attempt(() => restoreAll(servers)));
+    this.#failedRestores = isRestored ? 0 : this.#failedRestores + 1;
     return isRestored;
   }
 
@@ -61,6 +68,14 @@ export class KeptRows {
     await Promise.all(this.#servers.map((server) => server.admitClients()));
   }
 
+  /** Whether exactly the servers that made the copies still run. One that has restarted is a new object, without a copy. */
+  #haveAllCopies(): boolean {
+    const running = this.#listServers();
+    if (running.length === 0 || running.length !== this.#servers.length) return false;
+    return this.#servers.every((server) => running.includes(server));
+  }
+
+  /** Returns whether `work` succeeded in time. If not, `obstacle` has the reason. */
   async #attempt(work: () => Promise<void>): Promise<boolean> {
     this.obstacle = await within(work(), hangMs).then(
       (done) => (done === null ? 'a server does not answer' : null),
@@ -69,7 +84,7 @@ export class KeptRows {
     return this.obstacle === null;
   }
 
-  /** Empty unless all nodes can take part. */
+  /** The `RowReset` of each node. Empty unless all nodes are running and have one. */
   #listServers(): readonly RowReset[] {
     const servers = this.#nodes
       .filter(({ state }) => state === 'running')
@@ -82,10 +97,12 @@ async function restoreAll(servers: readonly RowReset[]): Promise<void> {
   await awaitAll(servers.map((server) => server.lockOutClients()));
   const position = await pollUntil(() => readCommonPosition(servers), { pauseMs: 5, withinMs: catchUpMs });
   if (position === null) throw new Error('a follower has not caught up');
+
   await awaitAll(servers.map((server) => server.restore()));
   await requirePosition(servers, position);
 }
 
+/** The log position of all servers; null if they differ. */
 async function readCommonPosition(servers: readonly RowReset[]): Promise<string | null> {
   const positions = await Promise.all(servers.map((server) => server.readPosition()));
   return new Set(positions).size === 1 ? positions[0]! : null;
