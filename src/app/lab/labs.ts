@@ -1,3 +1,18 @@
+/**
+ * The command `replab lab`. A lab is a lesson in a Markdown file: its commands reproduce a replication anomaly on a local
+ * cluster, fix it, and check the fix. A reader goes through it with questions and tasks, or it runs as a test:
+ *
+ *     $ replab lab run read-your-writes --ci
+ *       ok    46 weak  cut n1:n3  30ms                 one step: a command, with its line in the file
+ *       …
+ *     passed  read-your-writes  36 commands, 8.99s     the verdict; the worst of all labs gives the exit code
+ *
+ * `runLabAction` dispatches the subcommands. Most of the rest serves `lab run`: `runLabs` runs the labs and emits events,
+ * which a `Printer` turns into text, JSON or TAP (the Test Anything Protocol).
+ *
+ * Three parameters recur: `asked` has the parsed arguments, `context` the state directory, the seed and the abort signal,
+ * and `aid` the terminal. `again` is the command line that repeats a run.
+ */
 import type { CommandResult, Context, LabAsked, StreamItem } from '../commands/command.ts';
 import { ownLabs } from '../commands/shared/lab-names.ts';
 import { pushed } from '../commands/shared/streams.ts';
@@ -36,7 +51,8 @@ import { tapOf, tapPlan, tapVersion } from './output/tap.ts';
 import { exitOf, worst } from './verdict.ts';
 import { openLabReport, type LabReport } from './output/lab-report.ts';
 
-type News =
+/** The progress of one run of a lab. `nth` counts the rounds of `--repeat`, from 0. */
+type RunEvent =
   | { readonly type: 'begin'; readonly lab: LabHead; readonly seed: number; readonly nth: number }
   | { readonly type: 'step'; readonly lab: LabHead; readonly step: LabStep }
   | { readonly type: 'end'; readonly result: LabResult };
@@ -49,8 +65,8 @@ interface RunsOptions extends Omit<LabRunOptions, 'again' | 'onStep'> {
    * when it has ended.
    */
   readonly jobs: number;
-  againOf(lab: Lab): string;
-  onNews(news: News): void;
+  formatAgain(lab: Lab): string;
+  onEvent(event: RunEvent): void;
 }
 
 /** Runs `replab lab` with its parsed arguments. Throws ReplabError. */
@@ -82,24 +98,30 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
     case 'new':
       return newLab(dir, names[0]!);
     case 'step':
-      return stepResult(await prepareOne(asked, context, aid), asked, context, aid);
-    case 'run': {
-      if (asked.junit !== null) beginJunitFile('lab', asked.junit);
-      const opened = asked.all ? openAll(dir ?? ownLabs()) : openEach(names, (name) => openLab(dir, name));
-      const checked = await checkEach(
-        spreadOverEngines(opened, engines, asked.all ? findLabOn : requireLabOn),
-        aid.lineFault,
-      );
-      warn(aid, checked.labs.flatMap(noteSkippedParts));
-      requireLabs(checked, dir ?? ownLabs());
-      await requireLabEngines(checked.labs);
-      const report = await openLabReport(asked.report, context, asked.scene);
-      await removeAbandonedRuns(context.root);
-      return runResult(checked, report, asked, context, aid);
-    }
+      return streamSteps(await prepareOne(asked, context, aid), asked, context, aid);
+    case 'run':
+      return await checkAndRun(asked, context, aid);
     default:
       return unreachable(action);
   }
+}
+
+/** `lab run`. All files, command lines and database servers are checked before the first lab starts. */
+async function checkAndRun(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
+  const { all, dir, names, engines } = asked;
+  if (asked.junit !== null) beginJunitFile('lab', asked.junit);
+
+  const opened = all ? openAll(dir ?? ownLabs()) : openEach(names, (name) => openLab(dir, name));
+  // `--all` skips a lab that does not support an engine. For a lab that the user has named, that is an error.
+  const perEngine = spreadOverEngines(opened, engines, all ? findLabOn : requireLabOn);
+  const checked = await checkEach(perEngine, aid.lineFault);
+  warn(aid, checked.labs.flatMap(noteSkippedParts));
+  requireLabs(checked, dir ?? ownLabs());
+  await requireLabEngines(checked.labs);
+
+  const report = await openLabReport(asked.report, context, asked.scene);
+  await removeAbandonedRuns(context.root);
+  return streamRuns(checked, report, asked, context, aid);
 }
 
 function warn(aid: LabAid, notes: readonly string[]): void {
@@ -127,8 +149,9 @@ async function removeAbandonedRuns(root: string): Promise<void> {
   for (const { dir, state } of listLabDirs(root)) if (state === 'left') await removeLabDir(dir);
 }
 
-function settingsOf(
-  { asProcesses: isApart, paceMs }: LabAsked,
+/** What every run needs. `invoke` runs one command of a lab: in this process, or with `--as-processes` in a new one. */
+function buildRunSettings(
+  { asProcesses: usesProcesses, paceMs }: LabAsked,
   context: Context,
   { self, drawLesson }: LabAid,
   signal = context.signal,
@@ -144,7 +167,7 @@ function settingsOf(
     signal,
     paceMs,
     drawLesson,
-    invoke: isApart ? asProcesses(self) : inThisProcess,
+    invoke: usesProcesses ? asProcesses(self) : inThisProcess,
   };
 }
 
@@ -156,9 +179,9 @@ export async function openLabPlayer(
   report: LabReport | null = null,
 ): Promise<LabPlayer> {
   const lab = await prepareOne(asked, context, aid);
-  const again = againOf(lab, asked, context, aid);
+  const again = formatAgain(lab, asked, context, aid);
   return new LabPlayer(lab, (signal) => ({
-    ...settingsOf(asked, context, aid, signal),
+    ...buildRunSettings(asked, context, aid, signal),
     again,
     onRecorded: report?.add,
   }));
@@ -175,17 +198,19 @@ export async function openLabTasks(
   return practiseTasks(lab, exerciseSettings(asked, context, aid)(), options);
 }
 
+/** The settings of a run, for tasks: each run brings its own abort signal. */
 function exerciseSettings(asked: LabAsked, context: Context, aid: LabAid): LabSettingsOf {
   const again = `${aid.called} lab ${asked.action}`;
-  return (signal) => ({ ...settingsOf(asked, context, aid, signal), again });
+  return (signal) => ({ ...buildRunSettings(asked, context, aid, signal), again });
 }
 
-function stepResult(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): CommandResult {
+/** `lab step`: runs one command at each Enter. The last message says whether the reader has finished or left early. */
+function streamSteps(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): CommandResult {
   let exit: ExitCode = exitCodes.ok;
   const again = `${aid.called} lab step ${wordFor(lab)}`;
   let ending = tellLabLeft(context.root, lab, again, asked.tour);
   const steps = stepLab(lab, {
-    ...settingsOf(asked, context, aid),
+    ...buildRunSettings(asked, context, aid),
     keep: asked.keep,
     aid,
     again,
@@ -205,7 +230,8 @@ function stepResult(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): C
   return { kind: 'stream', items: items(), exit: () => exit };
 }
 
-function runResult(
+/** Runs the labs while the caller reads the output. The `faulty` files are not valid labs, and count as results too. */
+function streamRuns(
   { labs, faulty }: Opened,
   report: LabReport | null,
   asked: LabAsked,
@@ -213,86 +239,90 @@ function runResult(
   aid: LabAid,
 ): CommandResult {
   let exit: ExitCode = exitCodes.ok;
-  const run = async (push: Push, printer: Printer): Promise<readonly LabResult[]> => {
-    const wrong = faulty.map((one) => faultyResult(one, context.rng.seed, againOf(one, asked, context, aid)));
-    for (const result of wrong) {
-      for (const step of result.steps) printer.news({ type: 'step', lab: result.lab, step });
-      printer.news({ type: 'end', result });
+  const again = (lab: Pick<Lab, 'name' | 'file'>): string => formatAgain(lab, asked, context, aid);
+
+  async function runAll(push: Push, printer: Printer): Promise<readonly LabResult[]> {
+    const faultyResults = faulty.map((file) => faultyResult(file, context.rng.seed, again(file)));
+    for (const result of faultyResults) {
+      for (const step of result.steps) printer.event({ type: 'step', lab: result.lab, step });
+      printer.event({ type: 'end', result });
     }
-    const ran = await runLabs({
+
+    const runResults = await runLabs({
       labs,
       repeat: asked.repeat,
       jobs: asked.jobs,
       withoutFix: asked.withoutFix,
       keep: asked.keep,
-      ...settingsOf(asked, context, aid),
-      againOf: (lab) => againOf(lab, asked, context, aid),
+      ...buildRunSettings(asked, context, aid),
+      formatAgain: again,
       onRecorded: report?.add,
-      onNews: (news) => printer.news(news),
+      onEvent: (event) => printer.event(event),
     });
-    const results = [...wrong, ...ran];
+    const results = [...faultyResults, ...runResults];
     exit = exitOf[worst(results.map(({ verdict }) => verdict))];
-    // The labs that passed before an interruption must not look like a whole run.
-    if (asked.junit !== null && !(context.signal.aborted && exit === exitCodes.ok))
+
+    // If all labs have passed up to an interruption, their JUnit file would look like that of a whole, successful run.
+    const wouldMislead = context.signal.aborted && exit === exitCodes.ok;
+    if (asked.junit !== null && !wouldMislead)
       await writeUserFile('lab', asked.junit, junitOf(results), context.signal);
-    const written = (await report?.write()) ?? null;
-    if (written !== null && !asked.tap) push({ json: null, text: () => written });
+    const reportNote = (await report?.write()) ?? null;
+    if (reportNote !== null && !asked.tap) push({ json: null, text: () => reportNote });
+
     printer.end(results);
     return results;
-  };
-  const items =
-    aid.asksQuestions === true && faulty.length === 0
-      ? askAndCompare(labs, (push) => run(push, readerPrinter(push)), aid, context.signal)
-      : pushed<StreamItem>((push) => {
-          // An interrupted command ends with the document of that error, which has to be its only one.
-          const print: Push = (item) => push(context.signal.aborted ? { ...item, json: null } : item);
-          return run(push, asked.tap ? tapPrinter(print) : textPrinter(print, asked.engines, aid.width));
-        });
+  }
+
+  function runAsTest(push: Push): Promise<readonly LabResult[]> {
+    // `--json` prints only one document. After an interruption that is the error, so the results get no JSON.
+    const print: Push = (item) => push(context.signal.aborted ? { ...item, json: null } : item);
+    return runAll(push, asked.tap ? tapPrinter(print) : textPrinter(print, asked.engines, aid.width));
+  }
+
+  // A reader who compares engines answers the lab's questions, and then sees how each engine has behaved.
+  const isForReader = aid.asksQuestions === true && faulty.length === 0;
+  const items = isForReader
+    ? askAndCompare(labs, (push) => runAll(push, readerPrinter(push)), aid, context.signal)
+    : pushed<StreamItem>(runAsTest);
   return { kind: 'stream', items, exit: () => exit };
 }
 
 interface Printer {
-  news(news: News): void;
+  event(event: RunEvent): void;
   end(results: readonly LabResult[]): void;
 }
 
+/** Prints one item: its `json` under `--json`, and otherwise its `text`. Null prints nothing. */
 type Push = (item: StreamItem) => void;
 
-/** With `--json`, prints one document at the end. */
+/** Prints each step, and at the end a summary. With `--json`, prints only one document at the end. */
 function textPrinter(push: Push, engines: readonly string[], width: number): Printer {
-  const annotates = process.env['GITHUB_ACTIONS'] === 'true';
+  const isOnGitHub = process.env['GITHUB_ACTIONS'] === 'true';
+  const describe = (event: RunEvent, style: Style): string | null => {
+    if (event.type === 'begin') return beginText(event.lab, event.seed, event.nth, style);
+    if (event.type === 'step') return stepText(event.lab, event.step, style);
+    return [endText(event.result, style), ...(isOnGitHub ? annotationsOf(event.result) : [])].join('\n');
+  };
+  const summarize = (results: readonly LabResult[], style: Style): string | null => {
+    const totals = results.length === 1 ? [] : [sumText(results, style)];
+    return [...compareRuns(results, engines, width, style), ...totals].join('\n') || null;
+  };
   return {
-    news(news) {
-      push({
-        json: null,
-        text: (style) => {
-          if (news.type === 'begin') return beginText(news.lab, news.seed, news.nth, style);
-          if (news.type === 'step') return stepText(news.lab, news.step, style);
-          const lines = [endText(news.result, style), ...(annotates ? annotationsOf(news.result) : [])];
-          return lines.join('\n');
-        },
-      });
-    },
-    end: (results) =>
-      push({
-        json: runsDocument(results),
-        text: (style) => {
-          const sum = results.length === 1 ? [] : [sumText(results, style)];
-          return [...compareRuns(results, engines, width, style), ...sum].join('\n') || null;
-        },
-      }),
+    event: (event) => push({ json: null, text: (style) => describe(event, style) }),
+    end: (results) => push({ json: runsDocument(results), text: (style) => summarize(results, style) }),
   };
 }
 
-/** Says only what runs and what went wrong, because a step that has passed would give an answer away. */
+/** Prints only what runs and what went wrong, because a step that has passed would reveal the answer to a question. */
 function readerPrinter(push: Push): Printer {
-  const describe = (news: News, style: Style): string | null => {
-    if (news.type === 'begin') return style.dim(`running ${labelOfLab(news.lab)} …`);
-    if (news.type === 'step')
-      return news.step.verdict === 'passed' ? null : stepText(news.lab, news.step, style);
-    return news.result.verdict === 'passed' && news.result.dir === null ? null : endText(news.result, style);
+  const describe = (event: RunEvent, style: Style): string | null => {
+    if (event.type === 'begin') return style.dim(`running ${labelOfLab(event.lab)} …`);
+    if (event.type === 'step')
+      return event.step.verdict === 'passed' ? null : stepText(event.lab, event.step, style);
+    const hasKeptFolder = event.result.dir !== null;
+    return event.result.verdict === 'passed' && !hasKeptFolder ? null : endText(event.result, style);
   };
-  return { news: (news) => push({ json: null, text: (style) => describe(news, style) }), end() {} };
+  return { event: (event) => push({ json: null, text: (style) => describe(event, style) }), end() {} };
 }
 
 function tapPrinter(push: Push): Printer {
@@ -300,24 +330,25 @@ function tapPrinter(push: Push): Printer {
   const say = (text: string): void => push({ json: null, text: () => text });
   say(tapVersion());
   return {
-    news(news) {
-      if (news.type !== 'end') return;
+    event(event) {
+      if (event.type !== 'end') return;
       number += 1;
-      say(tapOf(news.result, number));
+      say(tapOf(event.result, number));
     },
     end: (results) => push({ json: runsDocument(results), text: () => tapPlan(results.length) }),
   };
 }
 
-function againOf(
+/** Such as `replab lab run read-your-writes --seed 7`. */
+function formatAgain(
   lab: Pick<Lab, 'name' | 'file'>,
-  { withoutFix, asProcesses: isApart, paceMs }: LabAsked,
+  { withoutFix, asProcesses: usesProcesses, paceMs }: LabAsked,
   { rng }: Context,
   { called }: LabAid,
 ): string {
   const words = [
     ...(withoutFix ? ['--without-fix'] : []),
-    ...(isApart ? ['--as-processes'] : []),
+    ...(usesProcesses ? ['--as-processes'] : []),
     ...(paceMs === 0 ? [] : ['--pace', exactDuration(paceMs)]),
     ...['--seed', String(rng.seed)],
   ];
@@ -362,23 +393,27 @@ function escapeProperty(text: string): string {
 
 /** Runs each lab `repeat` times. All runs have the same seed, so that each can be repeated by itself. */
 async function runLabs(options: RunsOptions): Promise<readonly LabResult[]> {
-  const { labs, repeat, jobs, signal, onNews } = options;
-  const waiting = Array.from({ length: repeat }, (_, nth) => labs.map((lab) => ({ lab, nth }))).flat();
+  const { labs, repeat, jobs, signal, onEvent } = options;
+  const waiting: { readonly lab: Lab; readonly nth: number }[] = [];
+  for (let nth = 0; nth < repeat; nth += 1) for (const lab of labs) waiting.push({ lab, nth });
+
   const results: LabResult[] = [];
   const work = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
-      const { lab, nth } = next;
-      const held: News[] = [];
-      const tell = jobs === 1 ? onNews : (news: News) => void held.push(news);
-      tell({ type: 'begin', lab, seed: options.seed, nth });
+    while (waiting.length > 0 && !signal.aborted) {
+      const { lab, nth } = waiting.shift()!;
+      // Parallel labs buffer their events until they end, so that their lines do not interleave.
+      const buffered: RunEvent[] = [];
+      const emit = jobs === 1 ? onEvent : (event: RunEvent) => void buffered.push(event);
+
+      emit({ type: 'begin', lab, seed: options.seed, nth });
       const result = await runLab(lab, {
         ...options,
-        again: options.againOf(lab),
-        onStep: (step) => tell({ type: 'step', lab, step }),
+        again: options.formatAgain(lab),
+        onStep: (step) => emit({ type: 'step', lab, step }),
       });
       results.push(result);
-      tell({ type: 'end', result });
-      for (const news of held) onNews(news);
+      emit({ type: 'end', result });
+      for (const event of buffered) onEvent(event);
     }
   };
   await Promise.all(Array.from({ length: Math.min(jobs, waiting.length) }, work));
