@@ -1,3 +1,20 @@
+/**
+ * Runs a drill: a test of whether the user's application server recovers from database failures, such as a failover.
+ *
+ * For each kind of failure (a scenario), the drill starts the unchanged server, injects the failure, and repeats a probe:
+ * a command that makes the server write, such as a `curl`. A scenario passes if the probes succeed again in time. Example:
+ * after a failover, a connection pool keeps its connections to the old leader, which is now read-only.
+ *
+ *     $ replab drill --only stale-dns
+ *     ✕ DNS moves late    never recovered: …           exits with 1
+ *
+ * This file plans the scenarios, lets `Driller` run them, and builds the report. Its terms:
+ * - A store is a database of the server; `--with` adds a second. A task is one scenario on one store.
+ * - The `series` owns the temporary clusters, one for each parallel job. With `upstream`, there is no cluster: the drill
+ *   breaks only the connections to a database that the user runs.
+ * - A doubt is a reason why the result is inconclusive (exit code 2).
+ * - The `acceptor` knows the failures that the user has recorded with `--accept`. These do not fail the drill.
+ */
 import { availableParallelism } from 'node:os';
 import { whyNoPacketLoss } from '../../../cluster/os/packet-loss.ts';
 import { dropFolder } from '../../../lib/shell-words.ts';
@@ -25,60 +42,70 @@ import {
 import { drillScenarios, listChecked, scenarioNames, type ScenarioName } from './scenarios.ts';
 import { doClosedPortsRefuse, noRefusal } from '../../../cluster/os/loopback.ts';
 
-const notTested =
+type ReportedRun = DrillReport['runs'][number];
+
+const upstreamLimits =
   "Only connections were broken; the database never failed over. So a read-only old leader, lost writes, replicas, the errors of a shutdown, a second failure and the driver's discovery of a new leader are untested. replab also cannot see whether the probe writes.";
 
+/** `host.command` is the probe, and `options.serve` the command that starts the server. */
 export async function runDrill(host: DrillHost, options: DrillOptions): Promise<ProgramResult> {
-  const { command, stores, upstream } = host;
-  const checked = listChecked((check) => host.isChecked(check));
-  const { tasks, leftOut } = planDrill(stores, options, checked);
-  const names = tasks.map(nameTask);
-  const has = stores.map((engine) => ({ loading: answersLoading(engine) }));
-  const hide = (text: string): string => upstream?.hidePassword(text) ?? text;
-  const serve = hide(dropFolder(options.serve));
+  const { command: probe, stores, upstream } = host;
+  const hidePassword = (text: string): string => upstream?.hidePassword(text) ?? text;
+
+  // Plan the tasks. Some checks need a scenario of their own, as `--check lost-writes` does.
+  const checkedScenarios = listChecked((check) => host.isChecked(check));
+  const { tasks, leftOut } = planDrill(stores, options, checkedScenarios);
+  const taskNames = tasks.map(nameTask);
+  const storeFeatures = stores.map((engine) => ({ loading: answersLoading(engine) }));
+  const scenarios = [...new Set(tasks.map(({ scenario }) => scenario))];
+
+  const serve = hidePassword(dropFolder(options.serve));
   const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
-  const canDropPackets = await checkSystem([...new Set(tasks.map(({ scenario }) => scenario))], result);
-  const series = new Series(
-    host,
-    'drill',
-    { ...options, jobs: Math.min(options.jobs, names.length) },
-    result,
-  );
-  const acceptor = await DrillAcceptor.open(host, serve, command.map(hide), options);
-  const addAgain = (run: ScenarioRun): DrillReport['runs'][number] => ({
-    ...run,
-    ...(upstream && { title: drillScenarios[run.scenario].upstreamTitle }),
-    again: formatAgain(host, 'drill', { only: [nameTask(run)], ...keepChecks(host, run.scenario) }, hide),
-  });
+  const canDropPackets = await checkSystem(scenarios, result);
+  const jobs = Math.min(options.jobs, tasks.length);
+  const series = new Series(host, 'drill', { ...options, jobs }, result);
+  const acceptor = await DrillAcceptor.open(host, serve, probe.map(hidePassword), options);
+
+  // The driller calls `addRun` when a task has ended, so its result is printed at once.
+  const toReported = (run: ScenarioRun): ReportedRun => addAgainLine(host, acceptor.mark(run), hidePassword);
   const addRun = (run: ScenarioRun): void => {
     result.runs.push(run);
-    for (const doubt of describeUnmet(options.only, checked, tasks, result.runs)) result.doubts.add(doubt);
-    host.show((style, columns) => describeScenario(addAgain(acceptor.mark(run)), style, columns));
+    const doubts = describeUnmet(options.only, checkedScenarios, tasks, result.runs);
+    for (const doubt of doubts) result.doubts.add(doubt);
+    host.show((style, columns) => describeScenario(toReported(run), style, columns));
   };
   const isNewFailure = (run: ScenarioRun): boolean =>
     !options.accept && weighScenario(acceptor.mark(run)) === 'failure';
   const driller = new Driller(
-    { host, options, series, result, canDropPackets, has, addRun, isNewFailure },
+    { host, options, series, result, canDropPackets, has: storeFeatures, addRun, isNewFailure },
     tasks,
   );
+
   try {
-    // A start keeps a core busy. Later jobs also do their heavy steps while the first ones wait.
+    // Starting a cluster keeps a core busy, so at most one for each core starts now. The driller starts the others, whose
+    // heavy steps then fall into the time in which the first jobs only wait.
     await series.startFirst(availableParallelism());
     const beganMs = performance.now();
     await series.run(() => driller.drill());
-    result.runs.sort((a, b) => names.indexOf(nameTask(a)) - names.indexOf(nameTask(b)));
+    result.runs.sort((a, b) => taskNames.indexOf(nameTask(a)) - taskNames.indexOf(nameTask(b)));
+
+    // `--accept` saves the failures only if the drill has no doubt.
     let acceptance = acceptor.review(result.runs);
     await series.accept(result.doubts.size === 0, () => (acceptance = acceptor.save(result.runs)));
+
+    // With `--leave-up`, the cluster of the first new failure is released: it outlives the drill, for the user to inspect.
     const leftUp = (await driller.failedCluster?.release()) === true ? driller.failedCluster : null;
     if (leftUp !== null) result.warnings.push(`${describeLeftUp(leftUp)}, in the state after the failure.`);
+
+    const serveInOneLine = serve.trim().replaceAll(/\s*\\?\n\s*/g, ' ');
     const report: DrillReport = {
-      title: `${serve.trim().replaceAll(/\s*\\?\n\s*/g, ' ')} on ${series.clusters[0]!.title}`,
+      title: `${serveInOneLine} on ${series.clusters[0]!.title}`,
       tookMs: Math.round(performance.now() - beganMs),
       withinMs: options.within,
-      runs: result.runs.map((run) => addAgain(acceptor.mark(run))),
-      notTried: names.filter((name) => !result.runs.some((run) => nameTask(run) === name)),
+      runs: result.runs.map(toReported),
+      notTried: taskNames.filter((name) => !result.runs.some((run) => nameTask(run) === name)),
       leftOut,
-      ...(upstream && { notTested }),
+      ...(upstream && { notTested: upstreamLimits }),
       doubts: [...result.doubts],
       warnings: result.warnings,
       acceptance,
@@ -89,14 +116,24 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
   }
 }
 
-/** The checks for the command that repeats one scenario. Those of other scenarios would select them too. */
-function keepChecks({ typed }: DrillHost, scenario: ScenarioName): { readonly check?: readonly string[] } {
-  const isForeign = (check: string): boolean =>
-    scenarioNames.some((name) => name !== scenario && drillScenarios[name].check === check);
-  return typed === undefined ? {} : { check: typed.options['check']!.filter((check) => !isForeign(check)) };
+/** Adds `again`, the command line that repeats only this run. With `--upstream`, the scenario also has another title. */
+function addAgainLine(host: DrillHost, run: ScenarioRun, hide: (text: string) => string): ReportedRun {
+  return {
+    ...run,
+    ...(host.upstream && { title: drillScenarios[run.scenario].upstreamTitle }),
+    again: formatAgain(host, 'drill', { only: [nameTask(run)], ...keepChecks(host, run.scenario) }, hide),
+  };
 }
 
-/** A doubt for each scenario of `--only` or `--check` that has applied to none of its stores. */
+/** The `--check` options that the user has typed, without those that would add another scenario to `again`. */
+function keepChecks({ typed }: DrillHost, scenario: ScenarioName): { readonly check?: readonly string[] } {
+  if (typed === undefined) return {};
+  const addsOtherScenario = (check: string): boolean =>
+    scenarioNames.some((name) => name !== scenario && drillScenarios[name].check === check);
+  return { check: typed.options['check']!.filter((check) => !addsOtherScenario(check)) };
+}
+
+/** A doubt for each scenario that the user has asked for by `--only` or `--check`, but that was skipped on all its stores. */
 function describeUnmet(
   only: DrillOptions['only'],
   checked: readonly ScenarioName[],
@@ -121,12 +158,13 @@ function describeUnmet(
   return doubts;
 }
 
-/** Warns of the faults that this system cannot give. Returns whether the scenarios will drop packets. */
+/** Warns of the faults that this operating system cannot inject. Returns whether the scenarios will drop packets. */
 async function checkSystem(names: readonly ScenarioName[], { warnings }: DrillResult): Promise<boolean> {
   if (!(await doClosedPortsRefuse()))
     warnings.push(
       `New connections to a dead node hang, because ${noRefusal.reason}. To change that, ${noRefusal.fix}.`,
     );
+
   const lossy = names.filter((name) => drillScenarios[name].addresses.includes('blackhole'));
   if (lossy.length === 0) return false;
   const reason = await whyNoPacketLoss();
@@ -137,6 +175,7 @@ async function checkSystem(names: readonly ScenarioName[], { warnings }: DrillRe
   return reason === null;
 }
 
+/** Writes the files of `--junit` and `--report`, and returns the command's JSON, text and exit code. */
 async function publishDrill(
   host: DrillHost,
   series: Series<DrillStores>,
@@ -152,6 +191,7 @@ async function publishDrill(
     () => formatDrillJunit(forFiles),
     () => buildDrillPage(forFiles),
   );
+
   const json = {
     schema: 'replab.drill/1',
     ...(upstream === undefined ? { cluster: main.name } : { cluster: null, upstream: upstream.label }),

@@ -1,8 +1,24 @@
+/**
+ * Runs a sweep: a test of a program's retries and idempotency, which breaks the connection at each of its commits in turn.
+ *
+ * The user's program first runs twice without faults (the clean runs). Then it runs again for each target: one commit, and
+ * a trap that drops either the commit's request or its reply. After each run, the data are compared with those of the
+ * clean runs, or checked by the user's `--verify` command. Example: a program retries an INSERT after a connection error.
+ *
+ *     written twice    commit 1 of 2, lose-reply: INSERT INTO charges VALUES …
+ *                      charges has 2 rows; the clean run left 1
+ *
+ * This file starts the clusters, lets `Sweeper` make the runs, and builds the report. Its terms:
+ * - The `series` owns the temporary clusters, one for each parallel job. A store is a database; `--with` adds a second.
+ * - A finding is a bug such as the one above (exit code 1). A doubt makes the result inconclusive (exit code 2).
+ * - The `acceptor` knows the results that the user has recorded with `--accept`. These do not fail the sweep.
+ * - A split is a random value that two places share after a clean run, such as a token, but that differs after a retry.
+ */
 import { awaitAll } from '../../../lib/await-all.ts';
 import { hideInJson } from '../../../lib/url-password.ts';
 import { hasReaderFailed } from '../../../model/commit.ts';
 import type { AcceptedResults } from '../accepted.ts';
-import type { ProgramHost, ProgramResult } from '../host.ts';
+import type { ProgramCluster, ProgramHost, ProgramResult } from '../host.ts';
 import { Series } from '../series.ts';
 import { adviseOnLeftUp, describeLeftUp, listSecondStore, prefixStore } from '../stores.ts';
 import { openSweepAccepted, SweepAcceptor } from './acceptance.ts';
@@ -11,7 +27,14 @@ import { SweepJob } from './job.ts';
 import { createComparer, createVerifier } from './judges.ts';
 import type { SweepOptions } from './options.ts';
 import type { Target } from './plan.ts';
-import { addRunDoubts, concludeSweep, findCleanFailure, isNewFinding, SweepResult } from './result.ts';
+import {
+  addRunDoubts,
+  concludeSweep,
+  findCleanFailure,
+  isNewFinding,
+  SweepResult,
+  type TrappedRun,
+} from './result.ts';
 import type { WatchedRun } from './runner.ts';
 import { gradeSplit, warnOfSplits } from './split-check.ts';
 import { listSweepFields } from './sweep-json.ts';
@@ -36,73 +59,84 @@ export async function sweepOnNewCluster(host: ProgramHost, options: SweepOptions
   const accepted = await openSweepAccepted(host, host.command, options);
   const programs = new Map<number, SweptProgram>();
   try {
-    await series.start((at) => async ({ dir }, variables) => {
-      programs.set(at, new SweptProgram(host, options, series.buildSetting(at, dir, variables)));
-      await programs.get(at)!.startKeptServer();
+    // Each job gets its own instance of the program, with the addresses of its cluster in `variables`.
+    await series.start((jobIndex) => async ({ dir }, variables) => {
+      const program = new SweptProgram(host, options, series.buildSetting(jobIndex, dir, variables));
+      programs.set(jobIndex, program);
+      await program.startKeptServer();
     });
     return await sweepAndReport({ host, options, series, programs, result }, accepted);
   } finally {
-    await awaitAll(Array.from(programs.values(), (one) => one.close()));
+    await awaitAll(Array.from(programs.values(), (program) => program.close()));
     await series.end();
   }
 }
 
 async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): Promise<ProgramResult> {
   const { host, options, series, result } = sweep;
-  const { command } = host;
   const { seed, strict } = options;
-  const { clusters, hidePasswords: hide } = series;
-  const acceptor = new SweepAcceptor(accepted, hide);
-  for (const name of ['ignore', 'cache'] as const)
-    if (options.verify !== null && options[name].length > 0)
-      result.warnings.push(`--${name} has no effect, because --verify judges the data.`);
+  const acceptor = new SweepAcceptor(accepted, series.hidePasswords);
   const checksSplits = host.isChecked('split-values');
-  if (checksSplits && options.verify !== null)
-    result.warnings.push('--check split-values has no effect, because --verify judges the data.');
+
+  if (options.verify !== null) {
+    for (const name of ['ignore', 'cache'] as const)
+      if (options[name].length > 0)
+        result.warnings.push(`--${name} has no effect, because --verify judges the data.`);
+    if (checksSplits)
+      result.warnings.push('--check split-values has no effect, because --verify judges the data.');
+  }
+
+  // Make all runs. The sweeper adds them to `result`.
+  const grade = (run: TrappedRun): TrappedRun => acceptor.mark(gradeSplit(run, checksSplits));
+  const runSweeper = (jobs: readonly SweepJob[]): Promise<void> =>
+    new Sweeper({ jobs, stores: host.stores, options, progress: host.progress, grade }, result).sweep();
   const beganMs = performance.now();
-  await series.run(() =>
-    withJobs(sweep, (jobs) =>
-      new Sweeper(
-        {
-          jobs,
-          stores: host.stores,
-          options,
-          progress: host.progress,
-          grade: (run) => acceptor.mark(gradeSplit(run, checksSplits)),
-        },
-        result,
-      ).sweep(),
-    ),
-  );
+  await series.run(() => withJobs(sweep, runSweeper));
   const tookMs = Math.round(performance.now() - beganMs);
-  const main = clusters.find(({ name }) => name === result.evidenceAt) ?? clusters[0]!;
-  const cluster = main.name;
+
+  // The report is about the cluster of the first new finding or failed clean run, or else the first one.
+  const main = series.clusters.find(({ name }) => name === result.evidenceAt) ?? series.clusters[0]!;
+
+  // `--accept` saves the results only if each target has run, and no bug of the proxy has spoiled them.
   let acceptance = acceptor.review(result, options, host);
-  const isComplete = new Set(result.runs.map(({ target }) => target)).size === result.plan?.targets.length;
-  await series.accept(
-    isComplete && !result.isSpoiled,
-    () => (acceptance = acceptor.save(result, acceptance)),
-  );
+  const triedTargets = new Set(result.runs.map(({ target }) => target));
+  const isComplete = triedTargets.size === result.plan?.targets.length && !result.isSpoiled;
+  await series.accept(isComplete, () => (acceptance = acceptor.save(result, acceptance)));
+
   addRunDoubts(result, strict);
   if (!checksSplits) result.warnings.push(...warnOfSplits(result.runs));
   const again: SweepReport['again'] = (target) => formatTrapAgain(sweep, target);
-  const title = `${nameProgram(command.map(hide))} on ${main.title}`;
+  const title = `${nameProgram(host.command.map(series.hidePasswords))} on ${main.title}`;
   const report: SweepReport = Object.assign(result, { title, seed, strict, tookMs, acceptance, again });
-  host.logLine(cluster);
+  return await publishSweep(sweep, report, main);
+}
+
+/** Writes the files of `--junit` and `--report`, and returns the command's JSON, text and exit code. */
+async function publishSweep(
+  sweep: StartedSweep,
+  report: SweepReport,
+  main: ProgramCluster,
+): Promise<ProgramResult> {
+  const { host, options, series, result } = sweep;
+  const hide = series.hidePasswords;
+  host.logLine(main.name);
   const forFiles = hideInReport(report, hide, (target) => formatTrapAgain(sweep, target, hide));
   const pages = await series.writeFiles(
     main,
     () => formatSweepJunit(forFiles),
     () => buildSweepPage(forFiles),
   );
+
+  // With `--leave-up`, a cluster that shows a failure is released: it outlives the sweep, for the user to inspect.
   const hasEvidence = result.runs.some(isNewFinding) || findCleanFailure(result) !== undefined;
   const leftUp = options['leave-up'] && hasEvidence && (await main.release());
   if (leftUp) report.warnings.push(`${describeLeftUp(main)}, with the data of the last run.`);
+
   const json = {
     schema: 'replab.sweep/1',
-    cluster,
+    cluster: main.name,
     ...listSecondStore(host, main),
-    command,
+    command: host.command,
     ...listSweepFields(report),
     leftUp,
     ...(main.init && { init: main.init }),
@@ -117,14 +151,18 @@ async function sweepAndReport(sweep: StartedSweep, accepted: AcceptedResults): P
   };
 }
 
+/** The command line that repeats the run of one target, such as `replab sweep --only 1:lose-reply …`. */
 function formatTrapAgain(
   { host, result }: StartedSweep,
   { store, storeIndex, number, trap }: Target,
   hide?: (word: string) => string,
 ): string {
+  // The selector names the store only if it is the second one.
   const select = (nth: number): readonly string[] => [
     prefixStore(storeIndex === 0 ? undefined : store, `${nth}:${trap.effect}`),
   ];
+
+  // If the order of the commits varies between runs, a number does not identify one, so its statement is matched too.
   const chosen =
     result.orderVaries && trap.match !== null
       ? { only: select(trap.nth), match: [trap.match] }
@@ -132,7 +170,10 @@ function formatTrapAgain(
   return formatAgain(host, 'sweep', chosen, hide);
 }
 
-/** Keeps a connection to each cluster open while `work` runs. */
+/**
+ * Opens the jobs, and keeps their connections open while `work` runs. `useAll` keeps those of one job open only during
+ * its callback, so each call opens one more job and recurses. `jobs` has the ones that are open already.
+ */
 function withJobs(
   sweep: StartedSweep,
   work: (jobs: readonly SweepJob[]) => Promise<void>,
@@ -140,15 +181,18 @@ function withJobs(
 ): Promise<void> {
   const { options, series, programs, result } = sweep;
   const { signal } = series;
-  const started = series.clusters[jobs.length];
-  if (started === undefined) return work(jobs);
+  const next = series.clusters[jobs.length];
+  if (next === undefined) return work(jobs);
+
+  // `unread` lists the traffic that the proxy could not parse, such as TLS.
   const noteRun = ({ unread, program }: WatchedRun): void => {
     result.programRuns.count += 1;
     result.programRuns.tookMs += program.tookMs;
     result.isSpoiled ||= hasReaderFailed(unread);
     for (const { reason } of unread) result.doubts.add(`replab may have missed commits, because ${reason}.`);
   };
-  return started.useAll(async (clusters) => {
+
+  return next.useAll(async (clusters) => {
     const swept = programs.get(jobs.length)!;
     await swept.prepareRun(clusters);
     const { verify, timeout } = options;
@@ -160,13 +204,14 @@ function withJobs(
   }, signal);
 }
 
-/** This comes before the texts are cut and folded, because a part of a URL no longer shows where its password is. */
+/** A copy without passwords. They are hidden before texts are truncated or wrapped, as a part of a URL is not recognized. */
 function hideInReport(
   report: SweepReport,
   hide: (text: string) => string,
   again: SweepReport['again'],
 ): SweepReport {
   const copy = <T>(value: T): T => hideInJson(value, hide);
+  // Runs that share a target must still share it in the copy.
   const targets = new Map(report.runs.map(({ target }) => [target, copy(target)]));
   const runs = report.runs.map((run) => ({ ...copy(run), target: targets.get(run.target)! }));
   return Object.assign(copy(report), { runs, doubts: new Set(Array.from(report.doubts, hide)), again });
