@@ -1,3 +1,17 @@
+/**
+ * Routes each read and write to a node of its key's shard, and decides when to retry at another node.
+ *
+ * The client starts from a snapshot: the status of the nodes as the cluster's supervisor process has last probed it, which
+ * may be out of date. A write moves on only if it definitely did not happen. If the snapshot shows n1 as the leader:
+ *
+ *     n1 refuses, and names n2 as the leader    the write goes to n2
+ *     n1 cannot be reached                      the client asks all nodes for the leader, and writes there
+ *     n1 gets the write, and does not answer    an error with an unknown outcome, and no retry: it could write twice
+ *
+ * A writer is a node that takes writes, and a silent node runs, but has missed its probe. An exchange is one request with
+ * its answer, or with the reason why there is none. `rules.leader` is null unless the mode has a single leader, and
+ * `rules.regional` is present if it has one for each region. `end` is a deadline on the clock of `performance.now`.
+ */
 import { formatDuration } from '../../lib/duration.ts';
 import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { ofShard } from '../../model/shard-view.ts';
@@ -40,7 +54,7 @@ interface AskOptions {
 export interface WriteOptions extends AskOptions {
   /** The only node that is asked; null: the client asks the nodes that take writes. */
   readonly at: NodeId | null;
-  /** See `SessionOptions.near`. */
+  /** Where several nodes take writes, these are tried first. */
   readonly near?: readonly NodeId[] | undefined;
 }
 
@@ -59,19 +73,18 @@ export interface Answered extends Omit<OkAnswer, 'type'> {
 /** If the leader moves more often than this while one write looks for it, the write fails. */
 const maxHops = 5;
 
-/**
- * Reads and writes the keys of one cluster. An operation goes to the shard of its key. If it is not done, the promise
- * rejects with a ReplabError, whose row in the error table says whether that is definite.
- */
+/** If an operation is not done, it rejects with a ReplabError, whose `definite` says whether it certainly had no effect. */
 export class KeyValueClient {
   readonly #cluster: ClusterConnection;
+  /** The client's end of the proxy's links, which depends on its region. */
   readonly #endpoint: ClientEndpoint;
   readonly #rules: ClientRules;
+  /** It connects as a user's program does, so the faults that break commits (traps) apply to it. */
   readonly #asApp: boolean;
   /** The open connections, by address. */
   readonly #connections = new Map<string, NodeConnection>();
 
-  /** `region`: where the client is, which decides the links that it uses; null: it is beside the nodes. */
+  /** `region`: where the client is, which decides its latency to each node; null: it is beside the nodes. */
   constructor(
     cluster: ClusterConnection,
     region: string | null = null,
@@ -92,6 +105,7 @@ export class KeyValueClient {
   write(op: WriteOp, options: WriteOptions): Promise<Answered> {
     const end = performance.now() + options.withinMs;
     if (options.at !== null) return this.#write(op, options, { end, isFirst: true });
+    // During an automatic failover, this repeats the attempt after each definite refusal, until there is a new leader.
     return awaitLeader(this.#cluster, end, (attempt) => this.#write(op, options, attempt));
   }
 
@@ -106,147 +120,156 @@ export class KeyValueClient {
     const { at, withinMs, parts } = options;
     const shard = this.#shardOf(op);
     const recent = ofShard(await this.#cluster.recentSnapshot(), shard);
+    // With several leaders, a key may have a home region, which alone takes its writes.
     const home = this.#rules.regional?.findHomeNodes(recent, keysOf(op)[0]!) ?? [];
     const snapshot = at === null ? await this.#awaitWriter(recent, shard, end, home) : recent;
-    const known = isFirst ? this.#writable(snapshot, home.length > 0 ? home : options.near) : [];
-    const writable = at === null ? known : [await this.#targetOf(at, snapshot)];
-    /** Why a node refused the write for now. It is the error if no other node takes the write. */
+
+    // A later attempt skips the writers of the snapshot, which may still show the leader that has failed.
+    const preferred = home.length > 0 ? home : options.near;
+    const writers = isFirst ? this.#listWriters(snapshot, preferred) : [];
+    const untried = at === null ? writers : [await this.#targetOf(at, snapshot)];
+
+    /** The last temporary refusal. It is the error if no other node takes the write. */
     let refusal: ReplabError | null = null;
-    let named: ClientTarget | null = null;
-    for (let hops = 0; ;) {
+    /** The leader that the last node has named. */
+    let redirect: ClientTarget | null = null;
+    let hops = 0;
+    for (;;) {
       const target: ClientTarget | null =
-        named ?? writable.shift() ?? (await this.#searchLeader(shard, end - performance.now()));
+        redirect ?? untried.shift() ?? (await this.#searchLeader(shard, end - performance.now()));
       // A timer may fire a millisecond early, so a search that took all the time may end just before `end`.
-      if (performance.now() >= end - 1) throw refusal ?? this.#notSent(shard, withinMs, target);
-      if (target === null || hops > maxHops) throw refusal ?? this.#notTaken(shard);
+      if (performance.now() >= end - 1) throw refusal ?? this.#outOfTimeError(shard, withinMs, target);
+      if (target === null || hops > maxHops) throw refusal ?? this.#noNodeError(shard);
+
       const exchange = await this.#ask(target, op, { ...parts, shard }, end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
-      const key = keysOf(op)[0] ?? null;
-      const facts: ErrorFacts<RequestFact> = { ...this.#factsOf(shard), node: target.node, key };
-      const error: ReplabError = errorOfExchange(
-        exchange,
-        op.kind === 'sql' ? { ...facts, sql: true } : facts,
-        withinMs,
-      );
-      const mayMove: boolean = at === null && target.node !== refusal?.facts['node'];
-      const next: ClientTarget | 'another' | null = mayMove ? this.#nextTarget(exchange) : null;
+
+      const facts = this.#requestFacts(shard, target, op);
+      const error = errorOfExchange(exchange, op.kind === 'sql' ? { ...facts, sql: true } : facts, withinMs);
+      const hasRefusedBefore = target.node === refusal?.facts['node'];
+      if (at !== null || hasRefusedBefore) throw error;
+      const next = this.#nextTarget(exchange);
       if (next === null) throw error;
+
       if (isRefusedForNow(exchange)) refusal = error;
-      named = next === 'another' ? null : next;
-      // The nodes of the snapshot are tried once each; only a search can go on for ever.
-      if (named !== null || writable.length === 0) hops += 1;
+      redirect = next === 'another' ? null : next;
+      // Only redirects and searches count, because they could go on for ever. The writers of the snapshot are tried once each.
+      if (redirect !== null || untried.length === 0) hops += 1;
     }
   }
 
   async #read(op: ClientRead, options: ReadOptions, attempt: Attempt): Promise<Answered> {
-    const { at, withinMs, parts, snapshot } = options;
+    const { at, withinMs, parts } = options;
     const shard = this.#shardOf(op);
-    const seen = ofShard(snapshot ?? (await this.#cluster.recentSnapshot()), shard);
+    const snapshot = ofShard(options.snapshot ?? (await this.#cluster.recentSnapshot()), shard);
     const targets =
       at === 'leader'
-        ? this.#leadersToRead(await this.#awaitWriter(seen, shard, attempt.end), shard, attempt)
-        : [await this.#targetOf(at, seen)];
+        ? this.#leadersToRead(await this.#awaitWriter(snapshot, shard, attempt.end), shard, attempt)
+        : [await this.#targetOf(at, snapshot)];
+
     let failure: ReplabError | null = null;
     for await (const target of targets) {
-      // The node has refused just now, perhaps after a long wait, and no other node leads a newer epoch.
+      // The search can find the very node that has just refused, perhaps after a long wait. So there is no newer leader.
       const isFinal = ['not-seen-yet', 'no-quorum', 'sql-error'].includes(failure?.code ?? '');
       if (isFinal && failure?.facts['node'] === target.node) break;
+
       const exchange = await this.#ask(target, op, { ...parts, shard }, attempt.end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
-      failure = errorOfRead(
-        exchange,
-        { ...this.#factsOf(shard), node: target.node, key: keysOf(op)[0] ?? null },
-        withinMs,
-      );
-      // A silent leader still leads. Another node could answer with older data.
+
+      failure = errorOfRead(exchange, this.#requestFacts(shard, target, op), withinMs);
+      // A leader that does not answer may still lead, and another node could answer with older data.
       if (failure.code === 'timeout') break;
-      // The query may have cost this node its leadership, and would block the next leader too.
+      // The slow query may have cost this node its leadership, and would block the next leader too.
       if (failure.code === 'sql-time-limit') break;
     }
-    throw failure ?? this.#notTaken(shard, { reads: true });
+    throw failure ?? this.#noNodeError(shard, { reads: true });
   }
 
-  /**
-   * The nodes to ask, in order, for a read at the leader. The snapshot is nearly always right, so its nodes come first.
-   */
+  /** The nodes to ask, in order, for a read at the leader. The snapshot is nearly always right, so its nodes come first. */
   async *#leadersToRead(snapshot: Snapshot, shard: number, attempt: Attempt): AsyncGenerator<ClientTarget> {
-    if (attempt.isFirst) yield* this.#writable(snapshot);
+    if (attempt.isFirst) yield* this.#listWriters(snapshot);
     const found = await this.#searchLeader(shard, attempt.end - performance.now());
     if (found !== null) yield found;
   }
 
-  /** Waits while the only nodes that may take the operation are silent. `home`: the nodes that alone take its key. */
+  /** Waits while the only possible writers, or those in `home`, are silent. Returns the snapshot to go on with. */
   async #awaitWriter(
     seen: Snapshot,
     shard: number,
     end: number,
     home: readonly NodeId[] = [],
   ): Promise<Snapshot> {
-    const listAwaited = (snapshot: Snapshot): readonly NodeView[] =>
-      home.length === 0
-        ? listSilentSoleWriters(snapshot)
-        : listSilentWriters(snapshot).filter(({ id }) => home.includes(id));
+    const listAwaited = (snapshot: Snapshot): readonly NodeView[] => {
+      if (home.length === 0) return listSilentSoleWriters(snapshot);
+      return listSilentWriters(snapshot).filter(({ id }) => home.includes(id));
+    };
     if (listAwaited(seen).length === 0) return seen;
-    const inShard = (whole: Snapshot): readonly NodeView[] => listAwaited(ofShard(whole, shard));
-    return ofShard(await waitForSilentNodes(this.#cluster, inShard, end - performance.now()), shard);
+
+    const listInShard = (whole: Snapshot): readonly NodeView[] => listAwaited(ofShard(whole, shard));
+    const fresh = await waitForSilentNodes(this.#cluster, listInShard, end - performance.now());
+    return ofShard(fresh, shard);
   }
 
-  #writable(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {
+  /** The writers in the order in which to try them. Without a single leader: the `preferred` ones, and then the nearest. */
+  #listWriters(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {
     // The supervisor lists the best node first.
-    const { writers } = snapshot.health.shards[0]!;
-    // Where every node takes writes, the client needs no probe to know the role of a silent one.
-    const allWrite = this.#rules.leader === null && this.#rules.regional === undefined;
-    const silent = allWrite ? nodesToAsk(snapshot).filter(({ role }) => role === null) : [];
-    const targets = [...writers, ...silent.map(({ id }) => id)].flatMap(
-      (id) => targetIn(snapshot, id, this.#endpoint) ?? [],
-    );
+    const ids = [...snapshot.health.shards[0]!.writers];
+    // In a leaderless mode every node takes writes, even one whose role is unknown because it has missed its probe.
+    const isLeaderless = this.#rules.leader === null && this.#rules.regional === undefined;
+    if (isLeaderless) for (const { id, role } of nodesToAsk(snapshot)) if (role === null) ids.push(id);
+
+    const targets = ids.flatMap((id) => targetIn(snapshot, id, this.#endpoint) ?? []);
     if (this.#rules.leader !== null) return targets;
-    const nearer = byDistance(snapshot, this.#endpoint);
-    return targets.toSorted((a, b) => byPreference(preferred)(a.node, b.node) || nearer(a.node, b.node));
+    const preferredFirst = byPreference(preferred);
+    const nearestFirst = byDistance(snapshot, this.#endpoint);
+    return targets.toSorted((a, b) => preferredFirst(a.node, b.node) || nearestFirst(a.node, b.node));
   }
 
+  /** Asks the nodes themselves. Null if none leads, or if the mode has no single leader. */
   async #searchLeader(shard: number, withinMs: number): Promise<ClientTarget | null> {
     const search = { shard, endpoint: this.#endpoint, withinMs };
     return (await this.#rules.leader?.find(this.#cluster, search)) ?? null;
   }
 
-  /**
-   * The next node for a write that definitely did not happen: the leader that the node names, or another one. Null: the
-   * write must not go on.
-   */
+  /** Where a failed write goes next: to the leader that the node names, or to any other node. Null: it must not be retried. */
   #nextTarget(exchange: Exchange): ClientTarget | 'another' | null {
     if (exchange.type === 'unreachable') return 'another';
     if (exchange.type !== 'answer' || exchange.outcome.type !== 'refused') return null;
+
     const { outcome, leaderAddress } = exchange;
     const leader = outcome.leader ?? null;
     if (leader !== null && leaderAddress !== null) return { node: leader, address: leaderAddress };
-    const elsewhere = [...forNow, ...((this.#rules.leader ?? this.#rules.regional)?.refusals ?? [])];
-    return elsewhere.includes(outcome.code) ? 'another' : null;
+
+    const modeRefusals = (this.#rules.leader ?? this.#rules.regional)?.refusals ?? [];
+    return isRefusedForNow(exchange) || modeRefusals.includes(outcome.code) ? 'another' : null;
   }
 
-  /** If the node is down, the operation is refused here, where it is certain that nothing was sent. */
+  /** The address of a named node. Throws if a fresh snapshot confirms that it is down: here, nothing has been sent yet. */
   async #targetOf(node: NodeId, snapshot: Snapshot): Promise<ClientTarget> {
-    const isUp = ({ nodes }: Snapshot): boolean => nodes.some((one) => one.id === node && !isDown(one));
-    const certain = isUp(snapshot) ? snapshot : await this.#cluster.freshSnapshot();
-    const target = isUp(certain) ? targetIn(certain, node, this.#endpoint) : null;
+    const isUp = ({ nodes }: Snapshot): boolean => nodes.some((view) => view.id === node && !isDown(view));
+    const current = isUp(snapshot) ? snapshot : await this.#cluster.freshSnapshot();
+    const target = isUp(current) ? targetIn(current, node, this.#endpoint) : null;
     if (target !== null) return target;
-    const state = certain.nodes.find(({ id }) => id === node)?.state ?? null;
+    const state = current.nodes.find(({ id }) => id === node)?.state ?? null;
     throw new ReplabError('node-down', { cluster: this.#cluster.name, node, state });
   }
 
+  /** Sends one request, on the open connection to the node if there is one. */
   async #ask(target: ClientTarget, op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
     const { address } = target;
     const end = performance.now() + withinMs;
-    const kept = this.#connections.get(address);
+    const reused = this.#connections.get(address);
     const connection =
-      kept ?? this.#cluster.kind.access.connect(this.#cluster, { ...target, asApp: this.#asApp });
+      reused ?? this.#cluster.kind.access.connect(this.#cluster, { ...target, asApp: this.#asApp });
     this.#connections.set(address, connection);
     const exchange = await connection.ask(op, parts, withinMs);
+
+    // `late` means that no time was left to send the request, so the connection is still good.
     const hasEnded = exchange.type !== 'answer' && exchange.type !== 'late';
     // Another operation of a pipeline may have opened a new connection already.
     if (hasEnded && this.#connections.get(address) === connection) this.#connections.delete(address);
-    // A kept connection may have ended with an earlier process of the node. Nothing was sent on it then.
-    if (kept !== undefined && exchange.type === 'unreachable')
+    // A reused connection may date from before a restart of the node. Nothing was sent on it then, so a retry is safe.
+    if (reused !== undefined && exchange.type === 'unreachable')
       return await this.#ask(target, op, parts, end - performance.now());
     return exchange;
   }
@@ -256,7 +279,7 @@ export class KeyValueClient {
   }
 
   /** The error if no node was found that could take the operation. */
-  #notTaken(shard: number, facts: ErrorFacts<'reads'> = {}): ReplabError {
+  #noNodeError(shard: number, facts: ErrorFacts<'reads'> = {}): ReplabError {
     const { leader } = this.#rules;
     if (leader !== null) return leader.missing({ ...this.#factsOf(shard), ...facts });
     return new ReplabError('unavailable', {
@@ -268,7 +291,8 @@ export class KeyValueClient {
     });
   }
 
-  #notSent(shard: number, withinMs: number, target: ClientTarget | null): ReplabError {
+  /** The error if the time was up before a write was sent. */
+  #outOfTimeError(shard: number, withinMs: number, target: ClientTarget | null): ReplabError {
     if (this.#rules.leader !== null)
       return errorOfExchange(
         { type: 'late' },
@@ -279,7 +303,15 @@ export class KeyValueClient {
     return new ReplabError('unavailable', { ...this.#factsOf(shard), detail });
   }
 
-  /** An error names the shard only if there are several. */
+  #requestFacts(
+    shard: number,
+    { node }: ClientTarget,
+    op: ClientOp,
+  ): ErrorFacts<RequestFact> & { node: NodeId } {
+    return { ...this.#factsOf(shard), node, key: keysOf(op)[0] ?? null };
+  }
+
+  /** The details that every error has. It names the shard only if there are several. */
   #factsOf(shard: number) {
     const { name, spec, kind } = this.#cluster;
     const database = kind.engine.productTitle;
@@ -288,10 +320,10 @@ export class KeyValueClient {
   }
 }
 
-/** The codes of a node that lacks something which it may have later, such as the entries that a session has seen. */
-const forNow: readonly RefusedCode[] = ['behind', 'unavailable', 'no-quorum', 'not-home'];
+/** Temporary refusals: the node lacks something that it may have later, such as the entries that a session has seen. */
+const temporaryRefusals: readonly RefusedCode[] = ['behind', 'unavailable', 'no-quorum', 'not-home'];
 
 function isRefusedForNow(exchange: Exchange): boolean {
   if (exchange.type !== 'answer' || exchange.outcome.type !== 'refused') return false;
-  return forNow.includes(exchange.outcome.code);
+  return temporaryRefusals.includes(exchange.outcome.code);
 }

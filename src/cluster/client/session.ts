@@ -1,3 +1,19 @@
+/**
+ * A client session, which gives one user read-your-writes and the other session guarantees (Terry et al., 1994).
+ *
+ * A follower can lag, so a user who writes at the leader and then reads at a follower may not see their own write. The
+ * session therefore remembers the log position of each answer. For read-your-writes, a read carries the positions of the
+ * user's writes as `after`, and a node answers only if its log contains them:
+ *
+ *     put x 2        the leader n1 answers with the position 1@n1/4: entry 4, written in epoch 1 of the leader n1
+ *     get x at n3    n3 is at 1@n1/3, and has x = 1. The read waits there for a second, and then moves on to a node with x = 2
+ *
+ * Without the guarantee, n3 returns 1 at once. Monotonic reads send the positions of earlier reads instead. Monotonic writes
+ * and writes-follow-reads put the same two conditions on writes.
+ *
+ * A failover can lose a write that the session has seen. The next operation that needs it reports the loss, and goes on
+ * without it. In modes without a common log, a context (the version vector of one key) takes the place of positions.
+ */
 import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { longestRoundTripMs } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
@@ -48,16 +64,15 @@ import type { ClientRules } from './client-rules.ts';
 import { unsupportedByEngine } from './exchange-errors.ts';
 import { unknownCodes } from '../control/errors/error-table.ts';
 
+/** How long a read waits for a lagging replica to catch up. */
 const defaultWaitMs = 1000;
 
 /** If a node is silent for this time plus the round trip, a read goes on to another node, if there is one. */
 const silentReadMs = 1000;
 
-/**
- * Runs the operations of one user, one after another, with guarantees about their order. If data that it has seen is
- * lost, the next operation reports the loss, and the session goes on.
- */
+/** Runs the operations of one user, one after another. */
 export class Session {
+  /** The name of the user; null for an anonymous session. */
   readonly as: string | null;
   readonly #cluster: ClusterConnection;
   readonly #client: KeyValueClient;
@@ -66,6 +81,7 @@ export class Session {
   readonly #rng: ChoiceRng;
   readonly #rules: ClientRules;
   readonly #contexts: SessionContexts;
+  /** `seen` has the positions that the user `wrote` and has `read`, for each shard. They are kept even without guarantees. */
   #state: Omit<SessionState, 'contexts'>;
 
   constructor(cluster: ClusterConnection, options: SessionOptions) {
@@ -96,15 +112,12 @@ export class Session {
     return this.as === null ? undefined : this.#contexts.nameVersions(op);
   }
 
-  /** The writes that the session has seen, for another device of the same user. */
+  /** Exports what the session has seen, so that another device of the same user can `learn` it and get the same guarantees. */
   token(): IssuedToken {
     return tokenOf(this.#cluster, this.#state.seen, this.#contexts.all);
   }
 
-  /**
-   * Adds the writes that another device has seen. Throws `bad-token` if the token belongs to another cluster or to
-   * earlier data.
-   */
+  /** Adds what another device has seen. Throws `bad-token` if the token is of another cluster, or of data before a reset. */
   learn(token: SessionToken): void {
     refuseForeignToken(token, this.#cluster);
     this.#change({ seen: mergeSeen(this.#state.seen, seenIn(token, 'the token')) });
@@ -115,97 +128,112 @@ export class Session {
     this.#client.close();
   }
 
-  /** Writes once. If the outcome is unknown, the write can be repeated under its number. */
+  /**
+   * Writes once. If the outcome is unknown, the caller can repeat the write under the same sequence number (`seq`), by
+   * which nodes detect the duplicate.
+   */
   async write(op: WriteOp, options: SessionWriteOptions): Promise<SessionWrite> {
+    const { at = null, withinMs } = options;
+    // The number is saved before the write is sent, so that no other write gets it, even if this process is killed.
     const seq = options.repeat ?? this.#state.nextSeq;
     if (options.repeat === undefined) this.#change({ nextSeq: seq + 1 });
-    this.#keep(false);
-    const { at = null, withinMs } = options;
+    this.#save({ done: false });
+
     const shard = shardOfOp(op, this.#cluster.spec.shards);
+    const send = (after: readonly Position[]): Promise<Answered> => {
+      const sessionParts = buildSessionParts(this.#options, this.#state, { shard, after, seq });
+      const parts = { ...this.#contexts.partsFor(op), ...options.parts, ...sessionParts };
+      return this.#client.write(op, { at, withinMs, parts, near: this.#options.near });
+    };
+
     let done: SessionWrite;
     try {
-      const { answered, lost } = await this.#unlessLost('write', op, (after) => {
-        const own = describeSession(this.#options, this.#state, { shard, after, seq });
-        const parts = { ...this.#contexts.partsFor(op), ...options.parts, ...own };
-        return this.#client.write(op, { at, withinMs, parts, near: this.#options.near });
-      });
-      const keys = keysOf(op);
-      this.#change({
-        wroteAt: Date.now(),
-        indeterminate: this.#state.indeterminate.filter((key) => !keys.includes(key)),
-      });
-      this.#count({ writes: 1 });
+      const { answered, lost } = await this.#runAfterSeen('write', op, send);
+      this.#noteAcknowledged(op);
       done = { ...answered, lost, seq };
     } catch (error) {
       const context = hasErrorCode(error, ...Object.values(unknownCodes)) ? error.facts.context : undefined;
-      if (error instanceof ReplabError && !error.definite) this.#doubt(op, context);
-      throw this.#keepAfter(error);
+      if (error instanceof ReplabError && !error.definite) this.#noteUnknownOutcome(op, context);
+      throw this.#saveAfterError(error);
     }
-    this.#keep(true);
+    this.#save({ done: true });
     return done;
   }
 
+  /** Reads at the node that the read policy chooses, such as a follower or the nearest, or at the next one that can answer. */
   async read(op: ClientRead, options: SessionReadOptions): Promise<SessionRead> {
     let done: SessionRead;
     try {
       done = await this.#read(op, options);
     } catch (error) {
-      throw this.#keepAfter(error);
+      throw this.#saveAfterError(error);
     }
-    this.#keep(true);
+    this.#save({ done: true });
     return done;
   }
 
   async #read(op: ClientRead, options: SessionReadOptions): Promise<SessionRead> {
+    // Order the nodes by the policy. A snapshot is the last known status of the cluster, with the role of each node.
     const policy = options.policy ?? this.#options.read ?? defaultPolicy(this.#rules);
     const selector = selectorOf(policy) ?? '';
     const snapshot = options.snapshot ?? (await snapshotFor(selector, this.#cluster));
     const shard = shardOfOp(op, this.#cluster.spec.shards);
-    const { nodes, home } = this.#order(policy, shardFor(selector, snapshot, shard));
+    const { nodes, home } = this.#orderNodes(policy, shardFor(selector, snapshot, shard));
+
+    // Ask them in turn. `readInOrder` notes the nodes at which the read has `waited`, and those from which it has `moved` on.
+    const hasLeader = this.#rules.leader !== null;
     const moved: Moved[] = [];
     const waited: ReadWait[] = [];
-    let asked: NodeId | 'leader' | null = null;
-    const { answered, lost } = await this.#unlessLost('read', op, (after) =>
+    let lastAsked: NodeId | 'leader' | null = null;
+    const askNode = (
+      node: NodeId | 'leader',
+      after: readonly Position[],
+      waitMs: number,
+      withinMs: number,
+    ): Promise<Answered> => {
+      // After the first attempt the snapshot may be old, so the client fetches its own.
+      const firstSnapshot = lastAsked === null ? { snapshot } : {};
+      lastAsked = node;
+      const isLocal = hasLeader && node !== 'leader' && readsOwnState(policy);
+      const sessionParts = buildSessionParts(this.#options, this.#state, { shard, after, waitMs, isLocal });
+      const parts = { ...options.parts, ...sessionParts };
+      return this.#readAtNode(op, { at: node, withinMs, parts, ...firstSnapshot });
+    };
+    const askInOrder = (after: readonly Position[]): Promise<Answered> =>
       readInOrder(nodes, {
-        // A read that must not show old data may also go to the leader, even if the policy prefers other nodes.
-        toLeader: this.#rules.leader !== null && this.#kindsFor('read').length > 0,
+        // A read with a guarantee may also go to the leader, even if the policy prefers other nodes.
+        toLeader: hasLeader && this.#kindsFor('read').length > 0,
         waitMs: after.length === 0 ? 0 : (this.#options.waitMs ?? defaultWaitMs),
         withinMs: options.withinMs,
         patienceMs: silentReadMs + longestRoundTripMs(this.#cluster.spec.regions),
         moved,
         waited,
-        ask: (node, waitMs, withinMs) => {
-          // After the first attempt the snapshot may be old.
-          const seen = asked === null ? { snapshot } : {};
-          asked = node;
-          const isLocal = this.#rules.leader !== null && node !== 'leader' && readsOwnState(policy);
-          const own = describeSession(this.#options, this.#state, { shard, after, waitMs, isLocal });
-          const parts = { ...options.parts, ...own };
-          return this.#ask(op, { at: node, withinMs, parts, ...seen });
-        },
-      }),
-    );
+        ask: (node, waitMs, withinMs) => askNode(node, after, waitMs, withinMs),
+      });
+    const { answered, lost } = await this.#runAfterSeen('read', op, askInOrder);
+
+    // Count the read for the role of the node. A mode lists the leader's role first, and none if all replicas are alike.
     const { writers } = ofShard(snapshot, shard).health.shards[0]!;
-    const leads = asked === 'leader' || writers.includes(answered.node);
-    const role = Object.keys(this.#cluster.kind.descriptor.readRoles).at(leads ? 0 : -1) ?? 'replica';
+    const isAtLeader = lastAsked === 'leader' || writers.includes(answered.node);
+    const roles = Object.keys(this.#cluster.kind.descriptor.readRoles);
+    const role = roles.at(isAtLeader ? 0 : -1) ?? 'replica';
     this.#count({
       readsAt: { [role]: 1 },
       waits: waited.length,
       waitedMs: waited.reduce((sum, { ms }) => sum + ms, 0),
       moves: moved.length,
     });
+
     const indeterminate = keysOf(op).some((key) => this.#state.indeterminate.includes(key));
     return { ...answered, lost, role, waited, moved, home, indeterminate };
   }
 
-  /**
-   * In a mode without a log, the answer names the versions that it shows, so the session can see whether some are
-   * missing.
-   */
-  async #ask(op: ClientRead, options: ReadOptions): Promise<Answered> {
+  async #readAtNode(op: ClientRead, options: ReadOptions): Promise<Answered> {
     const { context } = this.#contexts.partsFor(op);
     const ask = (asked: ReadOptions): Promise<Answered> => this.#client.read(op, asked);
     if (context === undefined) return await ask(options);
+
+    // Without a common log, the client checks the guarantee itself: the answer must cover the versions that it has seen.
     if (op.kind === 'get' && this.#kindsFor('read').length > 0)
       return await readCovering({ key: op.key, context, options, ask });
     return await ask({ ...options, parts: { ...options.parts, context } });
@@ -217,10 +245,10 @@ export class Session {
   }
 
   /**
-   * Asks for a log that contains the positions that the session has seen. If some of them are lost, the session forgets
-   * them and asks again with the rest. The result names the losses.
+   * The core of the guarantees. Calls `ask` with the positions that the node's log must contain, and remembers the position
+   * of the answer. If the cluster has lost some of them, the session forgets those, asks again, and lists them in `lost`.
    */
-  async #unlessLost(
+  async #runAfterSeen(
     of: 'read' | 'write',
     op: ClientOp,
     ask: (after: readonly Position[]) => Promise<Answered>,
@@ -232,11 +260,11 @@ export class Session {
       const after = positionsOf(this.#state.seen, kinds, shard);
       try {
         const answered = await ask(after);
-        const kind = of === 'read' ? 'read' : 'wrote';
+        const seenAs = of === 'read' ? 'read' : 'wrote';
         const { at, context } = answered;
         this.#learnContext(op, context);
         if (this.#rules.hasCommonLog)
-          this.#change({ seen: afterAnswer(this.#state.seen, kinds, kind, { shard, at, after }) });
+          this.#change({ seen: afterAnswer(this.#state.seen, kinds, seenAs, { shard, at, after }) });
         return { answered, lost };
       } catch (error) {
         const loss = lossIn(error);
@@ -247,19 +275,22 @@ export class Session {
     }
   }
 
+  /** `token` is the lost position, and `forkedAt` the last one that its log shares with the surviving log. */
   #forget(shard: string, { token, forkedAt }: Lost): void {
     const { seen } = this.#state;
     this.#change({ seen: withoutLost(seen, shard, parsePosition(token)!, parsePosition(forkedAt)!) });
     this.#count({ losses: 1 });
   }
 
+  /** Which positions the guarantees demand for an operation: those that the user `wrote`, has `read`, both or none. */
   #kindsFor(of: 'read' | 'write'): readonly SeenKind[] {
     return kindsFor(of, this.#options.guarantees ?? []);
   }
 
-  #order(policy: ReadPolicy, snapshot: Snapshot): ReadOrder {
+  #orderNodes(policy: ReadPolicy, snapshot: Snapshot): ReadOrder {
     if (this.#rules.leader === null && nodesToAsk(snapshot).length === 0)
       throw new ReplabError('unavailable', { cluster: this.#cluster.name, detail: 'no node can be reached' });
+
     const { wroteAt, turn } = this.#state;
     const reader = {
       as: this.as ?? this.#state.client,
@@ -271,15 +302,23 @@ export class Session {
       rng: this.#rng,
     };
     const order = readOrder(policy, reader, snapshot);
+    // A round-robin policy starts the next read at the next node.
     if (order.turned) this.#change({ turn: reader.turn + 1 });
     return order;
   }
 
+  #noteAcknowledged(op: WriteOp): void {
+    const keys = keysOf(op);
+    const indeterminate = this.#state.indeterminate.filter((key) => !keys.includes(key));
+    this.#change({ wroteAt: Date.now(), indeterminate });
+    this.#count({ writes: 1 });
+  }
+
   /**
-   * Remembers that the outcome of a write is unknown. `context`: the versions that the write left on the node that made
-   * it, if the answer named them.
+   * The write may still happen, so its keys are `indeterminate` until a later write of them is acknowledged. `context`: the
+   * versions that the write left on the node that made it, if the answer named them.
    */
-  #doubt(op: WriteOp, context: unknown): void {
+  #noteUnknownOutcome(op: WriteOp, context: unknown): void {
     this.#learnContext(op, context);
     const keys = new Set([...this.#state.indeterminate, ...keysOf(op)]);
     this.#change({ indeterminate: [...keys] });
@@ -294,20 +333,18 @@ export class Session {
     this.#state = { ...this.#state, ...change };
   }
 
-  /**
-   * Keeps the state after an operation failed. If this fails too, the error of the operation is still the one to
-   * report, because it says more.
-   */
-  #keepAfter(error: unknown): unknown {
+  /** Returns the error to throw. It is that of the operation even if saving fails too, because it says more. */
+  #saveAfterError(error: unknown): unknown {
     try {
-      this.#keep(true);
+      this.#save({ done: true });
     } catch {
       // The caller gets `error` instead.
     }
     return withSessionFacts(error, this.as);
   }
 
-  #keep(done: boolean): void {
+  /** Lets the owner persist the state, for the user's next command. `done`: the operation has ended. */
+  #save({ done }: { readonly done: boolean }): void {
     this.#options.keep?.(this.state(), done);
   }
 }
@@ -324,10 +361,7 @@ function lossIn(error: unknown): Lost | null {
   };
 }
 
-/**
- * Adds the name of the session to errors whose texts depend on it. A session with a name replaces other versions than
- * one without.
- */
+/** Adds the user's name to errors about conflicts. Their texts depend on it, as an anonymous write replaces other versions. */
 function withSessionFacts(error: unknown, as: string | null): unknown {
   if (!(error instanceof ReplabError)) return error;
   if (error.code === 'too-many-siblings' || error.code === 'conflict')
@@ -341,23 +375,26 @@ interface Asked {
   readonly waitMs?: number;
   /** The number of a write. */
   readonly seq?: number;
-  /** The read asks for the node's own state. Any epoch will do then, so the session shows none. */
+  /** The read asks for the node's own state, however old. It needs no current leader, so the session sends no epoch. */
   readonly isLocal?: boolean;
 }
 
-/** The facts that a session adds to a request. An anonymous session that has seen nothing does not name itself. */
-function describeSession(
+/** The fields that a session adds to a request. An anonymous session names itself only with positions or an epoch. */
+function buildSessionParts(
   { as, showEpoch = false }: SessionOptions,
   { client, seen }: Pick<SessionState, 'client' | 'seen'>,
   { shard, after, waitMs = 0, seq, isLocal = false }: Asked,
 ): RequestParts {
+  // With `showEpoch`, the newest epoch that the session has seen is a fencing token: a leader of an older one must refuse.
   const shown = showEpoch && !isLocal ? positionsOf(seen, ['wrote', 'read'], String(shard)) : [];
   const epochSeen = shown
     .map(({ epoch }) => epoch)
     .toSorted(compareEpochs)
     .at(-1);
+
+  const namesItself = as !== null || after.length > 0 || epochSeen !== undefined;
   return {
-    ...(as === null && after.length === 0 && epochSeen === undefined ? {} : { client }),
+    ...(namesItself ? { client } : {}),
     ...(as === null || seq === undefined ? {} : { seq }),
     ...(after.length === 0 ? {} : { after, waitMs: Math.round(waitMs) }),
     ...(epochSeen === undefined ? {} : { epochSeen }),
