@@ -1,3 +1,15 @@
+/**
+ * What the commands on keys (`put`, `get`, `del` and others) share. `withUser` opens the user's session, and `writeKeys`
+ * makes a write in it, records it in the history that `replab check` examines, and builds its receipt:
+ *
+ *     $ replab put x 1 --as alice
+ *     ok 1@n1/3, on 1 of 3 nodes                             with a leader: entry 3 of the log, in epoch 1 of the leader n1
+ *     ok 0@n1/1, confirmed by 2 of 3 replicas (n1 and n3)    in a leaderless cluster
+ *
+ * A session remembers what its user has written and read, for guarantees such as read-your-writes. It must outlive the
+ * command, so the session of a named user (`--as`) is locked and loaded before the operation, and saved after it.
+ * `cluster.kind` describes the cluster's replication mode (`rules`, `descriptor`) and its database (`engine`).
+ */
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import {
   historyValues,
@@ -79,10 +91,11 @@ export async function withUser<T>(
   const { as } = input;
   const asked = guaranteesIn(input);
   const showEpoch = showsEpoch(input);
+
   const cluster = await openClusterOf(context);
   let held: HeldIdentity | null = null;
   try {
-    if (as !== null) held = await holdUser(as, cluster, context);
+    if (as !== null) held = await lockUser(as, cluster, context);
     const { dir, spec } = cluster;
     const history = new ManualHistory({
       dir,
@@ -92,6 +105,7 @@ export async function withUser<T>(
       as,
       process: takeProcess(held),
     });
+
     const session = new Session(cluster, {
       as,
       guarantees: keptGuarantees(asked, cluster, input.guarantee === null),
@@ -106,10 +120,12 @@ export async function withUser<T>(
           keepUser(held, { state, process: done ? history.process : null }, { cluster, done });
       },
     });
+
     try {
       if (input.token !== null) session.learn(await tokenIn(context, input.token, cluster));
       return await use({ session, history, cluster });
     } catch (error) {
+      // Adds the cause that the cluster shows, such as a node that is paused.
       throw await explained(error, cluster, endpointIn(cluster, input.region));
     } finally {
       session.close();
@@ -120,19 +136,16 @@ export async function withUser<T>(
   }
 }
 
-/**
- * Imports the code only for a named user: the lock on a session uses SQLite, which other commands should not have to
- * load.
- */
-async function holdUser(as: string, cluster: ClusterConnection, context: Context): Promise<HeldIdentity> {
+/** Locks and loads a saved session. The import is lazy, because the lock needs SQLite, which other commands need not load. */
+async function lockUser(as: string, cluster: ClusterConnection, context: Context): Promise<HeldIdentity> {
   const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
   return holdIdentity({ cluster, as, withinMs: context.timeoutMs, signal: context.signal });
 }
 
 /**
- * Takes the process number of the user in the history, until the operation has ended. If this command is killed, its
- * operation stays open in the history, and a process does only one operation at a time. So the next command must not
- * use the same number. Null: a new number.
+ * In a history, each client has a process number, and only one open operation at a time. This takes the user's number out
+ * of the saved session until the operation has ended. If the command is killed, its operation stays open, and the next
+ * command finds no number to reuse. Null: the history assigns a new one.
  */
 function takeProcess(held: HeldIdentity | null): number | null {
   if (held?.record == null) return null;
@@ -145,10 +158,7 @@ function takeProcess(held: HeldIdentity | null): number | null {
   }
 }
 
-/**
- * Saves the session. If that fails after the operation was done, the error is `not-saved`, because the operation stays
- * done.
- */
+/** Saves the session. A failure after the operation (`done`) becomes `not-saved`, because the operation stays done. */
 function keepUser(
   held: HeldIdentity,
   record: IdentityRecord,
@@ -173,6 +183,7 @@ export interface Written {
     readonly at: PositionView | null;
     /** Null: the nodes run the user's program, which does not tell. */
     readonly copies: number | null;
+    /** The number of replicas of the key. */
     readonly of: number;
     readonly as: string | null;
     /** The number of the write in its session, which is its idempotency key. Real engines have none. */
@@ -184,7 +195,7 @@ export interface Written {
    * `nothing changed`.
    */
   readonly receipt: string;
-  /** `ok`, the receipt, and `more`. A brief text has no position, and names the replicas if it has nothing else to say. */
+  /** The line to print: `ok`, the receipt, and `more`. */
   confirm(this: void, style: Style, more?: string): string;
   /** A line that explains the position in the receipt to a new user. */
   readonly legend: (style: Style) => string | null;
@@ -202,8 +213,8 @@ export interface WriteInput extends SessionInput {
 }
 
 /**
- * Writes keys, and records the write as `recorded` in the history. If the write takes long, the progress line names the
- * nodes that it waits for.
+ * Runs `op`, and records it as `recorded` in the history. `ended` gives the outcome to record for an acknowledged write,
+ * such as `fail` for a compare-and-set that has not swapped.
  */
 export async function writeKeys(
   context: Context,
@@ -214,45 +225,48 @@ export async function writeKeys(
 ): Promise<Written> {
   return withUser(context, input, async ({ session, history, cluster }) => {
     refuseReplicaOptions({ w: input.w }, cluster);
-    const [{ rules, descriptor }, { replicas: of, hasContexts }] = [cluster.kind, keyRulesOf(cluster)];
-    const hasLeader = (rules.leader ?? rules.regional) !== undefined;
+    const { rules, descriptor, engine } = cluster.kind;
+    const { replicas, hasContexts } = keyRulesOf(cluster);
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
+
+    // If the client's region has no leader, the receipt says why another region has taken the write. The cluster is asked
+    // before the write, because a failure to ask must not turn an acknowledged write into an error.
     const region = at === null ? input.region : null;
-    // This comes first, because a failed question must not turn an acknowledged write into an error.
     const outage =
       region === null ? null : rules.regional?.describeOutage(await cluster.recentSnapshot(), region);
-    const { hidesReplication } = cluster.kind.engine;
-    const awaited =
-      at ?? (rules.leader !== null ? 'the leader' : hidesReplication ? 'a node' : 'the replicas');
-    context.progress(`waiting for ${awaited} to acknowledge the write`);
+
+    context.progress(`waiting for ${at ?? nameAcknowledger(cluster)} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
-    const write = () =>
+    // Where keys have version vectors, the history also records which versions the write replaces.
+    const replacedVersions = hasContexts ? session.nameContext(op) : undefined;
+    const write = (): Promise<SessionWrite> =>
       session.write(op, { at, withinMs: context.timeoutMs, parts }).catch((error: unknown) => {
         throw withNeededMode(error, op, cluster);
       });
-    const sent = hasContexts ? session.nameContext(op) : undefined;
-    const record = () =>
-      history.record(recorded, write, (done) => toRecordedEnd(done, recorded, ended(done), sent));
-    const { done: answered, trapNote } = await writeAmongTraps(cluster, input['as-app'] === true, record);
-    const position = viewAnswerPosition(cluster, answered.at);
+    const toEnd = (done: SessionWrite): RecordedEnd =>
+      toRecordedEnd(done, recorded, ended(done), replacedVersions);
+    const writeAndRecord = (): Promise<SessionWrite> => history.record(recorded, write, toEnd);
+
+    // A trap is a fault that breaks a connection at a commit. The error or `trapNote` says how one has affected this write.
+    const asApp = input['as-app'] === true;
+    const { done: answered, trapNote } = await writeAmongTraps(cluster, asApp, writeAndRecord);
+
     const { node, copies, lost } = answered;
+    const position = viewAnswerPosition(cluster, answered.at);
     const holders = holderFields(answered, cluster.spec);
-    const seq = session.as === null || !descriptor.accepted.parts.includes('seq') ? null : answered.seq;
-    const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
-    const why =
-      typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region ? `; ${outage}` : '';
+    const hasSeq = session.as !== null && descriptor.accepted.parts.includes('seq');
+
     // Without a leader, the deletion of a key that no replica knows writes nothing.
-    const isIdle =
-      op.kind === 'del' &&
-      !rules.hasCommonLog &&
-      (position === null ? copies === 0 : samePosition(answered.at, zeroPosition));
-    const isCounted = !hidesReplication;
-    const spread = !isCounted
-      ? 'copies not known'
-      : `${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`;
-    const isSimple = isCounted && !hasLeader && of > 1 && !holders.standIns?.length && where + why === '';
-    const names = isSimple ? describeHoldersBriefly(holders) : null;
+    const isEmptyAnswer = position === null ? copies === 0 : samePosition(answered.at, zeroPosition);
+    const wroteNothing = op.kind === 'del' && !rules.hasCommonLog && isEmptyAnswer;
+    const name = wroteNothing ? null : nameWrite(cluster, answered);
+
+    let remarks = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
+    if (typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region)
+      remarks += `; ${outage}`;
+    const copiesText = describeCopies(cluster, { copies, replicas, holders, remarks });
+
     return {
       answered,
       json: {
@@ -260,20 +274,25 @@ export async function writeKeys(
         node,
         shard,
         at: position,
-        copies: isCounted ? copies : null,
-        of,
+        copies: engine.hidesReplication ? null : copies,
+        of: replicas,
         as: session.as,
-        seq,
+        seq: hasSeq ? answered.seq : null,
         lost,
         ...holders,
       },
-      ...describeReceipt(isIdle ? null : nameWrite(cluster, answered), spread, names),
+      ...describeReceipt(name, copiesText),
       legend: (style) => explainPosition(cluster.kind, position, isBrief(style)),
       note: lostNote(lost) || trapNote,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };
   });
+}
+
+function nameAcknowledger({ kind }: ClusterConnection): string {
+  if (kind.rules.leader !== null) return 'the leader';
+  return kind.engine.hidesReplication ? 'a node' : 'the replicas';
 }
 
 function toRecordedEnd(
@@ -293,41 +312,69 @@ function toRecordedEnd(
   };
 }
 
-/** `name` is null if nothing was written. `spread` counts the copies, and `names` can stand for it in a brief text. */
+interface CopiesText {
+  /** `on 2 of 3 nodes`, or `confirmed by 2 of 3 replicas (n1 and n3)`. */
+  readonly counted: string;
+  /** Only the names of the replicas. Null unless they say all that matters. */
+  readonly names: string | null;
+}
+
+function describeCopies(
+  { kind }: ClusterConnection,
+  facts: { copies: number; replicas: number; holders: HolderFields; remarks: string },
+): CopiesText {
+  const { copies, replicas, holders, remarks } = facts;
+  // The nodes may run the user's own program, which does not report its copies.
+  if (kind.engine.hidesReplication) return { counted: 'copies not known', names: null };
+
+  const details = describeHolders(holders) + remarks;
+  const hasLeader = (kind.rules.leader ?? kind.rules.regional) !== undefined;
+  if (hasLeader) return { counted: `on ${copies} of ${count(replicas, 'node')}${details}`, names: null };
+
+  // A stand-in takes a write in place of a replica that cannot be reached (a sloppy quorum).
+  const namesSuffice = replicas > 1 && !holders.standIns?.length && remarks === '';
+  return {
+    counted: `confirmed by ${copies} of ${count(replicas, 'replica')}${details}`,
+    names: namesSuffice ? describeHoldersBriefly(holders) : null,
+  };
+}
+
+/** `name` is that of `nameWrite`, or null if nothing was written. The brief style, which labs use, omits it. */
 function describeReceipt(
   name: string | null,
-  spread: string,
-  names: string | null,
+  { counted, names }: CopiesText,
 ): Pick<Written, 'receipt' | 'confirm'> {
-  const receipt = name === null ? 'nothing changed' : `${name}, ${spread}`;
+  const receipt = name === null ? 'nothing changed' : `${name}, ${counted}`;
   return {
     receipt,
     confirm(style, more = '') {
       if (!isBrief(style) || name === null) return writtenText(receipt, style) + more;
-      return names === null || more !== '' ? `ok, ${spread}${more}` : `ok, on ${names}`;
+      return names === null || more !== '' ? `ok, ${counted}${more}` : `ok, on ${names}`;
     },
   };
 }
 
-/** A node refuses an operation that its mode lacks, but does not know the other modes. */
+/** Adds to an `unsupported` error which modes have the operation. The node that refuses it does not know the other modes. */
 function withNeededMode(error: unknown, op: WriteOp, { kind }: ClusterConnection): unknown {
-  if (!hasErrorCode(error, 'unsupported') || kind.descriptor.accepted.operations.includes(op.kind))
-    return error;
-  const able = replicationModes
+  const { descriptor } = kind;
+  if (!hasErrorCode(error, 'unsupported') || descriptor.accepted.operations.includes(op.kind)) return error;
+
+  const modes = replicationModes
     .filter(({ accepted }) => accepted.operations.includes(op.kind))
     .map(({ name }) => name);
-  const nodes = replicationModes.some((mode) => mode === kind.descriptor) ? '' : ' on the built-in nodes';
-  const why = kind.descriptor.accepted.without?.[op.kind];
-  const detail = `\`${op.kind}\` needs the mode ${able.join(' or ')}${nodes}${why === undefined ? '' : `. In the mode ${kind.descriptor.name}, ${why}`}`;
-  return new ReplabError('unsupported', { ...error.given, detail, neededMode: able[0] ?? null });
+  let detail = `\`${op.kind}\` needs the mode ${modes.join(' or ')}`;
+  if (!replicationModes.some((mode) => mode === descriptor)) detail += ' on the built-in nodes';
+  const reason = descriptor.accepted.without?.[op.kind];
+  if (reason !== undefined) detail += `. In the mode ${descriptor.name}, ${reason}`;
+  return new ReplabError('unsupported', { ...error.given, detail, neededMode: modes[0] ?? null });
 }
 
-/** Null where answers have no position. */
+/** Null in a mode whose answers have no log position. */
 export function viewAnswerPosition({ kind }: ClusterConnection, at: Position): PositionView | null {
   return kind.rules.lacksPositions ? null : positionView(at);
 }
 
-/** The position of a write; without one, the node stands for it. */
+/** The log position of a write, such as `1@n1/3`. Where answers have none, the name of the node that took it. */
 export function nameWrite(
   cluster: ClusterConnection,
   { at, node }: Pick<SessionWrite, 'at' | 'node'>,
@@ -345,10 +392,7 @@ export function lostNote(lost: readonly Lost[]): string {
     .join('; ');
 }
 
-/**
- * For a role such as `@leader`, this asks the nodes, and the role in the shard of the key counts. For the name of a
- * node, any snapshot is enough.
- */
+/** Resolves a node's name, or a role such as `@leader`. A role needs fresh probes, and means the role in `shard`. */
 export async function nodeNamed(
   selector: string,
   cluster: ClusterConnection,
@@ -359,7 +403,7 @@ export async function nodeNamed(
   return selectNode(selector, shardFor(selector, snapshot, shard), { rng });
 }
 
-/** The command that shows a key. */
+/** The command with which the user can check whether a write with an unknown outcome has happened. */
 export function effectCheckOfKey(key: string): CommandWords {
   return ['get', wordOf(key)];
 }
