@@ -1,3 +1,17 @@
+/**
+ * Translates replab's operations into SQL on one PostgreSQL connection. Keys are rows of the table `replab_kv`.
+ *
+ * Besides its result, an operation reports a point (the timeline and LSN of a WAL position that covers it) and `copies`
+ * (how many servers are known to have the write). So `put x 1` is this one request:
+ *
+ *     begin …; insert into replab_kv … on conflict (key) do update …;
+ *     select … synchronous_commit, synchronous_standby_names;     with `ANY 1 (n2, n3)`, the commit proves 2 copies
+ *     commit;
+ *     select … pg_current_wal_flush_lsn() …                       the point
+ *
+ * The outcome is `ok`, `refused` (it had no effect, as a write at a standby), or `unknown`: the primary has committed, but
+ * its synchronous standbys have not confirmed that within the cluster's `write-timeout`.
+ */
 import { parseDuration } from '../../lib/duration.ts';
 import {
   isWrite,
@@ -38,6 +52,10 @@ import { pollUntil } from '../../cluster/os/poll.ts';
 import { readPgData } from './stored-data.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
+type PgError = NonNullable<PgAnswer['error']>;
+type KeyOp = StateReadOp | Exclude<KeyWriteOp, { readonly kind: 'edit' }>;
+/** The row of `selectSyncSettings`. */
+type SyncSettings = Record<'level' | 'names', string>;
 
 interface Committed extends Pick<PgAnswer, 'results' | 'notices'> {
   readonly type: 'ok';
@@ -45,11 +63,11 @@ interface Committed extends Pick<PgAnswer, 'results' | 'notices'> {
   readonly copies: number;
 }
 
-/** The errors of the server that mean more than `sql-error` for keys, by SQLSTATE. */
+/** The SQLSTATEs for which an operation on keys has a more specific refusal than `sql-error`. */
 const keyRefusals: Readonly<Record<string, RefusedCode>> = {
   '22003': 'overflow',
   '54000': 'too-large',
-  // The write waited for the lock of an earlier write, and that one waits for standbys.
+  // Cancelled at `write-timeout`: the write waited for the lock of an earlier write, and that one waits for standbys.
   '57014': 'unavailable',
 };
 const readOnlyState = '25006';
@@ -57,8 +75,8 @@ const needsOwnTransaction = '25001';
 const missingTable = '42P01';
 const maxReadAttempts = 5;
 
-/** The rule for which the commit of this transaction will wait. A commit that wrote nothing does not wait. */
-const selectRule = `select current_setting('synchronous_commit') as level,
+/** The standbys for which this transaction's commit will wait. If it wrote nothing, it waits for none: `names` is empty. */
+const selectSyncSettings = `select current_setting('synchronous_commit') as level,
   case when txid_current_if_assigned() is null then '' else current_setting('synchronous_standby_names') end as names`;
 
 export const openPostgresDriver: OpenDriver = async (endpoint, signal) => {
@@ -70,6 +88,7 @@ class PostgresDriver implements Driver {
   #connection: PgConnection;
   readonly #endpoint: Endpoint;
   readonly #closed = new AbortController();
+  /** The properties of the server, read once at the login. */
   readonly #facts: PgFacts;
 
   constructor(connection: PgConnection, facts: PgFacts, endpoint: Endpoint) {
@@ -83,14 +102,21 @@ class PostgresDriver implements Driver {
     if (hasNul(op)) return refusalOf('unsupported', 'PostgreSQL cannot store the character NUL in a text');
     if (op.kind === 'sql' || op.kind === 'query') return await this.#runSql(op, timeoutMs, sqlEndMs);
     if (op.kind === 'tables') return await this.#listTables();
-    if (op.kind === 'copies' || op.kind === 'edit' || !(isWrite(op) || readsState(op)))
-      return refusalOf('unsupported', `PostgreSQL has no operation ${op.kind}`);
-    // A subscriber takes all writes. SQL may use that, for example to create the tables that it needs.
-    if (isWrite(op) && this.#facts.isSubscriber) return refusalOf('not-leader');
-    const plan = isWrite(op) ? planWrite(op, () => null) : null;
-    return plan?.ok === false ? refusalOf(plan.code) : await this.#runKeys(op, timeoutMs);
+
+    const isKeyOp = op.kind !== 'copies' && op.kind !== 'edit' && (isWrite(op) || readsState(op));
+    if (!isKeyOp) return refusalOf('unsupported', `PostgreSQL has no operation ${op.kind}`);
+    if (isWrite(op)) {
+      // A subscriber of logical replication is writable, so replab itself refuses keys there. It lets SQL pass, for
+      // example to create the tables that the subscriber needs.
+      if (this.#facts.isSubscriber) return refusalOf('not-leader');
+      // A dry run on an empty store finds the writes that all engines refuse, such as a value that is too large.
+      const dryRun = planWrite(op, () => null);
+      if (!dryRun.ok) return refusalOf(dryRun.code);
+    }
+    return await this.#runKeys(op, timeoutMs);
   }
 
+  /** Whether the server is a primary, and up to which point its reads show the WAL. */
   async locate(): Promise<{ readonly leads: boolean; readonly point: LogPoint }> {
     const [row] = await this.#connection.query<PgPointRow>(withoutRoleLimits + selectPgPoint(this.#facts));
     return { leads: row!.standby === 'f', point: toPgPoint(this.#facts, row!) };
@@ -108,7 +134,7 @@ class PostgresDriver implements Driver {
     return this.#repeatAfterConflict(() => scanPgTables(this.#connection, request));
   }
 
-  /** A conflict with recovery may end the connection too. */
+  /** A standby cancels a read that conflicts with its WAL replay, and may end the connection too. This retries the read. */
   async #repeatAfterConflict<T>(read: () => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt += 1) {
       try {
@@ -140,73 +166,74 @@ class PostgresDriver implements Driver {
     this.#connection.close();
   }
 
-  async #runKeys(
-    op: StateReadOp | Exclude<KeyWriteOp, { readonly kind: 'edit' }>,
-    timeoutMs: number | null,
-  ): Promise<DriverOutcome> {
+  async #runKeys(op: KeyOp, timeoutMs: number | null): Promise<DriverOutcome> {
     const { sql, read } = planPgKeys(op);
-    const opening = [
-      'begin isolation level read committed',
-      ...(this.#facts.hidesKeys ? ['set local search_path = replab'] : []),
-    ];
+    const opening = ['begin isolation level read committed'];
+    // The table of keys may be in a schema of its own, hidden from the user's search path.
+    if (this.#facts.hidesKeys) opening.push('set local search_path = replab');
+
     for (;;) {
-      const end = await this.#commit([...opening, sql].join('; '), timeoutMs, (error) =>
-        error.code === missingTable
-          ? refusalOf(
-              'unsupported',
-              `the database has no table ${pgKeyTableName} for keys; \`attach --write\` creates it`,
-            )
-          : refusalOf(keyRefusals[error.code ?? ''] ?? 'sql-error', error.message),
-      );
-      if (end.type !== 'ok') return end;
-      const result = read(end.results.slice(opening.length));
-      if (result !== null) return typeof result === 'string' ? refusalOf(result) : succeed(end, result);
+      const committed = await this.#commit([...opening, sql].join('; '), timeoutMs, refuseKeyOp);
+      if (committed.type !== 'ok') return committed;
+
+      const result = read(committed.results.slice(opening.length));
+      // Another client has changed the key between the two statements of a compare-and-set, which has written nothing.
+      if (result === null) continue;
+      return typeof result === 'string' ? refusalOf(result) : succeed(committed, result);
     }
   }
 
-  /** The commit is a request of its own, because `write-timeout` must not cancel a slow statement. */
+  /**
+   * Runs the user's SQL as one transaction; a `query` is read-only. The statements must end by `endMs`. The commit is a
+   * request of its own, because `timeoutMs` limits only the wait for standbys, and must not cancel a slow statement.
+   */
   async #runSql(
     op: SqlWriteOp | (SqlText & { readonly kind: 'query' }),
     timeoutMs: number | null,
     endMs: number,
   ): Promise<DriverOutcome> {
-    const text = parsePgTransaction(op);
-    if ('ok' in text) return refusalOf(text.code, text.detail);
-    const opening = [
-      text.begin,
-      ...this.#listLimits('local', endMs),
-      ...(op.kind === 'query' ? ['set transaction read only'] : []),
-    ];
-    let answer = await this.#connection.send([...opening, ...text.statements].join(';'), true);
+    const parsed = parsePgTransaction(op);
+    if ('ok' in parsed) return refusalOf(parsed.code, parsed.detail);
+
+    const opening = [parsed.begin, ...this.#listLimits('local', endMs)];
+    if (op.kind === 'query') opening.push('set transaction read only');
+    const statements = [...opening, ...parsed.statements];
+    let answer = await this.#connection.send(statements.join(';'), true);
     let results = answer.results.slice(opening.length);
     if (answer.error !== null) await this.#connection.send('rollback');
-    // Statements such as VACUUM refuse to run inside a transaction.
-    const isAlone =
-      answer.error?.code === needsOwnTransaction && text.statements.length === 1 && op.kind === 'sql';
-    if (isAlone) {
+
+    // Statements such as VACUUM refuse to run inside a transaction. A single one is sent again, without a transaction.
+    const runsAlone =
+      answer.error?.code === needsOwnTransaction && parsed.statements.length === 1 && op.kind === 'sql';
+    if (runsAlone) {
       await this.#connection.send(this.#listLimits('session', endMs).join(';'));
-      answer = await this.#connection.send(text.statements[0]!, true);
+      answer = await this.#connection.send(parsed.statements[0]!, true);
       results = [...answer.results];
       await this.#connection.send('reset all');
     }
-    if (answer.error !== null)
-      return op.kind === 'sql' && answer.error.code === readOnlyState
-        ? refusalOf('not-leader')
-        : refuseSql(
-            answer.error,
-            op.isNumbered &&
-              ` (statement ${isAlone ? 1 : findFailed([...opening, ...text.statements], answer) - opening.length + 1}, state ${answer.error.code})`,
-          );
-    if (op.kind === 'sql' && op.holdMs !== undefined) await this.#hold(op.holdMs);
-    const end = await this.#commit(isAlone ? 'begin' : '', timeoutMs, refuseSql, 'reset all');
-    if (end.type !== 'ok') return end;
-    const warnings = [...answer.notices, ...end.notices].map(({ severity, message }) =>
+
+    if (answer.error !== null) {
+      if (op.kind === 'sql' && answer.error.code === readOnlyState) return refusalOf('not-leader');
+      if (!op.isNumbered) return refuseSql(answer.error);
+      const number = runsAlone ? 1 : findFailed(statements, answer) - opening.length + 1;
+      return refuseSql(answer.error, ` (statement ${number}, state ${answer.error.code})`);
+    }
+
+    if (op.kind === 'sql' && op.holdMs !== undefined) await this.#keepTransactionOpen(op.holdMs);
+    // A statement that ran alone has committed already. An empty transaction then only reads the point.
+    const committed = await this.#commit(runsAlone ? 'begin' : '', timeoutMs, refuseSql, 'reset all');
+    if (committed.type !== 'ok') return committed;
+
+    const warnings = [...answer.notices, ...committed.notices].map(({ severity, message }) =>
       severity === 'WARNING' ? String(message) : `${severity}: ${message}`,
     );
-    return succeed(end, { kind: 'sql', statements: results.map(toStatementResult), warnings });
+    return succeed(committed, { kind: 'sql', statements: results.map(toStatementResult), warnings });
   }
 
-  /** The timeout counts for each statement, and works across a cut link. The check notices at once that the client has gone. */
+  /**
+   * The settings that make the server end a statement for which nobody waits. The timeout counts for each statement, and
+   * works even in a network partition. The connection check notices at once that the client has closed its socket.
+   */
   #listLimits(scope: 'local' | 'session', endMs: number): readonly string[] {
     const { statementLimitMs, checksClients } = this.#facts;
     const ms = Math.min(Math.max(1, endMs - performance.now()), statementLimitMs, 2 ** 31 - 1);
@@ -216,7 +243,7 @@ class PostgresDriver implements Driver {
     ];
   }
 
-  async #hold(ms: number): Promise<void> {
+  async #keepTransactionOpen(ms: number): Promise<void> {
     await pollUntil(() => !this.isOpen(), { pauseMs: 50, withinMs: ms });
   }
 
@@ -230,40 +257,40 @@ class PostgresDriver implements Driver {
     return succeed({ ...(await this.locate()), copies: 1 }, { kind: 'tables', tables, objects });
   }
 
-  /** Runs the last statements of a transaction, commits it and reads the point, all in one round trip. */
+  /** Runs `sql`, the rest of a transaction, then commits, runs `afterwards` and reads the point, all in one round trip. */
   async #commit(
     sql: string,
     timeoutMs: number | null,
-    explain: (error: NonNullable<PgAnswer['error']>) => Failure,
+    refuse: (error: PgError) => Failure,
     afterwards = '',
   ): Promise<Committed | Failure> {
-    const request = [sql, selectRule, 'commit', afterwards, selectPgPoint(this.#facts, 'reached')].join(';');
+    const selectPoint = selectPgPoint(this.#facts, 'reached');
+    const request = [sql, selectSyncSettings, 'commit', afterwards, selectPoint].join(';');
     const { results, error, notices } = await this.#sendWithin(request, timeoutMs);
-    const commit = results.findIndex(({ tag }) => tag === 'COMMIT');
-    if (commit === -1) {
+
+    const commitIndex = results.findIndex(({ tag }) => tag === 'COMMIT');
+    if (commitIndex === -1) {
       await this.#connection.send('rollback');
-      return error!.code === readOnlyState ? refusalOf('not-leader') : explain(error!);
+      return error!.code === readOnlyState ? refusalOf('not-leader') : refuse(error!);
     }
-    const [rule] = namePgRows(results[commit - 1]) as readonly Record<'level' | 'names', string>[];
-    // A late cancellation can hit the statements after the commit.
+    const sync = namePgRows(results[commitIndex - 1])[0] as SyncSettings;
+
+    // A late cancellation can hit the statements after the commit. The point then needs a request of its own.
     let point =
       error === null
         ? toPgPoint(this.#facts, namePgRows(results.at(-1))[0] as PgPointRow)
         : (await this.locate()).point;
-    if (rule!.level === 'off' && !this.#facts.isSubscriber) point = await this.#locateUnflushed(point);
-    // After a cancelled wait, the server reports success with a warning.
-    if (notices.some(({ routine }) => routine === 'SyncRepWaitForLSN'))
-      return { type: 'unknown', code: 'not-replicated', copies: 1, point };
-    return {
-      type: 'ok',
-      results: results.slice(0, commit - 1),
-      notices,
-      point,
-      copies: 1 + countAwaited(rule!),
-    };
+    if (sync.level === 'off' && !this.#facts.isSubscriber) point = await this.#locateUnflushed(point);
+
+    // If the wait for standbys is cancelled, the commit stands, and the server reports success with only a warning.
+    const isWaitCancelled = notices.some(({ routine }) => routine === 'SyncRepWaitForLSN');
+    if (isWaitCancelled) return { type: 'unknown', code: 'not-replicated', copies: 1, point };
+
+    const copies = 1 + countAwaited(sync);
+    return { type: 'ok', results: results.slice(0, commitIndex - 1), notices, point, copies };
   }
 
-  /** With `synchronous_commit=off`, a commit returns before the flushed part of the log contains it. */
+  /** With `synchronous_commit=off`, a commit returns before it is flushed. So its point is the insert position of the WAL. */
   async #locateUnflushed(flushed: LogPoint): Promise<LogPoint> {
     const [row] = await this.#connection.query(
       `select pg_current_wal_insert_lsn() - '0/0' as offset where not pg_is_in_recovery()`,
@@ -271,7 +298,10 @@ class PostgresDriver implements Driver {
     return row === undefined ? flushed : { ...flushed, offset: Number(row['offset']) };
   }
 
-  /** PostgreSQL has no timeout for the wait for standbys: `statement_timeout` ends before the commit. */
+  /**
+   * Sends a request, and cancels it after `timeoutMs`. PostgreSQL itself has no timeout for a commit's wait for standbys:
+   * `statement_timeout` ends before the commit.
+   */
   async #sendWithin(sql: string, timeoutMs: number | null): Promise<PgAnswer> {
     if (timeoutMs === null) return await this.#connection.send(sql);
     let cancelling: Promise<unknown> | null = null;
@@ -294,18 +324,28 @@ function succeed({ point, copies }: Pick<Committed, 'point' | 'copies'>, result:
   return { type: 'ok', result, point, copies };
 }
 
-/** The server parses all statements before it runs the first, so only its position tells the place of a syntax error. */
+/** The index of the statement that has failed. */
 function findFailed(statements: readonly string[], { error, results }: PgAnswer): number {
   if (error?.position === undefined) return results.length;
-  let left = Number(error.position);
-  return statements.findIndex((text) => (left -= Array.from(text).length + 1) <= 0);
+
+  // The server parses all statements before it runs the first. So a syntax error has no results, only a character position.
+  let end = 0;
+  for (const [index, text] of statements.entries()) {
+    end += Array.from(text).length + ';'.length;
+    if (Number(error.position) <= end) return index;
+  }
+  return -1;
 }
 
-function refuseSql({ message, detail }: NonNullable<PgAnswer['error']>, location = ''): Failure {
-  return refusalOf(
-    'sql-error',
-    (detail === undefined ? message : `${message} (${detail.replace(/\.$/, '')})`) + location,
-  );
+function refuseKeyOp({ code, message }: PgError): Failure {
+  if (code !== missingTable) return refusalOf(keyRefusals[code ?? ''] ?? 'sql-error', message);
+  const detail = `the database has no table ${pgKeyTableName} for keys; \`attach --write\` creates it`;
+  return refusalOf('unsupported', detail);
+}
+
+function refuseSql({ message, detail }: PgError, location = ''): Failure {
+  const text = detail === undefined ? message : `${message} (${detail.replace(/\.$/, '')})`;
+  return refusalOf('sql-error', text + location);
 }
 
 function hasNul(value: unknown): boolean {
@@ -313,8 +353,8 @@ function hasNul(value: unknown): boolean {
   return typeof value === 'object' && value !== null && Object.values(value).some(hasNul);
 }
 
-/** The number of standbys that have confirmed a commit. `names` is such as `ANY 2 (a, b)`, or a plain list. */
-function countAwaited({ level, names }: Record<'level' | 'names', string>): number {
+/** The number of standbys that have confirmed a commit. It is 2 for the `names` `ANY 2 (a, b, c)`, and 1 for `a, b`. */
+function countAwaited({ level, names }: SyncSettings): number {
   if (names.trim() === '' || level === 'off' || level === 'local') return 0;
   return Number(/^\s*(?:any|first)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1);
 }
