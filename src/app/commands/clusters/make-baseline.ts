@@ -1,3 +1,9 @@
+/**
+ * Fills a new cluster and saves its baseline: the data to which `replab reset` returns, for example between tests.
+ *
+ * `replab up --init schema.sql --setup 'npm run seed'` loads the file, runs the command, waits until all replicas have the
+ * data, and saves the baseline. A cluster that starts with data kept from an earlier run skips all of that, and says so.
+ */
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import type { ClusterRecord } from '../../../cluster/state/cluster-record.ts';
@@ -15,10 +21,10 @@ import { readInitPaths } from '../../../cluster/init/init-paths.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 
-/** After a large file, a follower may need a whole new copy. */
-const spreadMs = 600_000;
-/** A subscriber that has halted tries again within this time. */
-const haltedMs = 3000;
+/** The limit for the data to reach all nodes. It is long, because after a large file a follower may need a whole new copy. */
+const maxWaitMs = 600_000;
+/** How long replication may look stuck before the wait fails. A subscriber that has halted tries again within this time. */
+const maxStuckMs = 3000;
 
 /** The field `init` in the JSON of `up`, `run`, `drill` and `sweep`. */
 export interface InitReport {
@@ -36,7 +42,7 @@ export interface BaselinePlan {
   close(): void;
 }
 
-/** Checks `--init` and `--setup` before the cluster starts. */
+/** Checks `--init` and `--setup` before the cluster starts. `kept` describes the data of an earlier run, if any. */
 export async function planBaseline(
   context: Context,
   options: StartValues,
@@ -60,8 +66,10 @@ export async function planBaseline(
     };
     return { report: null, make, close() {} };
   }
+
   const spool = new Spool();
-  const [folders, messages]: [FolderReport[], string[]] = [[], []];
+  const folders: FolderReport[] = [];
+  const messages: string[] = [];
   // Many files of a folder can have the same warning.
   const announce = (message: string): void => {
     if (messages.includes(message)) return;
@@ -74,16 +82,17 @@ export async function planBaseline(
     spool.close();
     throw error;
   });
+
   const make: BaselinePlan['make'] = async (name) => {
     const own = { ...context, cluster: name };
     const cluster = await openClusterOf(own);
     try {
       folders.push(...(await load(cluster)));
       spool.close();
-      // The command may read from a follower.
+      // The command of `--setup` may read from a follower, so the loaded data must be there first.
       if (init.length > 0 && setup !== null) await awaitAllNodes(own, cluster);
-      const second = await awaitSecond?.();
-      if (setup !== null) await runSetupCommand(own, cluster, setup, options, second);
+      const secondStore = await awaitSecond?.();
+      if (setup !== null) await runSetupCommand(own, cluster, setup, options, secondStore);
       if (prepare !== undefined) await awaitAllNodes(own, cluster).then(() => prepare(cluster));
       await saveBaseline(own, cluster, isResetOften);
       return await cluster.freshSnapshot();
@@ -104,26 +113,34 @@ export async function saveBaseline(
   await cluster.request('baseline', { keepsRows }, relayProgress(context));
 }
 
+/** Waits until every node has all data. Throws after `maxWaitMs`, or once replication has looked stuck for `maxStuckMs`. */
 async function awaitAllNodes(context: Context, cluster: ClusterConnection): Promise<void> {
   const { kind, name } = cluster;
   const nodes = (await cluster.freshSnapshot()).nodes.map(({ id }) => id);
+
+  // Nodes without a replication log, as in leaderless replication, get what they lack from an anti-entropy repair.
   const hasLog = kind.rules.back === 'caught-up';
   if (!hasLog) await cluster.request('repair', { nodes });
-  const condition =
-    hasLog && kind.omitsSchema?.(cluster.spec.options) !== true
-      ? conditionIn(kind, 'caught-up').create(nodes, kind)
-      : conditionIn(kind, 'converged').create([], kind);
+
+  // Log positions prove equal data only if the log also carries schema changes. Otherwise the data itself is compared.
+  const logHasAll = hasLog && kind.omitsSchema?.(cluster.spec.options) !== true;
+  const condition = logHasAll
+    ? conditionIn(kind, 'caught-up').create(nodes, kind)
+    : conditionIn(kind, 'converged').create([], kind);
+
   const refuse = (detail: string): Error => new ReplabError('baseline-incomplete', { cluster: name, detail });
-  let soundMs = performance.now();
+  let lastHealthyMs = performance.now();
   const findMissing = (snapshot: Snapshot): string | null => {
     const missing = condition(snapshot)?.text ?? null;
     if (missing === null) return null;
-    if (!mayBeStuck(snapshot)) soundMs = performance.now();
-    if (performance.now() - soundMs > haltedMs) throw refuse(missing);
+    if (!mayBeStuck(snapshot)) lastHealthyMs = performance.now();
+    if (performance.now() - lastHealthyMs > maxStuckMs) throw refuse(missing);
     context.progress(`waiting until all nodes have the data: ${missing}`);
     return missing;
   };
-  const { missing } = await waitFor(cluster.freshSnapshot, findMissing, spreadMs, { signal: context.signal });
+  const { missing } = await waitFor(cluster.freshSnapshot, findMissing, maxWaitMs, {
+    signal: context.signal,
+  });
   if (missing !== null) throw refuse(missing);
 }
 

@@ -2,6 +2,9 @@
  * A program that reads POSTGRES_URL from `.env` ignores replab's DATABASE_URL, and sends its migrations and its tests to the
  * user's own database. So replab looks for such variables before it starts anything. It warns, and with `--check wrong-database`
  * it refuses. It cannot see an address in source or configuration; only a missing connection shows that, afterwards.
+ *
+ * The option `env` (`--env`, or in replab.yaml) maps a variable to the cluster. So the warning for this example advises
+ * `--env POSTGRES_URL=leader`. A store is a database that replab starts: the main one, or a second one, the Redis of `--with`.
  */
 import { dirname, join } from 'node:path';
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
@@ -59,9 +62,10 @@ export function guardVariables(
   const files = new Set(
     [...new Set(['.', projectDirectory])].flatMap((directory) => listEnvFiles(directory).loaded),
   );
-  const reportFile = (sentences: string): void =>
+  // The slice drops the last full stop, because `report` adds its own.
+  const reportUnreadable = (sentences: string): void =>
     report(sentences.slice(0, -1), 'Make it a readable file, or pass `--check none`.');
-  const inFiles = [...files].flatMap((path) => readEnvFile(path, reportFile));
+  const inFiles = [...files].flatMap((path) => readEnvFile(path, reportUnreadable));
 
   const guard = { context, options, stores, inFiles, report };
   guardUnmapped(guard, options.engine !== null || keptEngine !== null);
@@ -69,14 +73,17 @@ export function guardVariables(
   guardLoaders(guard, projectDirectory, argv);
 }
 
+/** Reports the variables that hold the address of a database, and that replab will not point at the cluster. */
 function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isEngineChosen: boolean): void {
   const variables = listSeenVariables(inFiles, options);
-  const defaults = listDefaultNames(stores);
+  const alwaysSet = listDefaultNames(stores);
   const isUnmapped = ({ name }: EnvEntry): boolean => {
-    const set = options.env.findLast((one) => one.name === name);
-    if (set === undefined) return !defaults.includes(name);
-    // Without a second store, `QUEUE_URL: redis` sets nothing.
-    return set.constant !== undefined || (set.store === 'second' && stores.length === 1);
+    const mapping = options.env.findLast((one) => one.name === name);
+    if (mapping === undefined) return !alwaysSet.includes(name);
+    // A constant is a fixed text, and not the cluster's address.
+    if (mapping.constant !== undefined) return true;
+    // Without a second store, `QUEUE_URL: redis` sets nothing. Any other mapping is fine, even `keep`, the user's consent.
+    return mapping.store === 'second' && stores.length === 1;
   };
   const reportUnmapped = (entries: readonly EnvEntry[], advice?: string): void => {
     const unmapped = entries.filter(isUnmapped);
@@ -108,12 +115,14 @@ function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isE
   reportUnmapped(mapStoreVariables(variables, stores));
 }
 
-/** replab's host is 127.0.0.1, so with the default port it is the user's own server. */
+/** Reports `DB_HOST: host` without a mapping to `port`: 127.0.0.1 with the default port is the user's own server. */
 function guardPort({ options: { env }, stores, report }: Guard): void {
-  const defaults = listDefaultNames(stores);
-  for (const ofStore of Map.groupBy(env, ({ store }) => store === undefined).values()) {
-    const host = ofStore.find(({ name, part }) => part === 'host' && !defaults.includes(name));
-    if (host !== undefined && !ofStore.some(({ part }) => part === 'port'))
+  const alwaysSet = listDefaultNames(stores);
+  // Each store needs its own port. Only a mapping that is meant for Redis names a `store`.
+  const mappingsByStore = Map.groupBy(env, ({ store }) => (store === undefined ? 'main' : 'redis'));
+  for (const mappings of mappingsByStore.values()) {
+    const host = mappings.find(({ name, part }) => part === 'host' && !alwaysSet.includes(name));
+    if (host !== undefined && !mappings.some(({ part }) => part === 'port'))
       report(`\`env\` gives it the host in ${host.name}, but no port`, 'Map a variable to `port` too.');
   }
 }

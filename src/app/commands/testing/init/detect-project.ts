@@ -1,4 +1,7 @@
-/** Detects the values for replab.yaml in the files of the current directory. */
+/**
+ * For `replab init`: detects the values for replab.yaml in the files of the current directory. A Compose file with the image
+ * postgres gives `engine`, a directory of SQL migrations gives `init`, and the test script of package.json gives `test`.
+ */
 import type { EngineRow } from '../../../../engines/engine-row.ts';
 import { mapVariables } from '../../../programs/project/database-variables.ts';
 import { detectCommands, type Command } from './commands.ts';
@@ -39,8 +42,8 @@ export async function detectProject(): Promise<Detection> {
   }
 
   const env = detectEnv(project, variables, { main: main?.engine, second: second?.engine }, frameworks);
-  const read = mapVariables(variables, main?.engine ?? anySqlEngine).map(({ name }) => name);
-  const { commands, serverMigrates } = detectCommands(project, frameworks, read);
+  const databaseVariables = mapVariables(variables, main?.engine ?? anySqlEngine).map(({ name }) => name);
+  const { commands, serverMigrates } = detectCommands(project, frameworks, databaseVariables);
 
   const setup = commands.find(({ key }) => key === 'setup');
   const schema = chooseSchema(project, main?.engine, setup, serverMigrates);
@@ -49,7 +52,17 @@ export async function detectProject(): Promise<Detection> {
   return { values, warnings: [...project.warnings], downloads, needsUpstream };
 }
 
-/** The values for `init` and `setup`, of which at most one is active. */
+/**
+ * Chooses what creates the schema: `init`, a directory of migrations that replab loads, or `setup`, a command of the project.
+ * At most one is active, because a `setup` with a `risk` is written only as a comment. A fallback is a second-choice command,
+ * such as `prisma db push`. If the project's server migrates at startup, it would fail on a schema that `init` has loaded.
+ *
+ *     setup         the server migrates   else, with migrations   else
+ *     no risk       setup                 setup                   setup
+ *     with a risk   # setup               init, # setup           # setup
+ *     a fallback    nothing               init                    setup, or # setup with a risk
+ *     none          nothing               init                    nothing
+ */
 function chooseSchema(
   project: Project,
   engine: EngineRow | undefined,
