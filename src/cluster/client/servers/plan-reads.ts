@@ -1,3 +1,11 @@
+/**
+ * The checksum comparison of `replab diff`, which looks for rows that differ between SQL replicas. As in pt-table-checksum,
+ * the servers compute checksums, so that only the rows that may differ have to be read.
+ *
+ * Say that one of the 120,000 rows of `orders` differs. A first pass takes one checksum of each table on each server, and
+ * finds `orders` unequal. A second pass divides it into 10,000 buckets by a hash of the primary key, and finds one bucket
+ * unequal. The plan then reads the 12 or so rows of that bucket, and nothing of the equal tables.
+ */
 import type { Paged } from '../../../lib/paged.ts';
 import {
   explainRefusal,
@@ -19,10 +27,10 @@ const maxBuckets = 100_000;
 /** Visits all tables of one server. False: the server has failed, and takes no further part in the comparison. */
 export type ScanServer = (visit: (table: TableScan) => Promise<void>) => Promise<boolean>;
 
-/** A way to read servers without the rows that all of them have. */
+/** Reads a server's tables, but skips the rows that are equal on all servers. */
 export interface ReadPlan {
   readonly readTable: ReadTable;
-  /** The numbers that it leaves out on each server. */
+  /** How many it skips on each server. `keys` are the rows of replab's own key-value table, and `rows` all others. */
   readonly skipped: { readonly keys: number; readonly rows: number };
 }
 
@@ -33,42 +41,52 @@ interface SummedTable {
 }
 
 /**
- * Lets all servers sum each table, and then the buckets of the large tables that differ. Null if they have so few rows
- * that it is better to read them all, from one snapshot. `needsKeys`: the plan leaves out no key.
+ * Null if the plan would skip at most `fewRows` rows: then it is better to read everything, from one snapshot.
+ * With `needsKeys`, replab's key-value table gets no checksum, and so is read in full.
  */
 export async function planReads(
   servers: readonly ScanServer[],
   needsKeys: boolean,
 ): Promise<ReadPlan | null> {
-  const totals = await sumTables(servers, ({ holdsKeys }) => (holdsKeys && needsKeys ? undefined : 1));
-  const counts = new Map<string, number>();
-  for (const [id, copies] of totals) {
+  // First pass: each table is a single bucket.
+  const wholeTables = await sumTables(servers, ({ holdsKeys }) => (holdsKeys && needsKeys ? undefined : 1));
+
+  // Second pass: the large tables that differ are divided into many.
+  const bucketCounts = new Map<string, number>();
+  for (const [id, copies] of wholeTables) {
     const rows = Math.min(...copies.map(({ buckets }) => buckets[0]!.rows));
-    if (rows > fewRows && markCopies(copies).includes(true))
-      counts.set(id, Math.min(maxBuckets, Math.ceil(rows / rowsPerBucket)));
+    if (rows > fewRows && markUnequalBuckets(copies).includes(true))
+      bucketCounts.set(id, Math.min(maxBuckets, Math.ceil(rows / rowsPerBucket)));
   }
-  const divided = counts.size === 0 ? [] : await sumTables(servers, ({ id }) => counts.get(id));
+  const divided = bucketCounts.size === 0 ? [] : await sumTables(servers, ({ id }) => bucketCounts.get(id));
+
   const skipped = { keys: 0, rows: 0 };
-  /** Null: no row differs. */
-  const filters = new Map<string, string | null>();
-  for (const [id, copies] of new Map([...totals, ...divided])) {
-    const [{ table, buckets }, marks] = [copies[0]!, markCopies(copies)];
-    filters.set(id, marks.includes(true) ? filterBuckets(table.sql, marks) : null);
+  const equalTables = new Set<string>();
+  const whereClauses = new Map<string, string>();
+  // For a table that was in both passes, the second one counts.
+  for (const [id, copies] of new Map([...wholeTables, ...divided])) {
+    const { table, buckets } = copies[0]!;
+    const isUnequal = markUnequalBuckets(copies);
+    if (isUnequal.includes(true)) whereClauses.set(id, filterBuckets(table.sql, isUnequal));
+    else equalTables.add(id);
     for (const [at, { rows }] of buckets.entries())
-      if (!marks[at]) skipped[table.holdsKeys ? 'keys' : 'rows'] += rows;
+      if (!isUnequal[at]) skipped[table.holdsKeys ? 'keys' : 'rows'] += rows;
   }
-  const readTable = async (table: TableScan): Promise<Paged<ScannedRow>> => {
-    const filter = filters.get(table.id);
-    return filter === null ? [] : await readTableRows(table, filter);
-  };
+
+  // A table without comparable checksums has no WHERE clause, and is read in full.
+  const readTable = async (table: TableScan): Promise<Paged<ScannedRow>> =>
+    equalTables.has(table.id) ? [] : await readTableRows(table, whereClauses.get(table.id));
   return skipped.keys + skipped.rows > fewRows ? { readTable, skipped } : null;
 }
 
-function markCopies(copies: readonly SummedTable[]): readonly boolean[] {
+function markUnequalBuckets(copies: readonly SummedTable[]): readonly boolean[] {
   return markUnequal(copies.map(({ buckets }) => buckets));
 }
 
-/** The copies of each table, by its id. A table is absent unless all servers have summed it, with the same signature. */
+/**
+ * The checksums of each table on each server, by table id. `countBuckets` returns undefined to leave a table out. A table
+ * is also absent unless all servers that answered have summed it, with the same signature (its types and encodings).
+ */
 async function sumTables(
   servers: readonly ScanServer[],
   countBuckets: (table: TableScan) => number | undefined,
@@ -78,8 +96,8 @@ async function sumTables(
     const hasAnswered = await scan(async (table) => {
       const count = countBuckets(table);
       if (count === undefined) return;
-      const buckets = await sumBuckets(table, count).catch(explainRefusal);
-      if (typeof buckets !== 'string') summed.set(table.id, { table, buckets });
+      const bucketsOrError = await sumBuckets(table, count).catch(explainRefusal);
+      if (typeof bucketsOrError !== 'string') summed.set(table.id, { table, buckets: bucketsOrError });
     });
     return hasAnswered ? [...summed.values()] : null;
   };

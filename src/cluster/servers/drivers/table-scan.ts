@@ -1,4 +1,7 @@
-/** The queries with which `diff` and `sweep` let an SQL server compare rows, so that few of them have to travel. */
+/**
+ * The queries with which `diff` and `sweep` compare copies of an SQL table by checksums, so that few rows have to travel.
+ * Each server sums the hashes of its rows in buckets. If two copies differ in one bucket, only its rows are read.
+ */
 import type { Paged } from '../../../lib/paged.ts';
 import type { ColumnValue } from '../../../replication/log/entry.ts';
 import { PagePacker } from './page-packer.ts';
@@ -29,7 +32,7 @@ export interface TableScan {
   aggregate?(select: (from: string) => string, take: (row: ScannedRow) => void): Promise<void>;
 }
 
-/** All servers wait for the slowest, so a scan soon refuses a locked table. */
+/** Asks a driver to visit each table. All servers wait for the slowest, so a scan soon gives up on a locked table. */
 export interface ScanRequest {
   readonly isAttached: boolean;
   /** The server's limit for each query, because it does not notice a closed connection while it sums. */
@@ -37,7 +40,7 @@ export interface ScanRequest {
   readonly visit: (table: TableScan) => Promise<void>;
 }
 
-/** Its message is that of the server. */
+/** The server has refused a query, with this error message. */
 export class ScanRefusal extends Error {
   override name = 'ScanRefusal';
 }
