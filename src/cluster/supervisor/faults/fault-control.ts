@@ -1,3 +1,11 @@
+/**
+ * Injects and ends the faults of a running cluster, such as a partition, a lagging replica or a skewed clock. It is a part of
+ * the supervisor, the cluster's background process. The proxy between the nodes applies a fault on links, and gets it through
+ * the `pacer`, which also produces replication lag. A node applies a fault on itself. "Hits" count what a fault has affected.
+ *
+ * `replab link n1:n2 --delay 50ms --for 10s` gets an id such as `f1`, goes into the cluster's record on disk, and then to the
+ * proxy. After 10 s, or at `replab heal f1`, it is removed in the same order, and an event reports its hits.
+ */
 import type { FaultView, HitView } from '../../../model/snapshot.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { EndedFault, Methods } from '../../control/message.ts';
@@ -52,6 +60,7 @@ export class FaultControl {
   readonly #endings: ExpiryTimers;
   /** Runs one change after the other, so that the faults in force stay the same while a command changes them. */
   readonly #turns: SerialQueue;
+  /** The lag of `up --lag`, which begins again after each `reset`. */
   #standing: FaultParams | null = null;
 
   constructor(world: FaultDependencies) {
@@ -73,23 +82,24 @@ export class FaultControl {
     const { fault, isStanding } = request;
     const answer = await this.#turns.run(() => this.#inject(request));
     if (isStanding === true) this.#standing = fault;
+
+    // A delay or a lag may need time to build up, and the answer waits for that. A pause (`delayMs: null`) gets no extra time.
     await this.pacer.awaitDelay(answer.id);
     if (fault.kind !== 'lag') return answer;
     await this.pacer.awaitLags(fault.delayMs ?? 0);
     return { ...answer, nodes: this.pacer.viewLag(answer.id).nodes };
   }
 
-  /** Begins the lag of `up --lag` again. */
   async restoreStanding(): Promise<void> {
     if (this.#standing !== null) await this.inject({ fault: this.#standing });
   }
 
-  /** Null: all faults. */
+  /** Ends the faults with these ids, or all faults if `ids` is null. */
   heal(ids: readonly string[] | null): Promise<Methods['heal']['result']> {
     return this.#turns.run(() => this.#heal(ids));
   }
 
-  /** Call it after the nodes have changed (see `fitFaultToNodes`). Returns the faults that end because of that. */
+  /** Adapts the faults to added or removed nodes, and returns those that end. In a partition, a new node joins `beside`. */
   fitToNodes(beside: NodeId | null): Promise<readonly EndedFault[]> {
     return this.#turns.run(async () => {
       const { record, regions } = this.#world;
@@ -138,7 +148,7 @@ export class FaultControl {
 
   async #inject({ fault, add, forMs }: Methods['fault']['params']): Promise<Methods['fault']['result']> {
     const { record, events, nowMs, regions } = this.#world;
-    const params = fitLag(this.#world, checked(fault, this.#ids, regions));
+    const params = fitLag(this.#world, validateFault(fault, this.#ids, regions));
     refuseEngineMisfit(this.#world, params);
     const fired = params.kind === 'trap' ? await listFiredTraps(this.#world) : [];
     const { faults, nextFault } = record.now;
@@ -148,15 +158,15 @@ export class FaultControl {
     const { id } = added.fault;
     const text = formatFault(params);
     if (!added.changed) {
-      return { changed: false, event: events.last, id, text, ...nowhere, nodes: [], replaced: [] };
+      return { changed: false, event: events.last, id, text, ...noReach, nodes: [], replaced: [] };
     }
     record.change({ faults: added.faults, nextFault: id === `f${nextFault}` ? nextFault + 1 : nextFault });
     const atMs = nowMs();
     if (!this.#since.has(id)) this.#since.set(id, atMs);
     this.#endings.set(id, forMs === undefined ? null : atMs + forMs);
     const { reach, nodes, ...counted } = await carryOut(this.#world, faults, added.faults);
-    const replaced = this.#lastWords(added.replaced, counted);
-    const { links, connections } = reach[id] ?? nowhere;
+    const replaced = this.#retire(added.replaced, counted);
+    const { links, connections } = reach[id] ?? noReach;
     const event = events.append(null, params.kind, {
       id,
       text,
@@ -188,7 +198,7 @@ export class FaultControl {
     const left = faults.filter((fault) => !ending.includes(fault));
     record.change({ faults: left });
     const counted = await carryOut(this.#world, faults, left);
-    const healed = this.#lastWords(ending, counted);
+    const healed = this.#retire(ending, counted);
     const event = events.append(null, name, {
       ids: ending.map(({ id }) => id).join(' '),
       ...sum(healed.map(({ hit }) => hit)),
@@ -198,22 +208,23 @@ export class FaultControl {
   }
 
   /** Returns the final hits of faults that have ended, and deletes what is stored about these faults. */
-  #lastWords(over: readonly ActiveFault[], counted: Counted): readonly EndedFault[] {
+  #retire(over: readonly ActiveFault[], counted: Counted): readonly EndedFault[] {
     const { hits: nodeHits } = this.#world;
     return over.map((fault) => {
       const { id, params } = fault;
-      const words = { id, text: formatFault(params), ...viewEffects(fault, counted, nodeHits) };
+      const ended = { id, text: formatFault(params), ...viewEffects(fault, counted, nodeHits) };
       nodeHits.forget(id);
       this.#endings.set(id, null);
       this.#since.delete(id);
-      return words;
+      return ended;
     });
   }
 }
 
-const nowhere = { links: 0, connections: 0 } as const;
-/** A node has this long to confirm new conditions. The command does not wait for a paused node. */
+const noReach = { links: 0, connections: 0 } as const;
+/** A node has this long to confirm its new conditions, the effects of the faults on it. The command does not wait for a paused node. */
 const conditionMs = 1000;
+const isOnLinks = ({ params }: ActiveFault): boolean => nodeOf(params) === null;
 
 /** The counts of the proxy, by fault. */
 type Counted = Pick<FaultsSet, 'hits' | 'traps'>;
@@ -232,20 +243,21 @@ async function carryOut(
   before: readonly ActiveFault[],
   after: readonly ActiveFault[],
 ): Promise<CarriedOut> {
-  const onFlows = (faults: readonly ActiveFault[]): readonly ActiveFault[] =>
-    faults.filter(({ params }) => nodeOf(params) === null);
   const touched = nodes.filter(
     ({ id }) => !sameConditions(conditionsOf(before, id), conditionsOf(after, id)),
   );
-  const told = touched.map(async (node) => {
-    const said = await node.condition(conditionsOf(after, node.id), conditionMs);
-    if (said !== null) nodeHits.note(said.process, said.hits);
+  const nodeUpdates = touched.map(async (node) => {
+    // A node that is down, paused or too slow gives no reply.
+    const reply = await node.condition(conditionsOf(after, node.id), conditionMs);
+    if (reply !== null) nodeHits.note(reply.process, reply.hits);
   });
-  const flows = onFlows(after);
-  const isSame = flows.length === onFlows(before).length && flows.every((fault) => before.includes(fault));
+
+  const onLinks = after.filter(isOnLinks);
+  const isSame =
+    onLinks.length === before.filter(isOnLinks).length && onLinks.every((fault) => before.includes(fault));
   const [{ reach, hits, traps }] = await Promise.all([
-    isSame ? { reach: {}, ...nothingCounted } : pacer.setFaults(flows),
-    ...told,
+    isSame ? { reach: {}, ...nothingCounted } : pacer.setFaults(onLinks),
+    ...nodeUpdates,
   ]);
   return { reach, hits, traps, nodes: touched.map(({ id }) => id) };
 }
@@ -262,7 +274,7 @@ function viewEffects(
   return { hit: { ...hit, connections: fired, counts: { fired } }, trap };
 }
 
-/** Asks the proxy, because a client can notice a trap and arm the next one before the supervisor has the notice. */
+/** A trap fires once, at a commit. Ask the proxy, because a client may arm the next one before the supervisor hears of it. */
 async function listFiredTraps({ proxy }: FaultDependencies): Promise<readonly string[]> {
   const { traps } = await proxy.counters();
   return Object.keys(traps).filter((id) => traps[id]!.fired !== null);
@@ -272,7 +284,11 @@ async function listFiredTraps({ proxy }: FaultDependencies): Promise<readonly st
  * Checks parameters from the socket. They are formatted and parsed again, so that the proxy gets only what the parser
  * accepts.
  */
-function checked(given: FaultParams, nodes: readonly NodeId[], regions: readonly string[]): FaultParams {
+function validateFault(
+  given: FaultParams,
+  nodes: readonly NodeId[],
+  regions: readonly string[],
+): FaultParams {
   const bad = (text: string, detail: string): ReplabError => new ReplabError('bad-fault', { text, detail });
   const kind: string = given.kind;
   if (!Object.hasOwn(faultKinds, kind)) throw bad(kind, 'There is no such kind');
@@ -306,9 +322,12 @@ function fitLag(
   if (params.kind !== 'lag') return params;
   const { stepMs = 1, needsMajority = false } = pacer.lagging;
   if (params.delayMs !== null) return { ...params, delayMs: Math.ceil(params.delayMs / stepMs) * stepMs };
-  const faults = [...record.now.faults, { id: '', since: 0, params }];
-  const going = nodes.filter(({ id }) => findLag(faults, id, true)?.params.delayMs !== null);
-  if (!needsMajority || going.length >= majorityOf(nodes.length)) return params;
+
+  // A lag with `delayMs: null` pauses replication. Count the nodes that would go on, taking each for a follower.
+  const withPause = [...record.now.faults, { id: '', since: 0, params }];
+  const isPaused = (id: NodeId): boolean => findLag(withPause, id, true)?.params.delayMs === null;
+  const unpaused = nodes.filter(({ id }) => !isPaused(id));
+  if (!needsMajority || unpaused.length >= majorityOf(nodes.length)) return params;
   throw new ReplabError('unsupported', {
     detail: `The leader of ${engine.title} steps down unless a majority of the nodes goes on`,
     advice: `Pause fewer nodes, or give a time: \`replab lag -c ${cluster} ${String(params.target)} 1s\`.`,
