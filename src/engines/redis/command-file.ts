@@ -1,3 +1,10 @@
+/**
+ * Loads a file of Redis commands for `--init`. A command is a line as `redis-cli < FILE` takes it, such as `SET a "b c"`, or
+ * is in RESP, Redis's wire protocol, as for `redis-cli --pipe`. `check` reads the whole file before anything is sent.
+ *
+ * Ordinary commands are split into words and pipelined in batches. A long command (above about 128 KiB, such as a SET of a
+ * large value) is never held in memory: only its name and its place in the file are kept, and it is streamed from there.
+ */
 import {
   DumpError,
   type Dump,
@@ -16,9 +23,9 @@ import { listItems, RedisConnection, type RedisCommand } from './connection.ts';
 import { measureLongLine, skipRespCommand } from './long-command.ts';
 
 interface FileCommand extends DumpStatement {
-  /** Of a long command, only the name. */
+  /** The name and the arguments. A long command has only its name here, and its range of the file in `whole`. */
   readonly words: RedisCommand;
-  /** A long command in RESP. */
+  /** Only a long command has this. It yields the command in RESP, piece by piece. */
   readonly encode?: (target: DumpTarget) => Iterable<string>;
 }
 
@@ -30,7 +37,6 @@ interface CommandFile extends Dump {
 const notForData =
   /^(?:acl|auth|client|config|debug|failover|hello|migrate|module|monitor|[ps]?(?:un)?subscribe|p?sync|quit|replconf|replicaof|reset|shutdown|slaveof)$/i;
 
-/** Reads commands as `redis-cli < FILE` takes them, one on each line, and in RESP as `redis-cli --pipe` does. */
 export const redisCommandReader: DumpReader<CommandFile> = {
   binaryStart: /^(?:\*\d+\r\n|(?:REDIS|VALKEY)\d{3})/,
   load: sendCommands,
@@ -68,6 +74,8 @@ function* splitCommands(file: DumpText): Generator<FileCommand> {
 function takeRespCommand(cursor: DumpCursor, file: DumpText): FileCommand {
   const { at, text, found } = cursor.take(readCommandAt);
   if (found.words !== null) return { at, text, words: found.words };
+
+  // The command is either invalid or long. Go back to its start, and follow its length fields to find out.
   cursor.at = at;
   const name = skipRespCommand(cursor);
   if (name === null) throw new DumpError(at, 'the command is not valid RESP, or is cut off');
@@ -77,11 +85,15 @@ function takeRespCommand(cursor: DumpCursor, file: DumpText): FileCommand {
 
 function takeLineCommand(cursor: DumpCursor): FileCommand {
   const { at, text, whole } = cursor.takeLine();
-  const words = whole === undefined ? splitCliLine(text) : null;
-  if (words !== null) return { at, text, words };
-  const long = whole === undefined ? null : measureLongLine(whole);
-  if (long === null) throw new DumpError(at, 'a quote is not closed, or no space follows it');
-  return { at, text, whole, words: [long.name], encode: () => long.encode() };
+  if (whole === undefined) {
+    const words = splitCliLine(text);
+    if (words !== null) return { at, text, words };
+  } else {
+    // The line is long, and `text` is only its start. RESP needs the length of each word first, so measure them now.
+    const long = measureLongLine(whole);
+    if (long !== null) return { at, text, whole, words: [long.name], encode: () => long.encode() };
+  }
+  throw new DumpError(at, 'a quote is not closed, or no space follows it');
 }
 
 async function sendCommands(files: Iterable<CommandFile>, target: DumpTarget): Promise<void> {
@@ -89,6 +101,7 @@ async function sendCommands(files: Iterable<CommandFile>, target: DumpTarget): P
   await useAndClose(connection, target.signal, async () => {
     for (const file of files)
       for (const batch of batchStatements(file.listStatements(), () => true)) {
+        // A long command is always alone in its batch.
         const { at, encode } = batch[0]!;
         target.advance(at);
         const replies =
@@ -96,7 +109,7 @@ async function sendCommands(files: Iterable<CommandFile>, target: DumpTarget): P
             ? await connection.send(...batch.map(({ words }) => words))
             : [await connection.sendPieces(encode(target))];
         for (const [i, reply] of replies.entries()) {
-          // The reply to EXEC has those of the commands before it.
+          // The reply to EXEC is an array with the replies to the commands of the transaction.
           const error = [reply, ...listItems(reply)].find((one) => one.kind === 'error');
           if (error !== undefined) throw new DumpError(batch[i]!.at, decodeDumpText(error.text).trim());
         }
