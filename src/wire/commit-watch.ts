@@ -1,3 +1,10 @@
+/**
+ * Decides which commit of a client a *trap* hits. A trap is a fault that fires once, at the `nth` matching commit of any
+ * connection to the cluster: it drops the request or the reply, and breaks or hangs the connection.
+ *
+ * With a trap `lose-reply` and `nth` 2, the first commit passes. The second reaches the server and succeeds, but `succeed()`
+ * returns false and the connection breaks: the client cannot know that it has committed. A failed commit does not count.
+ */
 import { assert } from '../lib/assert.ts';
 import {
   readerFailure,
@@ -19,6 +26,7 @@ export interface TrapRule extends TrapManner {
   readonly id: string;
   readonly effect: TrapEffect;
   readonly nth: number;
+  /** A pattern for the commit's statements. Null: any commit. */
   readonly match: string | null;
 }
 
@@ -61,6 +69,7 @@ const actions: Readonly<Record<TrapEffect, TrapAction>> = {
 
 interface Trap extends TrapRule, TrapAction {
   passed: number;
+  /** Matching commits that the server has not answered yet. */
   inFlight: number;
   fired: Fired | null;
   hung: WatchedConnection | null;
@@ -72,13 +81,13 @@ interface Match {
   readonly statement: string;
 }
 
-/** Sees the commits of all connections of a cluster. It decides which commit a trap takes, and tells the listeners. */
+/** One for each cluster. It also tells its listeners of each commit, and of traffic that the proxy could not read. */
 export class CommitWatch {
   /** The check for stale reads, while it is on. */
   reads: ReadCheck | null = null;
   readonly #notify: (notice: CommitNotice) => void;
   readonly #traps = new Map<string, Trap>();
-  /** The oldest first. */
+  /** The traps that have not fired, the oldest first. */
   readonly #armed = new Set<Trap>();
   readonly #listeners = new Set<CommitListener>();
 
@@ -144,28 +153,28 @@ export class CommitWatch {
     );
   }
 
-  /** As `ConversationHost.beginCommit`. Settle the commit exactly once. */
+  /**
+   * Call this before a commit goes to the server. Null: a trap has fired, and the request must not be sent. Otherwise
+   * call `fail` or `succeed` exactly once, when the server has answered. `succeed` returns false if a trap takes the reply.
+   */
   begin(connection: WatchedConnection, commit: Commit): PendingCommit | null {
     const matches = this.#match(commit);
     if (!this.#passRequest(matches, connection, commit)) return null;
     for (const { trap } of matches) trap.inFlight += 1;
     const endInLedger = this.reads?.ledger.begin(commit);
     let isSettled = false;
-    const land = (hasSucceeded: boolean, transaction?: string): void => {
+    const settle = (hasSucceeded: boolean, transaction?: string): void => {
       assert(!isSettled, 'a commit leaves the count of those in flight once');
       isSettled = true;
       endInLedger?.(hasSucceeded, transaction);
       for (const { trap } of matches) trap.inFlight -= 1;
     };
     return {
-      fail: () => land(false),
+      fail: () => settle(false),
       succeed: (transaction) => {
-        land(true, transaction);
-        return this.#succeed(
-          matches,
-          connection,
-          transaction === undefined ? commit : { ...commit, transaction },
-        );
+        settle(true, transaction);
+        const succeeded = transaction === undefined ? commit : { ...commit, transaction };
+        return this.#passReply(matches, connection, succeeded);
       },
     };
   }
@@ -174,14 +183,17 @@ export class CommitWatch {
     return findDueRequest(this.#match(commit)) !== undefined;
   }
 
-  /** As `ConversationHost.passBlocking`. Such a commit is never in flight, because it may wait for ever. */
+  /**
+   * Replaces `begin` for a command that waits for data, such as BLPOP. True: this `part` may pass. False: a trap takes it.
+   * Such a commit never counts as in flight, because it may wait for ever.
+   */
   passBlocking(connection: WatchedConnection, commit: Commit, part: 'request' | 'reply'): boolean {
     const matches = this.#match(commit);
     if (part === 'reply') {
       this.reads?.ledger.begin(commit)(true);
-      return this.#succeed(matches, connection, commit);
+      return this.#passReply(matches, connection, commit);
     }
-    // Otherwise the next poll of an idle worker would use up each trap.
+    // Only a trap with a pattern takes such a request. Otherwise the next poll of an idle worker would use up each trap.
     const aimed = matches.filter(({ trap }) => trap.match !== null);
     return this.#passRequest(aimed, connection, commit);
   }
@@ -206,14 +218,15 @@ export class CommitWatch {
     });
   }
 
+  /** True: the request may pass. False: a trap has fired on it. */
   #passRequest(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
     const due = findDueRequest(matches);
     if (due !== undefined) this.#fire(due, connection, commit);
     return due === undefined;
   }
 
-  /** If several traps are due, the oldest fires, and the others wait for the next commit. */
-  #succeed(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
+  /** Counts a successful commit. False: a trap takes its reply. Of several due traps the oldest fires, and the others wait. */
+  #passReply(matches: readonly Match[], connection: WatchedConnection, commit: Commit): boolean {
     this.trace({ type: 'commit', commit }, connection);
     const due = matches.find(
       ({ trap }) => this.#armed.has(trap) && trap.takes === 'reply' && trap.passed + 1 >= trap.nth,
@@ -221,6 +234,7 @@ export class CommitWatch {
     if (due !== undefined) this.#fire(due, connection, commit);
     // A trap on a request can fire while earlier commits are in flight. They still count as passed.
     for (const { trap } of matches) if (trap.fired === null || trap.takes === 'request') trap.passed += 1;
+    // After a trap on a pipeline the rest must still run. `mutePipeline` drops the replies.
     return due === undefined || due.trap.pipeline === true;
   }
 
@@ -238,7 +252,7 @@ export class CommitWatch {
   }
 }
 
-/** Without the commits in flight, concurrent clients could all pass before the first of them has counted. */
+/** The trap that takes this request. Commits in flight count, or concurrent clients could all pass before one has succeeded. */
 function findDueRequest(matches: readonly Match[]): Match | undefined {
   return matches.find(({ trap }) => trap.takes === 'request' && trap.passed + trap.inFlight + 1 >= trap.nth);
 }

@@ -1,3 +1,14 @@
+/**
+ * Relays one PostgreSQL connection through the proxy (the `host`), and finds its commits, so that a fault can hit one.
+ *
+ * Most messages pass as they arrive. While `host.wantsCommits`, one that can commit is *gathered* (buffered until it is
+ * complete) and given to *steps*: a generator that talks to the server, and yields a condition whenever it must wait.
+ * For the COMMIT after `BEGIN` and an INSERT, the steps ask the server in hidden queries what the transaction wrote, send
+ * the COMMIT, and then release its reply. The host may drop the COMMIT or the reply. Later messages wait for the steps.
+ *
+ * On traffic that it cannot follow, the conversation *steps aside*: from then on, all bytes pass unread.
+ * README.md has the rules.
+ */
 import { assert } from '../../lib/assert.ts';
 import type { Conversation, ConversationHost } from '../conversation.ts';
 import { ByteBuffer } from '../buffers.ts';
@@ -7,7 +18,7 @@ import { maxPgGathered, PgFrames } from './frames.ts';
 import { passPgCall, passPgQuery } from './simple.ts';
 import { notPgProtocol, readPgStartup } from './startup.ts';
 
-/** The messages that can commit. All others go to the server as they arrive. */
+/** The messages that can commit: Query, FunctionCall, Execute and Sync. */
 const stepsByType: Readonly<Record<string, (exchange: PgExchange, message: Uint8Array) => PgSteps>> = {
   Q: passPgQuery,
   F: passPgCall,
@@ -15,7 +26,7 @@ const stepsByType: Readonly<Record<string, (exchange: PgExchange, message: Uint8
   S: passPgSync,
 };
 
-/** How many bytes the session keeps of a message that passes. */
+/** How many bytes of a message that is not gathered are copied, to track the session's statements and portals. */
 const keptByType: Readonly<Record<string, number>> = {
   Q: 65_536,
   P: 2 ** 20,
@@ -30,12 +41,11 @@ const maxSessionBytes = 64 * 2 ** 20;
 const maxOpenRequests = 20_000;
 const noEncryption = Uint8Array.of('N'.charCodeAt(0));
 
-/** Finds the commits on a connection to PostgreSQL. README.md has the rules. */
 export class PgConversation implements Conversation {
   readonly #host: ConversationHost;
   readonly #startup = new ByteBuffer();
   readonly #frames = new PgFrames();
-  /** Null until the startup packet is complete. */
+  /** The session's state and the buffers to both sides. Null until the startup packet is complete. */
   #exchange: PgExchange | null = null;
   /** The waiting bytes of the client: those of `#chunk` from `#at`, and then `#later`. */
   #chunk: Uint8Array | null = null;
@@ -43,7 +53,8 @@ export class PgConversation implements Conversation {
   readonly #later = new ByteBuffer();
   #isGathering = false;
   #steps: PgSteps | null = null;
-  #canGoOn: () => boolean = () => true;
+  /** The condition that the steps yielded last. */
+  #canResume: () => boolean = () => true;
   #isAside = false;
 
   constructor(host: ConversationHost) {
@@ -98,7 +109,7 @@ export class PgConversation implements Conversation {
     return this.#isAside || this.#exchange?.isOver === true;
   }
 
-  /** The rows of a COPY pass while steps wait for its end. */
+  /** While steps run, the client's next message waits. Only the rows of a COPY pass, because the steps wait for its end. */
   get #readsClient(): boolean {
     return this.#steps === null || !this.#frames.isBetween || this.#exchange!.session.requests.isCopying;
   }
@@ -130,17 +141,12 @@ export class PgConversation implements Conversation {
     else this.#stepAside(exchange, obstacle);
   }
 
-  /** Does all that is possible without more input. Returns a reason to step aside. */
+  /** Does all that is possible without more input. Returns a reason to step aside, or null. */
   #advance(exchange: PgExchange): string | null {
     while (!exchange.isOver) {
-      // Steps add messages to both streams, which is possible only between two others.
-      if (
-        this.#steps !== null &&
-        this.#frames.isBetween &&
-        exchange.replies.frames.isBetween &&
-        this.#canGoOn()
-      )
-        this.#step(exchange, this.#steps);
+      // Steps insert messages into both streams, so neither may be in the middle of a message.
+      const canInsert = this.#frames.isBetween && exchange.replies.frames.isBetween;
+      if (this.#steps !== null && canInsert && this.#canResume()) this.#resume(exchange, this.#steps);
       else if (this.#chunk === null || !this.#readsClient) break;
       else {
         const obstacle = this.#readClient(exchange, this.#chunk);
@@ -150,30 +156,33 @@ export class PgConversation implements Conversation {
     return null;
   }
 
-  #step(exchange: PgExchange, steps: PgSteps): void {
+  #resume(exchange: PgExchange, steps: PgSteps): void {
     assert(this.#frames.isBetween, 'steps add requests only between two messages of the client');
     const next = steps.next();
     this.#steps = next.done ? null : steps;
-    if (!next.done) this.#canGoOn = next.value;
+    if (!next.done) this.#canResume = next.value;
     else exchange.endSteps();
   }
 
-  /** Reads at most one message. */
+  /** Reads at most one message. Returns a reason to step aside, or null. The types d, c and f belong to a COPY. */
   #readClient(exchange: PgExchange, chunk: Uint8Array): string | null {
     const { session, toServer } = exchange;
     const frames = this.#frames;
     const from = this.#at;
+
     if (frames.isBetween) {
       const type = String.fromCharCode(chunk[from]!);
       if (!clientTypes.includes(type)) return notPgProtocol;
       if (session.bytes > maxSessionBytes && type !== 'd' && type !== 'c' && type !== 'f')
         return 'a session has more than 64 MiB of prepared statements and open requests';
+      // `probe` is the check for stale reads. While it is on, it also has steps for Parse and Bind.
       this.#isGathering =
         this.#host.wantsCommits &&
         (exchange.probe.takes(type) || type in stepsByType) &&
         !session.requests.isCopying;
       frames.begin(type, this.#isGathering ? maxPgGathered : (keptByType[type] ?? 0));
     }
+
     this.#at = frames.read(chunk, from);
     if (!this.#isGathering) toServer.add(chunk, from, this.#at);
     else if (frames.size > maxPgGathered) {
@@ -186,14 +195,14 @@ export class PgConversation implements Conversation {
       this.#at = 0;
     }
     if (!frames.isBetween) return frames.isBroken ? notPgProtocol : null;
+
+    // The message is complete. Unless it was gathered, it has passed already.
     const message = frames.kept.take();
     if (this.#isGathering) {
       assert(this.#steps === null, 'steps work at one message at a time');
       exchange.unsent = message;
-      this.#step(
-        exchange,
-        stepsByType[frames.type]?.(exchange, message) ?? exchange.probe.passParseOrBind(message),
-      );
+      const steps = stepsByType[frames.type]?.(exchange, message) ?? exchange.probe.passParseOrBind(message);
+      this.#resume(exchange, steps);
     } else if (frames.type !== 'd') session.noteRequest(frames.type, message, 'whole');
     return null;
   }
