@@ -1,3 +1,13 @@
+/**
+ * One node of multi-leader replication, as a state machine without I/O: `step` takes an input, and returns effects such as
+ * messages and replies. Each region has one leader, and copies its log by single-leader replication (`core.inRegion`).
+ * The leaders send each other their writes, as *changes* (../README.md has the rules). A `put` at the leader of region A:
+ *
+ * 1. `request`: the gate gives it to the *ledger*, which makes all writes of a leader and buffers them for one log entry.
+ * 2. `finishTurn`: the ledger saves that entry. The node commits it to disk, and the client gets its answer.
+ * 3. `appended`: the exchange sends the change to the leader of B, if B's `have` (a version vector) lacks it.
+ * 4. `message`, at B's leader: its exchange applies the change through its own ledger, and B's followers copy that entry.
+ */
 import type { Configuration } from '../../layout.ts';
 import { compareNodes } from '../../node-id.ts';
 import { zeroPosition } from '../../log/position.ts';
@@ -13,12 +23,14 @@ import { MultiLeaderCore } from './core.ts';
 import { LeaderExchange } from './exchange.ts';
 import { Salvage } from './salvage.ts';
 
-/** A replica of its region's log that, while it leads, also exchanges changes with other leaders. README.md has the rules. */
 export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
   readonly #core: MultiLeaderCore;
   readonly #gate: ClientGate;
+  /** Offers the region's new leader the changes that a failover has cut off this node's log. */
   readonly #salvage: Salvage;
+  /** The ledger and the streams to other leaders. Null unless this node leads. */
   #exchange: LeaderExchange | null = null;
+  /** A cache for `status`: the changes up to `index`, which the log no longer has. */
   #trimmed: { readonly index: number; readonly have: VersionVector } = { index: 0, have: [] };
 
   constructor(boot: Boot) {
@@ -73,16 +85,20 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     };
   }
 
+  /** Steps the single-leader replica. The ledger saves first, because no other part sees the writes that it buffers. */
   #stepInRegion(input: Input): readonly Effect[] {
     const core = this.#core;
     this.#exchange?.ledger.save();
     const wasHolding = core.inRegion.isHolding;
     const effects = core.inRegion.step(input);
+
+    // Each term as the leader (an epoch) gets a new exchange.
     const epoch = core.inRegion.ledEpoch;
     if (epoch !== (this.#exchange?.epoch ?? null)) {
       this.#exchange = epoch === null ? null : new LeaderExchange(core, epoch);
       core.timer('tick', core.now);
     }
+    // A switchover was holding writes back, and may have ended.
     if (wasHolding && input.type !== 'appended') this.#gate.serveWaiting(this.#exchange);
     if (effects.some((one) => isTrace(one, 'rewound') || isTrace(one, 'snapshot-installed')))
       this.#salvage.noteRewind();
@@ -90,6 +106,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     return effects.filter((one) => !isTrace(one, 'discarded'));
   }
 
+  /** Only a leader takes these. Under `detection=sync`, `prepare` asks whether a write would conflict; `prepared` answers. */
   #onMessage(input: MessageInput, message: MultiLeaderMessage): void {
     const { from } = input;
     const exchange = this.#exchange;
@@ -113,6 +130,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     core.reply(id, { type: 'ok', at: zeroPosition, copies: 1, result: { kind: 'written' } });
   }
 
+  /** The periodic work. As in `#stepInRegion`, the ledger saves before other parts read the store. */
   #tick(): readonly Effect[] {
     this.#exchange?.ledger.save();
     const inRegion = this.#leadIfAlone();

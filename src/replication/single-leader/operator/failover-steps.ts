@@ -1,3 +1,10 @@
+/**
+ * The procedures of `switchover` and `failover`, as generators that yield steps (poll the nodes, send a command, kill, wait).
+ * A real cluster and the simulator both carry them out. An *heir* is a follower that can lead; an *epoch* is a leader's term.
+ *
+ * Example: the leader n1 has 12 entries, n2 has 10, and n3 has 11. A failover makes n2 promise to take no more from n1, and
+ * promotes n3: entry 12 is lost. A switchover lets n3 catch up first. Each `refuse…` returns a refusal, or null to go on.
+ */
 import type { NodeId } from '../../node-id.ts';
 import { compareEpochs } from '../../log/position.ts';
 import { findElectorate, findVoters } from './electorate.ts';
@@ -45,30 +52,30 @@ export function* switchoverSteps(plan: ReplacementPlan): PromotionSteps {
 export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   const seen = yield* pollNodes();
   const leader = currentLeader(seen.answered);
-  const last = leader?.id ?? lastLeaderOf(seen.answered);
+  const lastLeader = leader?.id ?? lastLeaderOf(seen.answered);
   if (leader !== null && given.node === leader.id) return { type: 'led-already', epoch: leader.status.epoch };
   const withoutData = refuseNewcomers(given, seen.answered);
   if (withoutData !== null) return withoutData;
-  const victim = given.killsOld === true && last !== given.node ? last : null;
-  // A node that has stepped down is a follower like the others.
-  const old = leader?.id ?? victim;
+
+  // Choose the next leader. `old` is left out: it still leads, or will be killed. One that has stepped down is an heir too.
+  const toKill = given.killsOld === true && lastLeader !== given.node ? lastLeader : null;
+  const old = leader?.id ?? toKill;
   const heirs = findHeirs(given, seen.answered, old);
   const node = given.node ?? chooseConnected(given, seen.answered, heirs)?.id;
   if (node === undefined) return { type: 'no-follower' };
   const plan = { ...given, node, force: false };
-  plan.onChosen?.(node, last);
-  const refusal = (yield* refuseLaggard(node, seen, heirs)) ?? refuseMinority(plan, seen.answered, victim);
+  plan.onChosen?.(node, lastLeader);
+  const refusal = (yield* refuseLaggard(node, seen, heirs)) ?? refuseMinority(plan, seen.answered, toKill);
   if (refusal !== null) return refusal;
-  // The old leader hands over if the node needs its vote, or if no other node has the data.
-  const needsOld =
-    refuseMinority(plan, seen.answered, old) ??
-    refuseNewcomers(
-      plan,
-      seen.answered.filter(({ id }) => id !== old),
-    );
-  if (needsOld !== null) return yield* promotionSteps(plan);
-  if (victim !== null) yield { do: 'kill', node: victim };
+
+  // If the node needs the old leader's vote, or no other node has the data, the old leader hands over and is not killed.
+  const withoutOld = seen.answered.filter(({ id }) => id !== old);
+  const needsOldVote = refuseMinority(plan, seen.answered, old) !== null;
+  if (needsOldVote || refuseNewcomers(plan, withoutOld) !== null) return yield* promotionSteps(plan);
+
+  if (toKill !== null) yield { do: 'kill', node: toKill };
   const result = yield* promoteFurthest(plan, old);
+  // If a follower with a longer log has won in place of the node that the user named, it hands over to that node.
   const isOther = result.type === 'promoted' && result.epoch.disk !== findAnswer(seen, node)?.status.disk;
   return isOther && given.node !== null ? yield* promotionSteps(plan) : result;
 }
@@ -120,7 +127,8 @@ function* refuseLaggard(
 
 /**
  * The old leader may still send entries. So the other followers first promise to take no more, which fixes the ends of
- * their logs. If one of them is ahead by then, it becomes the leader instead.
+ * their logs. If one of them is ahead by then, the next try promotes it instead. The result is `silent` if the chosen node
+ * stops answering, and `behind` if another one is still ahead in the last try.
  */
 function* promoteFurthest(plan: PromotionPlan, old: NodeId | null): PromotionSteps {
   let { node } = plan;
@@ -132,16 +140,20 @@ function* promoteFurthest(plan: PromotionPlan, old: NodeId | null): PromotionSte
       id !== chosen && id !== old && status.role === 'follower' && compareEpochs(status.epoch, epoch) < 0;
     const others = seen.answered.filter(mustPromise).map(({ id }) => id);
     if (others.length > 0) yield* sendCommand(others, { kind: 'promise', epoch, at: null });
+
     seen = yield* pollNodes();
     const own = findAnswer(seen, chosen);
     if (own === null) break;
-    // An election may have ended meanwhile, and its winner may have taken writes.
+    // An election may have ended meanwhile, and its winner may have taken writes. So the winner must hand over.
     const winner = currentLeader(seen.answered);
     if (winner !== null && winner.id !== old) return yield* promotionSteps({ ...plan, node });
+
     const ahead = aheadOf(own, findHeirs(plan, seen.answered, old));
-    if (ahead === null && (tries >= maxTries || !seen.answered.some(mustPromise)))
+    const isLastTry = tries >= maxTries;
+    const haveAllPromised = !seen.answered.some(mustPromise);
+    if (ahead === null && (haveAllPromised || isLastTry))
       return yield* beginLeadership({ ...plan, node }, epoch, null);
-    if (ahead !== null && tries >= maxTries) return { type: 'behind', ahead, own };
+    if (ahead !== null && isLastTry) return { type: 'behind', ahead, own };
     node = ahead?.id ?? chosen;
   }
   return { type: 'silent' };

@@ -1,3 +1,11 @@
+/**
+ * One node of single-leader replication, as a state machine without I/O: `step` gives an input to the part that handles it,
+ * and returns effects such as messages and replies. A client's write comes as `request`, and the leader appends it to its log.
+ * Once that is on disk, `appended` comes and the leader sends the entry. It replies when enough followers have sent an `ack`.
+ *
+ * An *epoch* is one leader's term. Fencing stops messages of older epochs. The *gate* keeps requests that must wait.
+ * ../README.md has the rules.
+ */
 import { unreachable } from '../../../lib/assert.ts';
 import { nodeOfDisk } from '../../node-id.ts';
 import type { Epoch } from '../../log/position.ts';
@@ -18,7 +26,6 @@ import { describeHalt } from './halt-reasons.ts';
 import { Leader } from './leader.ts';
 import { formatSettings } from '../settings.ts';
 
-/** Gives each input to the part of the replica that handles it. README.md has the rules. */
 export class SingleLeaderReplica implements Replica {
   readonly #core: Core;
   readonly #roles: Roles;
@@ -43,7 +50,8 @@ export class SingleLeaderReplica implements Replica {
         break;
       case 'message':
         this.#onMessage(input);
-        // A snapshot changes the state, and so can a heartbeat under this setting. No `appended` follows them.
+        // Reads may wait for a log position. A snapshot can reach it without an `appended`, and so can a heartbeat if
+        // followers apply only committed entries.
         if (this.#core.settings.apply === 'committed' || input.message.class === 'snapshot')
           this.#gate.serveWaiting();
         break;
@@ -64,11 +72,20 @@ export class SingleLeaderReplica implements Replica {
       default:
         unreachable(input);
     }
-    this.#candidate.withdrawIfOvertaken();
-    this.#gate.endOpenUnlessLeading();
-    if (input.type !== 'appended') this.#gate.serveUnlocked();
-    if (this.#gate.held.isOver(this.#roles.current)) this.#gate.serveHeld();
+    this.#endObsoleteWaits(input);
     return this.#core.takeEffects();
+  }
+
+  /** Any input can change the role or release a lock, so these checks follow each one. */
+  #endObsoleteWaits(input: Input): void {
+    // Its own election ends once it has heard a leader, or has voted for another node.
+    this.#candidate.withdrawIfOvertaken();
+    // Open transactions end if it no longer leads.
+    this.#gate.endOpenUnlessLeading();
+    // Writes that waited for a lock go on, but not after the commit to disk: that step must not write.
+    if (input.type !== 'appended') this.#gate.serveUnlocked();
+    // Requests that a switchover held back get their answers once the next leader is known.
+    if (this.#gate.held.isOver(this.#roles.current)) this.#gate.serveHeld();
   }
 
   status(): SingleLeaderStatus {
@@ -114,6 +131,7 @@ export class SingleLeaderReplica implements Replica {
   }
 
   #onEpochMessage(input: MessageInput, message: EpochMessage): void {
+    // A follower listens only to the leader of the message's epoch, and a leader only to members. Null drops the message.
     const follower = nodeOfDisk(message.epoch.disk) === input.from ? this.#roles.follower : null;
     const leader = this.#core.peers.includes(input.from) ? this.#roles.leader : null;
     switch (message.class) {
