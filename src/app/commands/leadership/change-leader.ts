@@ -1,3 +1,9 @@
+/**
+ * The command-line side of `promote`, `failover` and `switchover`: asks the cluster for a new leader, and describes the result.
+ * `switchover n2` prints "n2 leads epoch 2@n2" (an epoch is a leader's term) and "n1 handed over, and writes waited 4 ms".
+ *
+ * First it waits for the *silent* nodes that matter: they run, but have missed a status probe, as a busy leader may.
+ */
 import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { snapshotToSelect, selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
@@ -16,38 +22,39 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 
 type Promotion = Methods['promote'];
 
-/** Runs `promote`, `failover` or `switchover`. The node may be a selector. */
+/** `asked.node` is a name, a selector such as `@follower`, or null to let the cluster choose. */
 export function changeLeader(context: Context, asked: Promotion['params']): Promise<CommandResult> {
   const endMs = performance.now() + context.timeoutMs;
   return withCluster(context, async (cluster) => {
     const first = await snapshotToSelect([asked.node], cluster);
     const shard = checkedShard(asked.shard ?? 0, first);
     const node = asked.node === null ? null : selectNode(asked.node, first, context);
-    const listAwaited = (seen: Snapshot) => listNeeded(ofShard(seen, shard), { ...asked, node }, cluster);
+    const listAwaited = (seen: Snapshot) =>
+      listSilentToAwait(ofShard(seen, shard), { ...asked, node }, cluster);
     const snapshot =
       listAwaited(first).length === 0
         ? first
         : await waitForSilentNodes(cluster, listAwaited, endMs - performance.now());
     const answer = await cluster.request('promote', { ...asked, node, shard }, relayProgress(context));
+
     const losses = await findLosses(cluster, snapshot);
-    const discards = cluster.kind.rules.losses !== null;
-    const risks = describeRisks(
-      answer,
-      discards,
-      snapshot.options['fencing'] === 'off' && snapshot.health.shards[shard]!.writers.length > 0,
-    );
-    const missing =
+    const discardsWrites = cluster.kind.rules.losses !== null;
+    const oldLeadsUnfenced =
+      snapshot.options['fencing'] === 'off' && snapshot.health.shards[shard]!.writers.length > 0;
+    const risks = describeRisks(answer, discardsWrites, oldLeadsUnfenced);
+    const noMajority =
       asked.force && cluster.kind.rules.leader !== null
         ? findMissingMajority(ofShard(await cluster.recentSnapshot(), shard), answer.node)
         : null;
     const warnings =
-      missing === null
+      noMajority === null
         ? []
         : [
             `${answer.node} will step down again: quorum failover needs a majority of the nodes, even after --force`,
             'bring the other nodes back, and then repeat this command',
           ];
     const staleSentinels = await awaitSentinels(cluster, snapshot, endMs);
+
     return {
       kind: 'document',
       json: {
@@ -61,8 +68,11 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         const where = shardCount(snapshot) === 1 ? '' : ` shard ${shard} in`;
         const { from, heldMs, changed } = answer;
         const held = cluster.kind.engine.handoverFailsWrites ? 'failed or waited for' : 'waited';
+        const epoch = isBrief(style) ? answer.epoch.split('@')[0] : answer.epoch;
         return [
-          `${answer.node} ${changed ? 'leads' : 'already leads'}${where} epoch ${isBrief(style) ? answer.epoch.split('@')[0] : answer.epoch}${changed ? '' : ', so nothing has changed'}`,
+          changed
+            ? `${answer.node} leads${where} epoch ${epoch}`
+            : `${answer.node} already leads${where} epoch ${epoch}, so nothing has changed`,
           ...(from === null
             ? []
             : [`${from} handed over${heldMs === null ? '' : `, and writes ${held} ${heldMs} ms`}`]),
@@ -73,42 +83,45 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         ].join('\n');
       },
       next: [
-        ...(missing === null ? [] : [missing.remedy]),
+        ...(noMajority === null ? [] : [noMajority.remedy]),
         advise('status', cluster.name),
         advise('events', cluster.name),
-        ...(risks.length > 0 && discards ? [listLost(cluster.name)] : losses.next),
+        ...(risks.length > 0 && discardsWrites ? [listLost(cluster.name)] : losses.next),
       ],
     };
   });
 }
 
-/** The silent nodes that a change of the leader waits for. `failover` and `--force` are the ways to replace a hung leader. */
-function listNeeded(
+/** The silent nodes that must answer before the leader changes. `snapshot` has only the shard in question. */
+function listSilentToAwait(
   snapshot: Snapshot,
   asked: Promotion['params'],
   { kind }: ClusterConnection,
 ): readonly NodeView[] {
   const { writers, roles, silentWriters = [] } = snapshot.health.shards[0]!;
   const region = snapshot.nodes.find(({ id }) => id === asked.node)?.region;
-  const hasHeir = asked.node !== null || (roles['followers'] ?? []).length > 0;
+  const hasCandidate = asked.node !== null || (roles['followers'] ?? []).length > 0;
   return listSilent(snapshot).filter((node) => {
     if (node.id === asked.node) return true;
+    // With a leader in each region, only the region of the named node matters.
     const isOfOtherRegion = kind.rules.regional !== undefined && node.region !== (region ?? node.region);
     if (asked.force || isOfOtherRegion) return false;
+    // A silent leader may still hand over. `failover` and `--force` are the ways to replace a hung one.
     if (silentWriters.includes(node.id)) return asked.way !== 'failover';
-    // Without a leader, a silent follower may have the longest log.
-    return writers.length === 0 || !hasHeir;
+    // A silent follower may have the longest log if no leader answers, or be the only one that can lead.
+    return writers.length === 0 || !hasCandidate;
   });
 }
 
+/** Warns if the old leader (`replaced`) is not the one that handed over (`from`). */
 function describeRisks(
   { node, from, replaced, killed }: Promotion['result'],
-  discards: boolean,
-  leadsUnfenced: boolean,
+  discardsWrites: boolean,
+  oldLeadsUnfenced: boolean,
 ): readonly string[] {
   if (replaced === null || replaced === from || replaced === node) return [];
   return [
-    `${replaced} ${killed ? 'was killed' : 'did not hand over'}: if it had writes that ${node} lacks, they ${discards ? 'are lost' : `come back when ${replaced} follows ${node}`}`,
-    ...(leadsUnfenced && !killed ? [`fencing is off, so ${replaced} does not step down`] : []),
+    `${replaced} ${killed ? 'was killed' : 'did not hand over'}: if it had writes that ${node} lacks, they ${discardsWrites ? 'are lost' : `come back when ${replaced} follows ${node}`}`,
+    ...(oldLeadsUnfenced && !killed ? [`fencing is off, so ${replaced} does not step down`] : []),
   ];
 }

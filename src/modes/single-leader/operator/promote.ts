@@ -1,3 +1,10 @@
+/**
+ * Carries out `promote`, `failover` and `switchover` on replab's built-in nodes. A generator, which the simulator shares, makes
+ * the decisions and yields steps: poll the nodes, send a command, kill, wait. This file runs them in real time.
+ *
+ * If n1 leads epoch (term) 1, `switchover n2` returns `{ changed: true, node: 'n2', epoch: '2@n2', from: 'n1', … }`.
+ * A refusal of the steps becomes an error, such as `no-leader`.
+ */
 import { setTimeout as wait } from 'node:timers/promises';
 import { errorOfOutcome, ReplabError, hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
@@ -49,7 +56,6 @@ type Params = Methods['promote']['params'] & { readonly shard: number };
 const commandMs = 3000;
 const sayEveryMs = 1000;
 
-/** Runs the steps of a promotion (`promotion-steps.ts`) in real time. Each new epoch causes an event. */
 export async function promoteNode(
   dependencies: OperatorDependencies,
   params: Params,
@@ -59,34 +65,39 @@ export async function promoteNode(
   const { name: cluster, shards } = spec;
   const { shard } = params;
   if (!shardsOf(shards).includes(shard)) throw new ReplabError('no-such-shard', { cluster, shard, shards });
-  let id = params.node === null ? null : findRunning(dependencies, params.node).id;
+  const named = params.node === null ? null : findRunning(dependencies, params.node).id;
   refuseSubset(dependencies, params);
+
+  // The steps run only in `carryOut` below. Meanwhile `onChosen` sets the next and the old leader, and `draw` the event.
+  let target = named;
   let replaced: NodeId | null = null;
-  let event: number | null = null;
+  let firstEvent: number | null = null;
   let saidMs = performance.now();
   const steps = chooseSteps(params, {
-    node: id,
+    node: named,
     ...(settings === undefined ? {} : { settings }),
     reaches: dependencies.faults.readCuts(),
     draw(leader, answered) {
       // Checkers take force as an excuse for lost writes. The first leader after a reset cannot lose any.
       const force = params.force && settings === undefined;
       const drawn = drawEpoch(dependencies, { ...params, force, node: leader }, answered);
-      event ??= drawn.event;
+      firstEvent ??= drawn.event;
       return drawn.epoch;
     },
     onChosen(node, old) {
-      [id, replaced] = [node, old];
+      target = node;
+      replaced = old;
     },
     isCancelled: () => call?.signal.aborted === true,
     onWaiting(leader, missing) {
       if (performance.now() - saidMs < sayEveryMs) return;
       saidMs = performance.now();
-      call?.item({ progress: `${id} still lacks ${missing} entries of ${leader}'s log` });
+      call?.item({ progress: `${target} still lacks ${missing} entries of ${leader}'s log` });
     },
   });
+
   const poll: NodesPoll = async (mayWait) => {
-    const awaited = nodes.filter((node) => mayWait && node.id === id);
+    const awaited = nodes.filter((node) => mayWait && node.id === target);
     const answered = logsOf((await sampler.freshFrom(awaited)).reports, shard, among);
     if (!mayWait || params.force || params.way === 'failover') return answered;
     // A leader that has missed one probe can still hand over.
@@ -94,18 +105,19 @@ export async function promoteNode(
     if (old === undefined || answered.some((one) => one.id === old.id)) return answered;
     return logsOf((await sampler.freshFrom([...awaited, old])).reports, shard, among);
   };
+
   const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps, poll);
   if (promoted.type === 'promoted' || promoted.type === 'led-already') {
     const changed = promoted.type === 'promoted';
     const led = { node: nodeOfDisk(promoted.epoch.disk), shard, epoch: formatEpoch(promoted.epoch) };
     const before = changed ? { from: promoted.from, replaced } : { from: null, replaced: null };
-    return { changed, event: event ?? events.last, ...led, ...before, killed, heldMs };
+    return { changed, event: firstEvent ?? events.last, ...led, ...before, killed, heldMs };
   }
-  const state = nodes.find((one) => one.id === id)?.state ?? null;
-  const facts = { cluster, node: id, state, ...shardField(dependencies, shard) };
+  const state = nodes.find((one) => one.id === target)?.state ?? null;
+  const facts = { cluster, node: target, state, ...shardField(dependencies, shard) };
   const error = await blameJoin(poll, errorOf(promoted, facts));
-  if (event !== null)
-    events.append(id, 'promote-failed', { why: error.code, ...shardField(dependencies, shard) });
+  if (firstEvent !== null)
+    events.append(target, 'promote-failed', { why: error.code, ...shardField(dependencies, shard) });
   throw error;
 }
 
@@ -124,6 +136,7 @@ function chooseSteps({ node, way, force, killsOld = false }: Params, plan: Repla
     : promotionSteps({ ...plan, node, force });
 }
 
+/** Takes the next epoch for the node, and logs a `promote` event. One promotion can need several. */
 function drawEpoch(
   dependencies: OperatorDependencies,
   { node, shard, force, way }: Params & { readonly node: NodeId },
@@ -143,7 +156,7 @@ function drawEpoch(
   return { epoch, event };
 }
 
-/** `heldMs`: how long the old leader delayed writes; null if it did not. */
+/** Runs each step, and hands its result back. `heldMs`: how long the old leader delayed writes; null if it did not. */
 async function carryOut(
   { nodes }: OperatorDependencies,
   shard: number,
@@ -151,9 +164,10 @@ async function carryOut(
   poll: NodesPoll,
 ): Promise<{ readonly promoted: Promoted; readonly heldMs: number | null; readonly killed: boolean }> {
   let killed = false;
+  let heldAtMs: number | null = null;
   const take = async (step: PromotionStep): Promise<StepResult> => {
     if (step.do === 'wait') return await wait(step.ms, null);
-    // Once the old leader holds writes back, waiting for a stalled node would prolong the outage.
+    // A poll waits for a stalled node only until the old leader holds writes back: then it would prolong the outage.
     if (step.do === 'look') return { answered: await poll(heldAtMs === null), nowMs: performance.now() };
     if (step.do === 'kill') {
       const acted = await nodes.find(({ id }) => id === step.node)?.kill({ process: false, wipe: false });
@@ -168,7 +182,7 @@ async function carryOut(
       ),
     );
   };
-  let heldAtMs: number | null = null;
+
   let result: StepResult = null;
   for (;;) {
     const { done, value } = steps.next(result);

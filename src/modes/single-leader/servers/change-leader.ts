@@ -1,3 +1,12 @@
+/**
+ * Carries out `promote`, `failover` and `switchover` on real servers, in one of three ways. If n1 leads and n2 is to lead:
+ *
+ * - `handOver`: n1 stops its writes, n2 catches up, and n2 is promoted. No write is lost.
+ * - `takeOver` (a failover, `--force`, or no leader): the followers stop replicating, and n2 is promoted with what it has.
+ * - `awaitElection`: the servers elect their leader themselves (Raft, Sentinel), so replab only asks one of them, and waits.
+ *
+ * An *heir* is a follower that can lead. A *branch* is one leader's history, like a timeline; the *lineage* lists the branches.
+ */
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
 import { formatDistance } from '../../../replication/single-leader/servers/fields.ts';
@@ -42,7 +51,6 @@ const handoverMs = 10_000;
 /** A server has this long for one step, and an election for its result. */
 const stepMs = 30_000;
 
-/** Carries out `promote`, `failover` or `switchover` on a real engine. */
 export async function changeServerLeader(world: ChangeWorld, change: LeaderChange): Promise<ChangedLeader> {
   const { node, way, force } = change;
   const cluster = world.spec.name;
@@ -51,6 +59,7 @@ export async function changeServerLeader(world: ChangeWorld, change: LeaderChang
   const { leader, servers } = snapshot;
   if (node !== null && findServer(snapshot, node) === null)
     throw new ReplabError('node-silent', { cluster, node });
+  // The node leads already. Without elections, it must also be the recorded leader, or it is promoted again.
   if (leader?.id === node && (leader.control.elect !== undefined || readLeaderRecord(world).node === node))
     return { ...describeChange(world, snapshot, leader), changed: false };
   if (servers.length === 0) throw new ReplabError('no-follower', { cluster });
@@ -246,7 +255,10 @@ async function promoteServer(
   return { ...changed, event };
 }
 
-/** An old leader that still leads needs a new branch too. Otherwise later failovers would prefer the branch that it replaces. */
+/**
+ * Promotes a follower. A server that leads the newest branch only resumes its writes. A replaced leader that still leads an
+ * older branch resigns first, to get a new one. Otherwise later failovers would prefer the branch that it replaces.
+ */
 async function beginLeading(
   { lineage }: RoundSnapshot,
   { control, status, node }: LiveServer,
@@ -254,9 +266,9 @@ async function beginLeading(
   const steps = control.steps!;
   if (status.leads && status.branch === lineage.at(-1)?.branch) return await steps.holdWrites(false);
   if (status.leads && (await steps.resign()) === 'restart') await node.restart(node.process!);
-  // Each process has its own control.
-  const now = node.process?.control as LeaderControl | null | undefined;
-  await now?.steps!.promote(lineage.map(({ branch }) => branch));
+  // A restart has replaced the process, and with it the control.
+  const current = node.process?.control as LeaderControl | null | undefined;
+  await current?.steps!.promote(lineage.map(({ branch }) => branch));
 }
 
 async function awaitElection(
@@ -266,29 +278,27 @@ async function awaitElection(
 ): Promise<ChangedLeader> {
   const { node, killsOld = false } = change;
   const old = first.leader;
-  const lost = world.nodes.find(
+  const silentOld = world.nodes.find(
     ({ id }) => id === readLeaderRecord(world).node && findServer(first, id) === null,
   );
-  // A deposed leader that is cut off still claims its epoch. It is no successor, and cannot choose one.
+  // Success is a new leader in a new epoch (term): a deposed leader that is cut off still claims its old one.
   const claimed = first.servers.filter(({ status }) => status.leads).map((one) => epochOfServer(first, one));
   const isChanged = (now: RoundSnapshot): boolean =>
     now.leader !== null &&
     now.leader.id !== old?.id &&
-    now.leader.id === (node ?? now.leader.id) &&
+    (node === null || now.leader.id === node) &&
     !claimed.includes(epochOfServer(now, now.leader));
+
+  // An election that is under way may bring that result by itself.
   const isDecided = isChanged(await outwaitElection(world, first));
   const event = isDecided
     ? world.events.last
     : world.events.append(node, 'promote', { handover: !killsOld && change.way !== 'failover' });
   const killed =
-    killsOld && (await (old?.node ?? lost)?.kill({ process: false, wipe: false }))?.changed === true;
-  // A Sentinel can promote only a follower that it reaches, so one that is cut off would choose its own stale server.
-  const countPeers = (id: NodeId): number =>
-    world.nodes.filter((peer) => peer.id !== id && world.faults.linksPass(id, peer.id)).length;
-  const others = first.servers
-    .filter(({ id }) => id !== old?.id)
-    .toSorted((a, b) => countPeers(b.id) - countPeers(a.id));
-  const asked = (killsOld ? null : old) ?? others.find(({ status }) => !status.leads) ?? others[0];
+    killsOld && (await (old?.node ?? silentOld)?.kill({ process: false, wipe: false }))?.changed === true;
+
+  // Ask for the election. After an error of the server, one poll still checks whether the leader has changed.
+  const asked = old !== null && !killsOld ? old : findBestConnected(world, first);
   if (asked === undefined) throw new ReplabError('no-follower', { cluster: world.spec.name });
   const failure = await finishStep(isDecided ? Promise.resolve() : asked.control.elect!(node)).then(
     () => null,
@@ -298,12 +308,13 @@ async function awaitElection(
     },
   );
   const snapshot = await pollServers(world, failure === null ? stepMs : 0, isChanged);
+
   if (isChanged(snapshot))
     return {
       ...describeChange(world, snapshot, snapshot.leader!),
       event,
       from: asked === old && !isDecided && old.control.handsOver === true ? old.id : null,
-      replaced: old?.id ?? (killed ? lost!.id : null),
+      replaced: old?.id ?? (killed ? silentOld!.id : null),
       killed,
     };
   throw new ReplabError('not-taken-over', {
@@ -312,6 +323,19 @@ async function awaitElection(
     leader: snapshot.leader?.id ?? null,
     detail: failure ?? 'The servers choose their leader themselves, and have not chosen another one',
   });
+}
+
+/**
+ * The server to ask in place of the leader: the one that reaches the most nodes, because a Sentinel that is cut off would
+ * promote its own stale server. A deposed leader that still leads comes last, because it cannot choose a successor.
+ */
+function findBestConnected(world: ChangeWorld, { servers, leader }: RoundSnapshot): LiveServer | undefined {
+  const countPeers = (id: NodeId): number =>
+    world.nodes.filter((peer) => peer.id !== id && world.faults.linksPass(id, peer.id)).length;
+  const others = servers
+    .filter(({ id }) => id !== leader?.id)
+    .toSorted((a, b) => countPeers(b.id) - countPeers(a.id));
+  return others.find(({ status }) => !status.leads) ?? others[0];
 }
 
 /** An order during an election would be ignored, or would start a rival one. Returns a snapshot from after the election. */
