@@ -1,3 +1,10 @@
+/**
+ * Controls one PostgreSQL server under streaming replication, for the supervisor (the process that manages the cluster).
+ * A switchover from n1 to n2 calls `holdWrites(true)` on n1, `promote` on n2, and `follow('n2', …)` on the others. A standby
+ * only reloads its settings for that. The old primary answers `restart`, and is rewound with pg_rewind before it starts.
+ *
+ * A standby's *source* is the node that it streams from. An *attached* server is the user's own, and is never reconfigured.
+ */
 import { existsSync, rmSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { pollUntil, within } from '../../../cluster/os/poll.ts';
@@ -51,10 +58,12 @@ export class PhysicalControl implements LeaderControl {
   readonly #repeater: PgReadRepeater;
   #started: ServerNode | null = null;
   #source: NodeId | null = null;
+  /** The stage of `#holdWrites`, which `configure` turns into settings. */
   #hold: 'read-only' | 'closed' | null = null;
   readonly #reloads = new SerialQueue();
   #applyDelay: ServerPace['applyDelay'];
   #keys = 0;
+  /** `#checkSource` has found that this standby can never catch up with `#source`, and needs a new base backup. */
   #needsCopy = false;
   #pause: { readonly applied: number; readonly reason: string | null } | null = null;
   #nextCheck = performance.now() + checkMs;
@@ -85,7 +94,7 @@ export class PhysicalControl implements LeaderControl {
     const keys = this.#view.isAttached ? -1 : this.#keys;
     const status = { ...read, keys, ...(isPaused && (await this.#explainPause(read.applied))) };
     if (status.source !== null && !status.hearsSource) void this.#checkSource(status.source, status);
-    // The supervisor calls `follow` for a follower without a source, and that asks for a restart.
+    // To get its copy, a standby reports no source. The supervisor then calls `follow`, which asks for a restart.
     return this.#needsCopy ? { ...status, source: null, hearsSource: false } : status;
   }
 
@@ -124,13 +133,15 @@ export class PhysicalControl implements LeaderControl {
     );
   }
 
+  /** On an old primary after a failover: reads the commits in its WAL after the offset `fork`, which the primary `next` lacks. */
   openTail(last: ServerStatus, fork: number, next: PhysicalControl): TailReader {
-    // Now the new leader still has the tables of the fork. A test may drop them before the old leader ends.
+    // Decoding needs the catalog. It is read from `next` at once, because a test may drop tables before `read` is called.
     const line = new PgLine(buildPgControlEndpoint(next.#view));
     const facts = within(line.connect().then(readDatabaseFacts), 10_000)
       .catch(() => null)
       .finally(() => line.close());
     const reader = {
+      // True until `read` finds a setting that lets a commit end without the synchronous standbys.
       waitsForFollowers: true,
       read: async (): Promise<DroppedTail> => {
         reader.waitsForFollowers &&= waitsForStandbys(this.#node, (await facts) ?? []);
@@ -226,6 +237,7 @@ export class PhysicalControl implements LeaderControl {
     await this.#reloads.run(() => fitStandbySlots(this.#lines.steps, this.#view));
   }
 
+  /** `isForked`: it has WAL that `source` lacks. A copy is due only for the source that was checked. */
   async #follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
     const { leads } = await this.#probe.read();
     const needsCopy = this.#needsCopy && source === this.#source;
@@ -239,8 +251,9 @@ export class PhysicalControl implements LeaderControl {
   }
 
   /**
-   * A client can override the read-only default. That only lets running transactions end; then clients are locked out.
-   * The lock looks like a wrong login, so the proxy keeps new clients away from it.
+   * Stops the writes of a primary for a switchover, or with false resumes them. A read-only default is not enough, because
+   * a client can override it, so pg_hba.conf then locks clients out. That looks like a wrong login, so the proxy first
+   * stops admitting new clients.
    */
   async #holdWrites(isHeld: boolean): Promise<void> {
     const line = this.#lines.steps;
@@ -248,10 +261,14 @@ export class PhysicalControl implements LeaderControl {
     this.#hold = isHeld ? 'read-only' : null;
     await this.configure();
     if (!isHeld) return await this.#node.admitClients(true);
+
+    // Stage `read-only`: transactions that have written get a moment to end.
     await this.#awaitEarlierLogins();
     const isDrained = async (): Promise<boolean> =>
       (await line.query(`select from ${clients} and backend_xid is not null`)).length === 0;
     await pollUntil(isDrained, { pauseMs: 10, withinMs: drainMs });
+
+    // Stage `closed`: no client can log in, and the remaining ones are disconnected.
     this.#hold = 'closed';
     await this.configure();
     await awaitPgCondition(
@@ -270,7 +287,7 @@ export class PhysicalControl implements LeaderControl {
     last.close();
   }
 
-  /** A standby tries for ever if its source has removed the WAL that it needs, or has the data of another `initdb`. */
+  /** Sets `#needsCopy`. A standby retries for ever if its source has removed WAL that it needs, or is of another `initdb`. */
   async #checkSource(source: NodeId, { branch, applied }: ServerStatus): Promise<void> {
     const node = this.#started;
     if (
@@ -280,6 +297,7 @@ export class PhysicalControl implements LeaderControl {
       !node.reaches(source)
     )
       return;
+    // No second check starts while this one runs.
     this.#nextCheck = Infinity;
     const signal = AbortSignal.any([node.signal, AbortSignal.timeout(20_000)]);
     const needsCopy = await askPgSource(
@@ -287,7 +305,9 @@ export class PhysicalControl implements LeaderControl {
       source,
       async (connection) => {
         const { system } = await readPgFacts(connection);
-        if (branch!.endsWith(`@${system}`)) return (await readOldestWal(connection)) > applied;
+        const hasSameSystemId = branch!.endsWith(`@${system}`);
+        if (hasSameSystemId) return (await readOldestWal(connection)) > applied;
+        // A copy would discard this standby's own data, which `rejoin=refuse` forbids.
         return node.readSetting().options['rejoin'] !== 'refuse';
       },
       signal,
