@@ -86,6 +86,21 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     expect(await page.locator(':target').textContent()).toBe('Export a slide');
   });
 
+  test.for([
+    ['testcontainers', 'about.html#compared-with-other-tools'],
+    ['hikari', 'docs/drill-recipes.html'],
+    ['kubernet', 'docs/drills.html'],
+    ['aurora failover', 'docs/drill-recipes.html'],
+    ['mongodb', 'docs/databases.html#not-supported'],
+    ['windows', 'docs/install.html#windows'],
+    ['docker compose', 'docs/projects.html#docker-compose'],
+    ['gitlab ci', 'docs/testing.html'],
+  ])('finds %s first in %s', async ([query, target]) => {
+    const page = await openSite(1280);
+    await page.goto(`${base}search.html?q=${query}`);
+    expect(await page.locator('.results a').first().getAttribute('href')).toContain(target);
+  });
+
   test('gives a page a link preview, a table of contents, and a button that copies only commands', async () => {
     const page = await openSite(1280);
     await page.getByRole('link', { name: 'Manual' }).click();

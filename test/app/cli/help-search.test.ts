@@ -13,6 +13,18 @@ test.for([
   ['DATABASE_URL', 'help troubleshooting', /DATABASE_URL/],
   ['lab run', 'help lab', /lab/],
   ['split-brain', 'lab run split-brain', /split brain/i],
+  ['RDS', 'help drill-recipes', /imitates a failover of RDS/],
+  ['aurora failover', 'help drill-recipes', /Aurora/],
+  ['patroni', 'help drill-recipes', /Patroni/],
+  ['testcontainers', 'help readme', /Testcontainers/],
+  ['mongodb', 'help drill-upstream', /does not run .*MongoDB/],
+  ['hikari', 'help drill-recipes', /HikariCP/],
+  ['kubernet', 'help drills', /does not use Kubernetes/],
+  ['spring boot', 'help drill-recipes', /Spring Boot/],
+  ['pgx', 'help drill-recipes', /pgx/],
+  ['windows', 'help install', /does not run on Windows/],
+  ['docker compose', 'help projects', /Docker Compose/],
+  ['gitlab ci', 'help testing', /GitLab CI/],
 ] as const)('%s finds %s first, on one screen', async ([query, line, context]) => {
   const lines = (await search(query)).split('\n');
   expect(lines[0]).toBe(`replab ${line}`);

@@ -6,7 +6,7 @@
  * after a failover, a connection pool keeps its connections to the old leader, which is now read-only.
  *
  *     $ replab drill --only stale-dns
- *     ✕ DNS moves late    never recovered: …           exits with 1
+ *     ✕ DNS moves late    never recovered: 1 connection stays at the old leader
  *
  * This file plans the scenarios, lets `Driller` run them, and builds the report. Its terms:
  * - A store is a database of the server; `--with` adds a second. A task is one scenario on one store.
