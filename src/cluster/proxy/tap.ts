@@ -6,13 +6,13 @@
  *     client <── FIN ───── tap <── ok ────── server     the tap drops the reply, and resets the server's socket
  *
  * Three parts share the work. The conversation, or reader, parses the wire protocol and finds the commits. `link.commits`
- * decides which commit a trap takes. The tap moves the bytes, with backpressure, and breaks or hangs the connection.
+ * decides which commit a trap takes. The tap moves the bytes, and breaks or hangs the connection.
  * Two pipes connect it to the client and apply the network faults. To them, the tap looks like the server's socket:
  *
  *     client ──> forward pipe ──> write() ──> conversation ──> toServer() ──> server
  *     client <── back pipe <──── toClient() <── conversation <─────────────── server
  *
- * The tap gathers what the conversation sends, and writes it after the call, in `#flush`. So the pieces of a chunk leave
+ * What the conversation sends goes into an outbox, which `#flush` writes after the call. So the pieces of a chunk leave
  * together, and no pipe calls back into a conversation that is still at work.
  */
 import type { Socket } from 'node:net';
@@ -21,11 +21,13 @@ import type { Commit, TrapEnding } from '../../model/commit.ts';
 import type { TraceStep } from '../../model/trace.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { failedReader, type CommitWatch, type WatchedConnection } from '../../wire/commit-watch.ts';
-import type { Conversation, ConversationHost, PendingCommit } from '../../wire/conversation.ts';
+import type { ConversationHost, PendingCommit } from '../../wire/conversation.ts';
+import { GuardedReader, type Outbox, type Side } from './guarded-reader.ts';
 import type { StartConversation } from './protocols.ts';
 import { ReplyGate } from './reply-gate.ts';
 import type { Room } from './room.ts';
 import { isBlocked, resetSocket, type PipeSink, type PipeSource } from './socket.ts';
+import { TapBackpressure } from './tap-backpressure.ts';
 import type { ReadWatch } from '../../wire/reads/read.ts';
 import type { UnreadCause } from '../../wire/unread-tally.ts';
 
@@ -47,28 +49,31 @@ interface TapListeners {
   broken(ending: TrapEnding): void;
 }
 
-type Side = 'fromClient' | 'fromServer';
-
 export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConnection {
   readonly #server: Socket;
   readonly #link: TapLink;
   readonly #listeners: Partial<TapListeners> = {};
 
-  /** Null once the tap no longer parses the connection. Bytes then pass unchanged, unless it is cut off. */
-  #conversation: Conversation | null = null;
-  /** Why the tap no longer parses the connection, such as TLS, if traps may miss commits because of that. */
-  #unread: UnreadCause | null = null;
-  /** Only a conversation that was asked for commits holds bytes back or adds its own. */
-  #mayHaveChangedBytes = false;
+  readonly #outbox: Outbox = { toServer: [], toClient: [] };
+  /** Runs the conversation, and catches its errors. */
+  readonly #reader = new GuardedReader({
+    outbox: this.#outbox,
+    isCutOff: () => this.isCutOff,
+    onFailure: (error) => this.#giveUp(error),
+  });
+  /** Stops reading from the server while the client does not read. */
+  readonly #backpressure: TapBackpressure;
+  /** All replies pass here. It delays them only for a trap with `--pipeline`, which drops all replies of a pipeline. */
+  readonly #gate = new ReplyGate({
+    isWorking: () => this.#holdsRequests || this.#pending !== null,
+    isInBatch: () => this.#reader.isInBatch,
+    pass: (bytes) => this.#passToClient(bytes),
+  });
+
   /** The commit that the server has not answered yet. */
   #pending: PendingCommit | null = null;
-
-  // Copies of the conversation's state after its last call. Pipes and timers read these, so they run no code of a reader.
-  /** The bytes of the client that the conversation holds back until the server has answered. */
-  #backlogBytes = 0;
-  #isReaderBusy = false;
-  #isInBatch = false;
-
+  /** Why the connection is no longer parsed, such as TLS, if traps may miss commits because of that. */
+  #unread: UnreadCause | null = null;
   /** `hung`: open, but all bytes are dropped. `breaking`: `#flush` sends what it has gathered, and then makes it `broken`. */
   #state: 'open' | 'hung' | 'breaking' | 'broken' = 'open';
   /** Whether the client sees a break as FIN (`close`) or as RST. */
@@ -76,30 +81,20 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   #hasClientEnded = false;
   /** The calls of `hold` that are not released yet. */
   #holds = 0;
-
-  readonly #toServer: Uint8Array[] = [];
-  readonly #toClient: Uint8Array[] = [];
   #willFlush = false;
   /** The forward pipe was blocked at the last flush, so it needs a `drain` event when there is room again. */
   #owesDrain = false;
-  /** The bytes that the back pipe has got since it asked for a pause; null while it has room. */
-  #excessBytes: number | null = null;
-  /** All replies pass here. It delays them only for a trap with `--pipeline`, which drops all replies of a pipeline. */
-  readonly #gate = new ReplyGate({
-    isWorking: () => this.#isBusy || this.#pending !== null,
-    isInBatch: () => this.#isInBatch,
-    pass: (bytes) => this.#passToClient(bytes),
-  });
 
   constructor(server: Socket, link: TapLink) {
     this.#server = server;
     this.#link = link;
-    this.#guard(() => (this.#conversation = link.startConversation(this)));
-    server.on('data', (chunk: Buffer) => this.#feed('fromServer', chunk, this.#toClient));
+    this.#backpressure = new TapBackpressure(server, this.#reader, () => link.room());
+    this.#reader.run(() => (this.#reader.conversation = link.startConversation(this)));
+    server.on('data', (chunk: Buffer) => this.#feed('fromServer', chunk));
     server.on('drain', () => this.#flush());
-    server.on('close', () => this.#endConversation());
+    server.on('close', () => this.#onServerEnded());
     server.on('end', () => {
-      this.#endConversation();
+      this.#onServerEnded();
       if (this.isCutOff) server.destroy();
       else this.#listeners.end?.();
     });
@@ -114,30 +109,20 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     return this.#state !== 'open';
   }
 
-  get writableLength(): number {
-    return this.isCutOff ? 0 : this.#server.writableLength + this.#backlogBytes;
-  }
-
   /** The server has not got all requests yet. */
-  get #isBusy(): boolean {
-    return this.#holds > 0 || this.#isReaderBusy;
-  }
-
-  get writableNeedDrain(): boolean {
-    return !this.isCutOff && (isBlocked(this.#server) || this.#isBacklogFull);
-  }
-
-  get #isBacklogFull(): boolean {
-    const backlog = this.#backlogBytes;
-    return backlog > 0 && backlog >= this.#link.room().waiting;
-  }
-
-  /** Too many replies wait for a client that does not read. The tap then stops looking for commits, so the backlog can pass. */
-  get #isFlooded(): boolean {
-    return this.#excessBytes !== null && this.#excessBytes > this.#link.room().inFlight;
+  get #holdsRequests(): boolean {
+    return this.#holds > 0 || this.#reader.isBusy;
   }
 
   // The pipes call these, as they would on a socket.
+
+  get writableLength(): number {
+    return this.isCutOff ? 0 : this.#server.writableLength + this.#reader.backlogBytes;
+  }
+
+  get writableNeedDrain(): boolean {
+    return !this.isCutOff && (isBlocked(this.#server) || this.#backpressure.isBacklogFull);
+  }
 
   on<E extends keyof TapListeners>(event: E, listener: TapListeners[E]): void {
     this.#listeners[event] = listener;
@@ -145,7 +130,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   write(chunk: Buffer): void {
     if (this.#unread !== null) this.#link.commits.noteUnread(this, this.#unread);
-    this.#feed('fromClient', chunk, this.#toServer);
+    this.#feed('fromClient', chunk);
     this.#gate.noteRequest();
   }
 
@@ -156,33 +141,31 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   /** The client has reset. Without a tap, the server would already have the requests that wait here, so it still gets them. */
   passReset(): void {
-    if (this.#isBusy) this.end();
+    if (this.#holdsRequests) this.end();
     else resetSocket(this.#server);
   }
 
   pause(): void {
-    this.#excessBytes = 0;
-    this.#pauseOrResume();
+    this.#backpressure.pause();
   }
 
   resume(): void {
-    this.#excessBytes = null;
-    this.#pauseOrResume();
+    this.#backpressure.resume();
   }
 
   // The conversation calls these. `ConversationHost` has their contracts.
 
   toServer(bytes: Uint8Array): void {
-    this.#gather(this.#toServer, bytes);
+    this.#gather(this.#outbox.toServer, bytes);
   }
 
   toClient(bytes: Uint8Array): void {
-    this.#gather(this.#toClient, bytes);
+    this.#gather(this.#outbox.toClient, bytes);
   }
 
-  /** A trap or a check is on, so the conversation has to find the commits. */
+  /** A trap or a check is on. But while too many replies wait for the client, its requests pass unread, so that it can go on. */
   get wantsCommits(): boolean {
-    return (this.#link.commits.wantsCommits || this.#gate.isShut) && !this.#isFlooded;
+    return (this.#link.commits.wantsCommits || this.#gate.isShut) && !this.#backpressure.isFlooded;
   }
 
   get trace(): ((step: TraceStep) => void) | undefined {
@@ -193,14 +176,14 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
   /** Present while the check for stale reads is on. */
   get reads(): ReadWatch | undefined {
     const check = this.#link.commits.reads;
-    if (this.#isFlooded || check === null) return undefined;
+    if (this.#backpressure.isFlooded || check === null) return undefined;
 
     const resumeReader = (resume: () => void): void => {
-      if (this.#conversation !== null) this.#guard(resume);
+      if (this.#reader.conversation !== null) this.#reader.run(resume);
       this.#flushSoon();
     };
     const onError = (error: unknown): void =>
-      this.#conversation === null ? this.#report(error) : this.#giveUp(error);
+      this.#reader.conversation === null ? this.#report(error) : this.#giveUp(error);
     return check.watchAt(this.node, resumeReader, onError);
   }
 
@@ -262,9 +245,9 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   /** Lets the rest of the client's pipeline run, drops its replies, and then calls `finish`. */
   mutePipeline(finish: () => void): void {
-    const hasMoreRequests = (this.#conversation?.backlogBytes ?? 0) > 0;
+    const hasMoreRequests = (this.#reader.conversation?.backlogBytes ?? 0) > 0;
     this.#gate.shut(hasMoreRequests, (pipeline) => {
-      if (pipeline !== null) this.#guard(() => this.trace?.({ type: 'pipeline', ...pipeline }));
+      if (pipeline !== null) this.#reader.run(() => this.trace?.({ type: 'pipeline', ...pipeline }));
       finish();
     });
   }
@@ -278,92 +261,16 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     };
   }
 
-  /** Handles a chunk from either side. `onward` gathers the bytes for the other side. */
-  #feed(side: Side, chunk: Buffer, onward: Uint8Array[]): void {
+  // The path of a chunk: `#feed` lets the reader fill the outbox, and `#flush` empties it.
+
+  #feed(side: Side, chunk: Buffer): void {
     if (this.isCutOff) return;
     this.#willFlush = true;
-    if (this.#isFlooded) this.noteUnread('a client sends a huge pipeline before it reads the answers');
-    this.#mayHaveChangedBytes ||= this.wantsCommits;
-    if (this.#conversation === null) onward.push(chunk);
-    else this.#read(this.#conversation, side, chunk, onward);
+    if (this.#backpressure.isFlooded)
+      this.noteUnread('a client sends a huge pipeline before it reads the answers');
+    this.#reader.mayHaveChangedBytes ||= this.wantsCommits;
+    this.#reader.read(side, chunk);
     this.#flush();
-  }
-
-  #read(conversation: Conversation, side: Side, chunk: Buffer, onward: Uint8Array[]): void {
-    // Until the session is open, a conversation may keep the client's first bytes, even without a trap.
-    let unsentStart: Uint8Array | undefined;
-    const isRead = this.#guard(() => {
-      unsentStart = conversation.unsentStart;
-      const backward = onward === this.#toServer ? this.#toClient : this.#toServer;
-      const onwardBefore = onward.length;
-      const backwardBefore = backward.length;
-      conversation[side](chunk);
-      if (this.#mayHaveChangedBytes || unsentStart !== undefined) return;
-      assert(
-        backward.length === backwardBefore && equalsChunk(onward, onwardBefore, chunk),
-        'without a trap or a check, each chunk passes at once and unchanged',
-      );
-    });
-    if (isRead || this.isCutOff) return;
-
-    // The reader has thrown, but has changed no bytes. So the connection goes on without it.
-    if (unsentStart !== undefined) this.toServer(unsentStart);
-    onward.push(chunk);
-  }
-
-  #endConversation(): void {
-    this.#willFlush = true;
-    this.#guard(() => this.#conversation?.serverEnded());
-    this.#dropConversation();
-    this.#flush();
-    this.#gate.settle();
-  }
-
-  /**
-   * Runs code of the reader (`wire/`). All of it goes through here, so that a bug in it cannot end the proxy. If `work`
-   * throws, nothing that it has sent leaves, and the result is false.
-   */
-  #guard(work: () => unknown): boolean {
-    const toServerBefore = this.#toServer.length;
-    const toClientBefore = this.#toClient.length;
-    try {
-      work();
-      const conversation = this.#conversation;
-      this.#backlogBytes = conversation?.backlogBytes ?? 0;
-      this.#isReaderBusy = conversation?.isBusy === true;
-      this.#isInBatch = conversation?.isInBatch === true;
-      return true;
-    } catch (error) {
-      this.#toServer.splice(toServerBefore);
-      this.#toClient.splice(toClientBefore);
-      this.#giveUp(error);
-      return false;
-    }
-  }
-
-  /**
-   * Drops a reader that has thrown. If bytes may be stuck in it, the connection has to break too, because the client could
-   * otherwise get a wrong answer.
-   */
-  #giveUp(error: unknown): void {
-    this.#report(error);
-    this.#unread = failedReader;
-    if (this.#mayHaveChangedBytes && !this.isCutOff) this.breakOff();
-    else this.#dropConversation();
-  }
-
-  #report(error: unknown): void {
-    console.error(`On a connection to ${this.node}, ${failedReader.reason}:`, error);
-    this.#link.commits.noteFailure(this);
-  }
-
-  /** A commit that is still without a reply counts as failed. */
-  #dropConversation(): void {
-    const pending = this.#pending;
-    this.#conversation = null;
-    this.#pending = null;
-    this.#guard(() => pending?.fail());
-    this.#flushSoon();
   }
 
   #gather(pieces: Uint8Array[], bytes: Uint8Array): void {
@@ -377,42 +284,39 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     queueMicrotask(() => this.#flush());
   }
 
-  /** Writes the gathered bytes to both sides, and then ends the connection or wakes the forward pipe if that is due. */
   #flush(): void {
-    const server = this.#server;
     this.#willFlush = false;
+    this.#writeOutbox();
+    this.#backpressure.update();
+    this.#endIfDue();
+    this.#wakeForwardPipe();
+  }
 
-    if (!server.writable) this.#toServer.length = 0;
-    if (this.#toServer.length > 0 && this.#holds === 0) server.write(takeJoined(this.#toServer));
-    if (this.#toClient.length > 0)
-      this.#gate.take(takeJoined(this.#toClient), this.#link.commits.wantsPipeline);
-    if (this.#excessBytes !== null) this.#pauseOrResume();
-
-    // A hung connection lasts until the client gives up. The client's FIN waits behind its last requests.
-    const mustBreak = this.#state === 'breaking' || (this.#state === 'hung' && this.#hasClientEnded);
-    if (mustBreak && this.#holds === 0) this.#break();
-    else if (this.#hasClientEnded && server.writable && !this.#isBusy) server.end();
-
-    const owedDrain = this.#owesDrain;
-    this.#owesDrain = this.writableNeedDrain;
-    if (owedDrain && !this.#owesDrain) queueMicrotask(() => this.#listeners.drain?.());
+  #writeOutbox(): void {
+    const { toServer, toClient } = this.#outbox;
+    if (!this.#server.writable) toServer.length = 0;
+    if (toServer.length > 0 && this.#holds === 0) this.#server.write(takeJoined(toServer));
+    if (toClient.length > 0) this.#gate.take(takeJoined(toClient), this.#link.commits.wantsPipeline);
   }
 
   #passToClient(bytes: Buffer): void {
-    if (this.#excessBytes !== null) this.#excessBytes += bytes.length;
+    this.#backpressure.noteReply(bytes.length);
     this.#listeners.data?.(bytes);
   }
 
-  /**
-   * Stops reading from the server while the back pipe has no room, with one exception. Some clients, such as redis-py, read
-   * only when they have written a whole pipeline. A full backlog blocks them, and only replies can empty it. To avoid that
-   * deadlock, the tap then reads on, up to a limit.
-   */
-  #pauseOrResume(): void {
-    const excess = this.#excessBytes;
-    const mayRead = excess === null || (this.#isBacklogFull && excess < 2 * this.#link.room().inFlight);
-    if (mayRead) this.#server.resume();
-    else this.#server.pause();
+  #wakeForwardPipe(): void {
+    const wasBlocked = this.#owesDrain;
+    this.#owesDrain = this.writableNeedDrain;
+    if (wasBlocked && !this.#owesDrain) queueMicrotask(() => this.#listeners.drain?.());
+  }
+
+  // The end of the connection, and of its conversation.
+
+  /** A hung connection lasts until the client gives up. On an open one, the client's FIN waits behind its last requests. */
+  #endIfDue(): void {
+    const mustBreak = this.#state === 'breaking' || (this.#state === 'hung' && this.#hasClientEnded);
+    if (mustBreak && this.#holds === 0) this.#break();
+    else if (this.#hasClientEnded && this.#server.writable && !this.#holdsRequests) this.#server.end();
   }
 
   #break(): void {
@@ -422,13 +326,39 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     this.#listeners.broken?.(this.#ending);
     if (this.#ending === 'close') this.#listeners.end?.();
   }
-}
 
-/** Whether the pieces after the first `from` have exactly the bytes of `chunk`. Nearly always they are that very object. */
-function equalsChunk(pieces: readonly Uint8Array[], from: number, chunk: Buffer): boolean {
-  return (
-    (pieces.length === from + 1 && pieces[from] === chunk) || chunk.equals(Buffer.concat(pieces.slice(from)))
-  );
+  #onServerEnded(): void {
+    this.#willFlush = true;
+    this.#reader.run(() => this.#reader.conversation?.serverEnded());
+    this.#dropConversation();
+    this.#flush();
+    this.#gate.settle();
+  }
+
+  /**
+   * Drops a reader that has thrown. If bytes may be stuck in it, the connection has to break too, because the client could
+   * otherwise get a wrong answer.
+   */
+  #giveUp(error: unknown): void {
+    this.#report(error);
+    this.#unread = failedReader;
+    if (this.#reader.mayHaveChangedBytes && !this.isCutOff) this.breakOff();
+    else this.#dropConversation();
+  }
+
+  #report(error: unknown): void {
+    console.error(`On a connection to ${this.node}, ${failedReader.reason}:`, error);
+    this.#link.commits.noteFailure(this);
+  }
+
+  /** A commit that is still without a reply counts as failed. */
+  #dropConversation(): void {
+    const pending = this.#pending;
+    this.#reader.conversation = null;
+    this.#pending = null;
+    this.#reader.run(() => pending?.fail());
+    this.#flushSoon();
+  }
 }
 
 /** Empties `pieces`. A single piece is not copied. */
