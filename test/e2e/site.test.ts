@@ -113,9 +113,7 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     await page.getByRole('button', { name: 'Copy commands' }).click();
     await page.getByRole('button', { name: 'Copied' }).waitFor();
     await page.getByRole('searchbox').press('Control+v');
-    expect(await page.getByRole('searchbox').inputValue()).toBe(
-      'replab check history.ndjson --as linearizable',
-    );
+    expect(await page.getByRole('searchbox').inputValue()).toBe('replab check manual --as linearizable');
   });
 
   test('searches from a lab, and finds a task, which is played in the playground', async () => {
