@@ -2,7 +2,8 @@
  * `replab help WORDS`: a full-text search of the commands, the README, the manual and the labs. A word also matches its
  * other forms and the words that begin with it: `idempotency` finds `idempotent`, and `hikari` finds `HikariCP`.
  *
- * It ranks whole documents, and shows the sentence of each that has most of the words. The index is built for each search, so it can never be out of date.
+ * It ranks whole documents, and shows the sentence of each that has most of the words. The index is built for each search,
+ * so it can never be out of date.
  */
 import { readFileSync } from 'node:fs';
 import MiniSearch from 'minisearch';

@@ -1,3 +1,4 @@
+/** `replab diff` compares the data of the nodes. Start at `diffShards`, which lets each mode compare in its own way. */
 import { compareText } from '../../lib/text.ts';
 import { eachShard, ofShard } from '../../model/shard-view.ts';
 import type { Snapshot, NodeView } from '../../model/snapshot.ts';

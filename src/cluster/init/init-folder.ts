@@ -50,7 +50,7 @@ export interface InitFiles {
  * The ways to read a folder. The caller tries them in this order, until the files load. All but the first imitate an
  * earlier release of replab, so that a folder that loaded then still loads.
  * - `full` runs all that the tool would run.
- * - `required` (0.3.0) skips the tool's optional callbacks, such as Flyway's afterMigrate.sql.
+ * - `required` (0.3.0) skips the tool's optional callbacks, such as Flyway's afterValidate.sql.
  * - `by-name` (0.3.0) also sorts numbered files by name (10 before 2), if they may be plain scripts.
  * - `plain` (0.2.0) ignores the tool, but skips down migrations. Where that would give wrong data, it is like `required`.
  */

@@ -255,7 +255,7 @@ const tieMs = 10;
 /** The step between two tied timestamps. It is shorter than any write, so a busy key stays within `tieMs` of the clock. */
 const tieStepMs = 1 / 1024;
 
-/** The timestamp of an `lww` write: the wall clock, or just after the stored version if that is ahead by under `tieMs`. */
+/** The timestamp of an `lww` write: the wall clock. In a tie it is just after the stored version, so that the later write wins. */
 function timeAfter({ siblings }: KeyVersions, wall: number): number {
   const newest = siblings.at(-1)?.wall ?? -Infinity;
   return newest >= wall && newest - wall < tieMs ? newest + tieStepMs : wall;

@@ -38,7 +38,7 @@ interface Cell {
 }
 
 export class RandomValues {
-  /** One entry for each draw and each UUID, so a field can occur several times. */
+  /** The random fields, for rules that ask whether a write touched one. A field occurs once for each draw or UUID. */
   readonly fields: readonly RandomField[];
   readonly #drawsByField: ReadonlyMap<string, readonly Cell[]>;
 
@@ -52,6 +52,7 @@ export class RandomValues {
       .flatMap((row) => row.leaves.map((leaf) => ({ row, leaf })))
       .filter(({ leaf }) => leaf.value === uuidMark);
 
+    // Draws that differ only in their digits, such as `$7.50` and `$12.00`, are formatted numbers.
     const drawsByShape = Map.groupBy(draws, ({ leaf }) => shapeOf(leaf));
     const isFormattedNumber = (leaf: MaskedLeaf): boolean =>
       /\d/.test(leaf.value) && drawsByShape.get(shapeOf(leaf))!.length > 1;

@@ -109,7 +109,7 @@ export class PgConversation implements Conversation {
     return this.#isAside || this.#exchange?.isOver === true;
   }
 
-  /** While steps run, the client's next message waits. Only the rows of a COPY pass, because the steps wait for its end. */
+  /** While steps run, the client's next message waits. But one that has begun passes, and so do the rows of a COPY. */
   get #readsClient(): boolean {
     return this.#steps === null || !this.#frames.isBetween || this.#exchange!.session.requests.isCopying;
   }

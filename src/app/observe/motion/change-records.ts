@@ -6,7 +6,7 @@
  *     log      at       entry               result
  *     proxy    100 ms   active: f1          f1 on at 100
  *     proxy    900 ms   active: none        f1 off at 900
- *     events   905 ms   healed f1           none, because the proxy has the time of this change
+ *     events   905 ms   healed f1           none: only the proxy gives the end of a fault
  *     events   950 ms   promoted n2         n2 leader at 950
  */
 import { findJournals } from '../../../cluster/recording/files.ts';
@@ -33,8 +33,6 @@ const stateAfterEvent: Readonly<Partial<Record<EventName, ChangeRecord['to']>>> 
   'node-removed': 'off',
   promoted: 'leader',
   'stepped-down': 'follower',
-  healed: 'off',
-  expired: 'off',
 };
 
 /** All changes in the proxy's journal, followed by those of the events whose number is above `afterEvent`. */
@@ -48,11 +46,11 @@ export function readChangeRecords(dir: string, afterEvent: number): readonly Cha
     if ('shard' in fields && fields.shard !== 0) continue;
 
     const to = isFaultStart(event) ? 'on' : stateAfterEvent[name];
-    // The event of a fault has the id of the fault. Any other event is about its node.
+    // The event that starts a fault has the id of the fault. Any other event is about its node.
     const subject = 'id' in fields ? String(fields.id) : node;
     if (to === undefined || subject === null) continue;
 
-    // The proxy's time wins, because messages can use a healed link before the event `healed` is recorded.
+    // The proxy's time wins, because it applies a fault before the event is recorded.
     const isTimedByProxy = proxyChanges.some((change) => change.subject === subject && change.to === to);
     if (!isTimedByProxy) changes.push({ atMs: tMs, subject, to });
   }

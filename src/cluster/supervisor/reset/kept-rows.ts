@@ -1,12 +1,12 @@
 /**
- * Resets a MySQL or MariaDB cluster to its *baseline*, the data saved before a test, without a restart. The usual reset
- * stops the servers and puts saved copies of their disks back, which is slow. Here each server keeps a copy of its rows
- * in temporary tables, and restores them itself (`RowReset`):
+ * Between the runs of a sweep, resets a MySQL or MariaDB cluster to its *baseline*, the saved initial data, without a restart.
+ * The usual reset stops the servers and puts saved copies of their disks back, which is slow. Here each server keeps a copy of
+ * its rows in temporary tables, and restores them itself (`RowReset`):
  *
  *     begin(true), keep()   the baseline is saved, and each server copies its 10 orders
- *     (a test runs)         now there are 12 orders
+ *     (the program runs)    now there are 12 orders
  *     restore()             true: each server has the 10 orders again, and clients are locked out
- *     admitClients()        the next test can connect
+ *     admitClients()        the next run can connect
  *
  * Copies and restores bypass the binary log, so the servers stay equal only if all are at the same log position throughout.
  * A failure is no error: `restore` returns false, and the caller resets from the saved disks and calls `keep` again.

@@ -1,6 +1,6 @@
 /**
- * Carries out `promote`, `failover` and `switchover` on replab's built-in nodes. A generator, which the simulator shares, makes
- * the decisions and yields steps: poll the nodes, send a command, kill, wait. This file runs them in real time.
+ * Carries out `promote`, `failover` and `switchover` on replab's built-in nodes. The generators of `promotion-steps.ts` and
+ * `failover-steps.ts` make the decisions, and yield steps: poll the nodes, send a command, kill, wait. This file runs them in real time.
  *
  * If n1 leads epoch (term) 1, `switchover n2` returns `{ changed: true, node: 'n2', epoch: '2@n2', from: 'n1', … }`.
  * A refusal of the steps becomes an error, such as `no-leader`.
@@ -79,7 +79,8 @@ export async function promoteNode(
     reaches: dependencies.faults.readCuts(),
     draw(leader, answered) {
       // Checkers take force as an excuse for lost writes. The first leader after a reset cannot lose any.
-      const force = params.force && settings === undefined;
+      const isAfterReset = settings !== undefined;
+      const force = params.force && !isAfterReset;
       const drawn = drawEpoch(dependencies, { ...params, force, node: leader }, answered);
       firstEvent ??= drawn.event;
       return drawn.epoch;
@@ -96,11 +97,14 @@ export async function promoteNode(
     },
   });
 
+  // A poll waits briefly for the next leader, so that one missed probe does not end the promotion.
   const poll: NodesPoll = async (mayWait) => {
     const awaited = nodes.filter((node) => mayWait && node.id === target);
     const answered = logsOf((await sampler.freshFrom(awaited)).reports, shard, among);
-    if (!mayWait || params.force || params.way === 'failover') return answered;
-    // A leader that has missed one probe can still hand over.
+    const wantsHandover = !params.force && params.way !== 'failover';
+    if (!mayWait || !wantsHandover) return answered;
+
+    // An old leader that has missed this probe can still hand over, so a second poll waits for it too.
     const old = nodes.find((node) => node.id === lastLeaderOf(answered) && node.state === 'running');
     if (old === undefined || answered.some((one) => one.id === old.id)) return answered;
     return logsOf((await sampler.freshFrom([...awaited, old])).reports, shard, among);

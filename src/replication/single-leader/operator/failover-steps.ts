@@ -76,8 +76,9 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   if (toKill !== null) yield { do: 'kill', node: toKill };
   const result = yield* promoteFurthest(plan, old);
   // If a follower with a longer log has won in place of the node that the user named, it hands over to that node.
-  const isOther = result.type === 'promoted' && result.epoch.disk !== findAnswer(seen, node)?.status.disk;
-  return isOther && given.node !== null ? yield* promotionSteps(plan) : result;
+  // An epoch names its leader by the id of that node's disk.
+  const hasOtherWon = result.type === 'promoted' && result.epoch.disk !== findAnswer(seen, node)?.status.disk;
+  return hasOtherWon && given.node !== null ? yield* promotionSteps(plan) : result;
 }
 
 /** The followers that can lead. If some of them can get a majority, the others are left out. */

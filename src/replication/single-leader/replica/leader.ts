@@ -10,7 +10,7 @@
  *     onAck        n2 has entry 7, so the rule covers index 7, and the client gets "ok"
  *
  * If no follower acknowledges within `sync-timeout`, `on-sync-lost` decides: `block` waits on, `degrade` answers without the
- * followers, and `handover` names another synchronous follower. After `write-timeout`, the client gets "unknown".
+ * followers, and `handover` (only if `sync` names one node) chooses another. After `write-timeout`, the client gets "unknown".
  */
 import { epochAt, formatPosition, type Epoch, type Position } from '../../log/position.ts';
 import type { Entry } from '../../log/entry.ts';
