@@ -14,6 +14,9 @@
  *
  * What the conversation sends goes into an outbox, which `#flush` writes after the call. So the pieces of a chunk leave
  * together, and no pipe calls back into a conversation that is still at work.
+ *
+ * In the example, the COMMIT comes through `write`, and the conversation announces it with `beginCommit`. At the reply it calls
+ * `succeed`, the trap calls `breakOff`, and the next `#flush` ends both sides. After `hang`, they stay open until the client closes.
  */
 import type { Socket } from 'node:net';
 import { assert } from '../../lib/assert.ts';
@@ -163,28 +166,35 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     this.#gather(this.#outbox.toClient, bytes);
   }
 
-  /** A trap or a check is on. But while too many replies wait for the client, its requests pass unread, so that it can go on. */
+  /** Whether the conversation has to find commits, which costs time. Otherwise it only listens. */
   get wantsCommits(): boolean {
-    return (this.#link.commits.wantsCommits || this.#gate.isShut) && !this.#backpressure.isFlooded;
+    // Too many replies wait for the client. Its requests must pass at once, or it would never get to read them.
+    if (this.#backpressure.isFlooded) return false;
+    // Something waits for commits, such as an armed trap. Or a trap has fired, and the gate counts the rest of its pipeline.
+    return this.#link.commits.wantsCommits || this.#gate.isShut;
   }
 
+  /** Present while a sweep records the statements of this connection. */
   get trace(): ((step: TraceStep) => void) | undefined {
     const { commits } = this.#link;
     return commits.isTraced ? (step) => commits.trace(step, this) : undefined;
   }
 
-  /** Present while the check for stale reads is on. */
+  /** Present under `--check stale-reads`. That check repeats a read at the leader, while the conversation holds its reply. */
   get reads(): ReadWatch | undefined {
     const check = this.#link.commits.reads;
     if (this.#backpressure.isFlooded || check === null) return undefined;
 
-    const resumeReader = (resume: () => void): void => {
-      if (this.#reader.conversation !== null) this.#reader.run(resume);
+    // These two are called when the leader has answered. By then, the conversation may have ended.
+    const onChecked = (releaseReply: () => void): void => {
+      if (this.#reader.conversation !== null) this.#reader.run(releaseReply);
       this.#flushSoon();
     };
-    const onError = (error: unknown): void =>
-      this.#reader.conversation === null ? this.#report(error) : this.#giveUp(error);
-    return check.watchAt(this.node, resumeReader, onError);
+    const onError = (error: unknown): void => {
+      if (this.#reader.conversation !== null) this.#giveUp(error);
+      else this.#report(error);
+    };
+    return check.watchAt(this.node, onChecked, onError);
   }
 
   /** A commit is about to go to the server. Null: a trap drops the request. `succeed` returns false if one drops the reply. */
@@ -213,10 +223,12 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     return this.#link.commits.wouldLoseRequest(commit);
   }
 
+  /** Replaces `beginCommit` for a command that waits for data, such as BLPOP. False: a trap drops this part of it. */
   passBlocking(commit: Commit, part: 'request' | 'reply'): boolean {
     return this.#link.commits.passBlocking(this, commit, part);
   }
 
+  /** Warns that traps may miss commits on this connection. */
   noteUnread(reason: string): void {
     this.#link.commits.noteUnread(this, { reason });
   }
@@ -265,10 +277,12 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   #feed(side: Side, chunk: Buffer): void {
     if (this.isCutOff) return;
-    this.#willFlush = true;
+    this.#willFlush = true; // The flush below makes a scheduled one unnecessary.
     if (this.#backpressure.isFlooded)
       this.noteUnread('a client sends a huge pipeline before it reads the answers');
-    this.#reader.mayHaveChangedBytes ||= this.wantsCommits;
+
+    // A reader that looks for commits may hold bytes back. If it ever fails, `#giveUp` must then break the connection.
+    if (this.wantsCommits) this.#reader.mayHaveChangedBytes = true;
     this.#reader.read(side, chunk);
     this.#flush();
   }

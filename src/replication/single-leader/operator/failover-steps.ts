@@ -35,7 +35,7 @@ const keepUpMs = 1000;
 const pollMs = 20;
 const maxTries = 5;
 
-/** The leader hands over, or nothing changes. */
+/** The leader hands over without losing a write. It is never replaced by force. */
 export function* switchoverSteps(plan: ReplacementPlan): PromotionSteps {
   const seen = yield* pollNodes();
   const old = currentLeader(seen.answered)?.id;
