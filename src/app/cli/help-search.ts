@@ -1,6 +1,6 @@
 /**
  * `replab help WORDS`: a full-text search of the commands, the README, the manual and the labs. A word also matches its
- * other forms and the words that begin with it: `idempotency` finds `idempotent`, and `hikari` finds `HikariCP`.
+ * other forms, or else the words that begin with it: `idempotency` finds `idempotent`, and `hikari` finds `HikariCP`.
  *
  * It ranks whole documents, and shows the sentence of each that has most of the words. The index is built for each search,
  * so it can never be out of date.
@@ -37,12 +37,12 @@ const stopWords = new Set(
 
 /** Throws `usage` if nothing matches. */
 export async function searchHelp(query: string, { style, width, called }: HelpLayout): Promise<string> {
-  const found = rankDocuments(await listDocuments(), query).slice(0, maxResults);
+  const pageNames = readTopicsWithReadme().map(({ name }) => name);
+  const meant = meantCommand(query, pageNames);
+  // `dow` is a typo of `down`, and not the beginning of `download`.
+  const matchesPrefixes = meant === null;
+  const found = rankDocuments(await listDocuments(), query, matchesPrefixes).slice(0, maxResults);
   if (found.length === 0) {
-    const meant = meantCommand(
-      query,
-      readTopicsWithReadme().map(({ name }) => name),
-    );
     throw usageError(
       null,
       `No command, page or lab matches ${JSON.stringify(query)}.${didYouMean(meant) || ' `replab help --all` lists the commands and pages.'}`,
@@ -59,15 +59,24 @@ export async function searchHelp(query: string, { style, width, called }: HelpLa
   return results.join('\n\n');
 }
 
-function rankDocuments(documents: readonly HelpDocument[], query: string): readonly HelpDocument[] {
+function rankDocuments(
+  documents: readonly HelpDocument[],
+  query: string,
+  matchesPrefixes: boolean,
+): readonly HelpDocument[] {
   const index = new MiniSearch<HelpDocument>({
     fields: ['name', 'summary', 'headings', 'body'],
     tokenize: listIndexTerms,
-    searchOptions: { tokenize: listTerms, prefix: isPrefix, boost: { summary: 3, headings: 2 } },
+    searchOptions: { tokenize: listTerms, boost: { summary: 3, headings: 2 } },
   });
   index.addAll(documents);
-  const withAllWords = index.search(query, { combineWith: 'AND' });
-  const hits = withAllWords.length > 0 ? withAllWords : index.search(query);
+
+  // Loosen the search until it has a hit: all words, then all words as prefixes, then any of them.
+  const prefix = matchesPrefixes && isPrefix;
+  let hits = index.search(query, { combineWith: 'AND' });
+  if (hits.length === 0) hits = index.search(query, { combineWith: 'AND', prefix });
+  if (hits.length === 0) hits = index.search(query, { prefix });
+
   // A query that is a command line, such as `lab run`, or the synonym of one, means that command first.
   const line = findSynonym(query) ?? query;
   const command = documents.find(
@@ -159,8 +168,10 @@ async function listDocuments(): Promise<readonly HelpDocument[]> {
     })),
     ...labNames(ownLabs()).map((name) => {
       const text = readFileSync(findLabFile(ownLabs(), name), 'utf8');
-      // The front matter, the steps and the answer keys are not for the reader.
-      const prose = text.replaceAll(/^---\n[^]*?\n---\n|```[^]*?```|<!--[^]*?-->/g, '');
+      // The front matter, the steps, the answer keys and the templates are not for the reader.
+      const prose = text
+        .replaceAll(/^---\n[^]*?\n---\n|```[^]*?```|<!--[^]*?-->/g, '')
+        .replaceAll(/\{\{[^]*?\}\}/g, '…');
       const summary = /^# (.+)/m.exec(prose)?.[1] ?? name;
       return { id: `lab run ${name}`, name, summary, headings: '', body: splitMarkdown(prose).body };
     }),

@@ -115,11 +115,12 @@ function readPage(path: string): string {
   return readFileSync(ownFile(path), 'utf8').replaceAll(browserOnly, '');
 }
 
-/** The topic that has or had this name. */
+/** The topic that has or had this name. The name of its file works too. */
 export function findTopic(word: string): Topic | null {
+  const typed = word.replace(/\.md$/, '');
   return (
     readTopicsWithReadme().find(
-      ({ name, formerNames }) => findSpelled(word, [name, ...formerNames]) !== null,
+      ({ name, formerNames }) => findSpelled(typed, [name, ...formerNames]) !== null,
     ) ?? null
   );
 }

@@ -41,6 +41,14 @@ test('a part of a name finds it', async () => {
   expect(await search('hba')).toContain('pg_hba');
 });
 
-test('a typo is a usage error with a guess', async () => {
-  await expect(search('regoins')).rejects.toThrow(/matches "regoins". Did you mean regions\?/);
+test.for([
+  ['regoins', 'regions'],
+  ['dow', 'down'],
+  ['swep', 'sweep'],
+])('the typo %s is a usage error with a guess, even if words begin with it', async ([typed, meant]) => {
+  await expect(search(typed)).rejects.toThrow(`matches "${typed}". Did you mean ${meant}?`);
+});
+
+test('an excerpt of a lab has no template', async () => {
+  expect(await search('predicted percent')).not.toContain('{{');
 });
