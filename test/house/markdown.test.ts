@@ -1,8 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
+import { labAid } from '../../src/app/cli/lab-aid.ts';
 import { labNames, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
+import { splitWords } from '../../src/lib/shell-words.ts';
 import { root } from '../support/root.ts';
-import { brokenLinks } from './markdown.ts';
+import { brokenLinks, listFencedBlocks } from './markdown.ts';
 import { findSample, listSamples } from './samples.ts';
 import { read, sourcesIn } from './sources.ts';
 import { missingLines } from './transcripts.ts';
@@ -36,17 +38,44 @@ describe('the README', () => {
   });
 });
 
-test('each sample of output in the manual is named by a test', () => {
-  const calls = [...sourcesIn('test', /\.test\.ts$/).values()].flatMap((text) => [
-    ...text.matchAll(/\b(?:expect|find)Sample\(\s*'([^']+)',\s*'([^']+)'/g),
-  ]);
-  const tested = new Set(calls.map(([, page, marker]) => findSample(page!, marker!)));
+describe('the blocks of the manual', () => {
   const pages = files.filter((path) => /^(README\.md|docs\/)/.test(path));
-  const untested = pages.flatMap((page) =>
-    listSamples(page).flatMap((sample) => (tested.has(sample) ? [] : [`${page}: ${sample.split('\n')[0]!}`])),
-  );
-  expect(tested.size).toBeGreaterThan(10);
-  expect(untested).toEqual([]);
+  const blocks = pages.flatMap((page) => listFencedBlocks(page).map((block) => ({ page, ...block })));
+  const samples = pages.flatMap((page) => listSamples(page).map((text) => ({ page, text })));
+
+  test('name their language, so that no sample of output escapes its test', () => {
+    const known =
+      'bash sh text console plain markdown yaml json ini diff js ts python go java php ruby'.split(' ');
+    expect(blocks.filter(({ language }) => !known.includes(language))).toEqual([]);
+  });
+
+  test('each sample of output is named by a test', () => {
+    const calls = [...sourcesIn('test', /\.test\.ts$/).values()].flatMap((text) => [
+      ...text.replaceAll(/^ *\/\/.*/gm, '').matchAll(/\b(?:expect|find)Sample\(\s*'([^']+)',\s*'([^']+)'/g),
+    ]);
+    const tested = new Set(calls.map(([, page, marker]) => findSample(page!, marker!)));
+    expect(tested.size).toBeGreaterThan(10);
+    expect(samples.filter(({ text }) => !tested.has(text))).toEqual([]);
+  });
+
+  test('no line of a sample begins with an ellipsis in place of its verdict', () => {
+    expect(samples.filter(({ text }) => /^ *… *\S/m.test(text))).toEqual([]);
+  });
+
+  test('have only command lines that replab accepts', async () => {
+    const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
+    const commands = blocks
+      .filter(({ language }) => language === 'bash' || language === 'console')
+      .flatMap(({ text }) => text.replaceAll('\\\n', '').match(/(?<=^(?:\$ )?replab ).+/gm) ?? []);
+    const refused: string[] = [];
+    for (const command of commands) {
+      const split = splitWords(command);
+      const fault = split.type === 'words' ? await lineFault(split.words.map(({ text }) => text)) : null;
+      if (fault !== null) refused.push(`${command}: ${fault}`);
+    }
+    expect(commands.length).toBeGreaterThan(50);
+    expect(refused).toEqual([]);
+  });
 });
 
 test('the check of transcripts finds a line that has changed or moved', () => {

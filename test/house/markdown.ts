@@ -10,6 +10,17 @@ export function codeBlocksOf(path: string, language: string): string[] {
   return [...blocks].map(([, text]) => text!);
 }
 
+/** All fenced blocks of a file, also those inside a list. A block with four backquotes is a Markdown file to copy. */
+export function listFencedBlocks(path: string): { language: string; text: string }[] {
+  const blocks: { language: string; text: string }[] = [];
+  void marked.walkTokens(marked.lexer(read(path)), (token) => {
+    if (token.type !== 'code') return;
+    const language = token.raw.startsWith('````') ? 'markdown' : ((token.lang as string | undefined) ?? '');
+    blocks.push({ language, text: `${token.text as string}\n` });
+  });
+  return blocks;
+}
+
 const packed = (JSON.parse(read('package.json')) as { files: string[] }).files;
 
 function isPacked(path: string): boolean {

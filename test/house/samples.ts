@@ -3,14 +3,16 @@
  * unless some test names it in a call of `expectSample` or `findSample`, with two string literals.
  */
 import { expect } from 'vitest';
-import { codeBlocksOf } from './markdown.ts';
+import { listFencedBlocks } from './markdown.ts';
 import { missingLines } from './transcripts.ts';
 
 /** Such as `476ms`, `0.7s` or `1m 5s`. */
 const duration = /\b\d+(?:\.\d+)?(?:ms|s|m)(?: ?\d+s)?\b/g;
 
 export function listSamples(page: string): string[] {
-  return codeBlocksOf(page, '(?:text|console)');
+  return listFencedBlocks(page).flatMap(({ language, text }) =>
+    /^(text|console)$/.test(language) ? [text] : [],
+  );
 }
 
 /** The only sample of the page that contains `marker`. */
