@@ -16,7 +16,8 @@
  * together, and no pipe calls back into a conversation that is still at work.
  *
  * In the example, the COMMIT comes through `write`, and the conversation announces it with `beginCommit`. At the reply it calls
- * `succeed`, the trap calls `breakOff`, and the next `#flush` ends both sides. After `hang`, they stay open until the client closes.
+ * `succeed`, the trap calls `breakOff`, and the next `#flush` ends both sides. The trap `hang` drops the reply too, but
+ * leaves the connection open until the client closes it or the trap is healed.
  */
 import type { Socket } from 'node:net';
 import { assert } from '../../lib/assert.ts';
@@ -197,7 +198,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
     return check.watchAt(this.node, onChecked, onError);
   }
 
-  /** A commit is about to go to the server. Null: a trap drops the request. `succeed` returns false if one drops the reply. */
+  /** A commit is about to go to the server. Null: a trap drops the request. `succeed` returns whether to pass the reply on. */
   beginCommit(commit: Commit): PendingCommit | null {
     assert(this.#pending === null, 'a connection has one commit in flight at a time');
     const pending = this.#link.commits.begin(this, commit);
@@ -326,7 +327,7 @@ export class Tap implements PipeSource, PipeSink, ConversationHost, WatchedConne
 
   // The end of the connection, and of its conversation.
 
-  /** A hung connection lasts until the client gives up. On an open one, the client's FIN waits behind its last requests. */
+  /** The client's FIN breaks a hung connection. On an open one, it waits behind its last requests. */
   #endIfDue(): void {
     const mustBreak = this.#state === 'breaking' || (this.#state === 'hung' && this.#hasClientEnded);
     if (mustBreak && this.#holds === 0) this.#break();
