@@ -16,7 +16,7 @@ import { findLabFile, labNames, ownLabs } from '../commands/shared/lab-names.ts'
 import { typedAs } from './called-as.ts';
 import type { HelpLayout } from './help.ts';
 import { findSynonym, meantCommand } from './meant.ts';
-import { readTopicsWithReadme } from './topics.ts';
+import { readAllTopics } from './topics.ts';
 
 interface HelpDocument {
   /** The command line that opens it, without `replab`. */
@@ -37,7 +37,7 @@ const stopWords = new Set(
 
 /** Throws `usage` if nothing matches. */
 export async function searchHelp(query: string, { style, width, called }: HelpLayout): Promise<string> {
-  const pageNames = readTopicsWithReadme().map(({ name }) => name);
+  const pageNames = readAllTopics().map(({ name }) => name);
   const meant = meantCommand(query, pageNames);
   // `dow` is a typo of `down`, and not the beginning of `download`.
   const matchesPrefixes = meant === null;
@@ -48,8 +48,8 @@ export async function searchHelp(query: string, { style, width, called }: HelpLa
       `No command, page or lab matches ${JSON.stringify(query)}.${didYouMean(meant) || ' `replab help --all` lists the commands and pages.'}`,
     );
   }
-  const results = found.map(({ id, summary, body }) => {
-    const context = findContext(body, listTerms(query), width - 3);
+  const results = found.map(({ id, summary, headings, body }) => {
+    const context = findContext(`${body}\n${headings}`, listTerms(query), width - 3);
     return [
       style.bold(typedAs(`replab ${id}`, called)),
       shortenToCells(summary, width - 3),
@@ -77,12 +77,19 @@ function rankDocuments(
   if (hits.length === 0) hits = index.search(query, { combineWith: 'AND', prefix });
   if (hits.length === 0) hits = index.search(query, { prefix });
 
+  // `other data` is a verdict of the sweep, but both words are common. So the documents that have the phrase come first.
+  const terms = listTerms(query);
+  const matches = hits.map(({ id }) => documents.find((document) => document.id === id)!);
+  const withPhrase = matches.filter(({ summary, headings, body }) =>
+    hasPhrase(`${summary}\n${headings}\n${body}`, terms),
+  );
+
   // A query that is a command line, such as `lab run`, or the synonym of one, means that command first.
   const line = findSynonym(query) ?? query;
   const command = documents.find(
     ({ name, body }) => isCommandName(name) && name === line.split(' ')[0] && body.includes(`replab ${line}`),
   );
-  const ids = new Set([line, command?.id, ...hits.map(({ id }) => String(id))]);
+  const ids = new Set([line, command?.id, ...[...withPhrase, ...matches].map(({ id }) => id)]);
   return [...ids].flatMap((id) => documents.filter((document) => document.id === id));
 }
 
@@ -103,6 +110,11 @@ function listIndexTerms(text: string): string[] {
 function listWords(text: string): string[] {
   const words: readonly string[] = text.toLowerCase().match(/[\p{L}\d_]+/gu) ?? [];
   return words.filter((word) => !stopWords.has(word));
+}
+
+/** Whether the text has several terms, next to each other and in their order. */
+function hasPhrase(text: string, terms: readonly string[]): boolean {
+  return terms.length > 1 && ` ${listTerms(text).join(' ')} `.includes(` ${terms.join(' ')} `);
 }
 
 function isPrefix(term: string): boolean {
@@ -137,10 +149,10 @@ function findContext(body: string, terms: readonly string[], width: number): str
   return best;
 }
 
-/** One point for each term that is a word of the text, and half a point for each that only begins one. */
+/** One point for the phrase, one for each term that is a word of the text, and half a point for each that only begins one. */
 function scoreText(text: string, terms: readonly string[]): number {
   const indexed = listIndexTerms(text);
-  let score = 0;
+  let score = hasPhrase(text, terms) ? 1 : 0;
   for (const term of terms) {
     if (indexed.includes(term)) score += 1;
     else if (isPrefix(term) && indexed.some((word) => word.startsWith(term))) score += 0.5;
@@ -160,11 +172,12 @@ async function listDocuments(): Promise<readonly HelpDocument[]> {
       ];
       return { id: `help ${name}`, name, summary, ...splitMarkdown(paragraphs.join('\n\n')) };
     }),
-    ...readTopicsWithReadme().map(({ name, summary, text }) => ({
+    ...readAllTopics().map(({ name, summary, text }) => ({
       id: `help ${name}`,
       name,
       summary,
-      ...splitMarkdown(text),
+      // The changelog mentions every feature, and explains none.
+      ...splitMarkdown(name === 'changelog' ? '' : text),
     })),
     ...labNames(ownLabs()).map((name) => {
       const text = readFileSync(findLabFile(ownLabs(), name), 'utf8');
@@ -186,5 +199,5 @@ function splitMarkdown(markdown: string): Pick<HelpDocument, 'headings' | 'body'
     .replaceAll(/!?\[([^\]]+)\]\([^)]+\)/g, '$1')
     .split(/\n{2,}|\n(?=[-|] )|(?<=[.?])\s+(?=\S)/)
     .map((sentence) => sentence.replaceAll(/^[-|] | \|$/g, '').replaceAll(/\s+/g, ' '));
-  return { headings: markdown.match(heading)?.join('\n') ?? '', body: body.join('\n') };
+  return { headings: markdown.match(/(?<=^#+ ).+/gm)?.join('\n') ?? '', body: body.join('\n') };
 }

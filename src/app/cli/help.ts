@@ -1,7 +1,7 @@
 import type { Command, Example, Option } from '../commands/command.ts';
 import { commandNames, commands, groups, type CommandName } from '../commands/commands.ts';
 import type { Style } from '../../lib/style.ts';
-import { readTopicsWithReadme } from './topics.ts';
+import { readAllTopics } from './topics.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';
@@ -176,7 +176,7 @@ export async function generalHelp(page: HelpLayout): Promise<string> {
       page,
     );
   });
-  const topics = [...Map.groupBy(readTopicsWithReadme(), ({ group }) => group)].map(([group, members]) =>
+  const topics = [...Map.groupBy(readAllTopics(), ({ group }) => group)].map(([group, members]) =>
     section(
       `Topics: ${group.toLowerCase()}`,
       members.map(({ name, summary }) => [name, summary]),

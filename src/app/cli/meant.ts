@@ -37,6 +37,7 @@ const synonyms: Readonly<Record<string, string>> = {
   hang: 'trap hang',
   arm: 'trap',
   disarm: 'heal',
+  course: 'lab next',
   solve: 'lab solve',
   grade: 'lab grade',
   replay: 'watch --replay',

@@ -99,16 +99,16 @@ export function readTopics(): readonly Topic[] {
   );
 }
 
-/** All that `replab help TOPIC` prints: the README, which is no part of the manual's index, and the pages of `docs/`. */
-export function readTopicsWithReadme(): readonly Topic[] {
-  const readme: Topic = {
-    name: 'readme',
-    group: 'Learn',
-    summary: 'what replab does, its limits, and a comparison with other tools',
-    formerNames: [],
-    text: readPage('README.md'),
+/** All that `replab help TOPIC` prints: the pages of `docs/`, and two files beside them that are not in the manual's index. */
+export function readAllTopics(): readonly Topic[] {
+  const readFile = (name: string, group: string, summary: string): Topic => {
+    return { name, group, summary, formerNames: [], text: readPage(`${name.toUpperCase()}.md`) };
   };
-  return [readme, ...readTopics()];
+  return [
+    readFile('readme', 'Learn', 'what replab does, its limits, and a comparison with other tools'),
+    ...readTopics(),
+    readFile('changelog', 'Reference', 'release notes: new features and upgrade steps'),
+  ];
 }
 
 function readPage(path: string): string {
@@ -119,8 +119,7 @@ function readPage(path: string): string {
 export function findTopic(word: string): Topic | null {
   const typed = word.replace(/\.md$/, '');
   return (
-    readTopicsWithReadme().find(
-      ({ name, formerNames }) => findSpelled(typed, [name, ...formerNames]) !== null,
-    ) ?? null
+    readAllTopics().find(({ name, formerNames }) => findSpelled(typed, [name, ...formerNames]) !== null) ??
+    null
   );
 }

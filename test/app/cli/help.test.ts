@@ -98,6 +98,14 @@ describe('help', () => {
     }
   });
 
+  test('a sample of output wraps within its second column', () => {
+    const sample = '```text\nwritten twice    charges has 2 rows; the clean run left 1\n```';
+    expect(readable(sample, 46, false).split('\n')).toEqual([
+      '  written twice    charges has 2 rows;',
+      '                     the clean run left 1',
+    ]);
+  });
+
   test('marks what only some modes have, and groups the options of up', async () => {
     const wide = { ...page, width: 300 };
     expect(await generalHelp(wide)).toMatch(/^ {2}edit .*\(multi-leader\)$/m);

@@ -8,7 +8,7 @@ import {
   type Completes,
   type Known,
 } from '../../commands/shared/completes.ts';
-import { readTopicsWithReadme } from '../topics.ts';
+import { readAllTopics } from '../topics.ts';
 import { globalsOfCommand, wordsTaken } from '../global-options.ts';
 import { respellCommand } from '../../commands/line-names.ts';
 import { hasControls } from '../../../lib/controls.ts';
@@ -176,6 +176,6 @@ function commandWords(): readonly Candidate[] {
 }
 
 function helpWords(): readonly Candidate[] {
-  const topics = readTopicsWithReadme().map(({ name, summary }) => ({ word: name, means: summary }));
+  const topics = readAllTopics().map(({ name, summary }) => ({ word: name, means: summary }));
   return [...commandNames.map((word) => ({ word })), ...topics];
 }

@@ -59,11 +59,20 @@ function blockLines(block: MarkedToken, width: number, ascii: boolean): readonly
   return rows.length > 0 ? tableLines(rows, width, ascii) : paragraph(block.raw, width, ascii);
 }
 
-function codeLines({ raw, text }: Tokens.Code, width: number, ascii: boolean): readonly Line[] {
+function codeLines({ raw, text, lang }: Tokens.Code, width: number, ascii: boolean): readonly Line[] {
   const lines = text.split('\n').map((line) => safe(line, ascii));
   // A longer fence holds a Markdown file. A reader can copy it only if its lines are not indented or folded.
   if (raw.startsWith('````')) return lines.map((line) => [['dim', line]]);
-  return lines.flatMap((line) => wrapWhole(line, width - 2)).map((line) => [['dim', `  ${line}`]]);
+  const wrap = lang === 'text' || lang === 'console' ? wrapInColumn : wrapWhole;
+  return lines.flatMap((line) => wrap(line, width - 2)).map((line) => [['dim', `  ${line}`]]);
+}
+
+/** Wraps a line of output such as `written twice    commit 1 of 2` within its second column, as the command itself does. */
+function wrapInColumn(line: string, width: number): readonly string[] {
+  const [label = ''] = /^.*? {2,}/.exec(line) ?? [];
+  if (widthOf(label) > width / 2) return wrapWhole(line, width);
+  const [first, ...rest] = wrapWhole(line.slice(label.length), width - widthOf(label));
+  return [label + first!, ...rest.map((more) => ' '.repeat(widthOf(label)) + more)];
 }
 
 function listLines({ items, ordered }: Tokens.List, width: number, ascii: boolean): readonly Line[] {
