@@ -1,6 +1,6 @@
 /**
  * `replab help WORDS`: a full-text search of the commands, the README, the manual and the labs. A word also matches its
- * other forms, or else the words that begin with it: `idempotency` finds `idempotent`, and `hikari` finds `HikariCP`.
+ * other forms, and the words that begin with it: `idempotency` finds `idempotent`, and `hikari` finds `HikariCP`.
  *
  * It ranks whole documents, and shows the sentence of each that has most of the words. The index is built for each search,
  * so it can never be out of date.
@@ -71,11 +71,11 @@ function rankDocuments(
   });
   index.addAll(documents);
 
-  // Loosen the search until it has a hit: all words, then all words as prefixes, then any of them.
+  // The documents that have all words rank above those that have them only as prefixes. If there is none, any word will do.
   const prefix = matchesPrefixes && isPrefix;
-  let hits = index.search(query, { combineWith: 'AND' });
-  if (hits.length === 0) hits = index.search(query, { combineWith: 'AND', prefix });
-  if (hits.length === 0) hits = index.search(query, { prefix });
+  const withWords = index.search(query, { combineWith: 'AND' });
+  const withPrefixes = index.search(query, { combineWith: 'AND', prefix });
+  const hits = withPrefixes.length > 0 ? [...withWords, ...withPrefixes] : index.search(query, { prefix });
 
   // `other data` is a verdict of the sweep, but both words are common. So the documents that have the phrase come first.
   const terms = listTerms(query);

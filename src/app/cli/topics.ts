@@ -115,9 +115,9 @@ function readPage(path: string): string {
   return readFileSync(ownFile(path), 'utf8').replaceAll(browserOnly, '');
 }
 
-/** The topic that has or had this name. The name of its file works too. */
+/** The topic that has or had this name. The path of its file works too, such as `docs/drills.md`. */
 export function findTopic(word: string): Topic | null {
-  const typed = word.replace(/\.md$/, '');
+  const typed = word.replaceAll(/^docs\/|\.md$/g, '');
   return (
     readAllTopics().find(({ name, formerNames }) => findSpelled(typed, [name, ...formerNames]) !== null) ??
     null

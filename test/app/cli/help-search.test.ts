@@ -42,6 +42,10 @@ test('a first word that is also a command does not decide', async () => {
   expect(await search('log shipping')).toMatch(/^replab (lab run log-wal|help log-kinds)\n/);
 });
 
+test('a rare word does not hide the words that begin with it', async () => {
+  expect(await search('conn')).toMatch(/CONN_MAX_AGE[^]*connect/);
+});
+
 test('a part of a name finds it', async () => {
   expect(await search('hba')).toContain('pg_hba');
 });

@@ -30,6 +30,7 @@ describe('route', () => {
     expect(() => route(['regions'])).toThrow(/no command "regions". Did you mean help regions\?/);
     expect(route(['help', 'regions'])).toMatchObject({ kind: 'topic', topic: { name: 'regions' } });
     expect(route(['help', 'stale', 'reads'])).toMatchObject({ topic: { name: 'stale-reads' } });
+    expect(route(['help', 'docs/drills.md'])).toMatchObject({ topic: { name: 'drills' } });
     expect(() => route(['help', 'put', '--json'])).toThrow('has no option --json');
   });
 
