@@ -19,6 +19,9 @@ const oldEpoch = describeSymptom('A write was lost after delayed messages of the
 const oldLog = describeSymptom('A write was lost after a node without it could start an election', 3);
 const forgottenEpoch = describeSymptom('A write after a restart lost to a log from before the restart', 6);
 
+/** Twice the longest backoff of a node that dials a peer again (`node/process/lane-sender.ts`). */
+const reconnectMs = 1000;
+
 interface Leadership {
   readonly leader: number;
   /** The other two nodes. */
@@ -136,6 +139,10 @@ async function startCandidate(
 export const laggingCandidate: Scenario = {
   summary: 'a follower that has missed the last write asks for votes first',
   async run(host) {
+    // The scenario before has just restarted a node, whose log ends in an older epoch until the leader has reconnected
+    // to it. No request can tell when that is, because a follower may reject all of them.
+    await host.sleep(reconnectMs);
+
     const { key, leader, others } = await prepareKey(host);
     const start = await host.beginFault(`kill n${others[1]}`);
     const write = await host.write(0, key, [leader, others[0]!]);
