@@ -83,12 +83,20 @@ test('a refused write and one of unknown outcome end alike on a real cluster', {
   await compareWithRealRun({ story });
 });
 
+/**
+ * The playground lets the cluster come to rest after each step. Without a wait, a refused read can still be open at a
+ * coordinator that does not suspect the dead node yet. It then repairs that node if the next command starts it.
+ */
+function waitForDetectors(line: string): string[] {
+  return /^(kill|start) /.test(line) ? [line, 'wait suspects'] : [line];
+}
+
 // `lab run` proves that each `solution` of a task reaches its goal, and that each `wrong` answer does not.
 test.for(readTasks(root))('$name: each order gets the verdict of the lab', { tags: 'full' }, async (task) => {
-  const blocks = (await judgeOrders(task)).map(
-    ({ lines, isSolved }) =>
-      `\`\`\`replab ${isSolved ? 'solution' : 'wrong'}\n${lines.join('\n')}\n\`\`\`\n\n`,
-  );
+  const blocks = (await judgeOrders(task)).map(({ lines, isSolved }) => {
+    const typed = task.up.includes('leaderless') ? lines.flatMap(waitForDetectors) : lines;
+    return `\`\`\`replab ${isSolved ? 'solution' : 'wrong'}\n${typed.join('\n')}\n\`\`\`\n\n`;
+  });
   const lab = readFileSync(join(root, `labs/${task.name}.md`), 'utf8');
   const dir = folderOf({ orders: lab.replace(/```replab solution[^]*(?=## Hints)/, blocks.join('')) });
   const { verdict, labs } = await runJson(shell(), join(dir, 'orders.md'), '--ci');
