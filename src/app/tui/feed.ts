@@ -1,4 +1,6 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import { hasErrorCode } from '../../cluster/control/errors/errors.ts';
+import { readRecord, type ReadRecord } from '../../cluster/state/cluster-record.ts';
 import { readEvent, type ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { isOneOf } from '../../replication/events/event.ts';
@@ -27,6 +29,7 @@ export async function follow(
   everyMs: number,
   heard: FeedListener,
 ): Promise<void> {
+  const recordAtStart = readRecord(cluster.dir);
   let isGoingDown = false;
   let newestMs = from.tMs;
   const onSnapshot = (snapshot: Snapshot): void => {
@@ -57,10 +60,25 @@ export async function follow(
       cluster.request('watch', { everyMs }, { onItem: onSnapshot }),
     ]);
   } catch (error) {
-    if (!isGoingDown) throw error;
+    if (isGoingDown) return;
+    if (hasErrorCode(error, 'supervisor-gone') && wasTakenDown(recordAtStart, readRecord(cluster.dir)))
+      return;
+    throw error;
   } finally {
     clearInterval(alive);
   }
+}
+
+/**
+ * Tells `down` from a crash of the supervisor, which the connection cannot always do. For example, the user presses
+ * Ctrl-Z, runs `replab down`, and returns with `fg`. The next request then fails with EPIPE, and Node.js discards the
+ * unread replies that end the streams. A crash leaves the cluster's record unchanged, and `down` does not.
+ */
+function wasTakenDown(before: ReadRecord, now: ReadRecord): boolean {
+  if (now.type !== 'record') return now.type === 'missing';
+  const { phase, supervisor } = now.record;
+  const isUpAgain = before.type === 'record' && before.record.supervisor.pid !== supervisor.pid;
+  return phase === 'stopping' || phase === 'kept' || isUpAgain;
 }
 
 function changesRoles(event: ClusterEvent): boolean {
