@@ -49,8 +49,11 @@ describe('watch, in a terminal', () => {
 
   test('a write plays in slow motion, waits at a cut, and the screen comes to rest', async () => {
     const own = await cluster('--nodes', '3', '--election-timeout', '1h');
+    await own.ok('put', 'city', 'Bern');
     const watching = watch(own, '', { env: { REPLAB_MOTION: 'on' } });
     const { terminal } = watching;
+    // Slow motion starts from a poll before the write. The first frame comes without one, and has no values yet.
+    await terminal.shows(/│ city +Bern/);
     await terminal.shows('All nodes have the same data.');
     terminal.type('i');
     await terminal.shows('✕ cut');
