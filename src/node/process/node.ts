@@ -41,7 +41,6 @@ export class RunningNode {
   readonly #removeListener: () => void;
   readonly #boot: number;
   #requestIds = 0;
-  #firstToWake = 0;
 
   constructor(init: NodeInit, parts: NodeParts) {
     const { stores, machine, mode } = parts;
@@ -171,11 +170,16 @@ export class RunningNode {
     this.#clients.stop();
   }
 
-  /** Another shard is first each time, because the throttle may let only one request pass. */
+  /**
+   * The throttle may let only one request pass, so the shard that was served longest ago is first. A plain rotation would
+   * be unfair: a timer can fire before the token is there, and a shard that is awake for a heartbeat can take it.
+   */
   #wakeAll(): void {
-    this.#firstToWake = (this.#firstToWake + 1) % this.#hosts.length;
-    const hosts = [...this.#hosts.slice(this.#firstToWake), ...this.#hosts.slice(0, this.#firstToWake)];
-    for (const host of hosts) host.wake();
+    const { requests } = this.#clients;
+    const shards = [...requests.keys()].toSorted(
+      (a, b) => requests[a]!.lastTakenAt - requests[b]!.lastTakenAt,
+    );
+    for (const shard of shards) this.#hosts[shard]!.wake();
   }
 
   #trace(events: readonly TraceEvent[]): void {

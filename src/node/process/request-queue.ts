@@ -61,6 +61,7 @@ export class RequestQueue implements Source {
   /** The client that is served next again, and the number of requests it has had in a row. */
   #serving: RequesterQueue | null = null;
   #served = 0;
+  #lastTakenAt = 0;
   /** Requests that a turn has taken and that have no outcome yet. */
   readonly #open = new PassingMap<RequestId, QueuedRequest>();
 
@@ -75,6 +76,11 @@ export class RequestQueue implements Source {
   get waiting(): number {
     const queues = this.#ready.size + (this.#serving === null ? 0 : 1);
     return queues > 0 && this.#gate.isOpen() ? queues : 0;
+  }
+
+  /** When a turn last took a request, on the node's clock; 0 if none has. */
+  get lastTakenAt(): number {
+    return this.#lastTakenAt;
   }
 
   /** The number of requests that wait for a turn, and how long the oldest has waited. */
@@ -122,6 +128,7 @@ export class RequestQueue implements Source {
         else this.#makeReady(queue);
         this.#open.set(queued.id, queued);
         this.#gate.pass(queued.since);
+        this.#lastTakenAt = now;
         return {
           input: { type: 'request', id: queued.id, request: queued.request, now, wall },
           bytes: queued.bytes,

@@ -4,6 +4,7 @@ import { Machine } from '../../../src/node/process/machine.ts';
 import { RunningNode } from '../../../src/node/process/node.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import type { Outcome } from '../../../src/replication/requests/request.ts';
+import { shardOf } from '../../../src/replication/shard.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { faultsOf } from '../../cluster/proxy/support.ts';
 import { until } from '../../support/until.ts';
@@ -49,13 +50,18 @@ test('fair over connections: who asks once does not wait for all that another ha
 });
 
 test('fair over shards: one that is busy leaves the other its share', async () => {
-  const { node, client, limit } = await limited('limit n1 20/s', 2);
+  const shards = 8;
+  const { node, client, limit } = await limited('limit n1 20/s', shards);
+  // A rotation over all shards would give the turns of the six idle ones to the busy shard 0.
+  const keys = Array.from({ length: 100 }, (_, i) => `k${i}`);
+  const [busyKey, otherKey] = [0, 1].map((shard) => keys.find((key) => shardOf(key, shards) === shard)!);
   const [greedy, modest] = [await client(), await client()];
-  const many = greedy.pipeline(...Array.from({ length: 200 }, () => 'SET x v'));
+  const many = greedy.pipeline(...Array.from({ length: 200 }, () => `SET ${busyKey} v`));
   await until('requests to wait', () => node.report().waiting.requests > 100);
   const before = greedy.replies.length;
   // Between separate round trips, the busy shard would rightly get each token, as many as the machine is slow.
-  expect(await modest.pipeline('GET y', 'GET y', 'GET y')).toEqual([null, null, null]);
+  const get = `GET ${otherKey}`;
+  expect(await modest.pipeline(get, get, get)).toEqual([null, null, null]);
   expect(greedy.replies.length - before).toBeLessThanOrEqual(8);
   limit();
   expect((await many).every((reply) => reply === '+OK')).toBe(true);
