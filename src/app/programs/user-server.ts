@@ -1,4 +1,5 @@
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { awaitExiting } from '../../cluster/os/exiting-processes.ts';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { formatEngineFlags } from '../../cluster/servers/engine-lists.ts';
 import { engines } from '../../engines/engines.ts';
@@ -16,7 +17,7 @@ const notFoundExit = 127;
 const usualStartMs = 60_000;
 /** A server that is killed may leave a lock file, which would stop its next start. */
 const graceMs = 5000;
-/** The longest wait for the port of a stopped server. A process counts as ended before its last thread has closed that. */
+/** The longest wait for the port of a server that exits. A process counts as ended before its last thread has closed that. */
 const closingMs = 2000;
 
 export const jobsAdvice =
@@ -103,6 +104,7 @@ export class UserServer implements RunServer {
 
   /** Says how the server has crashed; null if it is up. A wrapper such as nodemon outlives its server, so the port counts too. */
   async findCrash(): Promise<string | null> {
+    if (this.isStarted) await awaitExiting(this.pid, closingMs);
     const listens = await this.#listens();
     this.#hasPort ||= listens;
     if (this.exit !== null && listens)

@@ -29,6 +29,8 @@ interface ProcStat {
   readonly ticks: string | undefined;
   /** False for a thread of the kernel, and for a process that is ending. */
   readonly hasMemory: boolean;
+  /** A zombie counts its main thread, and those that have not ended yet. */
+  readonly threads: number;
 }
 
 export function readProcStat(pid: number): ProcStat | null {
@@ -46,6 +48,7 @@ function parseStat(stat: string): ProcStat {
     session: Number(fields[3]),
     ticks: fields[19],
     hasMemory: Number(fields[20]) > 0,
+    threads: Number(fields[17]),
   };
 }
 
