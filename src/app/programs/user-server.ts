@@ -17,7 +17,7 @@ const notFoundExit = 127;
 const usualStartMs = 60_000;
 /** A server that is killed may leave a lock file, which would stop its next start. */
 const graceMs = 5000;
-/** The longest wait for the port of a server that exits. A process counts as ended before its last thread has closed that. */
+/** The longest wait for the port of a server that exits. A process counts as ended before its last thread has closed the port. */
 const closingMs = 2000;
 
 export const jobsAdvice =

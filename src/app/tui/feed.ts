@@ -72,7 +72,8 @@ export async function follow(
 /**
  * Tells `down` from a crash of the supervisor, which the connection cannot always do. For example, the user presses
  * Ctrl-Z, runs `replab down`, and returns with `fg`. The next request then fails with EPIPE, and Node.js discards the
- * unread replies that end the streams. A crash leaves the cluster's record unchanged, and `down` does not.
+ * unread replies that end the streams. A crash leaves the cluster's record unchanged, and `down` does not. If `down` or
+ * `up` has also run since a crash, the record no longer shows the crash, and the cluster counts as taken down.
  */
 function wasTakenDown(before: ReadRecord, now: ReadRecord): boolean {
   if (now.type !== 'record') return now.type === 'missing';

@@ -13,7 +13,10 @@ export async function awaitExiting(group: number, withinMs: number): Promise<voi
   await pollUntil(() => !pids.some((pid) => isExiting(pid, group)), { pauseMs: 2, withinMs });
 }
 
-/** The kernel frees the memory first. The last thread closes the files, and the main thread can be a zombie by then. */
+/**
+ * A process is exiting from when the kernel has freed its memory until its last thread has ended. That thread closes the
+ * files, and the main thread can be a zombie by then. A server that still runs its own shutdown code does not count.
+ */
 function isExiting(pid: number, group: number): boolean {
   const stat = readProcStat(pid);
   if (stat === null || stat.group !== group || stat.hasMemory) return false;

@@ -171,8 +171,9 @@ export class RunningNode {
   }
 
   /**
-   * The throttle may let only one request pass, so the shard that was served longest ago is first. A plain rotation would
-   * be unfair: a timer can fire before the token is there, and a shard that is awake for a heartbeat can take it.
+   * The throttle may let only one request pass, so the shard that was served longest ago is first. It can still miss the
+   * token, for example to a shard that is already awake for a heartbeat. It then stays first, whereas a plain rotation
+   * would send it to the back.
    */
   #wakeAll(): void {
     const { requests } = this.#clients;
