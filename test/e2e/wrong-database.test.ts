@@ -1,3 +1,4 @@
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
@@ -137,4 +138,16 @@ describe.runIf(hasClients())('a server with the address of its database in its s
     expect(stdout + stderr).not.toMatch(/REPLAB_PROBE|proves nothing/);
     expect([exit, connections, readFileSync('probes', 'utf8')]).toEqual([code, 1, '\n']);
   });
+});
+
+test('a `.env` that is a named pipe stays unopened, so the program gets what its writer sends', async () => {
+  enterProject({});
+  execFileSync('mkfifo', ['.env']);
+  // Only the first reader gets the variable. Each later one gets no data, so that the test fails and does not hang.
+  const writer = spawn('sh', ['-c', `trap '' PIPE; echo API_KEY=abc >.env; while :; do : >.env; done`], {
+    stdio: 'ignore',
+  });
+  atEnd(() => void writer.kill());
+  const { exit, stderr } = await own.run(['run', '--nodes', '1', '--', 'grep', '-q', 'API_KEY', '.env']);
+  expect(exit, stderr).toBe(0);
 });

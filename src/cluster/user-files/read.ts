@@ -1,5 +1,5 @@
 /** The rules for every file that a user gives: its limits and its encoding. */
-import { closeSync, constants, existsSync, fstatSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { decodeFile, type DecodeOptions } from '../../lib/decode-file.ts';
 import {
@@ -34,17 +34,13 @@ export function decodeUserText(bytes: Uint8Array, source: string, options: Decod
  * uses `readText` of cluster/user-files/input.ts.
  */
 export function readUserFile(path: string, limit: InputLimit, options: DecodeOptions = {}): string {
-  // Without O_NONBLOCK, opening a pipe waits for its writer.
-  const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  try {
-    const file = fstatSync(fd);
-    if (!file.isFile() && !file.isDirectory())
-      throw new ReplabError('usage', { message: `${path} is no regular file.` });
-    if (file.isFile() && file.size > limit.bytes) throw tooLarge(path, limit);
-    return decodeUserText(readFileSync(fd), path, options);
-  } finally {
-    closeSync(fd);
-  }
+  // The type is checked before the file is opened. To open a named pipe wakes its writer, such as a secret manager that
+  // serves `.env`, and the data that it writes are then lost to the user's program.
+  const file = statSync(path);
+  if (!file.isFile() && !file.isDirectory())
+    throw new ReplabError('usage', { message: `${path} is no regular file.` });
+  if (file.isFile() && file.size > limit.bytes) throw tooLarge(path, limit);
+  return decodeUserText(readFileSync(path), path, options);
 }
 
 export function tooLarge(source: string, limit: InputLimit): ReplabError {
