@@ -43,7 +43,7 @@ describe('report', () => {
     const [whole] = (await json<Reported>('report', '-o', file)).clusters;
     expect(whole).toMatchObject({ operations: load.ops + 2, lostWrites: lost.count });
     expect(/<pre>replab up[^<]*/.exec(readFileSync(file, 'utf8'))?.[0]).toMatch(
-      /replab up[^]*replab isolate n1[^]*replab load --seed \d+ --json register[^]*replab reset[^]*replab put x \S+two words/,
+      /up -c rerun[^]*isolate -c rerun n1[^]*load -c rerun --seed \d+ --json register[^]*reset -c rerun[^]*put -c rerun x \S+two words/,
     );
   });
 

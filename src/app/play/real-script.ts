@@ -2,9 +2,9 @@
  * "Run this for real": a story as a shell script for a real cluster. A command of replab waits for its answer, but not for
  * the cluster, so the script waits wherever the story did:
  *
- *     replab put order book
- *     replab wait converged
- *     replab isolate n1
+ *     replab put order book -c playground
+ *     replab wait converged -c playground
+ *     replab isolate n1 -c playground
  *
  * What no script can repeat gets a comment, and counts as a caveat.
  */
@@ -19,19 +19,24 @@ export interface RealScript {
 
 export function writeRealScript(recording: Recording): RealScript {
   const { story, steps } = recording;
-  const lines = [`replab up ${formatSetup(story.setup)}`];
+  const lines = [formatCommand(`up ${formatSetup(story.setup)}`)];
   let caveats = 0;
   for (const [i, step] of steps.entries()) {
     const found = listCaveats(recording, i);
     caveats += found.length;
     lines.push(...found.map((text) => `# ${text}`));
-    if (step.command.kind !== 'drop') lines.push(`replab ${step.line}`);
+    if (step.command.kind !== 'drop') lines.push(formatCommand(step.line));
 
     const nextMs = story.steps[i + 1]?.afterMs ?? null;
     if (nextMs === null) lines.push(...listWaits(recording, step));
     else if (nextMs >= 500) lines.push(`sleep ${(nextMs / 1000).toFixed(1)}`);
   }
-  return { lines: [...lines, 'replab status', 'replab down'], caveats };
+  return { lines: [...lines, formatCommand('status'), formatCommand('down')], caveats };
+}
+
+/** Each line names the script's own cluster. Without `-c`, it would act on any cluster that the user has up. */
+function formatCommand(line: string): string {
+  return `replab ${line} -c playground`;
 }
 
 function listCaveats({ story, steps, flights }: Recording, index: number): readonly string[] {
@@ -73,5 +78,5 @@ function listWaits(
   const seconds = Math.ceil((activeUntilMs - doneMs) / 1000);
   if (seconds > 1) return [`sleep ${seconds + 1}`];
   if (activeUntilMs === doneMs) return [];
-  return isEqual && hasSpread ? ['replab wait converged'] : ['sleep 1'];
+  return isEqual && hasSpread ? [formatCommand('wait converged')] : ['sleep 1'];
 }

@@ -29,7 +29,7 @@ export function describeClusterRun(
       seed: started?.seed?.toString() ?? null,
       version,
     }),
-    again: writeRepeatScript(commands, log.isComplete),
+    again: writeRepeatScript(spec.name, commands, log.isComplete),
     timelines,
     story: [],
   };

@@ -47,6 +47,7 @@ test('a hint names the same key in bash and in replab shell', () => {
 test('the script of a page gives sh the same key and the same input', () => {
   const put = { line: `put ${quoteLiterally(key)} -`, beganMs: 0, endedMs: 0 };
   const script = writeRepeatScript(
+    'c1',
     [
       { ...put, input: key },
       { ...put, input: null },
@@ -54,6 +55,6 @@ test('the script of a page gives sh the same key and the same input', () => {
     true,
   ).join('\n');
   expect(guardText(script)).toBe(script);
-  const echo = 'replab() { printf %s "$2"; cat; }';
+  const echo = 'replab() { printf %s "$4"; cat; }';
   expect(execFileSync('sh', ['-c', `${echo}\n${script}`], { encoding: 'utf8' })).toBe(key + key);
 });

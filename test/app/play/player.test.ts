@@ -79,6 +79,11 @@ test('the script waits for convergence only without a cut, and says if the clust
   expect(script('--failover naive', [...slow, 'cut n1,n2:n1,n2'])).toContain('did not come to rest');
 });
 
+test("each command of a script names its own cluster, so it cannot harm the visitor's", () => {
+  const lines = examples.flatMap(({ story }) => writeRealScript(recordStory(story)).lines);
+  expect(lines.filter((line) => !/^replab .* -c playground$|^sleep |^# /.test(line))).toEqual([]);
+});
+
 test('a write shows only its copies, and the confirmations if its client waits for them', () => {
   const listShown = (up: string) =>
     recordStory(createStory(up, ['put a fig']))
@@ -106,10 +111,10 @@ test('a dropped copy leaves its follower stale until the leader sends it again',
     values: ['fig', 'fig', 'fig'],
   });
   expect(writeRealScript(player.recording).lines.slice(1, -3)).toEqual([
-    'replab put a fig',
+    'replab put a fig -c playground',
     '# Not possible: no command drops one message ("fig" from n1 to n3).',
     '# May differ: this came 50 ms after the last step, before the cluster was at rest.',
-    'replab get a --at n3',
+    'replab get a --at n3 -c playground',
   ]);
 });
 

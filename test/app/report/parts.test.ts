@@ -27,13 +27,27 @@ test('the script of a run keeps its pauses, and commands that ran at the same ti
     { line: 'load register', beganMs: 600, endedMs: 5600 },
     { line: 'kill n1', beganMs: 2600, endedMs: 2700 },
   ];
-  expect(writeRepeatScript(commands, false)).toEqual([
-    'replab up',
-    'replab load register &',
+  expect(writeRepeatScript('c1', commands, false)).toEqual([
+    'replab up -c rerun',
+    'replab load -c rerun register &',
     'sleep 2.0',
-    'replab kill n1',
+    'replab kill -c rerun n1',
     '# More commands ran, which are not listed.',
   ]);
+});
+
+test.for([
+  [['up -c c1', 'kill --cluster c1 n1'], 'kill -c rerun n1'],
+  [['up -cc1', 'reset --cluster=c1 --json'], 'reset -c rerun --json'],
+  [['up', String.raw`put c1 'it'\''s -c c1 '`], String.raw`put -c rerun c1 'it'\''s -c c1 '`],
+  [['up', 'put -c c1 -- -c c1'], 'put -c rerun -- -c c1'],
+  [['run --leave-up -- true', 'kill n1'], 'kill -c rerun n1'],
+  [['run -- sh -c c1'], 'run -- sh -c c1'],
+  // Nothing starts an attached cluster again.
+  [['put x 1'], 'put -c c1 x 1'],
+] as const)('the script of %j acts on no other cluster', ([lines, last]) => {
+  const commands = lines.map((line, i) => ({ line, beganMs: i * 10, endedMs: i * 10 + 5 }));
+  expect(writeRepeatScript('c1', commands, true).at(-1)).toBe(`replab ${last}`);
 });
 
 const faces = engines.flatMap(({ modes }) => Object.values(modes).map(({ descriptor: face }) => face));
