@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { playModes } from '../../src/app/play/setup.ts';
 import { createRng } from '../../src/lib/rng.ts';
 import { hasBrowser, launchBrowser } from '../support/browser.ts';
-import { tempDir } from '../support/until.ts';
+import { enterTempDir, tempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
 
 const own = shell();
@@ -23,6 +23,21 @@ test('the playground is one file of under 250 kB gzipped, and replaces no other 
   writeFileSync(notes, 'mine');
   expect(await own.say(['playground', notes])).toMatchObject({ exit: 3 });
   expect(readFileSync(notes, 'utf8')).toBe('mine');
+});
+
+test('it replaces a page that the user names, but without a name only an earlier playground', async () => {
+  enterTempDir();
+  const file = 'replab-playground.html';
+  writeFileSync(file, '<title>mine</title>');
+  expect(await own.say(['playground'])).toMatchObject({
+    exit: 3,
+    stderr: expect.stringContaining('is no playground'),
+  });
+  expect(readFileSync(file, 'utf8')).toBe('<title>mine</title>');
+
+  expect(await own.ok('playground', file)).toMatch(/^replaced replab-playground\.html/);
+  expect(await own.json('playground')).toMatchObject({ replaced: true });
+  expect(await own.json('playground', 'new.html')).toMatchObject({ replaced: false });
 });
 
 /** Presses a button, by a click or by Tab and Enter. */
