@@ -10,6 +10,20 @@ function replicaOf({ nodes }: SingleLeaderSnapshot, id: string, shard: number) {
 
 // x is in the first of two shards, y in the second.
 describe('up --shards 2', () => {
+  test('if only shard 1 has no leader, the advice names it, and `failover` warns before it takes shard 0', async () => {
+    const { ok, say, run } = await cluster('--shards', '2');
+    await ok('kill', 'n2');
+    for (const flags of [[], ['--shard', '1']])
+      expect((await say(['wait', 'leader', '--timeout', '1s', ...flags])).stderr).toMatch(
+        /promote -c c1 n\d --shard 1/,
+      );
+
+    const { exit, stdout, stderr } = await run(['failover', '--json']);
+    expect([exit, JSON.parse(stdout)]).toMatchObject([0, { shard: 0 }]);
+    expect(stderr).toMatch(/^warning: This command changes shard 0.*`--shard 1`/);
+    expect((await run(['switchover', '--shard', '0'])).stderr).not.toContain('warning');
+  });
+
   test('one leader’s link to a follower is cut: that shard lags there, and the other is current', async () => {
     const { ok, say, json } = await cluster('--shards', '2');
     expect(await ok('put', 'x', '1')).toMatch(/^ok 1@n1\/3, on \d of 3 nodes, shard 0\n$/);

@@ -17,6 +17,8 @@ export interface Unmet {
   /** The supervisor's finding, if that is the reason. */
   readonly finding?: HealthFinding;
   readonly needsRepair?: boolean;
+  /** The shard that misses the condition, if there are several. */
+  readonly shard?: number;
 }
 
 export function unmet(node: NodeId | null, clause: string): Unmet {
@@ -72,7 +74,7 @@ export function inEveryShard(create: () => Condition): Condition {
     const found = all[first] ?? null;
     return found === null || shards.length === 1
       ? found
-      : { ...found, text: `${found.text} (shard ${first})` };
+      : { ...found, shard: first, text: `${found.text} (shard ${first})` };
   };
 }
 

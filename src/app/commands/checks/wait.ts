@@ -86,8 +86,10 @@ export const waitCommand = defineCommand({
           awaitsData.includes(args.condition) && missing.node !== null
             ? lagTrouble(missing.node, snapshot)
             : null;
+        const shard = options.shard ?? missing.shard;
         throw new ReplabError('timeout', {
           cluster: cluster.name,
+          ...(shard !== undefined && { shard }),
           what: `Waiting for ${args.condition}`,
           ...describeLimit(context.timeoutMs),
           detail: lag === null ? missing.text : `${missing.text}; ${lag.because}`,

@@ -22,8 +22,10 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 
 type Promotion = Methods['promote'];
 
-/** `asked.node` is a name, a selector such as `@follower`, or null to let the cluster choose. */
-export function changeLeader(context: Context, asked: Promotion['params']): Promise<CommandResult> {
+/** `node` is a name, a selector such as `@follower`, or null to let the cluster choose. `shard` is null without `--shard`. */
+type AskedChange = Omit<Promotion['params'], 'shard'> & { readonly shard: number | null };
+
+export function changeLeader(context: Context, asked: AskedChange): Promise<CommandResult> {
   const endMs = performance.now() + context.timeoutMs;
   return withCluster(context, async (cluster) => {
     const first = await snapshotToSelect([asked.node], cluster);
@@ -35,6 +37,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       listAwaited(first).length === 0
         ? first
         : await waitForSilentNodes(cluster, listAwaited, endMs - performance.now());
+    if (asked.shard === null) warnOfVacantShards(context, snapshot);
     const answer = await cluster.request('promote', { ...asked, node, shard }, relayProgress(context));
 
     const losses = await findLosses(cluster, snapshot);
@@ -92,10 +95,22 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
   });
 }
 
+/** Without `--shard`, the command replaces the leader of shard 0, even if the user has just killed that of shard 1. */
+function warnOfVacantShards(context: Context, { health }: Snapshot): void {
+  const vacant = health.shards.filter(
+    ({ writers, silentWriters = [] }) => writers.length + silentWriters.length === 0,
+  );
+  if (vacant[0]?.shard === 0) return;
+  for (const { shard } of vacant)
+    context.warn(
+      `This command changes shard 0, which has a leader. Shard ${shard} has none: for that one, add \`--shard ${shard}\`.`,
+    );
+}
+
 /** The silent nodes that must answer before the leader changes. `snapshot` has only the shard in question. */
 function listSilentToAwait(
   snapshot: Snapshot,
-  asked: Promotion['params'],
+  asked: AskedChange,
   { kind }: ClusterConnection,
 ): readonly NodeView[] {
   const { writers, roles, silentWriters = [] } = snapshot.health.shards[0]!;

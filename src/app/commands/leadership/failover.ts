@@ -30,7 +30,7 @@ export const failoverCommand = defineCommand({
     changeLeader(context, {
       way: 'failover',
       node: options.to,
-      shard: options.shard ?? 0,
+      shard: options.shard,
       force: false,
       killsOld: options['kill-old'],
     }),

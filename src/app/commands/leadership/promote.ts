@@ -28,5 +28,5 @@ export const promoteCommand = defineCommand({
     },
   ],
   run: (context, { args, options }) =>
-    changeLeader(context, { node: args.node, shard: options.shard ?? 0, force: options.force }),
+    changeLeader(context, { node: args.node, shard: options.shard, force: options.force }),
 });

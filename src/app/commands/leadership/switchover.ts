@@ -22,5 +22,5 @@ export const switchoverCommand = defineCommand({
     { run: 'replab switchover n3', does: 'hand over to n3' },
   ],
   run: (context, { args, options }) =>
-    changeLeader(context, { way: 'switchover', node: args.node, shard: options.shard ?? 0, force: false }),
+    changeLeader(context, { way: 'switchover', node: args.node, shard: options.shard, force: false }),
 });

@@ -64,7 +64,8 @@ export function recountFailovers({
     leaders.length === 0 && !health.shards.some(({ silentWriters = [] }) => silentWriters.length > 0);
   const waitsForUser =
     isVacant && options['failover'] === 'manual' && (options['publish'] ?? 'all') === 'all';
-  const manual = 'failover is manual: no follower takes over until you run `failover` or `promote`';
+  const inShards = health.shards.length > 1 ? ' with `--shard N` for each shard' : '';
+  const manual = `failover is manual: no follower takes over until you run \`failover\` or \`promote\`${inShards}`;
   return [...describeFailovers(failovers), ...(waitsForUser ? [manual] : [])];
 }
 

@@ -32,6 +32,12 @@ test('nobody is asked for a failover while the leader is only silent', () => {
   ).toEqual([]);
 });
 
+test('with several shards, the advice to fail over names --shard', () => {
+  const failovers = { count: 0, unnecessary: 0, list: [] };
+  const seen = { failovers, leaders: [], options: { failover: 'manual' }, health: { shards: [{}, {}] } };
+  expect(recountFailovers(seen).join()).toContain('`--shard N`');
+});
+
 test.for([
   [[], { failover: 'manual' }, true],
   [['n1'], { failover: 'manual' }, false],
