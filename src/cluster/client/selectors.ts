@@ -7,6 +7,7 @@ import { findMode, replicationModes } from '../../replication/modes.ts';
 import { compareNodes, isNodeId, type NodeId } from '../../replication/node-id.ts';
 import { waitForSilentNodes } from './await-answers.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
+import { findSlowdownMs } from './slowed-nodes.ts';
 
 export interface SelectOptions {
   /** The random choices of the command. The command shows afterwards which node `@random` was. */
@@ -72,10 +73,23 @@ export function snapshotToSelect(
   return waitForSilentNodes(cluster, (snapshot) => names.flatMap((name) => listAwaited(name, snapshot)));
 }
 
+/** A node with a slow disk is awaited only if the selector would match nothing without it, as `@leader` would. */
+function listAwaited(name: string, snapshot: Snapshot): readonly NodeView[] {
+  const silent = listSilentCandidates(name, snapshot);
+  const [, role = name.slice(1), which] = oneOfRole.exec(name) ?? [];
+  const needed = ofSides.test(name) ? 'leader' : role;
+  const index = Number(which) || 0;
+  const hasMatch = snapshot.health.shards.every(({ roles }) => roles[needed]?.[index] !== undefined);
+  return hasMatch ? silent.filter((node) => findSlowdownMs(node, snapshot) === 0) : silent;
+}
+
 /** The selectors whose nodes follow from the writers alone. */
 const ofWriters = /^@(leaders?|minority|majority)$/;
+/** These always match some nodes, but the right ones only if the leader is known. */
+const ofSides = /^@(minority|majority)$/;
 
-function listAwaited(name: string, snapshot: Snapshot): readonly NodeView[] {
+/** The silent nodes that the selector may match once they answer. */
+function listSilentCandidates(name: string, snapshot: Snapshot): readonly NodeView[] {
   const [, role, which] = oneOfRole.exec(name) ?? [];
   if (role === undefined && !Object.hasOwn(roleSelectors, name)) return [];
   const writers = listSilentWriters(snapshot);

@@ -8,12 +8,14 @@ import { clusterAt } from './cluster-at.ts';
 import { busy, node, sample } from './sample.ts';
 
 /** A cluster in which n1 leads, and one node is busy in the first round and answers from the second on. */
-function busyOnce(id: string): ClusterConnection {
+function busyOnce(id: string, fault?: string): ClusterConnection {
+  const hit = { frames: 0, bytes: 0, counts: {} };
+  const faults = fault ? [{ id: 'f1', kind: 'disk', text: fault, sinceMs: 0, untilMs: null, hit }] : [];
   let seq = 0;
   const snapshot = () => {
     seq += 1;
     const nodes = ['n1', 'n2', 'n3'].map((one) => node(one, one === id && seq === 1 ? busy : {}));
-    return Promise.resolve(sample({ nodes, seq }));
+    return Promise.resolve(sample({ nodes, seq, faults }));
   };
   return { ...clusterAt({}, null), freshSnapshot: snapshot };
 }
@@ -53,6 +55,35 @@ test.for([
 ] as const)('%s with a busy %s is %s in round %i', async ([text, id, truth, round]) => {
   const judged = await judgeExpectation(compile(text, {}, 'single-leader'), busyOnce(id), 0, Infinity);
   expect(judged).toMatchObject({ verdict: { truth }, round });
+});
+
+test.for([
+  ['@followers', 'n3', 1],
+  ['@lagging', 'n3', 2],
+  ['@follower.0', 'n2', 1],
+  ['@follower.1', 'n3', 2],
+  ['@leader', 'n1', 2],
+  ['@minority', 'n1', 2],
+] as const)('%s with a slow disk at %s selects in round %i', async ([word, id, seq]) => {
+  expect(await snapshotToSelect([word], busyOnce(id, `disk ${id} slow 10s`))).toMatchObject({ seq });
+});
+
+// n3 has not answered for 3.2 s.
+test.for([
+  ['$count(nodes[role="leader"]) = 1', 'disk n3 slow 10s', true, 1, ['n3']],
+  ['$count(nodes[role="leader"]) = 2', 'disk n3 slow 2s', false, 1, ['n3']],
+  ['$count(nodes[role="follower"]) = 2', 'disk n3 slow 10s', true, 2, []],
+  ['$count(leaders) = 1', 'disk n3 slow 10s', true, 1, []],
+  ['$count(nodes[role="leader"]) = 1', 'disk n2 slow 10s', true, 2, []],
+  ['$count(nodes[role="leader"]) = 1', 'disk n3 full', true, 2, []],
+] as const)('%s under `%s` is %s in round %i', async ([text, fault, truth, round, slowed]) => {
+  const judged = await judgeExpectation(
+    compile(text, {}, 'single-leader'),
+    busyOnce('n3', fault),
+    0,
+    Infinity,
+  );
+  expect(judged).toMatchObject({ verdict: { truth }, round, slowed });
 });
 
 test('an expectation is not decided if the time ends before the node answers', async () => {

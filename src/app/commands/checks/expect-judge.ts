@@ -6,10 +6,12 @@ import {
   type Expectation,
 } from '../../../cluster/client/expectation/expectation.ts';
 import type { ExpectationVerdict } from '../../../cluster/client/expectation/judge.ts';
+import { findSlowdownMs } from '../../../cluster/client/slowed-nodes.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeFields } from '../../../replication/status/observer.ts';
-import { describeSilence, type Snapshot } from '../../../model/snapshot.ts';
+import { describeSilence, type NodeView, type Snapshot } from '../../../model/snapshot.ts';
 import { listAwaitedNodes } from '../../../cluster/client/expectation/awaited-nodes.ts';
 
 /**
@@ -22,6 +24,8 @@ export interface JudgedExpectation {
   readonly round: number | null;
   readonly rounds: number;
   readonly waitedMs: number;
+  /** The nodes that could have changed the verdict, but have not answered because of a slow disk. */
+  readonly slowed: readonly NodeId[];
 }
 
 /**
@@ -35,13 +39,17 @@ export async function judgeExpectation(
   endMs: number,
 ): Promise<JudgedExpectation> {
   if (cluster === null)
-    return { verdict: await expectation.judge(null), round: null, rounds: 0, waitedMs: 0 };
+    return { verdict: await expectation.judge(null), round: null, rounds: 0, waitedMs: 0, slowed: [] };
   const dueMs = performance.now() + withinMs;
   let verdict: ExpectationVerdict | null = null;
+  let slowed: readonly NodeId[] = [];
   const findReason = async (snapshot: Snapshot): Promise<string | null> => {
     verdict = await expectation.judge(snapshot);
-    const [silent] = listAwaitedNodes(expectation.text, snapshot);
-    if (silent === undefined) return verdict.truth === true || performance.now() >= dueMs ? null : 'not true';
+    const isTrue = verdict.truth === true;
+    const relevant = listAwaitedNodes(expectation.text, snapshot);
+    const silent = relevant.find((node) => isWorthWaitingFor(node, snapshot, isTrue));
+    slowed = silent === undefined ? [...new Set(relevant.map(({ id }) => id))] : [];
+    if (silent === undefined) return isTrue || performance.now() >= dueMs ? null : 'not true';
     verdict = { ...verdict, truth: null, unknown: `${silent.id} ${describeSilence(silent)}` };
     return 'not decided';
   };
@@ -51,7 +59,13 @@ export async function judgeExpectation(
   const { snapshot, rounds, waitedMs } = await waitFor(cluster.freshSnapshot, findReason, Infinity, {
     cutoffAtMs,
   });
-  return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs };
+  return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs, slowed };
+}
+
+/** A node with a slow disk may never answer. Only before an expectation fails does it get the time to end one commit. */
+function isWorthWaitingFor(node: NodeView, snapshot: Snapshot, isTrue: boolean): boolean {
+  const slowdownMs = findSlowdownMs(node, snapshot);
+  return slowdownMs === 0 || (!isTrue && node.busyMs <= slowdownMs);
 }
 
 /** `mode`: the mode of the cluster; null without a cluster. */
