@@ -19,13 +19,13 @@ async function init(files: Record<string, string>) {
   enterProject(files);
   const { warnings } = await own.json<{ warnings: string[] }>('init');
   const text = readFileSync('replab.yaml', 'utf8');
-  const { check, engine, ...rest } = parse(text) as Record<string, unknown>;
-  expect(check).toEqual(['wrong-database', 'split-values']);
+  const { check, engine, ...rest } = (parse(text) ?? {}) as Record<string, unknown>;
+  expect(check).toEqual(engine === undefined ? undefined : ['wrong-database', 'split-values']);
   // These two warnings depend on the machine, and on an engine that most tests leave out.
   const others = warnings.filter((line) => !/is not installed|cannot tell the database\.$/.test(line));
   return {
     text,
-    values: { ...(engine !== null && { engine }), ...rest } as Record<string, unknown>,
+    values: { ...(engine != null && { engine }), ...rest } as Record<string, unknown>,
     warnings: others.join('\n'),
   };
 }
@@ -305,8 +305,27 @@ test('the JSON of init marks a command that runs migrations', async () => {
   ]);
 });
 
+test('a project without a sign of a database runs on the built-in nodes', async () => {
+  await init({ 'package.json': '{"dependencies": {"express": "5"}}', '.env': 'API_URL=https://a.example' });
+  const { exit, stderr } = await own.run(['run', '--nodes', '1', '--', 'sh', '-c', 'test -n "$REDIS_URL"']);
+  expect(exit, stderr).toBe(0);
+});
+
+test.for<Record<string, string>>([
+  { '.env': 'DB_HOST=localhost' },
+  { '.env.example': 'REDIS_URL=' },
+  { '.env': 'STORE=mongodb+srv://a.example/shop' },
+  { 'compose.yaml': compose('mongo:8') },
+  { 'manage.py': '' },
+  { 'db/schema.sql': '' },
+  { 'api/requirements.txt': 'psycopg[binary]==3.2' },
+  { 'go.mod': 'require github.com/jackc/pgx/v5 v5.7.1' },
+])('with the sign %j, the engine stays empty', async (files) => {
+  expect((await init(files)).text).toMatch(/^engine:$/m);
+});
+
 test('a file without an engine is refused until the user chooses one', async () => {
-  await init({});
+  await init({ 'package.json': '{"dependencies": {"pg": "8"}}' });
   expect(await own.run(['run', '--', 'true'])).toMatchObject({
     exit: 3,
     stderr: expect.stringContaining('engine has no value. Name the database'),

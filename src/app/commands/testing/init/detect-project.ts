@@ -5,6 +5,7 @@
 import type { EngineRow } from '../../../../engines/engine-row.ts';
 import { mapVariables } from '../../../programs/project/database-variables.ts';
 import { detectCommands, type Command } from './commands.ts';
+import { hasDatabaseSign } from './database-signs.ts';
 import { findFrameworks } from './frameworks.ts';
 import { chooseMigrations } from './migrations.ts';
 import { Project, type Detected } from './project.ts';
@@ -20,6 +21,8 @@ export interface Detection {
   readonly downloads: readonly string[];
   /** The project has no engine, but a server that only `--upstream` can drill. */
   readonly needsUpstream: boolean;
+  /** The project shows a sign of a database, even if its engine is not known. */
+  readonly usesDatabase: boolean;
 }
 
 export async function detectProject(): Promise<Detection> {
@@ -49,7 +52,9 @@ export async function detectProject(): Promise<Detection> {
   const schema = chooseSchema(project, main?.engine, setup, serverMigrates);
   values.push(...schema, ...env, ...commands.filter((command) => command !== setup));
   const needsUpstream = main === undefined && listForeignImages(tiers).length > 0;
-  return { values, warnings: [...project.warnings], downloads, needsUpstream };
+  const usesDatabase =
+    main !== undefined || frameworks.length > 0 || hasDatabaseSign(project, tiers, variables);
+  return { values, warnings: [...project.warnings], downloads, needsUpstream, usesDatabase };
 }
 
 /**

@@ -31,8 +31,8 @@ interface TemplateEntry {
   readonly key: ProjectKey;
   readonly comment: string;
   /** The YAML value in the commented line, if no value was detected. */
-  readonly sample?: string;
-  /** A line that is not commented out, in place of the sample. */
+  readonly sample: string;
+  /** A line that is not commented out, in place of the sample, for a project with a sign of a database. */
   readonly fallback?: string;
 }
 
@@ -40,6 +40,7 @@ const template: readonly TemplateEntry[] = [
   {
     key: 'engine',
     comment: 'The database: postgres, mysql, mariadb, redis or etcd. @VERSION is optional.',
+    sample: 'postgres',
     // An empty value is refused. Without the key, replab would start its built-in nodes, and leave DATABASE_URL as it is.
     fallback: 'engine:\n',
   },
@@ -58,6 +59,7 @@ const template: readonly TemplateEntry[] = [
     key: 'check',
     comment:
       'wrong-database refuses a program that may use your own database. split-values fails a sweep if a retry splits a token or id in two.',
+    sample: '[wrong-database, split-values]',
     fallback: 'check: [wrong-database, split-values]\n',
   },
   {
@@ -102,8 +104,14 @@ export async function writeProjectFile(): Promise<DocumentResult> {
       `${existing} already exists, and init overwrites nothing. Edit it, or remove it first.`,
     );
 
-  const { values, warnings: detectionWarnings, downloads, needsUpstream } = await detectProject();
-  replaceUserFile('init', path, formatFile(values));
+  const {
+    values,
+    warnings: detectionWarnings,
+    downloads,
+    needsUpstream,
+    usesDatabase,
+  } = await detectProject();
+  replaceUserFile('init', path, formatFile(values, usesDatabase));
 
   const detected = listActiveValues(values);
   const isKnown = (key: string): boolean => detected.some((entry) => entry.key === key);
@@ -116,7 +124,11 @@ export async function writeProjectFile(): Promise<DocumentResult> {
     const missingForDrill = missing.map((key) => (key === 'engine' ? 'upstream' : key));
     sentences.push(`For a drill, fill in ${joinWithAnd(missingForDrill)}.`);
   } else {
-    if (!isKnown('engine')) sentences.push('replab refuses the file until you fill in engine.');
+    if (!usesDatabase)
+      sentences.push(
+        'The project shows no sign of a database, so replab uses its built-in nodes. If it has one, uncomment engine and check.',
+      );
+    else if (!isKnown('engine')) sentences.push('replab refuses the file until you fill in engine.');
     sentences.push(`For a drill, fill in ${joinWithAnd(missing)}.${adviseOnSchema(isKnown)}`);
   }
   sentences.push(
@@ -174,18 +186,23 @@ function adviseOnSchema(isKnown: (key: ProjectKey) => boolean): string {
   return isKnown('setup') ? '' : ' Unless your server creates its own schema, also fill in init or setup.';
 }
 
-function formatFile(values: readonly Detected[]): string {
-  const blocks = template.map((entry) => formatBlock(entry, values));
+function formatFile(values: readonly Detected[], usesDatabase: boolean): string {
+  const blocks = template.map((entry) => formatBlock(entry, values, usesDatabase));
   return ['# Options for replab. `replab help running` describes this file.\n', ...blocks].join('\n');
 }
 
 /** The comment and the setting of one key. */
-function formatBlock({ key, comment, sample, fallback }: TemplateEntry, values: readonly Detected[]): string {
+function formatBlock(
+  { key, comment, sample, fallback }: TemplateEntry,
+  values: readonly Detected[],
+  usesDatabase: boolean,
+): string {
   const guesses = values.filter((guess) => guess.key === key);
   const risk = guesses[0]?.risk;
   const notes = risk === undefined ? comment : `${comment} Check this guess first: ${escapeControls(risk)}.`;
   const head = commentOut(fold(notes, 78).join('\n'));
-  if (guesses.length === 0) return head + (fallback ?? commentOut(`${key}: ${sample}`));
+  if (guesses.length === 0 && usesDatabase && fallback !== undefined) return head + fallback;
+  if (guesses.length === 0) return head + commentOut(`${key}: ${sample}`);
 
   const value = key === 'env' ? toEnvMap(guesses) : guesses[0]!.value;
   const setting = stringify({ [key]: value }, { lineWidth: 0 });
