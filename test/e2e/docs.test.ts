@@ -7,7 +7,7 @@ import { codeBlocksOf } from '../house/markdown.ts';
 import { installed } from '../support/installed.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
-import { shell } from './replab.ts';
+import { cluster, shell } from './replab.ts';
 
 /** The commands of each page, as they stand there: the blocks of a page are one session. */
 const scripts = readTopics().flatMap(({ name }) => {
@@ -46,10 +46,13 @@ describe('commands that a page shows', () => {
       const { env, json } = shell();
       // One process for all lines of a topic is faster, where they need no other program.
       const isPlain = !/[$|]|^echo /m.test(script);
-      const [program, args] = isPlain ? ['replab', ['shell']] : ['bash', ['-eo', 'pipefail', '-c', script]];
+      const lines = script.replaceAll(/^(?:export|unset) REPLAB_CLUSTER.*/gm, '');
+      const [program, args] = isPlain
+        ? ['replab', ['shell', '-c', 'example']]
+        : ['bash', ['-eo', 'pipefail', '-c', script]];
       const { exitCode, all } = await execa(program, args, {
         cwd: tempDir(),
-        input: isPlain ? script : '',
+        input: isPlain ? lines : '',
         env,
         extendEnv: false,
         all: true,
@@ -60,6 +63,14 @@ describe('commands that a page shows', () => {
       expect(await json('ls')).toMatchObject({ clusters: [] });
     });
   }
+
+  test('leave a running c1 alone if a reader pastes them', async () => {
+    const { env, ok, json } = await cluster('--nodes', '1');
+    await ok('put', 'mine', 'precious');
+    const [block] = codeBlocksOf('docs/lost-writes.md', 'sh');
+    await execa('sh', ['-ec', block!], { cwd: tempDir(), env, extendEnv: false });
+    expect(await json('get', 'mine')).toMatchObject({ value: 'precious' });
+  });
 
   test('end the clusters that they start', () => {
     expect(scripts.length).toBeGreaterThan(4);

@@ -49,6 +49,21 @@ describe('the blocks of the manual', () => {
     expect(blocks.filter(({ language }) => !known.includes(language))).toEqual([]);
   });
 
+  test('that remove a cluster, and those that start it, give it a name of its own', () => {
+    const unsafe: string[] = [];
+    for (const page of files) {
+      let starting = '';
+      for (const { language, text } of listFencedBlocks(page)) {
+        if (language !== 'sh' && language !== 'bash') continue;
+        if (/replab up\b/.test(text)) starting = text;
+        if (!/replab down\b(?!.* -c )/.test(text)) continue;
+        const isNamed = [starting, text].every((one) => one.startsWith('export REPLAB_CLUSTER=example\n'));
+        if (!isNamed || !text.endsWith('unset REPLAB_CLUSTER\n')) unsafe.push(`${page}: ${text}`);
+      }
+    }
+    expect(unsafe).toEqual([]);
+  });
+
   test('each sample of output is named by a test', () => {
     const calls = [...sourcesIn('test', /\.test\.ts$/).values()].flatMap((text) => [
       ...text.replaceAll(/^ *\/\/.*/gm, '').matchAll(/\b(?:expect|find)Sample\(\s*'([^']+)',\s*'([^']+)'/g),

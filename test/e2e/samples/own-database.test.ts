@@ -24,7 +24,7 @@ test('PostgreSQL: a failed --init names the file and the line', async ({ skip })
 test('a reset restores a deleted row on a follower', async () => {
   const init = join(tempDir(), 'schema.sql');
   writeFileSync(init, `${schema}INSERT INTO users VALUES (1, 'ann');\n`);
-  const { ok } = await cluster('--nodes', '2', '--init', init);
+  const { ok } = await cluster('-c', 'example', '--nodes', '2', '--init', init);
 
   await ok('sql', 'DELETE FROM users');
   const reset = await ok('reset');
