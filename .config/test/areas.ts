@@ -9,6 +9,7 @@ interface Area {
   readonly isEngine?: true;
 }
 
+/** `.ci/run` reads the names from this text, so each begins a line, and has only lower-case letters. */
 const areas: Readonly<Record<string, Area>> = {
   course: {
     files: [

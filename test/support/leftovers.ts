@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { linkDownloads } from './downloads.ts';
 import { until } from './until.ts';
@@ -23,9 +23,13 @@ export function setup(): () => Promise<void> {
   linkDownloads(cache);
   Object.assign(process.env, cache);
   // After Ctrl-C no test takes its clusters down, and a supervisor does not end with its parent.
-  process.once('SIGHUP', () => process.exit(129));
+  // These listeners stay, because npm and execa pass a signal on: its second copy would end the cleanup halfway.
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const)
+    process.on(signal, () => process.exit(128 + constants.signals[signal]));
   process.once('exit', () => {
-    for (const line of marked(run)) killQuietly(Number.parseInt(line, 10));
+    // A supervisor may start another node before it is killed.
+    for (let left = marked(run); left.length > 0; left = marked(run))
+      for (const line of left) killQuietly(Number.parseInt(line, 10));
     rmSync(stateHome, { recursive: true, force: true, maxRetries: 5 });
   });
   return async () => {
