@@ -18,7 +18,7 @@ const areas: Readonly<Record<string, Area>> = {
       'e2e/own-labs/*',
       'e2e/engines/labs',
       'e2e/{lab*,course,exercises,paced-labs,playground*,site,task-screen}',
-      'releases/interface',
+      'releases/{interface,playground}',
     ],
   },
   programs: {

@@ -12,12 +12,13 @@ import { keepLabs } from './interface/labs.ts';
 import { findLibraryEntry, readLibraryTypes } from './interface/library.ts';
 import { knowsLine, listProjects, recordPrograms } from './interface/programs.ts';
 import type { InterfaceRecord } from './interface/record.ts';
+import { recordLinks } from './playground/links.ts';
 import { listReleases } from './releases.ts';
 import { listAcceptedFiles, makeAcceptedFile } from './stored/accepted-results.ts';
 import { makeStoredData } from './stored/make.ts';
 import { makeOptionsFile } from './stored/options-file.ts';
 
-const parts = ['interface', 'stored', 'accepted', 'options'];
+const parts = ['interface', 'stored', 'accepted', 'options', 'playground'];
 const scratch = mkdtempSync(join(tmpdir(), 'rl-add-'));
 try {
   await addRelease();
@@ -53,6 +54,7 @@ async function addRelease(): Promise<void> {
   if (wants('accepted'))
     for (const file of listAcceptedFiles(commands)) await makeAcceptedFile(checkout, folder, file, scratch);
   if (wants('options') && knowsLine(commands, 'init')) await makeOptionsFile(checkout, folder, scratch);
+  if (wants('playground') && knowsLine(commands, 'playground')) await recordLinks(checkout, folder, scratch);
   process.stdout.write(`Wrote ${relative(root, folder)}. Commit it.\n`);
 }
 

@@ -5,9 +5,9 @@ import { isEngineInstalled } from '../e2e/engines/installed.ts';
 import { installed } from '../support/installed.ts';
 import { has, isLinux } from '../support/missing.ts';
 
-/** `project` is a folder of `interface/projects/`. */
+/** `project` is a key of `programLines`. */
 export async function canRunProject(project: string): Promise<boolean> {
-  if (project === 'drill') return installed(['curl'], 'apt install curl');
+  if (['drill', 'upstream', 'drill-checks'].includes(project)) return installed(['curl'], 'apt install curl');
   if (project === 'postgres') return await canUsePostgres();
   if (project === 'two-stores') return await canUseTwoStores();
   return true;

@@ -22,6 +22,7 @@ import {
   runProgram,
 } from './interface/programs.ts';
 import { InterfaceRecord } from './interface/record.ts';
+import { linksName } from './playground/links.ts';
 import { listReleases, listVariants } from './releases.ts';
 import { listAcceptedFiles } from './stored/accepted-results.ts';
 import { optionsName } from './stored/options-file.ts';
@@ -45,7 +46,7 @@ function findBreaks(name: string, today: InterfaceRecord, compare = findGone): s
 
 test('every released command, option, exit code and error code exists', async () => {
   expect(releases).toEqual(
-    expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c', 'f1502d59', '53dd1ea8']),
+    expect.arrayContaining(['f0f1354', '56eacdda', '8c23857c', 'f1502d59', '53dd1ea8', 'c626d1e7']),
   );
   expect(findBreaks('commands', await readCommands(root))).toEqual([]);
 });
@@ -56,8 +57,11 @@ test.for(releases)('%s has the records and files of exactly the features that it
     ...listProjects(commands).map((project) => `interface/programs-${project}.txt`),
     ...listAcceptedFiles(commands),
     ...(knowsLine(commands, 'init') ? [optionsName] : []),
+    ...(knowsLine(commands, 'playground') ? [linksName] : []),
   ];
-  const found = globSync(['interface/programs-*', '*.yaml'], { cwd: join(import.meta.dirname, release) });
+  const found = globSync(['interface/programs-*', '*.yaml', linksName], {
+    cwd: join(import.meta.dirname, release),
+  });
   expect(found.toSorted()).toEqual(expected.toSorted());
 });
 
@@ -99,6 +103,8 @@ describe('the declarations of the library', () => {
 for (const project of Object.keys(programLines))
   test.runIf(await canRunProject(project))(
     `${project}: the programs of a released project get every released exit code, verdict and field`,
+    // These drills are slow, and `declared.txt` has their fields too.
+    { tags: ['upstream', 'drill-checks'].includes(project) ? ['full'] : [] },
     async () => {
       expect(findBreaks(`programs-${project}`, await recordPrograms(root, project, tempDir()))).toEqual([]);
     },

@@ -1,5 +1,7 @@
 /** Records the exit codes and the JSON of commands that run a program. Each line runs in a copy of `projects/NAME`. */
+import { once } from 'node:events';
 import { cpSync } from 'node:fs';
+import { createServer, type AddressInfo, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { documentsOf } from '../stored/answers.ts';
@@ -54,6 +56,22 @@ export const programLines: Readonly<Record<string, readonly string[]>> = {
     `drill --with redis --only redis:switchover --serve 'node server.mjs'`,
     'run --with nothing',
   ],
+  playground: ['playground', 'playground lecture.html', 'playground notes.md'],
+  upstream: [
+    'drill --only switchover',
+    'drill --upstream SHOP_URL --only stale-dns',
+    'run -- true',
+    'run --file none --check wrong-database -- true',
+  ],
+  'drill-checks': [
+    `drill --only lost-writes --check lost-writes --check busy-loop --restart --serve 'node server.mjs fragile' -- sh probe.sh`,
+  ],
+};
+
+/** The folders of `projects/` that make up a project, if that is not only the folder of its name. */
+const projectFolders: Readonly<Record<string, readonly string[]>> = {
+  upstream: ['drill', 'upstream'],
+  'drill-checks': ['drill'],
 };
 
 /** Whether a release has the command of a line, and each of its options. */
@@ -86,7 +104,8 @@ interface Printed {
 
 /** Returns the folder of the copy. */
 export function copyProject(project: string, dir: string): string {
-  cpSync(join(import.meta.dirname, 'projects', project), join(dir, project), { recursive: true });
+  for (const source of projectFolders[project] ?? [project])
+    cpSync(join(import.meta.dirname, 'projects', source), join(dir, project), { recursive: true });
   return join(dir, project);
 }
 
@@ -96,9 +115,10 @@ export async function runProgram(
   cwd: string,
   line: string,
   flags: readonly string[] = [],
+  variables: Readonly<Record<string, string>> = {},
 ): Promise<{ readonly exitCode: number | undefined; readonly printed: Printed }> {
   const words = [join(checkout, 'bin/replab.js'), ...wordsOf(line).toSpliced(1, 0, '--json', ...flags)];
-  const options = { cwd, env: { XDG_STATE_HOME: dirname(cwd) }, input: '', reject: false };
+  const options = { cwd, env: { ...variables, XDG_STATE_HOME: dirname(cwd) }, input: '', reject: false };
   const { stdout, exitCode } = await execa(process.execPath, words, options);
   // The output of the program comes before the document.
   return { exitCode, printed: documentsOf(stdout.slice(stdout.search(/^\{/m))).at(-1) as Printed };
@@ -111,6 +131,16 @@ function emptyMeasurements(printed: Printed): unknown {
   );
 }
 
+/** A stand-in for the user's own Redis, for `--upstream`. It answers each request as if that were an INCR. */
+async function startUpstream(): Promise<Server> {
+  const server = createServer((socket) => {
+    socket.on('data', () => socket.write(':1\r\n'));
+    socket.on('error', () => socket.destroy());
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return server;
+}
+
 export async function recordPrograms(
   checkout: string,
   project: string,
@@ -118,8 +148,12 @@ export async function recordPrograms(
 ): Promise<InterfaceRecord> {
   const record = new InterfaceRecord();
   const cwd = copyProject(project, dir);
+  await using upstream = project === 'upstream' ? await startUpstream() : null;
+  const address = upstream?.address() as AddressInfo | undefined;
+  const variables = address && { SHOP_URL: `redis://127.0.0.1:${address.port}` };
+
   for (const line of programLines[project]!) {
-    const { exitCode, printed } = await runProgram(checkout, cwd, line);
+    const { exitCode, printed } = await runProgram(checkout, cwd, line, [], variables);
     addValue(record, line, '', exitCode === 0 ? printed : emptyMeasurements(printed));
     record.add(line, '.$?', String(exitCode));
     if (printed.commandExit !== undefined) record.add(line, '.commandExit', String(printed.commandExit));

@@ -1,0 +1,67 @@
+/** Today's playground opens the links that the page of each release wrote. `playground/links.ts` records them. */
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { readTasks } from '../../.config/build-playground.ts';
+import { examples } from '../../src/app/play/examples.ts';
+import { formatValues } from '../../src/app/play/reply.ts';
+import { recordStory } from '../../src/app/play/session.ts';
+import { decodeLink, encodeLink, type Story } from '../../src/app/play/story.ts';
+import { root } from '../support/root.ts';
+import { linksName, type PlayedLink } from './playground/links.ts';
+
+const releases = globSync(`*/${linksName}`, { cwd: import.meta.dirname }).map(dirname);
+const today = 'another-version';
+
+/** What the page shows at the end of a story. */
+function play(story: Story): Omit<PlayedLink, 'link'> {
+  const { steps, flights, frames } = recordStory(story);
+  const { verdicts, data } = frames.at(-1)!;
+  const lines = steps.map(({ line, command, node, reply }, i) => {
+    const dropped = command.kind === 'drop' ? flights[command.flight] : undefined;
+    const words = [dropped === undefined ? line : `drop "${dropped.label}" to ${dropped.to}`];
+    if (node !== null || reply?.why !== null) words.push(reply?.text ?? 'waits…');
+    if (verdicts.has(i)) words.push(verdicts.get(i)!.mark);
+    return words.join(' ');
+  });
+  return { story: lines, values: Object.values(data).map(({ values }) => formatValues(values)) };
+}
+
+test('each release with a playground has links', () => {
+  expect(releases).toEqual(expect.arrayContaining(['c626d1e7']));
+});
+
+describe.for(releases)('the links of %s', (release) => {
+  const all = JSON.parse(readFileSync(join(import.meta.dirname, release, linksName), 'utf8')) as PlayedLink[];
+  const written = all.filter(({ link }) => link.startsWith('v='));
+  const timed = written.filter(({ link }) => link.includes('~'));
+  const untimed = written.filter((played) => !timed.includes(played));
+
+  test('name examples and tasks that exist', () => {
+    const named = all.filter((played) => !written.includes(played)).map(({ link }) => link);
+    const gallery = [
+      ...examples.map(({ name }) => `example=${name}`),
+      ...readTasks(root).map(({ name }) => `task=${name}`),
+    ];
+    expect(named).toContain('example=split-brain');
+    expect(named.filter((link) => !gallery.includes(link))).toEqual([]);
+  });
+
+  test.for(written.map(({ link }) => link))('are read with all settings, commands and times: %s', (link) => {
+    const version = new URLSearchParams(link).get('v')!;
+    expect(encodeLink(decodeLink(link, version).story, version)).toBe(link);
+  });
+
+  test.for(untimed)('without timing have the same outcome: $link', ({ link, ...outcome }) => {
+    expect(play(decodeLink(link, today).story)).toEqual(outcome);
+  });
+
+  // Another version may leave out the times and the dropped messages, and so change the outcome.
+  test.for(timed)('with timing play all their commands: $link', ({ link }) => {
+    const isCommand = (line: string): boolean => !line.startsWith('drop ');
+    const given = new URLSearchParams(link).getAll('do').map((step) => step.replace(/^\d+~/, ''));
+    const { steps } = recordStory(decodeLink(link, today).story);
+    const answered = steps.filter(({ reply }) => reply !== null).map(({ line }) => line);
+    expect(answered.filter(isCommand)).toEqual(given.filter(isCommand));
+  });
+});
