@@ -24,7 +24,7 @@ import { messageOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { InitHost } from './host.ts';
 import { nameInput, readInput } from '../user-files/input.ts';
-import { checkSmallHeap, withSmallHeap } from './small-heap.ts';
+import { checkSmallHeap, withSmallHeap } from '../user-files/small-heap.ts';
 
 export interface DumpFile extends NamedText {
   readonly dump: Dump;

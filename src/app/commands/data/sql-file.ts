@@ -23,7 +23,7 @@ import {
   type DumpFile,
 } from '../../../cluster/init/dump-file.ts';
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
-import { withSmallHeap } from '../../../cluster/init/small-heap.ts';
+import { withSmallHeap } from '../../../cluster/user-files/small-heap.ts';
 import { formatSqlWarnings } from '../shared/sql-text.ts';
 import { waitForSilentNodes, listSilentSoleWriters } from '../../../cluster/client/await-answers.ts';
 

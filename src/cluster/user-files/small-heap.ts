@@ -1,5 +1,5 @@
 import { getHeapSpaceStatistics } from 'node:v8';
-import { limitHeapGrowth } from '../user-files/heap-growth.ts';
+import { limitHeapGrowth } from './heap-growth.ts';
 
 const maxYoungBytes = 16 * 2 ** 20;
 const pollMs = 10;
