@@ -16,6 +16,10 @@ export interface TurnHostOptions<S extends ReplicaStatus = ReplicaStatus> {
 /** How far a turn had come when it failed. Only before the commit is it certain that its requests did not happen. */
 type Phase = 'step' | 'commit' | 'appended';
 
+/** The host's own timer. Without a replica no other timer is set, so a node that gets no message would never try again. */
+const retryTimer = 'retry-recovery';
+const retryMs = 1000;
+
 export interface Clock {
   readonly now: number;
   readonly wall: number;
@@ -44,7 +48,7 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
     this.#accepted = options.accepted;
   }
 
-  /** Why no replica runs, if recovery itself failed. The next turn tries again. */
+  /** Why no replica runs, if recovery itself failed. The next turn tries again, after `retryMs` at the latest. */
   get failure(): string | null {
     return this.#failure;
   }
@@ -80,6 +84,7 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
     try {
       this.#store.begin();
       for (const input of inputs) {
+        if (input.type === 'timer' && input.name === retryTimer) continue;
         if (isRequest(input)) requests.push(input.id);
         const outcome = input.type === 'request' ? refuseUnaccepted(this.#accepted, input.request) : null;
         if (input.type === 'request' && outcome !== null)
@@ -147,7 +152,8 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
       if (error instanceof InvariantError) throw error;
       this.#store.rollback();
       this.#failure = messageOf(error);
-      return cleared;
+      this.#timers.add(retryTimer);
+      return [...cleared, { type: 'timer', name: retryTimer, at: clock.now + retryMs }];
     }
   }
 

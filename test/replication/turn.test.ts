@@ -8,6 +8,7 @@ import { createMemoryStore } from '../../src/verify/sim/memory-store.ts';
 const clock = { now: 0, wall: 0 };
 const request = (id: number): Input => ({ type: 'request', id, request: { op: { kind: 'size' } }, ...clock });
 const timer: Input = { type: 'timer', name: 'tick', ...clock };
+const retry = 'retry-recovery';
 const command: Input = { type: 'operator', id: 9, command: { kind: 'skip' }, ...clock };
 const answer = (id: number): Effect => ({
   type: 'reply',
@@ -106,7 +107,26 @@ test('while recovery fails, requests are refused, and each turn tries again', ()
   ]);
   expect([host.replica, host.failure]).toEqual([null, 'disk error']);
   steps.start = () => [setTimer('tick', 0)];
-  expect([host.turn([request(2)], clock), host.failure]).toEqual([[setTimer('tick', 0), answer(2)], null]);
+  expect(host.turn([request(2)], clock)).toEqual([setTimer(retry, null), setTimer('tick', 0), answer(2)]);
+  expect(host.failure).toBeNull();
+});
+
+test('without any input, a failed recovery is repeated each second, and causes no further event', () => {
+  const { host, steps } = createHost({ timer: fail });
+  const fireRetry = (now: number): readonly Effect[] =>
+    host.turn([{ type: 'timer', name: retry, now, wall: 0 }], { now, wall: 0 });
+  host.start(clock);
+  steps.start = fail;
+  expect(host.turn([timer], clock)).toEqual([
+    { type: 'trace', event: { name: 'recovered', fields: { reason: 'disk error' } } },
+    setTimer(retry, 1000),
+  ]);
+  expect(fireRetry(1000)).toEqual([setTimer(retry, null), setTimer(retry, 2000)]);
+
+  // The new replica would fail if it got the timer of the host.
+  steps.start = () => [setTimer('tick', 2100)];
+  expect(fireRetry(2000)).toEqual([setTimer(retry, null), setTimer('tick', 2100)]);
+  expect(host.failure).toBeNull();
 });
 
 test.for(['start', 'timer'])('a broken invariant at %s is not recovered from', (type) => {

@@ -7,7 +7,7 @@ import { testCluster } from './node-process.ts';
 const hasPrlimit = installed(['prlimit'], 'apt install util-linux');
 
 test.runIf(hasPrlimit)(
-  'a leader without room to open its store again answers probes, and takes writes once there is room',
+  'a leader without room to open its store again answers probes, and recovers by itself once there is room',
   async () => {
     const cluster = await testCluster(['n1']);
     await cluster.start('n1');
@@ -30,6 +30,8 @@ test.runIf(hasPrlimit)(
     expect(await client.ask('RL.PUT', 'y', '2')).toMatch(/^-REFUSED turn-failed/);
 
     limitFiles('unlimited');
+    // A probe starts no turn, so only the node's own timer can open the store.
+    await until('the recovery', async () => (await node.probe()).replicas[0]!.stopped === null);
     expect(await client.ask('SET', 'y', '3')).toBe('+OK');
     expect(await client.ask('GET', 'x')).toBe('1');
     await until('the audit of the opened store', isAudited);
