@@ -50,7 +50,7 @@ export interface DataFile {
   checkpoint: TableStore['checkpoint'];
   needsTrial: LimitedTables['needsTrial'];
   limitPages(pages: number | null): void;
-  /** This number changes when another connection writes to the file. */
+  /** It starts at 0, and grows when another connection writes to the file. */
   fileVersion(): number;
   disableSyncs(): void;
   close(): void;
@@ -133,6 +133,8 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   const log = logOf(medium);
   const writeHead = headWriter(sql);
   const version = sql.prepare('pragma data_version');
+  const readVersion = (): number => version.get()!['data_version'] as number;
+  const firstVersion = readVersion();
   return {
     log,
     state: storeStateOf(medium, log),
@@ -156,7 +158,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     checkpoint: () => tables.checkpoint(),
     needsTrial: (text) => limited.needsTrial(text),
     limitPages: (count) => sql.exec(`pragma max_page_count = ${count ?? sqliteMaxPages}`),
-    fileVersion: () => (version.get() as { readonly data_version: number }).data_version,
+    fileVersion: () => readVersion() - firstVersion,
     disableSyncs: () => sql.exec('pragma synchronous = off'),
     close() {
       copies.reset();

@@ -12,7 +12,7 @@ import { DiskFiles, type DiskOptions } from './disk.ts';
 export interface SqliteStore extends HostStore {
   /** Limits data.db to this many pages, or to the space on the disk if null. The limit stays after `recover`. */
   limitPages(pages: number | null): void;
-  /** This number changes when another connection writes to data.db. It is null while the file is closed. */
+  /** This number grows when another connection writes to data.db, also across `recover`. Null while the file is closed. */
   fileVersion(): number | null;
   /** Runs `auditData` on the file of this store. */
   audit(): Generator<void, string | null>;
@@ -38,6 +38,8 @@ class ShardStore implements SqliteStore {
   /** The state in memory may differ from the state on disk. */
   #stale = false;
   #pageLimit: number | null = null;
+  /** The sum of the last `fileVersion` of each earlier connection, because a new connection starts at 0. */
+  #earlierVersions = 0;
 
   constructor(files: DiskFiles, shard: number) {
     this.#files = files;
@@ -97,7 +99,11 @@ class ShardStore implements SqliteStore {
 
   recover(): void {
     this.#endTurn();
-    if (this.#failed) this.#files.closeToRecover(this.#shard);
+    if (this.#failed) {
+      // If the old connection cannot tell, another program may have written.
+      this.#earlierVersions += tryReadVersion(this.#data) ?? 1;
+      this.#files.closeToRecover(this.#shard);
+    }
     this.#files.open(this.#shard);
     if (this.#pageLimit !== null) this.#openData.limitPages(this.#pageLimit);
     this.#files.node.reload();
@@ -132,7 +138,8 @@ class ShardStore implements SqliteStore {
   }
 
   fileVersion(): number | null {
-    return this.#data?.fileVersion() ?? null;
+    const data = this.#data;
+    return data === null ? null : this.#earlierVersions + data.fileVersion();
   }
 
   audit(): Generator<void, string | null> {
@@ -164,6 +171,15 @@ function commitTurn({ node, state }: DiskFiles, data: DataFile): readonly Entry[
   if (wrote) state.committed();
   data.log.startTurn();
   return entries;
+}
+
+/** Never throws. Returns null if the file is closed, or cannot be read. */
+function tryReadVersion(data: DataFile | null): number | null {
+  try {
+    return data?.fileVersion() ?? null;
+  } catch {
+    return null;
+  }
 }
 
 /** Never throws. Returns false when the state in memory may differ from the state on disk. */

@@ -79,3 +79,24 @@ test('an audit finds what another program has changed, and nothing while only th
   other.close();
   store.close();
 });
+
+test('a recovery opens the file again, and its version still shows only the writes of another program', () => {
+  const dir = join(fastDir(), 'store');
+  const store = openStore({ dir, cluster: 'c1', disk, durability: 'normal' });
+  const failTurn = (): void => {
+    store.begin();
+    store.rollback();
+    store.recover();
+  };
+  const version = store.fileVersion();
+  turn(store, () => void write(store, put('k', 'v')));
+  failTurn();
+  expect(store.fileVersion()).toBe(version);
+
+  const other = new DatabaseSync(join(dir, 'data.db'));
+  other.exec("update kv set value = 'w'");
+  other.close();
+  failTurn();
+  expect(store.fileVersion()).not.toBe(version);
+  store.close();
+});
