@@ -278,11 +278,14 @@ function findOutdatedServer({
     id,
     epoch: positionOfServer(lineage, status, 0).epoch,
   });
-  // An old Redis master that restarts begins an unrelated branch, which gets a later epoch and replaces no leader.
-  const others = [...answered, ...silent].filter(
-    ({ id, status }) =>
-      id === chosen || !status.leads || judgeServer(lineage, status, standard.status) !== 'unrelated',
-  );
+  // Each new branch gets a later epoch, also an unrelated one: that of a Redis master that has restarted, or of a server
+  // outside the cluster. Such a log shows a successor only if its node is chosen, or follows another node of the cluster.
+  const mayShowSuccessor = ({ id, status }: AnsweredServer): boolean => {
+    if (id === chosen) return true;
+    if (!status.leads && status.source !== null && status.source !== standard.id) return true;
+    return judgeServer(lineage, status, standard.status) !== 'unrelated';
+  };
+  const others = [...answered, ...silent].filter(mayShowSuccessor);
   const found = findOutdated({ ...toEnd(standard), leads: standard.status.leads }, others.map(toEnd), nodes);
   const successor = nodes.find(
     ({ id, state }) => id === chosen && (state === 'killed' || state === 'stopped'),

@@ -208,6 +208,7 @@ describe('several leaders', () => {
 
 describe('n1 is outdated', () => {
   const restarted = { ...leader, branch: 'x' };
+  const stray = { ...follower, branch: 'x', source: null };
   const replaced = 'bad: n1 still leads, but n2 has replaced it -> start n2';
   const old = 'bad: n1 leads the old epoch 1@n1, but n2 has reached 2@n2 -> start n2';
 
@@ -223,6 +224,8 @@ describe('n1 is outdated', () => {
       [leader, 'killed'],
       old.replace('2@n2', '2@-'),
     ],
+    ['not after a follower of an outside server', null, stray, [leader, stray]],
+    ['nor while that one waits for a copy from n1', null, stray, [leader, { ...unrelated, source: 'n1' }]],
     ['after a killed successor that never answered as one', 'n2', follower, [leader, 'killed'], replaced],
     ['after a stopped one', 'n2', follower, [leader, 'stopped'], replaced],
     ['not while that one runs', 'n2', follower, [leader, null]],
