@@ -55,6 +55,7 @@ export function listMeshFields(unit: string): ModeFields {
           isHeard: scalar('boolean'),
           halt: text,
           needsSkip: scalar('boolean'),
+          manualFix: { kind: 'scalar', type: 'string', isOptional: true },
         }),
         title: 'HALTED AT',
         means: 'the nodes whose next transaction this one cannot apply',

@@ -11,8 +11,8 @@ import { createLeaderPage } from './page.ts';
 import { createLeaderPicture } from './picture.ts';
 
 const [text, number, flag] = [scalar('string'), scalar('number'), scalar('boolean')];
-const epoch = { number, node: text, disk: number, text };
-const position = objectShape({ ...epoch, index: number });
+export const epochFields = { number, node: text, disk: number, text };
+const position = objectShape({ ...epochFields, index: number });
 
 const receivedMeans = 'the last entry in the log of the node; in brackets if the node does not answer now';
 
@@ -39,7 +39,7 @@ export const singleLeaderFields: ModeFields = {
       }),
     }),
     votesNeeded: number,
-    leaders: objectShape({ id: text, shard: number, epoch: objectShape(epoch), newest: flag }),
+    leaders: objectShape({ id: text, shard: number, epoch: objectShape(epochFields), newest: flag }),
     lost: objectShape({
       acknowledged: number,
       perhaps: number,
@@ -54,7 +54,7 @@ export const singleLeaderFields: ModeFields = {
     }),
   },
   replica: [
-    field('epoch', objectShape(epoch), {
+    field('epoch', objectShape(epochFields), {
       title: 'EPOCH',
       cell: ({ epoch: at }) => at.text,
     }),

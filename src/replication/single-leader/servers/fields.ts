@@ -1,15 +1,22 @@
 import { formatDuration } from '../../../lib/duration.ts';
-import { scalar } from '../../../lib/shape.ts';
+import { objectShape, scalar } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count, pluralOf } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
 import type { Cell, ClusterReport, ModeFields, ReplicaField, ShownReplica } from '../../status/observer.ts';
-import { singleLeaderFields } from '../observer/fields.ts';
+import { epochFields, singleLeaderFields } from '../observer/fields.ts';
 import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { createLeaderPage } from '../observer/page.ts';
 import { createLeaderPicture } from '../observer/picture.ts';
 import { createServerLossFinder } from './write-outcome.ts';
+
+const branchShape = objectShape({
+  branch: scalar('string'),
+  epoch: objectShape(epochFields),
+  parent: objectShape({ branch: scalar('string'), offset: scalar('number') }),
+  isRewritten: { kind: 'scalar', type: 'boolean', isOptional: true },
+});
 
 /** `3 transactions`, or `1.2 kB` where offsets count bytes. */
 export function formatDistance(distance: number, unit: string): string {
@@ -48,6 +55,7 @@ export function createServerFields(
         return electsSafely ? 'loses no acknowledged write: only a node that has them all is elected' : null;
       },
     },
+    cluster: { ...singleLeaderFields.cluster, branches: branchShape, unit: scalar('string') },
     replica: [
       ...singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
       { name: 'errant', shape: scalar('string') },
