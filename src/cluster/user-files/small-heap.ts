@@ -7,8 +7,8 @@ let running = 0;
 let release: (() => void) | null = null;
 
 /**
- * A stream of statements makes V8 double its young generation up to 128 MB, although little of it lives. Only a flag at
- * the start of Node.js sets a lower end, so this stops the doubling while the work runs. That holds for the whole process.
+ * A stream of statements or rows makes V8 double its young generation up to 128 MB, although little of it lives. Only a flag
+ * at the start of Node.js sets a lower end, so this stops the doubling while the work runs. That holds for the whole process.
  */
 export async function withSmallHeap<T>(work: () => Promise<T>): Promise<T> {
   const timer = setInterval(checkSmallHeap, pollMs);
