@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { constants, type DatabaseSync } from 'node:sqlite';
+import { constants, type DatabaseSync, type StatementSync } from 'node:sqlite';
 import type { ColumnValue } from '../../../replication/log/entry.ts';
 import { maxResult, maxValueBytes } from '../../../replication/requests/limits.ts';
 import type { LogFormat } from '../../../replication/log/log-kinds.ts';
@@ -51,6 +51,7 @@ export class UserConnection {
   readonly sql: DatabaseSync;
   readonly functions: SqlFunctions;
   readonly #setting: SqlSetting;
+  readonly #selectChanges: StatementSync;
   readonly #pragmas = new Map<string, boolean>();
   #catalog: KnownCatalog | null = null;
   /** Null while replab's own statements run. */
@@ -63,6 +64,7 @@ export class UserConnection {
     this.sql = sql;
     this.#setting = setting;
     this.functions = new SqlFunctions(sql, setting.node);
+    this.#selectChanges = sql.prepare('select changes() as count');
     // It stays set, because SQLite compiles all statements again after each change of the authorizer.
     sql.setAuthorizer((code, first, second, database, source) => {
       if (this.#rights === null) return constants.SQLITE_OK;
@@ -136,7 +138,7 @@ export class UserConnection {
       return { ...result, columns: [], rows: [] };
     }
     if (!writesRows(statement)) return result;
-    return { ...result, changed: this.sql.prepare('select changes() as count').get()!['count'] as number };
+    return { ...result, changed: this.#selectChanges.get()!['count'] as number };
   }
 
   read(op: SqlReadOp): ReturnType<SqlTables['read']> {
