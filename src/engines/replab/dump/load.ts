@@ -13,6 +13,7 @@ import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import type { InputLimit } from '../../../lib/input-limits.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { respBounds } from '../../../wire/resp/command-parser.ts';
+import { InsertJoiner } from './join-inserts.ts';
 import { carryWriteCounters, type WriteCounters } from './write-counters.ts';
 
 export interface SqliteDumpStatement extends DumpStatement {
@@ -50,11 +51,18 @@ export async function loadSqliteDumps(dumps: Iterable<SqliteDump>, target: DumpT
 async function loadStatements(dump: SqliteDump, target: DumpTarget): Promise<number> {
   let counters: WriteCounters | null = dump.readsWriteCounters ? ['0', '0'] : null;
   let requests = 0;
+  const joiner = new InsertJoiner(target);
   for (const batch of batchStatements(dump.listStatements(), ({ kind }) => kind === 'sql', requestBytes)) {
     const { at, kind, text } = batch[0]!;
     target.signal.throwIfAborted();
     target.advance(at);
-    if (kind === 'sql') [counters, requests] = [await writeBatch(batch, counters, target), requests + 1];
+    if (kind === 'sql') {
+      // The start of a file stays as it is, so that a statement log shows a small file as the user wrote it.
+      const isStart = requests === 0 || at < requestBytes;
+      const joined = isStart || counters !== null ? null : await joiner.join(batch);
+      counters = await writeBatch(batch, counters, target, joined);
+      requests += 1;
+    }
     if (kind === 'sql' || kind === 'left-out') continue;
     const values = decodeDumpText(text).replace(/^.*?(?=\bvalues\b)/is, '');
     for (const [key, value] of await readTexts(
@@ -92,14 +100,15 @@ async function warnOfCounters(dump: SqliteDump, requests: number, target: DumpTa
 
 /**
  * Returns the counters after the batch, if it gets those before it. A refused request changes nothing. Its halves then
- * find the statement, or fit the limits of a request.
+ * find the statement, or fit the limits of a request. `joined` is sent in place of the batch, but not of its halves.
  */
 async function writeBatch(
   batch: readonly DumpStatement[],
   counters: WriteCounters | null,
   target: DumpTarget,
+  joined: string | null = null,
 ): Promise<WriteCounters | null> {
-  const texts = batch.map(({ text }) => decodeDumpText(text));
+  const texts = joined === null ? batch.map(({ text }) => decodeDumpText(text)) : [decodeDumpText(joined)];
   const carrying = counters && carryWriteCounters(texts, counters).join('\n;');
   const carries = carrying !== null && Buffer.byteLength(carrying) <= statementLimit.bytes;
   try {
