@@ -60,6 +60,8 @@ function* listStatements(
 
 /** Whether the request is a COMMIT and nothing else. */
 export function isLoneCommit(sql: string): boolean {
+  // Each request comes here, and a search is much cheaper than splitting a long statement.
+  if (!/commit/i.test(sql)) return false;
   const [first, second] = skimStatements(sql);
   return isOnly(first, 'commit') && second === undefined;
 }

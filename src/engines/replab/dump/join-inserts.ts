@@ -20,6 +20,10 @@ const plainInsert = new RegExp(String.raw`^(${start})\(${literals}\)$`, 'i');
 /** SQL that could tell joined INSERTs from separate ones: any trigger, or a default or a view with one of these calls. */
 const mayNoticeJoin = /\b(?:trigger|changes|total_changes)\b/i;
 
+/** The user's objects and their definitions. With GLOB or LIKE, the node would start a process to limit the query's time. */
+export const selectUserSchema =
+  "select name, sql from sqlite_schema where sql not null and substr(name, 1, 7) <> 'replab_'";
+
 /** Joins the INSERTs of one file, until the schema or a statement of the file could notice it. */
 export class InsertJoiner {
   readonly #target: DumpTarget;
@@ -51,8 +55,7 @@ export class InsertJoiner {
 
 /** The node must have run a write before, because a former follower keeps its triggers outside the schema until then. */
 async function isSchemaSafe({ client, node, withinMs }: DumpTarget): Promise<boolean> {
-  const sql = "select sql from sqlite_schema where sql not null and substr(name, 1, 7) <> 'replab_'";
-  const read = await client.read({ kind: 'query', sql }, { at: node, withinMs });
+  const read = await client.read({ kind: 'query', sql: selectUserSchema }, { at: node, withinMs });
   const { rows, more } = resultAs('sql', read).statements[0]!;
-  return !more && !rows.some(([definition]) => mayNoticeJoin.test(definition as string));
+  return !more && !rows.some(([, definition]) => mayNoticeJoin.test(definition as string));
 }

@@ -13,7 +13,7 @@ import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import type { InputLimit } from '../../../lib/input-limits.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { respBounds } from '../../../wire/resp/command-parser.ts';
-import { InsertJoiner } from './join-inserts.ts';
+import { InsertJoiner, selectUserSchema } from './join-inserts.ts';
 import { carryWriteCounters, type WriteCounters } from './write-counters.ts';
 
 export interface SqliteDumpStatement extends DumpStatement {
@@ -83,10 +83,7 @@ async function loadStatements(dump: SqliteDump, target: DumpTarget): Promise<num
 /** Names the uses of counters that `carryWriteCounters` cannot reach. */
 async function warnOfCounters(dump: SqliteDump, requests: number, target: DumpTarget): Promise<void> {
   if (requests < 2 && !dump.clearsSequences) return;
-  for (const [name, sql] of await readTexts(
-    target,
-    "select name, sql from sqlite_schema where sql not null and name not glob 'replab_*'",
-  )) {
+  for (const [name, sql] of await readTexts(target, selectUserSchema)) {
     if (name === 'sqlite_sequence' && dump.clearsSequences)
       target.warn(
         'DELETE FROM sqlite_sequence is left out, so AUTOINCREMENT goes on after the ids that it has given.',
