@@ -34,8 +34,6 @@ test('each release with a playground has links', () => {
 describe.for(releases)('the links of %s', (release) => {
   const all = JSON.parse(readFileSync(join(import.meta.dirname, release, linksName), 'utf8')) as PlayedLink[];
   const written = all.filter(({ link }) => link.startsWith('v='));
-  const timed = written.filter(({ link }) => link.includes('~'));
-  const untimed = written.filter((played) => !timed.includes(played));
 
   test('name examples and tasks that exist', () => {
     const named = all.filter((played) => !written.includes(played)).map(({ link }) => link);
@@ -52,16 +50,8 @@ describe.for(releases)('the links of %s', (release) => {
     expect(encodeLink(decodeLink(link, version).story, version)).toBe(link);
   });
 
-  test.for(untimed)('without timing have the same outcome: $link', ({ link, ...outcome }) => {
-    expect(play(decodeLink(link, today).story)).toEqual(outcome);
-  });
-
-  // Another version may leave out the times and the dropped messages, and so change the outcome.
-  test.for(timed)('with timing play all their commands: $link', ({ link }) => {
-    const isCommand = (line: string): boolean => !line.startsWith('drop ');
-    const given = new URLSearchParams(link).getAll('do').map((step) => step.replace(/^\d+~/, ''));
-    const { steps } = recordStory(decodeLink(link, today).story);
-    const answered = steps.filter(({ reply }) => reply !== null).map(({ line }) => line);
-    expect(answered.filter(isCommand)).toEqual(given.filter(isCommand));
+  test.for(written)('have the same outcome, without a notice: $link', ({ link, ...outcome }) => {
+    const { story, notice } = decodeLink(link, today);
+    expect({ ...play(story), notice }).toEqual({ ...outcome, notice: null });
   });
 });

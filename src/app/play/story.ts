@@ -51,7 +51,10 @@ export function encodeLink({ setup, steps }: Story, version: string): string {
   return link.toString().replaceAll('%7E', '~');
 }
 
-/** Throws StoryError. A link of another version gives its commands without their timing, and a notice that says so. */
+/** The releases whose timed links still play as they did, which `test/releases/playground.test.ts` checks. */
+const releasedVersions: readonly string[] = ['0.5.0-b17674'];
+
+/** Throws StoryError. A link of an unknown version gives its commands without their timing, and a notice that says so. */
 export function decodeLink(
   text: string,
   version: string,
@@ -66,7 +69,7 @@ export function decodeLink(
   const story = { setup: parseSetup(link.get('up')!), steps: link.getAll('do').map(decodeStep) };
   if (listKeys(story).length > 1) throw new StoryError('It uses several keys, and the playground has one.');
 
-  if ((link.get('v') ?? version) === version) return { story, notice: null };
+  if ([version, ...releasedVersions].includes(link.get('v') ?? version)) return { story, notice: null };
   const notice =
     'This link is from another version of replab. Its commands are replayed one after another, without their timing and dropped messages, so the outcome may differ.';
   return { story: withoutTiming(story), notice };
