@@ -1,6 +1,6 @@
 /** Gives a server the data of another one, by a dump that it takes through the link. */
 import { rm, stat, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -42,6 +42,7 @@ const loadSession = `${ownSession}, NAMES utf8mb4, sql_log_bin = 0, time_zone = 
   sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES' ${pickSql(', check_constraint_checks = 0', '')}`;
 
 const askMs = 10_000;
+const maxDumps = 20;
 
 /** Asks another server through the link. */
 export async function askSource<T>(
@@ -83,7 +84,30 @@ export function isDumpValid(
   );
 }
 
-/** The dump is repeated if the source changes meanwhile in a way that its snapshot does not cover. */
+/**
+ * A table whose rows needed the relay's edit, but whose query the relay has not seen; null if there is none. Views and
+ * tables that only refer to others, such as MERGE tables, do not count, because a dump has no rows for them.
+ */
+export async function findUneditedTable(
+  connection: Pick<MysqlConnection, 'readRows'>,
+  { databases, columns }: SourceState,
+  dumpedTables: ReadonlySet<string>,
+): Promise<string | null> {
+  const tables = await connection.readRows(`${liftMysqlRowLimit}; SELECT table_schema, table_name
+    FROM information_schema.tables WHERE engine IN ('InnoDB', 'MyISAM', 'Aria', 'MEMORY', 'CSV', 'ARCHIVE', 'ROCKSDB')`);
+  for (const [database, table] of tables) {
+    const path = `${quoteMysqlName(String(database))}.${quoteMysqlName(String(table))}`;
+    if (!databases.includes(String(database)) || dumpedTables.has(path)) continue;
+    if (listEdits(columns[path]).length === 0) continue;
+    if ((await connection.readRows(`SELECT 1 FROM ${path} LIMIT 1`)).length > 0) return path;
+  }
+  return null;
+}
+
+/**
+ * The dump is repeated if the source changes meanwhile in a way that its snapshot does not cover. Throws if that does not
+ * end, or if the dump may have inexact values.
+ */
 async function dumpSource(
   node: ServerNode,
   source: NodeId,
@@ -108,7 +132,8 @@ async function dumpSource(
     ...withoutHeader,
     ...usual,
   ];
-  for (;;) {
+  let lastUnedited: string | null = null;
+  for (let dumps = 0; dumps < maxDumps; dumps += 1) {
     const before = await pollSource();
     const dumpedTables = new Set<string>();
     const findColumns = (path: string): ExactColumns[string] => {
@@ -131,8 +156,22 @@ async function dumpSource(
       plan.dump((flags) => run(...flags, ...all), files.dump),
       run('--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables),
     ]);
-    if (isDumpValid(before, await pollSource(), dumpedTables)) return adoptPosition;
+    if (!isDumpValid(before, await pollSource(), dumpedTables)) continue;
+
+    const unedited = await askSource(node, source, (connection) =>
+      findUneditedTable(connection, before, dumpedTables),
+    );
+    if (unedited === null) return adoptPosition;
+    // The dumper also misses a table that is dropped and created again meanwhile, so only the second miss counts.
+    if (unedited === lastUnedited)
+      throw new Error(
+        `the query with which ${basename(dumper)} reads ${unedited} is unknown to replab, so a copy could change its values. Use another version of the server`,
+      );
+    lastUnedited = unedited;
   }
+  throw new Error(
+    `the accounts, databases or tables of ${source} changed during each of ${maxDumps} dumps. Start the node again when those changes have ended`,
+  );
 }
 
 /** Replaces the data and the binary log of a server. */

@@ -18,6 +18,11 @@ const awkwardRows = `SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',
   INSERT INTO \`ü d\`.\`a\`\`b\` (day, at, kind, tags, sign, note, place, hidden) VALUES
     ('2020-02-31', '2020-01-02 00:30:00.5', 0, 1, x'8790', '😀', POINT(1, 2), 1.2345678), (0, 0, 1, 0, '', '', NULL, NULL)`;
 
+/** A dump has no rows of these, which must not look as if replab had missed the dumper's query. */
+const rowlessTables = `CREATE VIEW floats AS SELECT f FROM numbers;
+  CREATE TABLE unused (f FLOAT) ENGINE = MyISAM;
+  CREATE TABLE merged (f FLOAT) ENGINE = MERGE UNION = (unused)`;
+
 const selectExactly = `SELECT id, CONCAT(CAST(f AS DOUBLE)), CONCAT(d), HEX(bits) FROM numbers;
   SELECT CONCAT(day), UNIX_TIMESTAMP(at), kind + 0, tags + 0, HEX(sign), HEX(note), HEX(place), CAST(hidden AS DOUBLE)
     FROM \`ü d\`.\`a\`\`b\``;
@@ -38,7 +43,7 @@ await describeEngines('awkward values on', (engine) => {
     const replab = await cluster('--engine', engine, '--nodes', '1');
     const runDiff = async (): Promise<unknown> => JSON.parse((await replab.say(['diff', '--json'])).stdout);
 
-    await runAt(replab, 'n1', `${awkwardRows}; SET GLOBAL sql_select_limit = 2`);
+    await runAt(replab, 'n1', `${awkwardRows}; ${rowlessTables}; SET GLOBAL sql_select_limit = 2`);
     await replab.ok('node', 'add');
     await runAt(replab, 'n1', 'SET GLOBAL sql_select_limit = DEFAULT');
     expect(await runAt(replab, 'n2', selectExactly)).toEqual(await runAt(replab, 'n1', selectExactly));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isDumpValid } from '../../../src/engines/mysql-family/copy.ts';
+import { findUneditedTable, isDumpValid } from '../../../src/engines/mysql-family/copy.ts';
 
 const asEnum = { '`s`': 'CAST(`s` AS UNSIGNED)' };
 const asText = { '`s`': '`s`' };
@@ -13,4 +13,20 @@ test.for([
 ] as const)('during a dump, %s', ([, before, after, isDumped, isValid]) => {
   const [first, second] = [before, after].map((t) => ({ sums: [], databases: [], columns: { t } }));
   expect(isDumpValid(first!, second!, new Set(isDumped ? ['t'] : []))).toBe(isValid);
+});
+
+const path = '`d`.`t`';
+const missed = { columns: asEnum as Record<string, string>, isSeen: false, isStored: true, rows: [[1]] };
+
+test.for([
+  ['has rows that need an edit', missed, path],
+  ['was seen by the relay', { ...missed, isSeen: true }, null],
+  ['needs no edit', { ...missed, columns: asText }, null],
+  ['is empty', { ...missed, rows: [] }, null],
+  ['is a view', { ...missed, isStored: false }, null],
+] as const)('after a dump, a table %s', async ([, { columns, isSeen, isStored, rows }, found]) => {
+  const tables = isStored ? [['d', 't']] : [];
+  const readRows = async (sql: string) => (sql.includes('information_schema') ? tables : rows);
+  const state = { sums: [], databases: ['d'], columns: { [path]: columns } };
+  expect(await findUneditedTable({ readRows }, state, new Set(isSeen ? [path] : []))).toBe(found);
 });
