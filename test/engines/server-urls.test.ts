@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parseServerUrls } from '../../src/engines/server-urls.ts';
 import { decodeEtcdText, encodeEtcdCursor } from '../../src/engines/etcd/keys.ts';
 import { hideLogin } from '../../src/cluster/servers/attached/attachment.ts';
-import { hidePassword } from '../../src/lib/url-password.ts';
+import { hideOwnPassword } from '../../src/lib/url-password.ts';
 import { tempDir } from '../support/until.ts';
 
 type Env = Readonly<Record<string, string>>;
@@ -96,14 +96,10 @@ test('each host of a service gets its line of a private password file', async ()
 
 test.for([
   ['r', 'User app has no permissions', 'User app has no permissions'],
-  [
-    'password',
-    'password authentication failed for user "app"',
-    'password authentication failed for user ***',
-  ],
+  ['password', 'password authentication failed for user "app"', 'password authentication failed for user …'],
   ['secret', "unknown command 'AUTH', with args beginning with: 'secr", "unknown command 'AUTH'"],
-  ['secret', "bad word 'secret'", 'bad word ***'],
-  ['hunter2', 'bad login app:hunter2', 'bad login app:***'],
+  ['secret', "bad word 'secret'", 'bad word …'],
+  ['hunter2', 'bad login app:hunter2', 'bad login app:…'],
 ] as const)('the password %s cannot be read from the error %s', ([password, text, shown]) => {
   expect(hideLogin(text, { host: 'h', port: 1, user: 'app', password, database: null })).toBe(shown);
 });
@@ -113,7 +109,7 @@ test.for([
   ['postgres://me@corp:secret@h', 'postgres://me@corp@h'],
   ['redis://u:secret@a?db=1,valkeys://secret@b', 'redis://u@a?db=1,valkeys://b'],
 ] as const)('%s is shown as %s', ([urls, shown]) => {
-  expect(hidePassword(urls)).toBe(shown);
+  expect(hideOwnPassword(urls)).toBe(shown);
 });
 
 test.for([Buffer.from('b'), Buffer.from(String.raw`\x62`), Buffer.of(0x62, 0xff)])(

@@ -9,7 +9,7 @@ import type {
   PrintedError,
 } from '../commands/command.ts';
 import { existsSync } from 'node:fs';
-import { hideTypedPasswords } from '../../lib/url-password.ts';
+import { hideInJson, hidePasswords } from '../../lib/url-password.ts';
 import { commands, type CommandName } from '../commands/commands.ts';
 import { plain } from '../../lib/style.ts';
 import type { Topic } from './topics.ts';
@@ -74,6 +74,8 @@ class Line {
   private command: Command | null = null;
   /** Empty until they are parsed, and for a command that passes them on. */
   private words: readonly string[] = [];
+  /** The words with the options of replab.yaml; empty without such a file. */
+  private fileWords: readonly string[] = [];
   private given: ParsedCommand['given'] = {};
   private running: RunningLine | null = null;
   private readonly host: Host;
@@ -152,6 +154,7 @@ class Line {
     const parsed = parseWords(command, typed);
     this.given = parsed.given;
     const file = await this.readOptionsFile(command, parsed);
+    this.fileWords = file?.parsed.words ?? [];
     const { input, words, globals } = file?.parsed ?? parsed;
     const passesOn =
       command.ofOthers === true || Object.values(command.args).some(({ verbatim }) => verbatim);
@@ -330,12 +333,11 @@ class Line {
     return document.exit;
   }
 
+  /** An error may quote a URL that the user gave in the wrong place. Any other URL in it is data, unless it is a usage error. */
   private withoutPasswords(error: ReplabError, typed: readonly string[]): ReplabError {
-    if (error.code !== 'usage') return error;
-    const facts = Object.entries(error.facts).map(
-      ([name, fact]) => [name, typeof fact === 'string' ? hideTypedPasswords(fact, typed) : fact] as const,
-    );
-    return new ReplabError(error.code, Object.fromEntries(facts) as typeof error.given, { cause: error });
+    const known = { sources: [...typed, ...this.fileWords], onlyKnown: error.code !== 'usage' };
+    const facts = hideInJson(error.given, (fact) => hidePasswords(fact, known));
+    return new ReplabError(error.code, facts, { cause: error });
   }
 
   /** Adds the command's usage line to a usage error. */

@@ -5,6 +5,7 @@ import { describeError, ReplabError, usageError } from '../../cluster/control/er
 import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { addFolder } from '../../lib/shell-words.ts';
 import { findSpelled } from '../../lib/spelling.ts';
+import { hidePasswords } from '../../lib/url-password.ts';
 import type { Command } from '../commands/command.ts';
 import { commands } from '../commands/commands.ts';
 import { resolveOptionPath } from '../commands/shared/mode-options.ts';
@@ -108,7 +109,8 @@ interface CheckedEntry extends FileEntry {
 }
 
 function checkEntry(run: Command, readers: readonly Command[], path: string, entry: FileEntry): CheckedEntry {
-  const refuse = (message: string): ReplabError => mistakeInFile(path, entry.line, message);
+  const refuse = (message: string): ReplabError =>
+    mistakeInFile(path, entry.line, hidePasswords(message, { sources: [entry.value] }));
   const known = [...Object.keys(run.options), ...programKeys].filter((one) => one !== 'file');
   const name = findSpelled(entry.name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '-'), known);
   if (name === null)

@@ -5,7 +5,7 @@ import { usageError } from '../../cluster/control/errors/errors.ts';
 import { matchExtension } from '../../cluster/user-files/read.ts';
 import { requireWritable } from '../../cluster/user-files/replace.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
-import { hideUrlPasswords } from '../../lib/url-password.ts';
+import { hidePasswords } from '../../lib/url-password.ts';
 import type { AcceptedEntry, AcceptedResult, AcceptedSection, AcceptedWords } from './accepted-file.ts';
 import type { ProgramHost } from './host.ts';
 
@@ -58,7 +58,7 @@ export async function openAccepted(
   const { AcceptedFile } = await import('./accepted-file.ts');
   // The parsed YAML is many times larger than its entries, so only these stay in memory.
   let { entries } = new AcceptedFile(owner, path, section, allowed);
-  const line = command.map((word) => quoteWord(hideUrlPasswords(word))).join(' ');
+  const line = command.map((word) => quoteWord(hidePasswords(word))).join(' ');
   const isOwn = (entry: AcceptedEntry): boolean => entry.command === line || entry.command === '';
   const listSame = (result: AcceptedResult, among: readonly AcceptedEntry[]): readonly AcceptedEntry[] => {
     const key = identify(result);
@@ -118,9 +118,9 @@ function identify(entry: AcceptedResult): string {
 }
 
 function normalize(statement: string): string {
-  return hideUrlPasswords(statement).replaceAll(/\s+/g, ' ').trim();
+  return hidePasswords(statement).replaceAll(/\s+/g, ' ').trim();
 }
 
 function listLocations({ places: locations = [] }: AcceptedResult): readonly string[] {
-  return locations.map(hideUrlPasswords);
+  return locations.map((location) => hidePasswords(location));
 }

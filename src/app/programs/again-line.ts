@@ -21,12 +21,14 @@ export function formatAgain(
   },
   hide: (word: string) => string = (word) => word,
 ): string {
-  const kept = Object.entries(typed?.options ?? {}).filter(([option]) => !droppedOptions.has(option));
+  const kept = Object.entries(typed?.options ?? {})
+    .filter(([option]) => !droppedOptions.has(option))
+    .map(([option, values]) => [option, values.map(hide)] as const);
   const words = Object.entries({ only, ...Object.fromEntries(kept), ...chosen }).flatMap(([option, values]) =>
     values.flatMap((value) => (value === '' ? [`--${option}`] : [`--${option}`, value])),
   );
-  const program = fileCommand === undefined ? ['--', ...command] : [];
-  return `${typed?.calledAs() ?? 'replab'} ${name} ${[...words, ...program].map(hide).map(quoteWord).join(' ')}`;
+  const program = fileCommand === undefined ? ['--', ...command.map(hide)] : [];
+  return `${typed?.calledAs() ?? 'replab'} ${name} ${[...words, ...program].map(quoteWord).join(' ')}`;
 }
 
 /** A short name for a heading, such as `node app.js`. Hide the passwords first, because this truncates the command. */

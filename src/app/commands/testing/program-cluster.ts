@@ -15,7 +15,7 @@ import { awaitAll } from '../../../lib/await-all.ts';
 import { waitable } from '../../../lib/duration.ts';
 import { dropFolder, quoteLiterally } from '../../../lib/shell-words.ts';
 import { count } from '../../../lib/text.ts';
-import { hideInJson, hideUrlPasswords } from '../../../lib/url-password.ts';
+import { hideInJson, hidePasswords } from '../../../lib/url-password.ts';
 import type { PageRun } from '../../page/page-data.ts';
 import type { PrepareData, ProgramCluster, ProgramHost, HostedOptions } from '../../programs/host.ts';
 import { nameSecondCluster } from '../../programs/stores.ts';
@@ -185,8 +185,7 @@ async function startForProgram(
   const passwords = names.map((cluster) =>
     derivePassword(recordOrThrow(readRecord(clusterDir(context.root, cluster)), cluster, context.root).token),
   );
-  const hidePasswords = (text: string): string =>
-    passwords.reduce((rest, password) => rest.replaceAll(password, '…'), hideUrlPasswords(text));
+  const hide = (text: string): string => hidePasswords(text, { secrets: passwords });
   const [main, ...others] = started.map(({ kind }) => kind.engine.productTitle ?? 'built-in');
   return {
     name,
@@ -197,8 +196,8 @@ async function startForProgram(
     useAll: (work, signal) => withClusters({ ...context, signal }, names, work),
     buildEnv,
     findDrops: async (cluster, after) => (await import('../status/lost/drops.ts')).findDrops(cluster, after),
-    hidePasswords,
-    writePage: (file, head) => writePage(context, command, names, file, head, hidePasswords),
+    hidePasswords: hide,
+    writePage: (file, head) => writePage(context, command, names, file, head, hide),
     release: async () =>
       (isReleased = (await awaitAll(started.map((store) => store.release()))).some(Boolean)),
     async end() {

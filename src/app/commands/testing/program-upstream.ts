@@ -6,7 +6,6 @@ import { reservePorts } from '../../../cluster/servers/process/reserve-ports.ts'
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines } from '../../../engines/engines.ts';
 import { capitalize } from '../../../lib/text.ts';
-import { hideUrlPasswords } from '../../../lib/url-password.ts';
 import { DrilledUpstream, isAccepting, type UpstreamServer } from '../../programs/drill/drilled-upstream.ts';
 import {
   upstreamStore,
@@ -119,15 +118,14 @@ async function openUpstream(
     listDoubts: () => [],
   };
 
-  const hidePasswords = (text: string): string => hideUrlPasswords(address.hidePassword(text));
   return {
     name,
     names: [],
     title: `a proxy to ${address.label}`,
     init: null,
     open: (work) => work(stores),
-    hidePasswords,
-    writePage: (file, head) => writePage(context, 'drill', [], file, head, hidePasswords),
+    hidePasswords: address.hideInReport,
+    writePage: (file, head) => writePage(context, 'drill', [], file, head, address.hideInReport),
     release: async () => false,
     async end() {
       reservation.abort();

@@ -10,6 +10,7 @@
  */
 import { usageError, type ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { tryOr } from '../../../lib/try-or.ts';
+import { findPasswords, hidePasswords } from '../../../lib/url-password.ts';
 
 export interface UpstreamAddress {
   /** `localhost`, or a loopback address without brackets. */
@@ -29,8 +30,10 @@ export interface UpstreamAddress {
   readonly proxyHost: string;
   /** The value, with the proxy in place of the server. */
   throughProxy(port: number): string;
-  /** Hides the password in free text, also where it stands without its URL. */
+  /** Hides the password in the user's commands and their output, also where it stands without its URL. */
   readonly hidePassword: (text: string) => string;
+  /** Hides the passwords of all URLs in a report. It spares replab's own words, even one that is also the password. */
+  readonly hideInReport: (text: string) => string;
 }
 
 const addressPattern =
@@ -38,10 +41,8 @@ const addressPattern =
 const loopbackHost = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])$/i;
 /** With these parameters, a client ignores the host or the port before them. */
 const redirection = /[?&;](?:host|hostaddr|port|servername|portnumber|(?:unix_)?socket(?:path)?)=/i;
-const passwordParameter = /[?&;]\w*(?:password|pwd)=([^&;]+)/gi;
-const passwordKey = String.raw`(?:[Pp]assword|PASSWORD|[Pp]wd|PWD)\W?\s*[=:]\s*\W?`;
 const commonPassword =
-  /^(?:admin|example|guest|local|mongo|mysql|pass|password|postgres|redis|root|secret|test|user)$/;
+  /^(?:admin|example|guest|local|mongo|mysql|pass|password|postgres|redis|replab|root|secret|test|user)$/;
 const hiddenPassword = '…';
 const examples = 'such as postgres://app@127.0.0.1:5432/shop or 127.0.0.1:1433';
 
@@ -69,10 +70,7 @@ export function readUpstream(given: string, env: NodeJS.ProcessEnv): UpstreamAdd
     );
 
   const [user = '', password = ''] = (userInfo ?? '').split(/:(.*)/);
-  const passwords = [password, ...Array.from(rest.matchAll(passwordParameter), ([, found]) => found!)];
-  // Redis and NATS take a secret without a user.
-  const isUserSecret = password === '' && /^(?:redis|valkey|nats)/i.test(scheme ?? '');
-  if (isUserSecret) passwords.push(user);
+  const passwords = findPasswords(value).map((found) => found.password);
   if (passwords.includes(hiddenPassword))
     throw refuse(
       `has ${hiddenPassword} in place of its password. Put the password back, or name a variable.`,
@@ -83,6 +81,9 @@ export function readUpstream(given: string, env: NodeJS.ProcessEnv): UpstreamAdd
   const start = scheme === null ? '' : `${scheme}://${userInfo === undefined ? '' : `${userInfo}@`}`;
   const end = needsDirect ? addParameter(rest, 'directConnection=true') : rest;
   const proxyHost = host.toLowerCase() === 'localhost' ? 'localhost' : '127.0.0.1';
+  // A login without a colon may be a password, as it is for Redis.
+  const publicWords = [scheme ?? '', database, password === '' ? '' : user];
+  const secrets = passwords.filter((one) => isSecretAnywhere(one, publicWords));
   return {
     host: host.toLowerCase().replaceAll(/[[\]]/g, ''),
     port: Number(port),
@@ -95,7 +96,8 @@ export function readUpstream(given: string, env: NodeJS.ProcessEnv): UpstreamAdd
       : null,
     proxyHost,
     throughProxy: (proxyPort) => `${start}${proxyHost}:${proxyPort}${end}`,
-    hidePassword: createHider(passwords, [scheme ?? '', database, isUserSecret ? '' : user]),
+    hidePassword: (text) => hidePasswords(text, { sources: [value], secrets, onlyKnown: true }),
+    hideInReport: (text) => hidePasswords(text, { sources: [value] }),
   };
 }
 
@@ -118,20 +120,9 @@ function decode(part: string): string {
 }
 
 /**
- * A password such as `postgres` or `test` is also an ordinary word. Hiding each would garble the output, and the gaps would give
- * it away. So one that is short, common, or among the `publicWords` of the URL, is hidden only where a password stands.
+ * A program may print its password without the URL, so it is hidden wherever it stands. The exceptions would garble the
+ * output: a password that is short, common, or among the `publicWords` of the URL.
  */
-function createHider(passwords: readonly string[], publicWords: readonly string[]): (text: string) => string {
-  const secrets = passwords.filter((password) => password !== '');
-  const spellings = new Set(
-    secrets.flatMap((secret) => [secret, decode(secret), JSON.stringify(decode(secret)).slice(1, -1)]),
-  );
-  const patterns = Array.from(spellings, (spelling) => {
-    const literal = spelling.replaceAll(/\W/g, '\\$&');
-    const isOrdinary = spelling.length < 4 || commonPassword.test(spelling) || publicWords.includes(spelling);
-    return isOrdinary ? `(?<=[:/])${literal}(?=@)|(?<=${passwordKey})${literal}\\b` : literal;
-  });
-  if (patterns.length === 0) return (text) => text;
-  const anySecret = new RegExp(patterns.join('|'), 'g');
-  return (text) => text.replaceAll(anySecret, hiddenPassword);
+function isSecretAnywhere(password: string, publicWords: readonly string[]): boolean {
+  return password.length >= 4 && !commonPassword.test(password) && !publicWords.includes(password);
 }

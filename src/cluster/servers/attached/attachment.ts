@@ -1,3 +1,4 @@
+import { hidePasswords, mayBeOrdinary } from '../../../lib/url-password.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Attachment, Endpoint } from '../../state/attachment.ts';
@@ -13,10 +14,9 @@ export const ownKeyPrefix = 'replab:';
 export function hideLogin(text: string, { user, password }: Endpoint): string {
   // Redis repeats the first bytes of a command that it does not know, and that may be AUTH.
   let hidden = text.replace(/, with args beginning with:.*/s, '');
-  if (password && !/^(?:.{1,3}|[a-z]{1,15}|\d{1,5})$/i.test(password))
-    hidden = hidden.replaceAll(password, '***');
+  if (password && !mayBeOrdinary(password)) hidden = hidePasswords(hidden, { secrets: [password] });
   for (const secret of [password, user].filter(Boolean))
-    for (const quote of '"\'`') hidden = hidden.replaceAll(`${quote}${secret}${quote}`, '***');
+    for (const quote of '"\'`') hidden = hidden.replaceAll(`${quote}${secret}${quote}`, '…');
   return hidden;
 }
 

@@ -67,7 +67,15 @@ test.for([
     'wrong password for PASSWORD=…',
   ],
   ['amqp://app:ab%22cd@127.0.0.1:1', JSON.stringify({ secret: 'ab"cd' }), '{"secret":"…"}'],
+  ['sqlserver://127.0.0.1:1;password={Ab;tail};a=b', ';password={Ab;tail};a=b', ';password={…};a=b'],
+  ['postgres://app:replab@127.0.0.1:1/a', 'replab drill, app:replab@a', 'replab drill, app:…@a'],
+  ['postgres://app:swordfish@127.0.0.1:1/a', 'login with swordfish', 'login with …'],
   ['127.0.0.1:1', 'any text', 'any text'],
 ])('the password of %s is hidden in %j', ([given, text, expected]) => {
   expect(readUpstream(given!, env).hidePassword(text!)).toBe(expected);
+});
+
+test("a report keeps replab's own words, even one that is the password", () => {
+  const { hideInReport } = readUpstream('postgres://app:crash@127.0.0.1:1/a', env);
+  expect(hideInReport('--only crash: postgres://app:crash@a')).toBe('--only crash: postgres://app@a');
 });
