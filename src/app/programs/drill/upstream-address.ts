@@ -11,6 +11,7 @@
 import { usageError, type ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { findPasswords, hidePasswords } from '../../../lib/url-password.ts';
+import { isLoopback, namesOtherHost } from './other-host.ts';
 
 export interface UpstreamAddress {
   /** `localhost`, or a loopback address without brackets. */
@@ -38,9 +39,6 @@ export interface UpstreamAddress {
 
 const addressPattern =
   /^(?:(?<scheme>[a-z][\w+.:-]*):\/\/(?:(?<userInfo>[^/?]*)@)??)?(?<host>\[[\da-f:]+\]|[\w.-]+)(?::(?<port>\d+))?(?<rest>[/?;].*)?$/i;
-const loopbackHost = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])$/i;
-/** With these parameters, a client ignores the host or the port before them. */
-const redirection = /[?&;](?:host|hostaddr|port|servername|portnumber|(?:unix_)?socket(?:path)?)=/i;
 const commonPassword =
   /^(?:admin|example|guest|local|mongo|mysql|pass|password|postgres|redis|replab|root|secret|test|user)$/;
 const hiddenPassword = '…';
@@ -58,15 +56,15 @@ export function readUpstream(given: string, env: NodeJS.ProcessEnv): UpstreamAdd
   const fields = addressPattern.exec(value)?.groups;
   if (fields === undefined || /^\d+$/.test(value)) throw refuse(explainMismatch(value));
   const { scheme = null, userInfo, host = '', port = '', rest = '' } = fields;
-  if (!loopbackHost.test(host) || scheme?.endsWith('+srv') === true)
+  if (!isLoopback(host) || scheme?.endsWith('+srv') === true)
     throw refuse(
       'takes only a loopback address, such as 127.0.0.1 or localhost, because the probes write to that database. Publish the port of a container there.',
     );
   if (!(Number(port) >= 1 && Number(port) <= 65_535))
     throw refuse(`needs the port of the server, ${examples}.`);
-  if (redirection.test(rest))
+  if (namesOtherHost(scheme ?? '', userInfo ?? '', rest))
     throw refuse(
-      'has a parameter with another host, port or socket, which would bypass the proxy. Remove it.',
+      'names another host, port or socket, which would bypass the proxy. Remove it. If it is a part of the login, percent-encode its punctuation.',
     );
 
   const [user = '', password = ''] = (userInfo ?? '').split(/:(.*)/);

@@ -36,6 +36,8 @@ test.for([
   ['postgres://localhost:hunter2@db.example.com:5432/shop', 'only a loopback address'],
   ['postgres://app:hunter2@127.0.0.1.example.com:5432/shop', 'only a loopback address'],
   ['mongodb+srv://app:hunter2@localhost/shop', 'only a loopback address'],
+  ['127.999.1.1:5432', 'only a loopback address'],
+  ['127.0.0.09:5432', 'only a loopback address'],
   ['0.0.0.0:5432', 'only a loopback address'],
   ['postgres://app:hunter2@127.0.0.1:5432/shop?host=db.example.com', 'would bypass the proxy'],
   ['mongodb://app:hunter2@127.0.0.1:1,127.0.0.1:2/shop', 'no list of hosts'],
@@ -78,4 +80,40 @@ test.for([
 test("a report keeps replab's own words, even one that is the password", () => {
   const { hideInReport } = readUpstream('postgres://app:crash@127.0.0.1:1/a', env);
   expect(hideInReport('--only crash: postgres://app:crash@a')).toBe('--only crash: postgres://app@a');
+});
+
+test.for([
+  'postgres://localhost:5432;x@192.0.2.1:5432/x',
+  'postgres://localhost:5432;password=x@db/x',
+  'postgres://localhost:5432?user=x@db:5432/x',
+  'postgres://localhost:5432/x?hostaddr=192.0.2.1',
+  'postgres://localhost:5432/x?%68ost=db',
+  'postgres://192.0.2.1:5432#@localhost:5432/x',
+  'postgres://app:pw@db.example.com:5432,x@localhost:5432/x',
+  'sqlserver://localhost:1433;x@db',
+  'sqlserver://localhost:1433;password=x@192.0.2.1',
+  'sqlserver://localhost:1433;failoverPartner=db',
+  'sqlserver://localhost:1433; Server Name =db',
+  'sqlserver://localhost:1433;server=db',
+  'mongodb://localhost:27017/x?proxyHost=db',
+  'redis://localhost:6379/0;redis://db/0',
+  'redis://localhost:6379/0,db:6379',
+  'clickhouse://localhost:9000/x?alt_hosts=db',
+  'any://localhost:1/x?standby=db.example.com:1',
+  'any://localhost:1/x?standby=[2001:db8::1]',
+])('%s names another host', (given) => {
+  expect(refusalOf(given)).toContain('would bypass the proxy');
+});
+
+test.for([
+  'postgres://john.doe:p@ss.w,r;d#1=:2@localhost:5432/my.db?application_name=my.app&options=-c%20a.b=1',
+  'postgres://app:123#abc@127.1.2.3:5432/x?password=p@ss:1&target_session_attrs=any',
+  'jdbc:postgresql://localhost:5432/x?targetServerType=primary&loadBalanceHosts=true&socketTimeout=5',
+  'jdbc:mysql://localhost:3306/x?serverTimezone=Europe/Oslo&serverVersion=8.0.32.1&localSocketAddress=127.0.0.1',
+  'jdbc:sqlserver://localhost:1433;user=me@example.com;password={P@ss;w.rd};applicationName=my.app',
+  'sqlserver://localhost:1433;trustServerCertificate=true;hostNameInCertificate=db.example.com',
+  'mongodb://localhost:27017/x?serverSelectionTimeoutMS=500&readPreferenceTags=dc:1&tlsAllowInvalidHostnames=true',
+  'rediss://localhost:6379/0?tls_server_name=db.example.com&transport=tcp',
+])('%s names only loopback', (given) => {
+  expect(refusalOf(given)).toMatch(/^took /);
 });
