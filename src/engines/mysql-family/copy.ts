@@ -43,6 +43,7 @@ const loadSession = `${ownSession}, NAMES utf8mb4, sql_log_bin = 0, time_zone = 
 
 const askMs = 10_000;
 const maxDumps = 20;
+const enginesWithRows = `'InnoDB', 'MyISAM', 'Aria', 'MEMORY', 'CSV', 'ARCHIVE', 'ROCKSDB'`;
 
 /** Asks another server through the link. */
 export async function askSource<T>(
@@ -94,7 +95,7 @@ export async function findUneditedTable(
   dumpedTables: ReadonlySet<string>,
 ): Promise<string | null> {
   const tables = await connection.readRows(`${liftMysqlRowLimit}; SELECT table_schema, table_name
-    FROM information_schema.tables WHERE engine IN ('InnoDB', 'MyISAM', 'Aria', 'MEMORY', 'CSV', 'ARCHIVE', 'ROCKSDB')`);
+    FROM information_schema.tables WHERE engine IN (${enginesWithRows})`);
   for (const [database, table] of tables) {
     const path = `${quoteMysqlName(String(database))}.${quoteMysqlName(String(table))}`;
     if (!databases.includes(String(database)) || dumpedTables.has(path)) continue;
@@ -104,10 +105,40 @@ export async function findUneditedTable(
   return null;
 }
 
+interface FinishedDump {
+  readonly adoptPosition: string;
+  /** See `findUneditedTable`. */
+  readonly unedited: string | null;
+}
+
 /**
- * The dump is repeated if the source changes meanwhile in a way that its snapshot does not cover. Throws if that does not
- * end, or if the dump may have inexact values.
+ * Repeats `dump` until it is exact, and returns its `adoptPosition`. It gives null if the source has changed meanwhile in a way
+ * that its snapshot does not cover. Throws if those changes do not end, or if the relay does not recognize the dumper's query.
  */
+export async function repeatDump(
+  source: NodeId,
+  dumper: string,
+  dump: () => Promise<FinishedDump | null>,
+): Promise<string> {
+  let lastUnedited: string | null = null;
+  for (let dumps = 0; dumps < maxDumps; dumps += 1) {
+    const finished = await dump();
+    if (finished === null) continue;
+    const { adoptPosition, unedited } = finished;
+    if (unedited === null) return adoptPosition;
+
+    // The dumper also misses a table that is dropped and created again meanwhile, so only the second miss counts.
+    if (unedited === lastUnedited)
+      throw new Error(
+        `the query with which ${dumper} reads ${unedited} is unknown to replab, so a copy could change its values. Use another version of the server`,
+      );
+    lastUnedited = unedited;
+  }
+  throw new Error(
+    `the accounts, databases or tables of ${source} changed during each of ${maxDumps} dumps. Start the node again when those changes have ended`,
+  );
+}
+
 async function dumpSource(
   node: ServerNode,
   source: NodeId,
@@ -132,8 +163,7 @@ async function dumpSource(
     ...withoutHeader,
     ...usual,
   ];
-  let lastUnedited: string | null = null;
-  for (let dumps = 0; dumps < maxDumps; dumps += 1) {
+  return await repeatDump(source, basename(dumper), async () => {
     const before = await pollSource();
     const dumpedTables = new Set<string>();
     const findColumns = (path: string): ExactColumns[string] => {
@@ -156,22 +186,13 @@ async function dumpSource(
       plan.dump((flags) => run(...flags, ...all), files.dump),
       run('--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables),
     ]);
-    if (!isDumpValid(before, await pollSource(), dumpedTables)) continue;
+    if (!isDumpValid(before, await pollSource(), dumpedTables)) return null;
 
     const unedited = await askSource(node, source, (connection) =>
       findUneditedTable(connection, before, dumpedTables),
     );
-    if (unedited === null) return adoptPosition;
-    // The dumper also misses a table that is dropped and created again meanwhile, so only the second miss counts.
-    if (unedited === lastUnedited)
-      throw new Error(
-        `the query with which ${basename(dumper)} reads ${unedited} is unknown to replab, so a copy could change its values. Use another version of the server`,
-      );
-    lastUnedited = unedited;
-  }
-  throw new Error(
-    `the accounts, databases or tables of ${source} changed during each of ${maxDumps} dumps. Start the node again when those changes have ended`,
-  );
+    return { adoptPosition, unedited };
+  });
 }
 
 /** Replaces the data and the binary log of a server. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findUneditedTable, isDumpValid } from '../../../src/engines/mysql-family/copy.ts';
+import { findUneditedTable, isDumpValid, repeatDump } from '../../../src/engines/mysql-family/copy.ts';
 
 const asEnum = { '`s`': 'CAST(`s` AS UNSIGNED)' };
 const asText = { '`s`': '`s`' };
@@ -29,4 +29,18 @@ test.for([
   const readRows = async (sql: string) => (sql.includes('information_schema') ? tables : rows);
   const state = { sums: [], databases: ['d'], columns: { [path]: columns } };
   expect(await findUneditedTable({ readRows }, state, new Set(isSeen ? [path] : []))).toBe(found);
+});
+
+const exact = { adoptPosition: 'SET x', unedited: null };
+const missed = { adoptPosition: 'inexact', unedited: '`d`.`t`' };
+
+test.for([
+  ['the source changes once', [null, exact], 'SET x', 2],
+  ['a table is missed once', [missed, exact], 'SET x', 2],
+  ['a table is missed twice', [missed, missed, exact], 'mysqldump reads `d`.`t` is unknown to replab', 2],
+  ['the source never stops changing', [], 'of n1 changed during each of 20 dumps', 20],
+] as const)('the dumps end if %s', async ([, results, ending, expected]) => {
+  let dumps = 0;
+  const result = await repeatDump('n1', 'mysqldump', async () => results[dumps++] ?? null).catch(String);
+  expect([result, dumps]).toEqual([expect.stringContaining(ending), expected]);
 });
