@@ -16,9 +16,9 @@ const manifest =
 /** A file or directory of a schema. */
 const schemaPath = /\.(?:sql|prisma)$|(?:^|\/)migrations\/$/i;
 
-/** The drivers and ORMs that are not named after a database. */
+/** The drivers and ORMs that are not named after a database. Each is one lower-case word of a package's name. */
 const libraryWords =
-  'aiomysql asyncpg drizzle gorm ioredis jedis knex mongoose mysqlclient npgsql pgx pq prisma psycopg psycopg2 pymongo pymysql sequelize sqlalchemy sqlx typeorm'.split(
+  'aiomysql asyncpg drizzle gorm ioredis jedis knex kysely libsql mikro mongoose mysqlclient neondatabase npgsql pgx planetscale pq prisma psycopg psycopg2 pymongo pymysql sequelize sqlalchemy sqlx supabase typeorm'.split(
     ' ',
   );
 
