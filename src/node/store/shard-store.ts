@@ -1,4 +1,5 @@
 import { assert } from '../../lib/assert.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import type { Entry } from '../../replication/log/entry.ts';
 import type { Snapshots } from '../../replication/store/snapshots.ts';
 import type { SqlText } from '../../replication/sql/tables.ts';
@@ -101,7 +102,7 @@ class ShardStore implements SqliteStore {
     this.#endTurn();
     if (this.#failed) {
       // If the old connection cannot tell, another program may have written.
-      this.#earlierVersions += tryReadVersion(this.#data) ?? 1;
+      this.#earlierVersions += tryOr(() => this.#data?.fileVersion(), null) ?? 1;
       this.#files.closeToRecover(this.#shard);
     }
     this.#files.open(this.#shard);
@@ -171,15 +172,6 @@ function commitTurn({ node, state }: DiskFiles, data: DataFile): readonly Entry[
   if (wrote) state.committed();
   data.log.startTurn();
   return entries;
-}
-
-/** Never throws. Returns null if the file is closed, or cannot be read. */
-function tryReadVersion(data: DataFile | null): number | null {
-  try {
-    return data?.fileVersion() ?? null;
-  } catch {
-    return null;
-  }
 }
 
 /** Never throws. Returns false when the state in memory may differ from the state on disk. */

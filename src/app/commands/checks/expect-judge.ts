@@ -62,7 +62,7 @@ export async function judgeExpectation(
   return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs, slowed };
 }
 
-/** A node with a slow disk may never answer. Only before an expectation fails does it get the time to end one commit. */
+/** A node with a slow disk may never answer. So it is awaited only while the expectation is not true, and for one slow commit. */
 function isWorthWaitingFor(node: NodeView, snapshot: Snapshot, isTrue: boolean): boolean {
   const slowdownMs = findSlowdownMs(node, snapshot);
   return slowdownMs === 0 || (!isTrue && node.busyMs <= slowdownMs);

@@ -100,7 +100,8 @@ function warnOfVacantShards(context: Context, { health }: Snapshot): void {
   const vacant = health.shards.filter(
     ({ writers, silentWriters = [] }) => writers.length + silentWriters.length === 0,
   );
-  if (vacant[0]?.shard === 0) return;
+  const isDefaultVacant = vacant.some(({ shard }) => shard === 0);
+  if (isDefaultVacant) return;
   for (const { shard } of vacant)
     context.warn(
       `This command changes shard 0, which has a leader. Shard ${shard} has none: for that one, add \`--shard ${shard}\`.`,
