@@ -135,7 +135,7 @@ export async function repeatDump(
     lastUnedited = unedited;
   }
   throw new Error(
-    `the accounts, databases or tables of ${source} changed during each of ${maxDumps} dumps. Start the node again when those changes have ended`,
+    `the accounts, databases or tables of ${source} changed during each of ${maxDumps} dumps. Try again when those changes have ended`,
   );
 }
 

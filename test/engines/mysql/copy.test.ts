@@ -32,12 +32,12 @@ test.for([
 });
 
 const exact = { adoptPosition: 'SET x', unedited: null };
-const missed = { adoptPosition: 'inexact', unedited: '`d`.`t`' };
+const inexact = { adoptPosition: 'inexact', unedited: '`d`.`t`' };
 
 test.for([
   ['the source changes once', [null, exact], 'SET x', 2],
-  ['a table is missed once', [missed, exact], 'SET x', 2],
-  ['a table is missed twice', [missed, missed, exact], 'mysqldump reads `d`.`t` is unknown to replab', 2],
+  ['a table is missed once', [inexact, exact], 'SET x', 2],
+  ['a table is missed twice', [inexact, inexact, exact], 'mysqldump reads `d`.`t` is unknown to replab', 2],
   ['the source never stops changing', [], 'of n1 changed during each of 20 dumps', 20],
 ] as const)('the dumps end if %s', async ([, results, ending, expected]) => {
   let dumps = 0;
