@@ -9,6 +9,22 @@ const nodeOf = async (shell: Shell, id: string) =>
   (await shell.json<SingleLeaderSnapshot>('status')).nodes.find((node) => node.id === id)!;
 
 describe('disks', () => {
+  test('expect and selectors go on without a follower that a slow disk keeps silent, and warn', async () => {
+    const { ok, run } = await cluster();
+    await ok('disk', 'n3', 'slow', '10s');
+    await ok('load', 'register', '--background');
+    for (const line of [
+      ['expect', '$count(nodes[role="leader"]) = 1'],
+      ['url', '@followers'],
+    ])
+      // n3 may answer once between two commits.
+      await until(`a warning of ${line[0]}`, async () => {
+        const { exit, stderr } = await run(line);
+        return exit === 0 && stderr.includes('warning: n3 has a slow disk');
+      });
+    await ok('kill', 'n3');
+  });
+
   test('kill --wipe: an empty disk with a new id, which catches up by log, and is saved and restored like any other', async () => {
     const own = await cluster('--sync', '2');
     await own.ok('put', 'k', 'v');

@@ -40,6 +40,8 @@ export interface ClusterConnection {
   recentSnapshot(): Promise<Snapshot>;
   /** Tells the user why an operation waits. */
   readonly progress?: ((line: string) => void) | undefined;
+  /** Tells the user that a result may not be the one that they meant. */
+  readonly warn?: ((sentence: string) => void) | undefined;
   /** The `--timeout` of the command that has opened the connection. */
   readonly timeoutMs?: number | undefined;
   close(): void;
@@ -51,6 +53,7 @@ export interface OpenOptions {
   readonly signal?: AbortSignal | undefined;
   readonly root?: string;
   readonly progress?: ((line: string) => void) | undefined;
+  readonly warn?: ((sentence: string) => void) | undefined;
   /** A supervisor that is silent for this time is `unresponsive`. It gets at most five seconds, and a server all. */
   readonly withinMs?: number | undefined;
 }
@@ -60,7 +63,7 @@ export interface OpenOptions {
  * `no-such-cluster`, `cluster-kept`, `supervisor-gone`, `unresponsive` with one.
  */
 export async function connectCluster(
-  { name, signal, progress, root = stateRoot(), withinMs }: OpenOptions,
+  { name, signal, progress, warn, root = stateRoot(), withinMs }: OpenOptions,
   loadKind: (spec: ClusterSpec) => Promise<ClientKind>,
 ): Promise<ClusterConnection> {
   const { client, spec, incarnation, unnamedIncarnation, dir, attached, isOutdated } = await attach(
@@ -85,6 +88,7 @@ export async function connectCluster(
     dir,
     attached,
     progress,
+    warn,
     signal,
     timeoutMs: withinMs,
     unnamedIncarnation,

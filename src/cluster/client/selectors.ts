@@ -7,7 +7,7 @@ import { findMode, replicationModes } from '../../replication/modes.ts';
 import { compareNodes, isNodeId, type NodeId } from '../../replication/node-id.ts';
 import { waitForSilentNodes } from './await-answers.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { findSlowdownMs } from './slowed-nodes.ts';
+import { isGivenUp } from './slowed-nodes.ts';
 
 export interface SelectOptions {
   /** The random choices of the command. The command shows afterwards which node `@random` was. */
@@ -65,22 +65,31 @@ export const selectorNames: readonly string[] = [
 ];
 
 /** A fresh snapshot for the selectors in these words. It waits for the silent nodes that they may match. */
-export function snapshotToSelect(
+export async function snapshotToSelect(
   words: readonly (string | null)[],
   cluster: ClusterConnection,
 ): Promise<Snapshot> {
   const names = words.join().match(/@[a-z]+(?:\.[a-z0-9]+)?/g) ?? [];
-  return waitForSilentNodes(cluster, (snapshot) => names.flatMap((name) => listAwaited(name, snapshot)));
+  const beganMs = performance.now();
+  const snapshot = await waitForSilentNodes(cluster, (seen) =>
+    names.flatMap((name) => listAwaited(name, seen, performance.now() - beganMs)),
+  );
+
+  for (const name of new Set(names))
+    for (const { id } of listSilentCandidates(name, snapshot))
+      cluster.warn?.(`${id} has a slow disk and has not answered, so ${name} leaves it out.`);
+  return snapshot;
 }
 
-/** A node with a slow disk is awaited only if the selector would match nothing without it, as `@leader` would. */
-function listAwaited(name: string, snapshot: Snapshot): readonly NodeView[] {
+/** A selector that matches nothing without a slowed node, as `@leader` may, waits for it as for any busy node. */
+function listAwaited(name: string, snapshot: Snapshot, waitedMs: number): readonly NodeView[] {
   const silent = listSilentCandidates(name, snapshot);
   const [, role = name.slice(1), which] = oneOfRole.exec(name) ?? [];
   const needed = ofSides.test(name) ? 'leader' : role;
   const index = Number(which) || 0;
   const hasMatch = snapshot.health.shards.every(({ roles }) => roles[needed]?.[index] !== undefined);
-  return hasMatch ? silent.filter((node) => findSlowdownMs(node, snapshot) === 0) : silent;
+  if (!hasMatch) return silent;
+  return silent.filter((node) => !isGivenUp(node, snapshot, { waitedMs, wouldFail: false }));
 }
 
 /** The selectors whose nodes follow from the writers alone. */

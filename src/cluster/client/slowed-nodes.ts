@@ -1,18 +1,35 @@
 /**
- * After `replab disk n3 slow 2s`, each commit blocks n3 for 2 s, so under a load it misses every probe. It is silent like
- * a busy node, but replab knows why, and a wait for its answer may never end. So `expect` and the selectors go on without
- * a slowed node, as they do without a paused one.
+ * After `replab disk n3 slow 2s`, each commit blocks n3 for 2 s. It answers again after a single write, but under a load it
+ * misses every probe, and a wait for it may never end. So `expect` and the selectors give such a *slowed* node the time
+ * of one commit at most. Then they warn, and go on without it, as they do without a paused node.
  */
 import { decodeFault } from '../../faults/faults.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 
-/** The extra time that a fault adds to each commit of the node; 0 without such a fault. */
-export function findSlowdownMs({ id }: NodeView, { nodes, faults }: Snapshot): number {
-  const ids = nodes.map((node) => node.id);
+/** The longest wait of a command that can succeed without the node. */
+const briefWaitMs = 3000;
+
+export interface SlowedWait {
+  /** How long the command has waited so far. */
+  readonly waitedMs: number;
+  /** Without the node, the command would fail. */
+  readonly wouldFail: boolean;
+}
+
+/** Whether a silent node is slowed, and has had its time. */
+export function isGivenUp(node: NodeView, snapshot: Snapshot, { waitedMs, wouldFail }: SlowedWait): boolean {
+  const commitMs = findSlowdownMs(node, snapshot);
+  if (commitMs === null) return false;
+  const limitMs = wouldFail ? commitMs : Math.min(commitMs, briefWaitMs);
+  return Math.max(node.busyMs, waitedMs) > limitMs;
+}
+
+/** The extra time that a fault adds to each commit of the node; null without such a fault. */
+function findSlowdownMs({ id }: NodeView, { faults }: Snapshot): number | null {
   for (const { text } of faults) {
-    const params = decodeFault(text, ids);
+    const params = decodeFault(text, [id]);
     if (typeof params === 'string' || params.kind !== 'disk') continue;
     if (params.trouble === 'slow' && params.node === id) return params.slowMs;
   }
-  return 0;
+  return null;
 }

@@ -5,16 +5,16 @@ import { KeyValueClient } from '../../../src/cluster/client/key-value.ts';
 import { snapshotToSelect } from '../../../src/cluster/client/selectors.ts';
 import { exitCodeOf, type ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { clusterAt } from './cluster-at.ts';
-import { busy, node, sample } from './sample.ts';
+import { busy, node, sample, type NodeSample } from './sample.ts';
 
 /** A cluster in which n1 leads, and one node is busy in the first round and answers from the second on. */
-function busyOnce(id: string, fault?: string): ClusterConnection {
+function busyOnce(id: string, fault?: string, silence: NodeSample = busy): ClusterConnection {
   const hit = { frames: 0, bytes: 0, counts: {} };
   const faults = fault ? [{ id: 'f1', kind: 'disk', text: fault, sinceMs: 0, untilMs: null, hit }] : [];
   let seq = 0;
   const snapshot = () => {
     seq += 1;
-    const nodes = ['n1', 'n2', 'n3'].map((one) => node(one, one === id && seq === 1 ? busy : {}));
+    const nodes = ['n1', 'n2', 'n3'].map((one) => node(one, one === id && seq === 1 ? silence : {}));
     return Promise.resolve(sample({ nodes, seq, faults }));
   };
   return { ...clusterAt({}, null), freshSnapshot: snapshot };
@@ -84,6 +84,40 @@ test.for([
     Infinity,
   );
   expect(judged).toMatchObject({ verdict: { truth }, round, slowed });
+});
+
+test('a selector gives a slowed node the time for a short commit, and then warns that it is left out', async () => {
+  const warnings: string[] = [];
+  const select = async (silentSince: number) => {
+    const cluster = busyOnce('n3', 'disk n3 slow 2s', { ...busy, silentSince });
+    return (await snapshotToSelect(['@followers'], { ...cluster, warn: (text) => warnings.push(text) })).seq;
+  };
+  expect([await select(500), warnings]).toEqual([2, []]);
+  expect([await select(-2200), warnings]).toEqual([
+    1,
+    [expect.stringMatching(/^n3 .* @followers leaves it out/)],
+  ]);
+});
+
+test('a slowed leader in a short commit is no missing leader', async () => {
+  const cluster = busyOnce('n1', 'disk n1 slow 2s', { ...busy, silentSince: 500 });
+  const judged = await judgeExpectation(
+    compile('$count(leaders) = 0', {}, 'single-leader'),
+    cluster,
+    0,
+    Infinity,
+  );
+  expect(judged).toMatchObject({ verdict: { truth: false }, slowed: [] });
+});
+
+test('the wait for a slowed node ends although the node answers now and then', async () => {
+  const hit = { frames: 0, bytes: 0, counts: {} };
+  const faults = [{ id: 'f1', kind: 'disk', text: 'disk n3 slow 50ms', sinceMs: 0, untilMs: null, hit }];
+  const nodes = [node('n1'), node('n2'), node('n3', { ...busy, silentSince: 990 })];
+  const cluster = { ...clusterAt({}, null), freshSnapshot: async () => sample({ nodes, faults }) };
+  const expectation = compile('$count(nodes[role="leader"]) = 2', {}, 'single-leader');
+  const judged = await judgeExpectation(expectation, cluster, 0, Infinity);
+  expect(judged).toMatchObject({ verdict: { truth: false }, slowed: ['n3'] });
 });
 
 test('an expectation is not decided if the time ends before the node answers', async () => {

@@ -6,12 +6,12 @@ import {
   type Expectation,
 } from '../../../cluster/client/expectation/expectation.ts';
 import type { ExpectationVerdict } from '../../../cluster/client/expectation/judge.ts';
-import { findSlowdownMs } from '../../../cluster/client/slowed-nodes.ts';
+import { isGivenUp } from '../../../cluster/client/slowed-nodes.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeFields } from '../../../replication/status/observer.ts';
-import { describeSilence, type NodeView, type Snapshot } from '../../../model/snapshot.ts';
+import { describeSilence, type Snapshot } from '../../../model/snapshot.ts';
 import { listAwaitedNodes } from '../../../cluster/client/expectation/awaited-nodes.ts';
 
 /**
@@ -40,14 +40,16 @@ export async function judgeExpectation(
 ): Promise<JudgedExpectation> {
   if (cluster === null)
     return { verdict: await expectation.judge(null), round: null, rounds: 0, waitedMs: 0, slowed: [] };
-  const dueMs = performance.now() + withinMs;
+  const beganMs = performance.now();
+  const dueMs = beganMs + withinMs;
   let verdict: ExpectationVerdict | null = null;
   let slowed: readonly NodeId[] = [];
   const findReason = async (snapshot: Snapshot): Promise<string | null> => {
     verdict = await expectation.judge(snapshot);
     const isTrue = verdict.truth === true;
     const relevant = listAwaitedNodes(expectation.text, snapshot);
-    const silent = relevant.find((node) => isWorthWaitingFor(node, snapshot, isTrue));
+    const wait = { waitedMs: performance.now() - beganMs, wouldFail: !isTrue };
+    const silent = relevant.find((node) => !isGivenUp(node, snapshot, wait));
     slowed = silent === undefined ? [...new Set(relevant.map(({ id }) => id))] : [];
     if (silent === undefined) return isTrue || performance.now() >= dueMs ? null : 'not true';
     verdict = { ...verdict, truth: null, unknown: `${silent.id} ${describeSilence(silent)}` };
@@ -60,12 +62,6 @@ export async function judgeExpectation(
     cutoffAtMs,
   });
   return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs, slowed };
-}
-
-/** A node with a slow disk may never answer. So it is awaited only while the expectation is not true, and for one slow commit. */
-function isWorthWaitingFor(node: NodeView, snapshot: Snapshot, isTrue: boolean): boolean {
-  const slowdownMs = findSlowdownMs(node, snapshot);
-  return slowdownMs === 0 || (!isTrue && node.busyMs <= slowdownMs);
 }
 
 /** `mode`: the mode of the cluster; null without a cluster. */

@@ -42,7 +42,7 @@ export const lagCommand = defineCommand({
     if (time === '0' || parseDuration(time ?? '') === 0)
       throw usageError('lag', 'A lag must be longer than 0. To end a lag, run `replab heal`.');
     return withCluster(context, async (cluster) => {
-      const snapshot = await snapshotToSelect([nodes], cluster);
+      const snapshot = await snapshotToSelect(followsRole(nodes, cluster) ? [] : [nodes], cluster);
       const target = chooseTarget(nodes, cluster, snapshot, context);
       const words = [target, ...(time === null ? [] : [time]), ...(options.pause ? ['--pause'] : [])];
       const fault = understandFault('lag', words, nodes, cluster);
@@ -59,16 +59,21 @@ export const lagCommand = defineCommand({
   },
 });
 
+const followerWords = ['@followers', '@follower'];
+
+/** With one leader, such a lag needs no nodes: it applies to the role, which may be empty for now. */
+function followsRole(word: string, { kind }: ClusterConnection): boolean {
+  return followerWords.includes(word) && 'leader' in kind.descriptor.roles;
+}
+
 function chooseTarget(
   word: string,
-  { kind }: ClusterConnection,
+  cluster: ClusterConnection,
   snapshot: Snapshot,
   context: Context,
 ): string {
   if (word === 'all' || word === '@all') return '@all';
-  const isRole = word === '@followers' || word === '@follower';
-  // With one leader, the role may be empty for now.
-  if (isRole && 'leader' in kind.descriptor.roles) return '@followers';
+  if (followsRole(word, cluster)) return '@followers';
   const nodes = selectNodes([word], snapshot, context);
-  return isRole ? '@followers' : nodes.join();
+  return followerWords.includes(word) ? '@followers' : nodes.join();
 }

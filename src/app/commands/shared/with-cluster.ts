@@ -3,7 +3,8 @@ import { explained } from '../../../modes/explain.ts';
 import { openCluster } from '../../../modes/open-cluster.ts';
 import type { Context } from '../command.ts';
 
-type Opener = Pick<Context, 'cluster' | 'root'> & Partial<Pick<Context, 'signal' | 'timeoutMs' | 'progress'>>;
+type Opener = Pick<Context, 'cluster' | 'root'> &
+  Partial<Pick<Context, 'signal' | 'timeoutMs' | 'progress' | 'warn'>>;
 
 /** The caller closes the connection. `--timeout` limits the wait for a supervisor that does not answer. */
 export function openClusterOf({
@@ -12,8 +13,9 @@ export function openClusterOf({
   signal,
   timeoutMs,
   progress,
+  warn,
 }: Opener): Promise<ClusterConnection> {
-  return openCluster({ name: cluster, root, signal, withinMs: timeoutMs, progress });
+  return openCluster({ name: cluster, root, signal, withinMs: timeoutMs, progress, warn });
 }
 
 /** Opens the command's cluster while `use` runs. If `use` fails, the error gets the cause that the cluster shows. */
