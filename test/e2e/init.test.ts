@@ -319,9 +319,18 @@ test.for<Record<string, string>>([
   { 'manage.py': '' },
   { 'db/schema.sql': '' },
   { 'api/requirements.txt': 'psycopg[binary]==3.2' },
+  { 'requirements/base.txt': 'psycopg2' },
+  { '.envrc': 'export DATABASE_URL=postgres://localhost/shop' },
+  { 'compose.yaml': 'services: [' },
   { 'go.mod': 'require github.com/jackc/pgx/v5 v5.7.1' },
 ])('with the sign %j, the engine stays empty', async (files) => {
   expect((await init(files)).text).toMatch(/^engine:$/m);
+});
+
+test('an exported DATABASE_URL is a sign too', async () => {
+  enterProject({});
+  await own.run(['init'], { env: { DATABASE_URL: 'postgres://127.0.0.1:1/mine' } });
+  expect(readFileSync('replab.yaml', 'utf8')).toMatch(/^engine:$/m);
 });
 
 test('a file without an engine is refused until the user chooses one', async () => {

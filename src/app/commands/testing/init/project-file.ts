@@ -139,7 +139,7 @@ export async function writeProjectFile(): Promise<DocumentResult> {
   nextCommands.push(advise('drill', null));
   // Suggests `--serve none`: most test suites start the application themselves, and would find its port taken.
   const runTests = advise('run', null, [], { serve: isKnown('serve') && 'none' });
-  if (isKnown('engine') && isKnown('test')) nextCommands.push(runTests);
+  if ((isKnown('engine') || !usesDatabase) && isKnown('test')) nextCommands.push(runTests);
 
   const json = { schema: 'replab.init/1', path, detected, missing, warnings };
   return {

@@ -37,6 +37,12 @@ export class Project {
   readonly paths = listProjectPaths('.', Infinity);
   readonly warnings = new Set<string>();
   readonly warn = (sentence: string): void => void this.warnings.add(sentence);
+  /** Some file could not be read, so `init` does not know all that the project uses. */
+  hasSkippedFile = false;
+  readonly warnOfSkippedFile = (sentence: string): void => {
+    this.hasSkippedFile = true;
+    this.warn(sentence);
+  };
 
   find(pattern: RegExp): readonly string[] {
     return this.paths.filter((path) => pattern.test(path));
@@ -53,7 +59,7 @@ export class Project {
       return read();
     } catch (error) {
       const why = error instanceof ReplabError ? describeError(error).what : `${messageOf(error)}.`;
-      this.warn(`init skips ${path}: ${why}`);
+      this.warnOfSkippedFile(`init skips ${path}: ${why}`);
       return fallback;
     }
   }

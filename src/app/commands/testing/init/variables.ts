@@ -26,7 +26,7 @@ export function listProjectVariables(
   frameworks: readonly FoundFramework[],
 ): readonly ProjectVariable[] {
   const { loaded, examples } = listEnvFiles('.', true);
-  const variables = [...loaded, ...examples].flatMap((path) => readEnvFile(path, project.warn));
+  const variables = [...loaded, ...examples].flatMap((path) => readEnvFile(path, project.warnOfSkippedFile));
 
   // The variables of a database's own container configure that server, and no program reads them.
   for (const service of tiers.flat())
