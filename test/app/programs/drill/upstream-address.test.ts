@@ -90,6 +90,12 @@ test.for([
   'postgres://localhost:5432/x?%68ost=db',
   'postgres://192.0.2.1:5432#@localhost:5432/x',
   'postgres://app:pw@db.example.com:5432,x@localhost:5432/x',
+  'postgres://u:p@db,u:p@localhost:5432/x',
+  'postgres://localhost:5432?user=me@db',
+  'postgres://app:p@db.example.com:5432@localhost:5432/x',
+  'postgres://db#@localhost:5432/x',
+  'postgres://db:5432#@localhost:5432/x',
+  'jdbc:mariadb://db,@localhost:3306/x',
   'sqlserver://localhost:1433;x@db',
   'sqlserver://localhost:1433;password=x@192.0.2.1',
   'sqlserver://localhost:1433;failoverPartner=db',
@@ -106,13 +112,19 @@ test.for([
 });
 
 test.for([
-  'postgres://john.doe:p@ss.w,r;d#1=:2@localhost:5432/my.db?application_name=my.app&options=-c%20a.b=1',
-  'postgres://app:123#abc@127.1.2.3:5432/x?password=p@ss:1&target_session_attrs=any',
+  'postgres://john.doe:p@ss!.w,r;d#1=:2@localhost:5432/my.db?application_name=my.app&options=-c%20a.b=1',
+  'postgres://app:ab#12@127.1.2.3:5432/x?password=p@ss:1&target_session_attrs=any',
   'jdbc:postgresql://localhost:5432/x?targetServerType=primary&loadBalanceHosts=true&socketTimeout=5',
   'jdbc:mysql://localhost:3306/x?serverTimezone=Europe/Oslo&serverVersion=8.0.32.1&localSocketAddress=127.0.0.1',
   'jdbc:sqlserver://localhost:1433;user=me@example.com;password={P@ss;w.rd};applicationName=my.app',
   'sqlserver://localhost:1433;trustServerCertificate=true;hostNameInCertificate=db.example.com',
   'mongodb://localhost:27017/x?serverSelectionTimeoutMS=500&readPreferenceTags=dc:1&tlsAllowInvalidHostnames=true',
+  'postgresql://app@localhost:5432/x?load_balance_hosts=disable',
+  'amqp://guest:guest@localhost:5672/?vhost=shop',
+  'oracle://c##app:pw@localhost:1521/FREE?server=dedicated',
+  'jdbc:mysql://localhost:3306/x?connectionAttributes=program:shop,team:1&trustCertificateKeyStoreUrl=classpath://ks.jks',
+  'mysql://localhost:3306/x?localAddress=0.0.0.0',
+  'sqlserver://localhost:1433;ServerSPN=MSSQLSvc/db.example.com:1433',
   'rediss://localhost:6379/0?tls_server_name=db.example.com&transport=tcp',
 ])('%s names only loopback', (given) => {
   expect(refusalOf(given)).toMatch(/^took /);
