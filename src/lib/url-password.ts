@@ -15,7 +15,7 @@ export interface KnownPasswords {
   readonly sources?: readonly string[];
   /** These are hidden wherever they stand, even if they are ordinary words. */
   readonly secrets?: readonly string[];
-  /** Leaves other passwords as they are, and marks each gap with `…`. Otherwise a URL loses its password without a mark. */
+  /** Skips the search by syntax, which also removes the `:…` that a known password leaves in a URL. */
   readonly onlyKnown?: boolean;
 }
 
@@ -30,27 +30,41 @@ interface FoundPassword {
 
 /** A longer text is a value, and searching it would only delay the output. */
 const longestSource = 16_384;
-const contextLength = 4;
+/** Enough to tell `://app:` in a URL from the `app:` of `npm run app:dev`. */
+const beforePassword = /(?:\/\/[^/;?]*:|.{0,4})$/s;
+const afterLength = 4;
 
 /** SQL Server puts a value with a semicolon in braces, and libpq one with a space in quotes. */
 const quotedValue = String.raw`\{(?:[^}]|\}\})*\}|'(?:[^'\\]|\\.|'')*'|"(?:[^"]|"")*"`;
 const passwordName = String.raw`\w*(?:password|pwd)`;
 
+/** People forget to encode a password in a URL. The first of these forms that an @ follows is taken for it. */
+const loginPassword = [
+  // `app:p/a@ss@host?a=b@c`: all up to the last @ before the parameters.
+  String.raw`(?:(?!\?\w+=).)*`,
+  // `app:p?a=ss@host/db`: it looks like a parameter, but stands before the path.
+  '[^/]*',
+  // `app:p/a?s=s@host`: it has a slash too, and does not begin as a port does.
+  String.raw`(?!\d+[/?,]).*`,
+].join('|');
+/** In `host:1433;user=me@corp`, the digits are a port, and no password begins there. */
+const portAndParameters = String.raw`\d+;.*(?:[Pp]assword|pwd|user)=`;
+/** In SQL, `password =` follows one of these. */
+const sqlLeadIn = String.raw`(?:,|\b(?:set|where|and|or|not|on|when|select|having))\s+`;
+
 /** Each of these matches a password in a connection string, in which it may have any character. */
 const passwordsInSource = [
-  // People forget to encode a / or an @ in a password, so it ends at the last @ before the parameters. The other two forms
-  // are for a password that looks like a parameter. In `:1433;user=me@corp`, the digits are a port.
-  /(?<=^\w+:\/\/[^:/?[]*:)(?!\d+;.*(?:[Pp]assword|pwd|user)=)(?:(?:(?!\?\w+=).)*|[^/]*|(?!\d+[/?,]).*)(?=@)/gs,
-  // For the clients of Redis and NATS, a login without a colon is a password.
-  /(?<=^(?:redis|valkey|nats)s?:\/\/)[^:]+(?=@)/gi,
+  new RegExp(String.raw`(?<=^\w+://[^:/?[]*:)(?!${portAndParameters})(?:${loginPassword})(?=@)`, 'gs'),
+  // For the clients of Redis and NATS, a login without a second part is a password.
+  /(?<=^(?:redis|valkey|sentinel|nats)s?:\/\/)[^:]+(?=:?@)/gi,
   new RegExp(`(?<=[?&]${passwordName}=)[^&]+`, 'gi'),
   new RegExp(`(?<=;\\s?${passwordName} ?= ?)(?! )(?:${quotedValue})?[^;]*`, 'gi'),
   /(?<=--password=).+/gs,
-  // libpq separates its parameters by spaces. The assignments of SQL follow a keyword or a comma instead.
-  new RegExp(`(?<=(?:^|"|=\\S*[^\\s,] )${passwordName} ?= ?)(?:${quotedValue}|\\S+)`, 'gi'),
+  // libpq separates its parameters by spaces.
+  new RegExp(String.raw`(?<=(?:^|["\s])(?<!${sqlLeadIn})${passwordName} ?= ?)(?:${quotedValue}|\S+)`, 'gi'),
 ];
 
-/** JSON may escape the slashes. Digits before a delimiter are a port, and a text that was cut ends with `…`. */
+/** The patterns for free text follow. JSON may escape the slashes. Digits before a delimiter are a port, and a text that was cut ends with `…`. */
 const loginInText =
   /(:(?:\\?\/){2}[^\s:/?,'"[]{0,256}):(?!\/\/|\d+[/\\?,;'")<…])(?:(?!:\/\/|\?\w+=)[^\s@]){1,4096}?(?:(?:@[^\s@/?,;'"]*)*(?=@)|(?= ?…))/g;
 const passwordAloneInText = /((?:redis|valkey)s?:\/\/)[^\s:/@'",]+@/gi;
@@ -62,9 +76,9 @@ export function hidePasswords(text: string, known: KnownPasswords = {}): string 
   const found = sources.flatMap(findPasswords);
 
   // Whole passwords go first, so that the patterns for their parts see only what was cut.
-  let shown = hideMatches(text, secrets.map(matchSpellings), 'g');
-  shown = hideMatches(shown, found.map(matchWhole), 'gi');
-  shown = hideMatches(shown, found.flatMap(matchParts), 'gi');
+  let shown = hideMatches(text, secrets.map(toSpellingsPattern), 'g');
+  shown = hideMatches(shown, found.map(toWholePattern), 'gi');
+  shown = hideMatches(shown, found.flatMap(toPartPatterns), 'gi');
   if (onlyKnown) return shown;
 
   return shown
@@ -74,7 +88,7 @@ export function hidePasswords(text: string, known: KnownPasswords = {}): string 
 }
 
 /** For a text that is itself a connection string. Its login keeps no mark, so a URL still works with PGPASSWORD. */
-export function hideOwnPassword(source: string): string {
+export function withoutPassword(source: string): string {
   const marked = hidePasswords(source, { sources: [source], onlyKnown: true });
   return marked.replaceAll(/:…(?=@)|(?<=:\/\/)…@/g, '');
 }
@@ -82,25 +96,28 @@ export function hideOwnPassword(source: string): string {
 /** The passwords of a connection string, or of a list of URLs, without their quotes or braces. */
 export function findPasswords(source: string): readonly FoundPassword[] {
   if (source.length > longestSource) return [];
-  return source.split(/(?<![\w"'])(?=\w+:\/\/)/).flatMap(findInOneUrl);
+  return source.split(/(?<![\w"'])(?=\w+:\/\/)/).flatMap(findInSource);
 }
 
-function findInOneUrl(url: string): readonly FoundPassword[] {
-  const publicText = passwordsInSource.reduce((rest, pattern) => rest.replaceAll(pattern, '…'), url);
+function findInSource(source: string): readonly FoundPassword[] {
+  let publicText = source;
+  for (const pattern of passwordsInSource)
+    publicText = publicText.replaceAll(pattern, (password) => (password === '' ? '' : '…'));
+
   const found: FoundPassword[] = [];
-  for (const { 0: value, index } of passwordsInSource.flatMap((pattern) => [...url.matchAll(pattern)])) {
-    const isQuoted = /[= ]/.test(url[index - 1]!) && /^(?:\{.+\}|'.+'|".+")$/s.test(value);
+  for (const { 0: value, index } of passwordsInSource.flatMap((pattern) => [...source.matchAll(pattern)])) {
+    const isQuoted = /[= ]/.test(source[index - 1]!) && /^(?:\{.+\}|'.+'|".+")$/s.test(value);
     const quoteLength = isQuoted ? 1 : 0;
     const start = index + quoteLength;
     const end = index + value.length - quoteLength;
-    const before = url.slice(0, start).slice(-contextLength);
-    const after = url.slice(end, end + contextLength);
-    if (start < end) found.push({ before, password: url.slice(start, end), after, publicText });
+    const before = beforePassword.exec(source.slice(0, start))![0];
+    const after = source.slice(end, end + afterLength);
+    if (start < end) found.push({ before, password: source.slice(start, end), after, publicText });
   }
   return found;
 }
 
-/** Whether a password could be an ordinary word or number of a text. Hiding each would garble it, and the gaps would tell. */
+/** Whether a password could be an ordinary word or number of a text. Hiding each would garble the text, and reveal the password. */
 export function mayBeOrdinary(password: string): boolean {
   return /^(?:.{1,3}|[a-z]{1,15}|\d{1,5})$/i.test(password);
 }
@@ -112,15 +129,15 @@ function hideMatches(text: string, patterns: readonly string[], flags: string): 
 }
 
 /** A pattern for the password as it was typed, and as a driver or JSON spells it. */
-function matchSpellings(password: string): string {
+function toSpellingsPattern(password: string): string {
   const decoded = tryOr(() => decodeURIComponent(password), password).replaceAll('}}', '}');
   const spellings = [password, decoded].flatMap((one) => [JSON.stringify(one).slice(1, -1), one]);
   return `(?:${[...new Set(spellings)].map((one) => RegExp.escape(one)).join('|')})`;
 }
 
 /** An ordinary or public word matches only where a password stands: in `app:test@`, or after `password: `. */
-function matchWhole({ password, publicText }: FoundPassword): string {
-  const spellings = matchSpellings(password);
+function toWholePattern({ password, publicText }: FoundPassword): string {
+  const spellings = toSpellingsPattern(password);
   if (!mayBeOrdinary(password) && !publicText.includes(password)) return spellings;
   return String.raw`(?<=[:/])${spellings}(?=@)|(?<=(?:password|pwd)\W?\s{0,8}[=:]\s{0,8}\W?)${spellings}(?!\w)`;
 }
@@ -129,15 +146,15 @@ function matchWhole({ password, publicText }: FoundPassword): string {
  * Patterns for what a cut leaves of a password. Its start and its end count only beside the same characters as in the
  * connection string. A word inside it counts anywhere, if it mixes letters and digits as no ordinary word does.
  */
-function matchParts({ before, password, after, publicText }: FoundPassword): readonly string[] {
+function toPartPatterns({ before, password, after, publicText }: FoundPassword): readonly string[] {
   // Quoting may have added backslashes.
   const anyOfIt = String.raw`[${RegExp.escape([...new Set(password)].join(''))}\\]{0,256}`;
   const words = password.match(/[a-z\d]+/gi) ?? [];
-  const [start, end] = [password.slice(0, 2), password.slice(-2)].map((part) => RegExp.escape(part));
+  const [head, tail] = [password.slice(0, 2), password.slice(-2)].map((part) => RegExp.escape(part));
 
-  const patterns = [`(?<=${RegExp.escape(before)})${start}${anyOfIt}(?![a-z\\d])`];
+  const patterns = [`(?<=${RegExp.escape(before)})${head}${anyOfIt}(?![a-z\\d])`];
   if (words.length > 1 && after !== '')
-    patterns.push(`(?<![a-z\\d])${anyOfIt}${end}(?=${RegExp.escape(after)})`);
+    patterns.push(`(?<![a-z\\d])${anyOfIt}${tail}(?=${RegExp.escape(after)})`);
   for (const word of words)
     if (/^(?=.*\d)(?=.*[a-z]).{6}/i.test(word) && !publicText.includes(word)) patterns.push(`\\b${word}\\b`);
   return patterns;

@@ -161,3 +161,10 @@ describe('outcomes', () => {
     expect(await say(['get', 'x'])).toMatchObject({ exit: 0, stdout: '' });
   });
 });
+
+test('the advice of an error names a key exactly, even one that looks like a URL with a password', async () => {
+  const { ok, say } = await cluster('--nodes', '1');
+  const key = 'https://ann:Tulip42@example/x';
+  await ok('put', key, 'text');
+  expect((await say(['incr', key])).stderr).toContain(`${key} 0`);
+});

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { parseServerUrls } from '../../src/engines/server-urls.ts';
 import { decodeEtcdText, encodeEtcdCursor } from '../../src/engines/etcd/keys.ts';
 import { hideLogin } from '../../src/cluster/servers/attached/attachment.ts';
-import { hideOwnPassword } from '../../src/lib/url-password.ts';
+import { withoutPassword } from '../../src/lib/url-password.ts';
 import { tempDir } from '../support/until.ts';
 
 type Env = Readonly<Record<string, string>>;
@@ -109,7 +109,7 @@ test.for([
   ['postgres://me@corp:secret@h', 'postgres://me@corp@h'],
   ['redis://u:secret@a?db=1,valkeys://secret@b', 'redis://u@a?db=1,valkeys://b'],
 ] as const)('%s is shown as %s', ([urls, shown]) => {
-  expect(hideOwnPassword(urls)).toBe(shown);
+  expect(withoutPassword(urls)).toBe(shown);
 });
 
 test.for([Buffer.from('b'), Buffer.from(String.raw`\x62`), Buffer.of(0x62, 0xff)])(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hideOwnPassword, hidePasswords } from '../../src/lib/url-password.ts';
+import { withoutPassword, hidePasswords } from '../../src/lib/url-password.ts';
 
 test.each([
   ["A='amqp://me:p/a@ss@h/x'\nmail a@b", "A='amqp://me@h/x'\nmail a@b"],
@@ -18,11 +18,20 @@ test.each([
 
 test.for([
   ['postgres://app:Tulip42@h/d', 'no engine "postgres://app:tulip42"', 'no engine "postgres://app:…"'],
-  ['postgres://app:Tulip@h/d', 'no node "app:tul"', 'no node "app:…"'],
+  ['postgres://app:Tulip@h/d', 'no node "postgres://app:tul"', 'no node "postgres://app:…"'],
   ['postgres://app:one,two@h/d', 'no node "two@h/d"', 'no node "…@h/d"'],
   ['postgres://app:a,Rose77,b@h/d', 'no node "rose77"', 'no node "…"'],
   ['postgres://app:a"b c@h/d', JSON.stringify('postgres://app:a"b c@h/d'), '"postgres://app@h/d"'],
   ["host=h password='a b' port=1", "host=h password='a b' port=1", "host=h password='…' port=1"],
+  ["dbname='my shop' password=Tulip42x", 'password=tulip42x', 'password=…'],
+  ['host = h  password = Tulip42x', 'password = Tulip42x', 'password = …'],
+  ['redis+sentinel://Tulip42@h', 'AUTH Tulip42', 'AUTH …'],
+  ['redis://Tulip42:@h', 'AUTH Tulip42', 'AUTH …'],
+  ['sqlserver://h;password={Abc;tail}', 'no node "password={abc"', 'no node "password={…"'],
+  ['nats://Tulip42@h', 'token Tulip42', 'token …'],
+  ['sqlserver://h;password={a}}b-c}', 'login with a}b-c', 'login with …'],
+  ['sqlserver://h:1433;user=me@corp', 'h:1433;user=me@corp', 'h:1433;user=me@corp'],
+  ['postgres://app:dev_password@h', 'npm run app:dev', 'npm run app:dev'],
   ['--password=a b', 'no option --password=a b.', 'no option --password=….'],
 ])('the password of %s is hidden in %s', ([source, text, shown]) => {
   expect(hidePasswords(text!, { sources: [source!] })).toBe(shown);
@@ -34,11 +43,11 @@ test.for(['replab', 'drill', 'postgres', '1', 'my-app-pw', 'shop_2024'])(
     const text = 'replab drill: 1 probe of my-app failed on postgres://127.0.0.1:1/shop_2024';
     const source = `postgres://app:${password}@127.0.0.1:1/shop_2024`;
     expect(hidePasswords(text, { sources: [source] })).toBe(text);
-    expect(hideOwnPassword(source)).toBe('postgres://app@127.0.0.1:1/shop_2024');
+    expect(withoutPassword(source)).toBe('postgres://app@127.0.0.1:1/shop_2024');
   },
 );
 
 test('SQL is no connection string', () => {
   const sql = "update users set password='a', name='b', password='c' where id=1 and password='d'";
-  expect(hideOwnPassword(sql)).toBe(sql);
+  expect(withoutPassword(sql)).toBe(sql);
 });

@@ -333,9 +333,12 @@ class Line {
     return document.exit;
   }
 
-  /** An error may quote a URL that the user gave in the wrong place. Any other URL in it is data, unless it is a usage error. */
+  /** Hides the typed passwords in every error. A usage error also loses those of any other URL. */
   private withoutPasswords(error: ReplabError, typed: readonly string[]): ReplabError {
-    const known = { sources: [...typed, ...this.fileWords], onlyKnown: error.code !== 'usage' };
+    // A key is data even if it looks like a URL, and the advice has to name it exactly.
+    const key = 'key' in error.facts ? error.facts.key : null;
+    const sources = [...typed, ...this.fileWords].filter((word) => word !== key);
+    const known = { sources, onlyKnown: error.code !== 'usage' };
     const facts = hideInJson(error.given, (fact) => hidePasswords(fact, known));
     return new ReplabError(error.code, facts, { cause: error });
   }
@@ -364,7 +367,7 @@ class Line {
   private async invoke(
     words: readonly string[],
     signal: AbortSignal,
-    { unattended = this.host.unattended ?? false, elsewhere, signal: other }: InvokeOptions = {},
+    { unattended = this.host.unattended ?? false, elsewhere, signal: other, warn }: InvokeOptions = {},
   ): Promise<Invoked> {
     const caught: { out: string; err: string; error?: PrintedError } = { out: '', err: '' };
     const brief = { out: '', err: '' };
@@ -378,6 +381,7 @@ class Line {
       ...this.host,
       ...(elsewhere === undefined ? {} : { ...elsewhere, ...hiddenOutput, isOfLab: true }),
       ...(unattended ? { unattended, stdin: refuseStdin, colour: false } : {}),
+      ...(warn && { warn }),
       show: null,
       shell: null,
       interrupts,

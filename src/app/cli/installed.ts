@@ -1,7 +1,7 @@
 /** Reads from npm's folders how this replab was installed. `program` is always the real path of `bin/replab`. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { hideOwnPassword } from '../../lib/url-password.ts';
+import { withoutPassword } from '../../lib/url-password.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /** True if the nearest replab in a node_modules of `folder` or its parents is this one. npx looks there first. */
@@ -33,7 +33,7 @@ export function findNpxSpec(program: string, cwd: string | null): string | null 
   // npx keeps one installation for each spelling, so the user's own spelling spares a second one.
   const typed = npx?.packages?.length === 1 ? npx.packages[0] : undefined;
   // A range of versions has no colon: then this replab did come from a registry.
-  if (!saved.startsWith('file:')) return hideOwnPassword(typed ?? (saved.includes(':') ? saved : 'replab'));
+  if (!saved.startsWith('file:')) return withoutPassword(typed ?? (saved.includes(':') ? saved : 'replab'));
   const file = resolve(folder, saved.slice('file:'.length));
   const isValidHere =
     typed !== undefined && cwd !== null && resolve(cwd, typed.replace(/^file:/, '')) === file;

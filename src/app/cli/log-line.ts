@@ -6,7 +6,7 @@ import { appendToCommandLog } from '../../cluster/state/command-log.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import type { Command } from '../commands/command.ts';
-import { hideOwnPassword } from '../../lib/url-password.ts';
+import { withoutPassword } from '../../lib/url-password.ts';
 
 export interface RunningLine {
   readonly command: Command;
@@ -48,7 +48,7 @@ export function appendLine(
     rng.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
   const seed = isRandom && !isSeedGiven ? ['--seed', String(rng.seed)] : [];
   // People pass a page on, and `sink` takes the URL of their real database.
-  const line = [name, ...seed, ...words.map(hideOwnPassword)].map(quoteLiterally).join(' ');
+  const line = [name, ...seed, ...words.map(withoutPassword)].map(quoteLiterally).join(' ');
   try {
     appendToCommandLog(clusterDir(root, nameCluster() ?? onlyCluster(root)), {
       line,

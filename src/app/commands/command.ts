@@ -154,7 +154,7 @@ export interface Context extends InputSource {
   progress(line: string): void;
   /** Prints text on standard error at once, for facts that the user needs before the result. `--json` hides it, and so does `--quiet` unless it is essential. */
   announce(text: string, isEssential?: boolean): void;
-  /** Prints a warning on standard error at once, also with `--json` and `--quiet`, because the user's data are at risk. */
+  /** Prints a warning on standard error at once, also with `--json` and `--quiet`, because the user's data or a verdict is at risk. */
   warn(sentence: string): void;
   /** Prints a finished part of the result on standard output. With `--json`, only the result itself is printed. */
   show(text: DocumentResult['text']): void;
@@ -173,6 +173,8 @@ export interface InvokeOptions {
    * ends or reads standard input is refused at once, and the text has no colours.
    */
   readonly unattended?: boolean;
+  /** Takes the warnings of the command line, which would otherwise be printed over the caller's screen. */
+  readonly warn?: (sentence: string) => void;
   readonly elsewhere?: Elsewhere;
   /** Ends the command line when it is aborted. The end of the calling command line does the same. */
   readonly signal?: AbortSignal;

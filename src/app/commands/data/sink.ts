@@ -10,7 +10,7 @@ import { withCompletion, flag, oneOf, required, several, text, nodeOption } from
 import { shardOption } from '../shared/shards.ts';
 import { editDocument, showDocuments } from './sink/by-hand.ts';
 import { copyChanges } from './sink/copy-changes.ts';
-import { hideOwnPassword } from '../../../lib/url-password.ts';
+import { withoutPassword } from '../../../lib/url-password.ts';
 import { parseJson } from '../../../lib/parse-json.ts';
 
 /** A long log takes long. Each single answer of the store still has the time of `--timeout`. */
@@ -59,7 +59,7 @@ export const sinkCommand = defineCommand({
   ],
   endless: ({ options }) => options.follow,
   waitMs: () => longestRunMs,
-  effectCheck: ({ args }) => ['sink', quoteWord(hideOwnPassword(args.target)), 'show'],
+  effectCheck: ({ args }) => ['sink', quoteWord(withoutPassword(args.target)), 'show'],
   run(context, { args, options }) {
     const { target } = args;
     const [action, name, ...fields] = args.action;

@@ -1,4 +1,4 @@
-import { hideOwnPassword } from '../../../lib/url-password.ts';
+import { withoutPassword } from '../../../lib/url-password.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { PgConnection } from '../../../engines/postgres/connection.ts';
 import { connectStore, listStoreServers, type StoreServer } from './store-server.ts';
@@ -47,7 +47,7 @@ export async function openPostgresStore(
   if (await isTrue(store, "SELECT to_regclass('replab_documents') IS NULL")) {
     if (!creates) {
       close();
-      throw new ReplabError('no-such-store', { target: hideOwnPassword(target) });
+      throw new ReplabError('no-such-store', { target: withoutPassword(target) });
     }
     await store.ask((connection) => connection.query(createTable));
   }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { hideOwnPassword } from '../../../lib/url-password.ts';
+import { withoutPassword } from '../../../lib/url-password.ts';
 
 export interface DocumentKey {
   readonly collection: string;
@@ -41,5 +41,5 @@ export function hashOf(text: string): string {
 }
 
 export function storeFailure(target: string, detail: string): ReplabError {
-  return new ReplabError('sink-failed', { target: hideOwnPassword(target), detail });
+  return new ReplabError('sink-failed', { target: withoutPassword(target), detail });
 }

@@ -2,7 +2,7 @@ import { namedFile } from '../../../cluster/state/file-names.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { openFolderStore } from './folder-store.ts';
 import { type SinkStore, type StoreOpening } from './store.ts';
-import { hideOwnPassword } from '../../../lib/url-password.ts';
+import { withoutPassword } from '../../../lib/url-password.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
 
 interface StoreRow {
@@ -57,7 +57,7 @@ export async function openSinkStore(target: string, opening: StoreOpening): Prom
     const forms = sinkStores.map(({ form }) => form).join(', ');
     throw usageError(
       'sink',
-      `${hideOwnPassword(target)} is not a store: expected one of ${forms}.${didYouMean(guessStore(target))}`,
+      `${withoutPassword(target)} is not a store: expected one of ${forms}.${didYouMean(guessStore(target))}`,
     );
   }
   try {

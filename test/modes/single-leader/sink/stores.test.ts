@@ -6,7 +6,7 @@ import { openSinkStore } from '../../../../src/modes/single-leader/sink/stores.t
 import { longLimitMs } from '../../../support/limits.ts';
 import { atEnd, tempDir } from '../../../support/until.ts';
 import { hasPostgres, hasRedis, startPostgres, startRedis } from './servers.ts';
-import { hideOwnPassword } from '../../../../src/lib/url-password.ts';
+import { withoutPassword } from '../../../../src/lib/url-password.ts';
 
 async function open(target: string, creates = true): Promise<SinkStore> {
   const store = await openSinkStore(target, {
@@ -73,7 +73,7 @@ test.for([
   ['postgres://ro:s/e?c=t@h/i', 'postgres://ro@h/i'],
   ['postgres://h:1/i?password=a@b&password=c', 'postgres://h:1/i?password=…&password=…'],
 ])('%s is shown without its password', ([target, shown]) => {
-  expect(hideOwnPassword(target!)).toBe(shown);
+  expect(withoutPassword(target!)).toBe(shown);
 });
 
 test('a folder finishes a transaction that was broken off', async () => {

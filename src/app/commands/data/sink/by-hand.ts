@@ -12,7 +12,7 @@ import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../../cluster/state/state-dir.ts';
 import { compareText } from '../../../../lib/text.ts';
 import type { Context, DocumentResult } from '../../command.ts';
-import { hideOwnPassword } from '../../../../lib/url-password.ts';
+import { withoutPassword } from '../../../../lib/url-password.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 
 /** Only a store inside the cluster needs the cluster. */
@@ -55,7 +55,7 @@ export async function showDocuments(
     const documents = await listDocuments(store, collection);
     const json = {
       schema: 'replab.sink-documents/1',
-      target: hideOwnPassword(target),
+      target: withoutPassword(target),
       count: documents.length,
       documents,
     };
@@ -96,7 +96,7 @@ async function requireDocument(pending: StoreTransaction, key: DocumentKey): Pro
 }
 
 function describeDocument(target: string, placed: PlacedDocument): DocumentResult {
-  const json = { schema: 'replab.sink-document/1', target: hideOwnPassword(target), ...placed };
+  const json = { schema: 'replab.sink-document/1', target: withoutPassword(target), ...placed };
   return { kind: 'document', json, text: () => documentLine(placed) };
 }
 

@@ -16,7 +16,7 @@ import { positionView } from '../../../../replication/log/position-view.ts';
 import type { CommandResult, Context, StreamItem } from '../../command.ts';
 import { listDocuments, openTarget } from './by-hand.ts';
 import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';
-import { hideOwnPassword } from '../../../../lib/url-password.ts';
+import { withoutPassword } from '../../../../lib/url-password.ts';
 import { openClusterOf } from '../../shared/with-cluster.ts';
 import { unsupportedByEngine } from '../../../../cluster/client/exchange-errors.ts';
 
@@ -77,7 +77,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     const reached = await readSinkProgress(new StoreTransaction(store), source);
     const run = {
       cluster: cluster.name,
-      target: hideOwnPassword(target),
+      target: withoutPassword(target),
       node: view.id,
       shard,
       fencing,
