@@ -1,3 +1,4 @@
+import { listOverlookedShards } from '../../model/shard-view.ts';
 import { viewNames, type ViewName } from '../commands/status/watch.ts';
 import { offerRead, offerWrite, readAgain } from './client-keys.ts';
 import { hasSteadyWrites } from './history.ts';
@@ -150,7 +151,11 @@ export const keyBindings: readonly Key[] = [
     does: 'promote it to the leader of a new epoch; asks if entries would be lost',
     footer: 'promote',
     isForLeader: true,
-    press: onNode('promote'),
+    press: seen(({ state, whole }) => {
+      const [shard] = listOverlookedShards(whole);
+      if (shard === undefined) return run(state, 'promote', state.selected);
+      return prompt(state, `promote ${state.selected} --shard ${shard}`);
+    }),
   },
   {
     keys: ['x'],

@@ -164,13 +164,17 @@ async function invoked(
   words: readonly string[],
 ): Promise<CommandEnd> {
   const globals = ['-c', cluster.name, '--timeout', longest, '-q'];
+  const warnings: string[] = [];
   const {
     exit,
     out,
     err,
     document,
     error: printed,
-  } = await invoke([...globals, ...words], { unattended: true });
+  } = await invoke([...globals, ...words], {
+    unattended: true,
+    warn: (sentence) => void warnings.push(sentence),
+  });
   const {
     error,
     found,
@@ -195,7 +199,7 @@ async function invoked(
   // The screen shows no numbers of events.
   const hidden = event === undefined ? null : formatEventNumber(event, plain);
   const lines = linesOf(exit === exitCodes.ok ? out : out + err).filter((line) => line !== hidden);
-  return { ok: true, exit, text: lines.join('\n') || nothingSaid(found) };
+  return { ok: true, exit, text: [...warnings, ...lines].join('\n') || nothingSaid(found) };
 }
 
 function linesOf(text: string): readonly string[] {

@@ -30,3 +30,11 @@ test('as lines, each shard has its word and epoch', () => {
     'n1=leader/follower n2=follower/leader n3=follower/follower,behind epoch=1@n1/2@n2 contents=behind faults=-',
   );
 });
+
+test('the key m offers the shard that has no leader, and does not replace a healthy one', () => {
+  expect(told([sharded()]).press('m')).toEqual({ kind: 'run', words: ['promote', 'n1'] });
+
+  const model = told([sharded({ n2: { role: 'follower' } })]);
+  expect(model.press('m')).toBeNull();
+  expect(model.state.input).toMatchObject({ kind: 'command', text: 'promote n1 --shard 1' });
+});

@@ -11,7 +11,7 @@ import { findMissingMajority } from '../../../modes/single-leader/client/electio
 import { listLost } from '../../../modes/single-leader/client/losses.ts';
 import { awaitSentinels, describeStaleSentinels } from '../../../modes/single-leader/client/sentinels.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { ofShard, shardCount } from '../../../model/shard-view.ts';
+import { listOverlookedShards, ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { advise } from '../../../lib/advice.ts';
 import { formatEventNumber } from '../shared/event-number.ts';
@@ -96,13 +96,8 @@ export function changeLeader(context: Context, asked: AskedChange): Promise<Comm
 }
 
 /** Without `--shard`, the command replaces the leader of shard 0, even if the user has just killed that of shard 1. */
-function warnOfVacantShards(context: Context, { health }: Snapshot): void {
-  const vacant = health.shards.filter(
-    ({ writers, silentWriters = [] }) => writers.length + silentWriters.length === 0,
-  );
-  const isDefaultVacant = vacant.some(({ shard }) => shard === 0);
-  if (isDefaultVacant) return;
-  for (const { shard } of vacant)
+function warnOfVacantShards(context: Context, snapshot: Snapshot): void {
+  for (const shard of listOverlookedShards(snapshot))
     context.warn(
       `This command changes shard 0, which has a leader. Shard ${shard} has none: for that one, add \`--shard ${shard}\`.`,
     );
