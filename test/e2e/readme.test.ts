@@ -24,7 +24,7 @@ function installedClone(): string {
 
 test('the commands of the README work from top to bottom, at human speed', async () => {
   // The tour runs in course.test.ts, and the drill in package.test.ts.
-  const byHand = splitTranscript(findSample('README.md', '$ replab up'));
+  const byHand = splitTranscript(findSample('README.md', '$ replab isolate n1'));
   const install = codeBlocksOf('README.md', 'sh').join('').trimEnd().split('\n');
   const lines = [...install, ...byHand.map(({ line }) => line)];
   const script = lines.map((line) => `echo '>>> ${line}'\n${line}`).join(`\n${typing}\n`);

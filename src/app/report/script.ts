@@ -66,7 +66,7 @@ export function writeRepeatScript(
     const moved = isSelfContained ? line : moveToCluster(line, cluster, target);
     return [`${writeCommand(moved, input)}${overlaps ? ' &' : ''}`, ...pause];
   });
-  return isComplete && commands.length <= maxLines
-    ? lines
-    : [...lines, '# More commands ran, which are not listed.'];
+  if (!isComplete || commands.length > maxLines) lines.push('# More commands ran, which are not listed.');
+  if (!isSelfContained && target !== cluster) lines.push(`# To remove the cluster: replab down -c ${target}`);
+  return lines;
 }

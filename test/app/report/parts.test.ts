@@ -33,6 +33,7 @@ test('the script of a run keeps its pauses, and commands that ran at the same ti
     'sleep 2.0',
     'replab kill -c rerun n1',
     '# More commands ran, which are not listed.',
+    '# To remove the cluster: replab down -c rerun',
   ]);
 });
 
@@ -47,7 +48,7 @@ test.for([
   [['put x 1'], 'put -c c1 x 1'],
 ] as const)('the script of %j acts on no other cluster', ([lines, last]) => {
   const commands = lines.map((line, i) => ({ line, beganMs: i * 10, endedMs: i * 10 + 5 }));
-  expect(writeRepeatScript('c1', commands, true).at(-1)).toBe(`replab ${last}`);
+  expect(writeRepeatScript('c1', commands, true)[lines.length - 1]).toBe(`replab ${last}`);
 });
 
 const faces = engines.flatMap(({ modes }) => Object.values(modes).map(({ descriptor: face }) => face));
