@@ -10,7 +10,7 @@ import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 const briefWaitMs = 3000;
 
 export interface SlowedWait {
-  /** How long the command has waited so far. */
+  /** How long the command has waited beyond its own time, such as `--within`. Under load, a late answer resets `busyMs`. */
   readonly waitedMs: number;
   /** Without the node, the command would fail. */
   readonly wouldFail: boolean;

@@ -4,6 +4,7 @@ import type { ClusterConnection } from '../../../src/cluster/client/cluster-conn
 import { KeyValueClient } from '../../../src/cluster/client/key-value.ts';
 import { snapshotToSelect } from '../../../src/cluster/client/selectors.ts';
 import { exitCodeOf, type ReplabError } from '../../../src/cluster/control/errors/errors.ts';
+import { longLimitMs } from '../../support/limits.ts';
 import { clusterAt } from './cluster-at.ts';
 import { busy, node, sample, type NodeSample } from './sample.ts';
 
@@ -108,6 +109,25 @@ test('a slowed leader in a short commit is no missing leader', async () => {
     Infinity,
   );
   expect(judged).toMatchObject({ verdict: { truth: false }, slowed: [] });
+});
+
+test('a slowed node gets the time of a commit also late in --within', async () => {
+  const hit = { frames: 0, bytes: 0, counts: {} };
+  const faults = [{ id: 'f1', kind: 'disk', text: 'disk n3 slow 10ms', sinceMs: 0, untilMs: null, hit }];
+  const silentInRounds = [false, false, true, false];
+  let seq = 0;
+  const freshSnapshot = async () => {
+    const n3 = node('n3', silentInRounds[seq] === true ? { ...busy, silentSince: 995 } : {});
+    return sample({ nodes: [node('n1'), node('n2'), n3], faults, seq: (seq += 1) });
+  };
+  const expectation = compile('seq = 4 or $count(nodes[role="follower"]) = 1', {}, 'single-leader');
+  const judged = await judgeExpectation(
+    expectation,
+    { ...clusterAt({}, null), freshSnapshot },
+    longLimitMs,
+    Infinity,
+  );
+  expect(judged).toMatchObject({ round: 4, slowed: [] });
 });
 
 test('the wait for a slowed node ends although the node answers now and then', async () => {

@@ -40,15 +40,14 @@ export async function judgeExpectation(
 ): Promise<JudgedExpectation> {
   if (cluster === null)
     return { verdict: await expectation.judge(null), round: null, rounds: 0, waitedMs: 0, slowed: [] };
-  const beganMs = performance.now();
-  const dueMs = beganMs + withinMs;
+  const dueMs = performance.now() + withinMs;
   let verdict: ExpectationVerdict | null = null;
   let slowed: readonly NodeId[] = [];
   const findReason = async (snapshot: Snapshot): Promise<string | null> => {
     verdict = await expectation.judge(snapshot);
     const isTrue = verdict.truth === true;
     const relevant = listAwaitedNodes(expectation.text, snapshot);
-    const wait = { waitedMs: performance.now() - beganMs, wouldFail: !isTrue };
+    const wait = { waitedMs: performance.now() - dueMs, wouldFail: !isTrue };
     const silent = relevant.find((node) => !isGivenUp(node, snapshot, wait));
     slowed = silent === undefined ? [...new Set(relevant.map(({ id }) => id))] : [];
     if (silent === undefined) return isTrue || performance.now() >= dueMs ? null : 'not true';
