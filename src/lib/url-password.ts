@@ -49,19 +49,19 @@ const loginPassword = [
 ].join('|');
 /** In `host:1433;user=me@corp`, the digits are a port, and no password begins there. */
 const portAndParameters = String.raw`\d+;.*(?:[Pp]assword|pwd|user)=`;
-/** In SQL, `password =` follows one of these. */
-const sqlLeadIn = String.raw`(?:,|\b(?:set|where|and|or|not|on|when|select|having))\s+`;
+/** A parameter of libpq follows another one, or at most the name of a program. In SQL, a keyword or a comma is between. */
+const libpqLeadIn = String.raw`^\s*(?:\w+\s+)?|"|=\s*(?:'[^']*'|[^\s',](?:\S*[^\s,])?)\s+`;
 
 /** Each of these matches a password in a connection string, in which it may have any character. */
 const passwordsInSource = [
   new RegExp(String.raw`(?<=^\w+://[^:/?[]*:)(?!${portAndParameters})(?:${loginPassword})(?=@)`, 'gs'),
   // For the clients of Redis and NATS, a login without a second part is a password.
-  /(?<=^(?:redis|valkey|sentinel|nats)s?:\/\/)[^:]+(?=:?@)/gi,
+  /(?<=^(?:redis|valkey|sentinel|nats)s?:\/\/)(?!default:)[^:]+(?=:?@)/gi,
   new RegExp(`(?<=[?&]${passwordName}=)[^&]+`, 'gi'),
   new RegExp(`(?<=;\\s?${passwordName} ?= ?)(?! )(?:${quotedValue})?[^;]*`, 'gi'),
   /(?<=--password=).+/gs,
   // libpq separates its parameters by spaces.
-  new RegExp(String.raw`(?<=(?:^|["\s])(?<!${sqlLeadIn})${passwordName} ?= ?)(?:${quotedValue}|\S+)`, 'gi'),
+  new RegExp(String.raw`(?<=(?:${libpqLeadIn})${passwordName} ?= ?)(?:${quotedValue}|\S+)`, 'gi'),
 ];
 
 /** The patterns for free text follow. JSON may escape the slashes. Digits before a delimiter are a port, and a text that was cut ends with `…`. */

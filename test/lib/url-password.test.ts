@@ -28,6 +28,9 @@ test.for([
   ['redis+sentinel://Tulip42@h', 'AUTH Tulip42', 'AUTH …'],
   ['redis://Tulip42:@h', 'AUTH Tulip42', 'AUTH …'],
   ['sqlserver://h;password={Abc;tail}', 'no node "password={abc"', 'no node "password={…"'],
+  ['dbname=data-set password=Tulip42x', 'password=Tulip42x', 'password=…'],
+  ['psql password=Tulip42x', 'password=Tulip42x', 'password=…'],
+  ['redis://default:@h', 'redis://default:@h', 'redis://default:@h'],
   ['nats://Tulip42@h', 'token Tulip42', 'token …'],
   ['sqlserver://h;password={a}}b-c}', 'login with a}b-c', 'login with …'],
   ['sqlserver://h:1433;user=me@corp', 'h:1433;user=me@corp', 'h:1433;user=me@corp'],
@@ -47,7 +50,10 @@ test.for(['replab', 'drill', 'postgres', '1', 'my-app-pw', 'shop_2024'])(
   },
 );
 
-test('SQL is no connection string', () => {
-  const sql = "update users set password='a', name='b', password='c' where id=1 and password='d'";
+test.for([
+  "update users set password='a', name='b', password='c' where id=1 and password='d'",
+  'insert into users values (1) on duplicate key update password = values(password)',
+  "update notes set text='my password = secret' where ( password = 'abc' )",
+])('SQL is no connection string: %s', (sql) => {
   expect(withoutPassword(sql)).toBe(sql);
 });

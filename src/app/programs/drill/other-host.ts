@@ -16,7 +16,7 @@ const hostParameter =
   /^(?!.*(?:ssl|tls|krb|kerberos)).*(?:host|server|addr|address|partner|endpoint|node|socket)(?:name|e?s)?$/;
 /** These end as the name of a host does, or have an address for a value, but no client connects to it. */
 const harmlessParameter =
-  /^(?:local|bind|loadbalance)|^(?:vhost|virtualhost|informixserver)$|(?:spn|attributes|storeurl)$/;
+  /^(?:local|bind)\w*addr|^loadbalance|^(?:vhost|virtualhost|informixserver)$|(?:spn|attributes|storeurl)$/;
 /** The value of such a parameter is free text, even if it looks like an address. */
 const textParameter = /(?:user|uid|pass|password|pwd|secret|token|name|version|tags)$/;
 /** Such a value selects a behaviour, as in `trustServer=true` or Oracle's `server=dedicated`. */

@@ -96,6 +96,7 @@ test.for([
   'postgres://db#@localhost:5432/x',
   'postgres://db:5432#@localhost:5432/x',
   'jdbc:mariadb://db,@localhost:3306/x',
+  'jdbc:mariadb://localhost:3306/x?localSocket=/run/mysqld.sock',
   'sqlserver://localhost:1433;x@db',
   'sqlserver://localhost:1433;password=x@192.0.2.1',
   'sqlserver://localhost:1433;failoverPartner=db',
