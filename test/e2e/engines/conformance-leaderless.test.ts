@@ -140,7 +140,7 @@ async function expectLoadAndReport({ ok, json }: Shell): Promise<void> {
     clusters: [{ operations: 80, acknowledgedWrites: writes.ok, lostWrites: 0 }],
   });
   await ok('report', '-o', page);
-  expect(readFileSync(page, 'utf8')).toContain('replab put reported-key 1');
+  expect(readFileSync(page, 'utf8')).toContain('replab put -c rerun reported-key 1');
 }
 
 async function expectChaosToHold({ json }: Shell): Promise<void> {
