@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { matchExtension } from '../../cluster/user-files/read.ts';
 import { requireWritable } from '../../cluster/user-files/replace.ts';
-import { quoteWord } from '../../lib/shell-words.ts';
+import { quoteWord, splitWords } from '../../lib/shell-words.ts';
 import { hidePasswords } from '../../lib/url-password.ts';
 import type { AcceptedEntry, AcceptedResult, AcceptedSection, AcceptedWords } from './accepted-file.ts';
 import type { ProgramHost } from './host.ts';
@@ -59,7 +59,7 @@ export async function openAccepted(
   // The parsed YAML is many times larger than its entries, so only these stay in memory.
   let { entries } = new AcceptedFile(owner, path, section, allowed);
   const line = command.map((word) => quoteWord(hidePasswords(word))).join(' ');
-  const isOwn = (entry: AcceptedEntry): boolean => entry.command === line || entry.command === '';
+  const isOwn = (entry: AcceptedEntry): boolean => entry.command === '' || isSameCommand(entry.command, line);
   const listSame = (result: AcceptedResult, among: readonly AcceptedEntry[]): readonly AcceptedEntry[] => {
     const key = identify(result);
     // A statement belongs to one program, but all programs share the scenarios of a drill.
@@ -80,7 +80,7 @@ export async function openAccepted(
         (entry) =>
           !keys.has(identify(entry)) &&
           isOwn(entry) &&
-          (wasTried(entry) || (isWhole && entry.command === line)),
+          (wasTried(entry) || (isWhole && entry.command !== '')),
       );
     },
     save(added, gone) {
@@ -106,6 +106,26 @@ export async function openAccepted(
       entries = file.entries;
     },
   };
+}
+
+/**
+ * Compares two command lines whose passwords are hidden. Releases differ in how much they hide: 0.5.0 stored
+ * `;password={a&b}` as `;password=…&b}`, and today it is `;password=…`. So within a word, `…` stands for any text.
+ */
+function isSameCommand(stored: string, line: string): boolean {
+  if (stored === line) return true;
+  const [old, current] = [splitWords(stored), splitWords(line)];
+  if (old.type !== 'words' || current.type !== 'words' || old.words.length !== current.words.length)
+    return false;
+  return old.words.every(({ text }, i) => {
+    const other = current.words[i]!.text;
+    return mayHide(text, other) || mayHide(other, text);
+  });
+}
+
+function mayHide(hidden: string, word: string): boolean {
+  const parts = hidden.split('…').map((part) => RegExp.escape(part));
+  return new RegExp(`^${parts.join('.+')}$`, 's').test(word);
 }
 
 /** Caches `identify`, because each lookup calls it for all entries. */

@@ -36,6 +36,17 @@ test('a new file has each result once, and no password', async () => {
   expect(second.listGone([], () => false, true)).toHaveLength(1);
 });
 
+test.for([
+  ["app 'a://h;password=…&b}'", ['app', 'a://h;password={a&b}'], true],
+  ["node '…-probe.js'", ['node', 'replab-probe.js'], true],
+  ["app 'a://h;password=…&b}' --fast", ['app', 'a://h;password={a&b}'], false],
+  ["node '…-probe.js'", ['node', 'other.js'], false],
+] as const)('the stored command %s is %j: %s', async ([stored, command, isSame]) => {
+  const entry = { statement: 'a', trap: 'hang', result: 'twice', command: stored };
+  const accepted = await open(`version: 1\nsweep:\n  - ${JSON.stringify(entry)}\n`, [...command]);
+  expect(accepted.listGone([], () => true, true)).toHaveLength(isSame ? 1 : 0);
+});
+
 const kept = `  # about b
   - statement: b  *
     trap: hang
