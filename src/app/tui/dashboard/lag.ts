@@ -1,4 +1,6 @@
 import { shortDuration } from '../../../lib/duration.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { count } from '../../../lib/text.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
 import { roundMissed } from '../missed-writes.ts';
@@ -61,6 +63,12 @@ export function formatLagTime({ ms, isLowerBound }: NodeLag): string {
 /** A number in the unit of the log, without the noun: `366`, or `12K` for bytes. */
 export function formatAmount(amount: number, scene: Scene): string {
   return lagUnitOf(scene) === 'byte' ? shortBytes(Math.round(amount)) : String(Math.round(amount));
+}
+
+/** The same with the noun: `366 entries`, or `12 KB`. */
+export function formatCount(amount: number, scene: Scene): string {
+  const unit = lagUnitOf(scene)!;
+  return unit === 'byte' ? describeBytes(amount) : count(amount, unit);
 }
 
 /** The top of a graph is at least this, so that an ordinary lag of two entries does not fill it. */
