@@ -59,10 +59,12 @@ export function findingsOf(scene: Scene): readonly News[] {
   return [{ level: 'good', text: texts.join(', ') }];
 }
 
-/** A snapshot counts neither the losers of conflicts nor the lost writes of a real engine, but the picture knows some. */
+/** The picture knows some lost writes that a snapshot does not count, such as those of a real engine. */
 function describeLosses({ observed, whole: { health } }: Scene): readonly HealthNote[] {
   const lost = observed?.now.operations.filter(({ isLost }) => isLost).length ?? 0;
-  if (lost === 0 || 'lost' in health.facts) return [];
+  const isCounted =
+    'lost' in health.facts || health.noteDetails?.some(({ topic }) => topic === 'lost-writes');
+  if (lost === 0 || isCounted === true) return [];
   return [
     {
       text: `at least ${count(lost, 'acknowledged write')} ${lost === 1 ? 'is' : 'are'} lost`,
