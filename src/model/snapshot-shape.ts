@@ -112,6 +112,7 @@ const note: Fields<HealthNote> = {
   text,
   topic: { kind: 'scalar', type: 'string', values: healthTopics, isOptional: true },
   brief: optionalText,
+  isRoutine: { kind: 'scalar', type: 'boolean', isOptional: true },
 };
 
 const comparison: Fields<Comparison> = {

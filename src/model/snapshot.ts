@@ -195,6 +195,11 @@ export function describeSilence({ isSilent, busyMs, probeError }: NodeView): str
   return probeError == null ? 'does not answer' : `gives an error: ${probeError}`;
 }
 
+/** The notes with their topics, as far as the supervisor has given these. */
+export function listNotes({ health }: Snapshot): readonly HealthNote[] {
+  return health.noteDetails ?? health.notes.map((text) => ({ text }));
+}
+
 export function listSilent({ nodes }: Snapshot): readonly NodeView[] {
   return nodes.filter(({ isSilent }) => isSilent);
 }

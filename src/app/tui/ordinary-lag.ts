@@ -1,9 +1,8 @@
 import type { ClientKind } from '../../cluster/client/client-rules.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { HealthFinding } from '../../replication/status/observer.ts';
+import { ordinaryLagMs, type HealthFinding } from '../../replication/status/observer.ts';
 
-/** Any follower of a busy leader is a few writes behind. A lag shorter than this is no reason for a warning. */
-export const ordinaryLagMs = 1000;
+export { ordinaryLagMs };
 
 /** True for the finding that a follower of this shard is behind, if it is so only for a moment and without a fault. */
 export function isOrdinaryLag(

@@ -8,6 +8,7 @@ import {
   type ShardReport,
 } from '../status/observer.ts';
 import type { ReplicaStatus } from '../protocol.ts';
+import type { PartitionSummary } from './stale-replicas.ts';
 
 /** The part of a status that the built-in nodes and database servers both report. */
 export interface SharingStatus extends ReplicaStatus {
@@ -16,6 +17,7 @@ export interface SharingStatus extends ReplicaStatus {
    * their digests for each other are equal.
    */
   readonly shared: Readonly<Record<NodeId, number>>;
+  readonly partitions: readonly PartitionSummary[];
 }
 
 interface Answer {

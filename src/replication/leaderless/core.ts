@@ -5,6 +5,7 @@ import { Outbox } from '../messages/outbox.ts';
 import type { Boot, ModeOptions } from '../protocol.ts';
 import type { Outcome } from '../requests/request.ts';
 import type { VersionVector } from '../causality/version-vector.ts';
+import { Discards } from './discards.ts';
 import { LargeMessages } from './large-messages.ts';
 import type { Asker, LeaderlessMessage, OperationId, ReplicaIncarnation } from './message.ts';
 import { PartitionClocks } from './partition-clocks.ts';
@@ -26,6 +27,7 @@ export class LeaderlessCore extends Outbox<LeaderlessMessage> {
   readonly store: Boot['store'];
   readonly rng: Boot['rng'];
   readonly clocks: PartitionClocks;
+  readonly discards = new Discards();
   readonly large = new LargeMessages();
   peers!: readonly NodeId[];
   settings!: LeaderlessSettings;

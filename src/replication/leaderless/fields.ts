@@ -12,10 +12,15 @@ function fill<T>(names: readonly string[], value: T): Readonly<Record<string, T>
   return Object.fromEntries(names.map((name) => [name, value]));
 }
 
+export const missingWritesGauge = createGauge('Writes that each node lacks, at least', 'writes', [
+  'missingWrites',
+]);
+
 /** The fields of snapshots for a cluster without a leader, and their form in tables. */
 export const leaderlessFields: ModeFields = {
   page: {
     gauges: [
+      missingWritesGauge,
       createGauge('Hints that each node holds', 'hints', ['hints', 'held']),
       createGauge('Repairs of each node since its start', 'repairs', ['repairs']),
     ],
@@ -68,6 +73,8 @@ export const leaderlessFields: ModeFields = {
         return differsFrom.length === 0 ? '-' : { text: differsFrom.join(' '), paint: 'caution' };
       },
     },
+    { name: 'isStale', shape: scalar('boolean') },
+    { name: 'missingWrites', shape: scalar('number') },
     {
       name: 'repairs',
       shape: scalar('number'),

@@ -1,11 +1,11 @@
 import { someOf } from '../../lib/text.ts';
 import { quorumOf, isRegional, unmetIn } from '../requests/levels.ts';
 import type { NodeId } from '../node-id.ts';
-import type { ReportedFinding } from '../status/observer.ts';
+import type { HealthNote, ReportedFinding } from '../status/observer.ts';
 import { versionPartitions } from '../store/versions-core.ts';
 import { listSuspected } from './agreement.ts';
 import type { Ring } from './ring.ts';
-import type { LeaderlessSettings } from './settings.ts';
+import { quorumsOverlap, type LeaderlessSettings } from './settings.ts';
 import type { LeaderlessStatus } from './status.ts';
 import { encodeAdvice } from '../../lib/advice.ts';
 
@@ -42,6 +42,16 @@ export function listFindings(
     found.push({ level: 'caution', node, text, next: encodeAdvice('wait', ['moved']) });
   }
   return [...found, ...listSuspected(answered)];
+}
+
+/** The user has chosen these quorums, so the note is no warning. */
+export function listOverlapNotes(settings: LeaderlessSettings): readonly HealthNote[] {
+  if (quorumsOverlap(settings)) return [];
+  const isLocal = settings.writeLevel === 'local-quorum' && settings.readLevel === 'local-quorum';
+  const text = isLocal
+    ? 'quorums are local, so a read can miss an acknowledged write from another region'
+    : 'w + r is not larger than n, so a read can miss an acknowledged write';
+  return [{ text, isRoutine: true }];
 }
 
 /** A level for people: its number, unless regions matter. */

@@ -40,9 +40,9 @@ export class Hints {
 
   /** Joins the versions with an earlier hint, which may have other writes. False: the disk is full. */
   add(home: NodeId, key: string, versions: KeyVersions): boolean {
-    const { store, settings, wall } = this.#core;
+    const { store, settings, wall, discards } = this.#core;
     const old = store.versions.hints.get(home, key)?.text ?? null;
-    const text = JSON.stringify(joinVersions(parseVersions(old), versions, settings.versions));
+    const text = JSON.stringify(discards.join(partitionOf(key), parseVersions(old), versions, settings));
     if (text === old) return true;
     if (store.local.isFull()) return false;
     store.versions.hints.set({ home, key, text, wall });

@@ -8,13 +8,13 @@ import type { LeaderlessCore } from './core.ts';
 import { partitionOf } from './ring.ts';
 import {
   isCollected,
-  joinVersions,
   oneValueOf,
   parseVersions,
   sameVersions,
   withFloor,
   type KeyVersions,
 } from './siblings.ts';
+import type { PartitionSummary } from './stale-replicas.ts';
 
 /** The number of rows that a scan reads at once. It is small, because values may be large. */
 const rowsAtOnce = 64;
@@ -32,6 +32,9 @@ export class Keys {
   #shared = new Map<NodeId, Hash48>();
   /** The same as an object for the status. It is kept, because the status is read far more often than keys change. */
   #shown: Readonly<Record<NodeId, Hash48>> | null = null;
+  readonly #partitions = new Map<number, PartitionSummary>();
+  /** The same as a list, kept like `#shown`. */
+  #listed: readonly PartitionSummary[] | null = null;
   /** Parsed rows, because a write usually follows a read of its key. */
   #recent = new Map<string, KeyVersions>();
   #recentCharacters = 0;
@@ -56,6 +59,10 @@ export class Keys {
 
   get shared(): Readonly<Record<NodeId, Hash48>> {
     return (this.#shown ??= Object.fromEntries(this.#shared));
+  }
+
+  get partitions(): readonly PartitionSummary[] {
+    return (this.#listed ??= [...this.#partitions.values()]);
   }
 
   /** The number of keys that have a value. */
@@ -97,11 +104,11 @@ export class Keys {
    * is full.
    */
   join(key: string, versions: KeyVersions, isRepair = false): 'changed' | 'same' | 'refused' {
-    const { store, settings, clocks } = this.#core;
+    const { store, settings, clocks, discards } = this.#core;
     const partition = partitionOf(key);
     if (!this.#core.keeps(partition)) return 'refused';
     const own = this.get(key);
-    const joined = joinVersions(own, versions, settings.versions);
+    const joined = discards.join(partition, own, versions, settings);
     const needsNoRow = isCollected(joined, own.floor);
     if (needsNoRow ? own.clock.length === 0 : sameVersions(joined, own)) return 'same';
     if (store.local.isFull()) return 'refused';
@@ -179,6 +186,13 @@ export class Keys {
     const after = this.#core.store.versions.partition(partition);
     this.#rows += after.rows - before.rows;
     this.#size += after.live - before.live;
+    this.#partitions.set(partition, {
+      id: partition,
+      digest: after.digest,
+      rows: after.rows,
+      live: after.live,
+    });
+    this.#listed = null;
     if (!this.#core.keeps(partition)) return;
     this.#shown = null;
     const change = subtractHash(after.digest, before.digest);

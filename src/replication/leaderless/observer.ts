@@ -3,6 +3,7 @@ import type { NodeId } from '../node-id.ts';
 import {
   type ProbeAnswer,
   type ClusterReport,
+  type HealthNote,
   type ObservedCluster,
   type Observer,
   type ReplicaReport,
@@ -12,14 +13,31 @@ import {
   differAt,
 } from '../status/observer.ts';
 import { findUnheard, fingerprintReplicas, judgeAgreement } from './agreement.ts';
-import { listFindings, showLevel, type AnsweredReplica, type PlacedCluster } from './findings.ts';
+import {
+  listFindings,
+  listOverlapNotes,
+  showLevel,
+  type AnsweredReplica,
+  type PlacedCluster,
+} from './findings.ts';
+import { LeaderlessLosses } from './losses.ts';
 import { Ring } from './ring.ts';
-import { leaderlessSettings, quorumsOverlap, type LeaderlessSettings } from './settings.ts';
+import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
+import {
+  listStaleFindings,
+  StaleReplicas,
+  viewStaleness,
+  type Staleness,
+  type StaleReport,
+} from './stale-replicas.ts';
 import type { HintCounts, LeaderlessStatus } from './status.ts';
 
 /** The facts about a replica that answered, as snapshots contain them. */
 export interface LeaderlessReplicaReport
-  extends ReplicaReport, Pick<LeaderlessStatus, 'repairs' | 'tombstones' | 'leftover' | 'antiEntropy'> {
+  extends
+    ReplicaReport,
+    Staleness,
+    Pick<LeaderlessStatus, 'repairs' | 'tombstones' | 'leftover' | 'antiEntropy'> {
   /** Nodes whose versions of the shared keys differ from those of this node. */
   readonly differsFrom: readonly NodeId[];
   readonly hints: HintsView;
@@ -44,6 +62,10 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   #fingerprint = '';
   #isMoving = false;
   #ring: Ring | null = null;
+  readonly #stale = new StaleReplicas();
+  readonly #losses = new LeaderlessLosses();
+
+  readonly memory = this.#losses.memory;
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
@@ -56,6 +78,7 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
       fingerprint !== this.#fingerprint ||
       answered.some(({ status }) => status.pending > 0 || status.round?.running === true);
     this.#fingerprint = fingerprint;
+    for (const { disk, replicas } of answers) this.#losses.noteDiscarded(disk, replicas[0]!.discarded);
   }
 
   isMoving(): boolean {
@@ -64,9 +87,11 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
 
   forget(): void {
     this.#fingerprint = '';
+    this.#stale.forget();
+    this.#losses.forget();
   }
 
-  report(nodes: readonly SeenNode<LeaderlessStatus>[]): ClusterReport {
+  report(nodes: readonly SeenNode<LeaderlessStatus>[], nowMs: number): ClusterReport {
     const members = nodes.map(({ id }) => id);
     const { options, layout } = this.#cluster.readConfiguration?.() ?? {
       options: this.#cluster.options,
@@ -74,7 +99,18 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
     };
     const settings = leaderlessSettings(options, layout.nodes);
     if (this.#ring?.layout !== layout) this.#ring = new Ring(layout, settings);
-    const shard = reportShard(nodes, { settings, ring: this.#ring });
+    const ring = this.#ring;
+
+    const probed = nodes.map(({ id, disk, replicas }) => ({
+      id,
+      disk,
+      partitions: replicas?.[0]!.partitions ?? null,
+    }));
+    const stale = this.#stale.compare(probed, (partition) => ring.place(Number(partition)).readers, nowMs);
+    this.#losses.noteDisks(nodes, stale, settings.w);
+
+    const shard = reportShard(nodes, { settings, ring }, stale);
+    const tombstones = nodes.reduce((sum, { replicas }) => sum + (replicas?.[0]!.tombstones ?? 0), 0);
     const hints = sumHints(
       nodes.flatMap(({ replicas }) => (replicas === null ? [] : [viewHints(replicas[0]!.hints)])),
     );
@@ -83,17 +119,17 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
       options,
       summary: shard.summary,
       facts: {},
-      notes: listNotes(
-        settings,
-        hints,
-        nodes.reduce((sum, { replicas }) => sum + (replicas?.[0]!.tombstones ?? 0), 0),
-      ).map((text) => ({ text })),
+      notes: [...this.#losses.listNotes(settings.versions), ...listNotes(settings, hints, tombstones)],
       shards: [shard],
     };
   }
 }
 
-function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: PlacedCluster): ShardReport {
+function reportShard(
+  nodes: readonly SeenNode<LeaderlessStatus>[],
+  cluster: PlacedCluster,
+  stale: StaleReport,
+): ShardReport {
   const answered = nodes.flatMap(({ id, replicas }): readonly AnsweredReplica[] =>
     replicas === null ? [] : [{ id, status: replicas[0]! }],
   );
@@ -105,7 +141,7 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
   const { n, w, r, writeLevel, readLevel } = cluster.settings;
   return {
     summary: `each key is on ${n} of ${nodes.length} nodes (w ${showLevel(writeLevel, w)}, r ${showLevel(readLevel, r)}), and ${clause}`,
-    findings: listFindings(answered, cluster),
+    findings: [...listFindings(answered, cluster), ...listStaleFindings(stale)],
     missing: findUnheard(members, answered, ({ status }, other) => status.heard.includes(other)),
     ...report,
     writes: answered.reduce((sum, { status }) => sum + status.written, 0),
@@ -121,6 +157,7 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
           leftover,
           antiEntropy,
           written: status.written,
+          ...viewStaleness(id, stale),
         };
         const behind =
           differsFrom.length === 0 && !answered.some((one) => id in one.status.hints.held) ? 0 : null;
@@ -143,17 +180,20 @@ export function describeHints({ held, delivered, expired }: HintTotals): string 
   return `hints: ${held} held, ${delivered} delivered, ${expired} expired`;
 }
 
-function listNotes(settings: LeaderlessSettings, hints: HintTotals, tombstones: number): readonly string[] {
-  const isLocal = settings.writeLevel === 'local-quorum' && settings.readLevel === 'local-quorum';
-  const apart = isLocal
-    ? 'quorums are local, so a read can miss an acknowledged write from another region'
-    : 'w + r is not larger than n, so a read can miss an acknowledged write';
-  const hasHints = settings.sloppy || Object.values(hints).some((count) => count > 0);
-  return [
-    ...(quorumsOverlap(settings) ? [] : [apart]),
-    ...(hasHints ? [describeHints(hints)] : []),
-    ...(tombstones > 0 ? [`tombstones: ${tombstones} on all nodes together`] : []),
-  ];
+function listNotes(
+  settings: LeaderlessSettings,
+  hints: HintTotals,
+  tombstones: number,
+): readonly HealthNote[] {
+  const notes = [...listOverlapNotes(settings)];
+  // A held hint has yet to arrive, and an expired one may have been the only copy of its write.
+  if (hints.held + hints.expired > 0) notes.push({ text: describeHints(hints) });
+  else if (settings.sloppy || hints.delivered > 0)
+    notes.push({ text: describeHints(hints), isRoutine: true });
+
+  if (tombstones > 0)
+    notes.push({ text: `tombstones: ${tombstones} on all nodes together`, isRoutine: true });
+  return notes;
 }
 
 /** Homes can be equal and still lack a write that is only in hints, or in a partition that has moved. */

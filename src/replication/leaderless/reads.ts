@@ -3,9 +3,9 @@ import { isWrite, type Outcome, type Result, type Version } from '../requests/re
 import { describeQuorum, isMet, unmetIn, type Quorum } from '../requests/levels.ts';
 import type { MessageOf, OperationId } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
+import { partitionOf } from './ring.ts';
 import {
   containsVersions,
-  joinVersions,
   noVersions,
   type KeyVersions,
   knownClock,
@@ -153,8 +153,9 @@ export class Reads {
   }
 
   #take(read: Read, from: NodeId, versions: KeyVersions): void {
-    const rule = read.task.settings.versions;
-    read.joined = joinVersions(read.joined, versions, rule);
+    const { key, settings } = read.task;
+    const rule = settings.versions;
+    read.joined = this.#parts.core.discards.join(partitionOf(key), read.joined, versions, settings);
     if (read.standIns.has(from)) return read.standIns.noteAnswer(from);
     read.held.set(from, versions);
     if (read.shown !== null && containsVersions(versions, read.shown, rule)) read.holders.add(from);

@@ -73,8 +73,8 @@ export function joinVersions(a: KeyVersions, b: KeyVersions, rule: VersionRule):
   const hasSeen = ({ clock, floor = [] }: KeyVersions, version: Dot): boolean =>
     covers(floor, version) || (rule === 'dotted' && covers(clock, version));
   const siblings = survivorsOf(rule, [
-    ...a.siblings.filter((version) => has(b, version) || !hasSeen(b, version)),
-    ...b.siblings.filter((version) => !has(a, version) && !hasSeen(a, version)),
+    ...a.siblings.filter((version) => hasVersion(b, version) || !hasSeen(b, version)),
+    ...b.siblings.filter((version) => !hasVersion(a, version) && !hasSeen(a, version)),
   ]);
   const clock = joinClocks(a.clock, b.clock);
   return withFloor({ clock, siblings }, joinClocks(a.floor ?? [], b.floor ?? []));
@@ -83,7 +83,7 @@ export function joinVersions(a: KeyVersions, b: KeyVersions, rule: VersionRule):
 /** The usual case of a join: `b` is the same as `a`, or follows from it. */
 function isOutdatedBy(a: KeyVersions, b: KeyVersions, rule: VersionRule): boolean {
   if (rule !== 'dotted' || a.floor !== undefined || !includesClock(b.clock, a.clock)) return false;
-  return b.siblings.every((version) => has(a, version) || !covers(a.clock, version));
+  return b.siblings.every((version) => hasVersion(a, version) || !covers(a.clock, version));
 }
 
 /**
@@ -140,7 +140,7 @@ export function sameVersions(a: KeyVersions, b: KeyVersions): boolean {
   return (
     a === b ||
     (a.siblings.length === b.siblings.length &&
-      a.siblings.every((version) => has(b, version)) &&
+      a.siblings.every((version) => hasVersion(b, version)) &&
       includesClock(a.clock, b.clock) &&
       includesClock(b.clock, a.clock))
   );
@@ -162,7 +162,7 @@ export function newestPosition({ siblings }: KeyVersions): Position {
   return newest === undefined ? zeroPosition : positionOfDot(newest);
 }
 
-function has({ siblings }: KeyVersions, { actor, counter }: Dot): boolean {
+export function hasVersion({ siblings }: KeyVersions, { actor, counter }: Dot): boolean {
   return siblings.some((one) => one.actor === actor && one.counter === counter);
 }
 

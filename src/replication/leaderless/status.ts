@@ -29,6 +29,8 @@ export interface LeaderlessStatus extends SharingStatus {
   readonly written: number;
   /** How often a read has brought this node versions that it lacked, since its replica started. */
   readonly repairs: number;
+  /** The number of versions that the node has seen lose a conflict, since its replica started. */
+  readonly discarded: number;
   /** The peers that the node has heard since its replica started. It cannot know yet whether the others live. */
   readonly heard: readonly NodeId[];
   /** The number of the layout that the replica uses. */

@@ -179,6 +179,7 @@ export class Writes {
 
     const written = writeVersion(old, version, context, rule);
     if (rule === 'lww') this.#reportOverruled(key, version, written.siblings[0]!);
+    else if (rule !== 'dotted') core.discards.noteReplaced(partitionOf(key), old, context, written);
     this.#made += 1;
     if (isHome) keys.set(key, written);
     this.#copies.begin(this.#prepareAnswer(task, version, written), isHome ? [core.self] : []);
@@ -188,6 +189,7 @@ export class Writes {
   #reportOverruled(key: string, version: Sibling, winner: Sibling): void {
     const { core } = this.#parts;
     if (winner === version) return;
+    core.discards.note(partitionOf(key), version);
     if (core.now - this.#overruled.sinceMs >= 1000) this.#overruled = { sinceMs: core.now, count: 0 };
     this.#overruled.count += 1;
     if (this.#overruled.count > conflictEventsPerSecond) return;

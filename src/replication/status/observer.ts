@@ -149,6 +149,9 @@ export function divergedFinding(difference: string): ReportedFinding {
   return { level: 'bad', node: null, text, topic: 'diverged', brief: 'diverged', next: encodeAdvice('diff') };
 }
 
+/** Any replica of a busy cluster is a few writes behind. A lag shorter than this is no reason for a warning. */
+export const ordinaryLagMs = 1000;
+
 /** Whether the contents of replicas are equal. `behind`: not yet. Waiting does not end `forked` and `diverged`. */
 export type Agreement = 'equal' | 'behind' | 'forked' | 'diverged' | 'unknown';
 
@@ -172,6 +175,8 @@ export interface HealthNote {
   readonly topic?: HealthTopic;
   /** The news alone, for a narrow screen. Without it, the screen cuts `text`. */
   readonly brief?: string;
+  /** Only for a note: it tells of nothing that is wrong, so it is no warning. */
+  readonly isRoutine?: true;
 }
 
 export interface HealthFinding extends HealthNote {

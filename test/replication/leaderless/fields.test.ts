@@ -37,7 +37,13 @@ test.for([
 );
 
 test('servers have only the fields that they can report', () => {
-  expect(onServers.fields.replica.map(({ name }) => name)).toEqual(['suspects', 'differsFrom', 'siblings']);
+  expect(onServers.fields.replica.map(({ name }) => name)).toEqual([
+    'suspects',
+    'differsFrom',
+    'isStale',
+    'missingWrites',
+    'siblings',
+  ]);
 });
 
 test.for([

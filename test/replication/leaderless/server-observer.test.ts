@@ -8,6 +8,8 @@ const idle = {
   divergence: null,
   siblings: 0,
   stored: 1,
+  partitions: [],
+  homes: {},
   isAudited: true,
   suspects: [],
   stopped: null,

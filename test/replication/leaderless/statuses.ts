@@ -13,6 +13,8 @@ export function statusOf(over: Partial<LeaderlessStatus> = {}): LeaderlessStatus
     pending: 0,
     written: 0,
     repairs: 0,
+    discarded: 0,
+    partitions: [],
     heard: fiveNodes,
     shared: Object.fromEntries(fiveNodes.map((node) => [node, 7])),
     layout: 1,

@@ -1,5 +1,6 @@
 import {
   freshComparisonMs,
+  listNotes,
   measureComparisonAge,
   type NodeView,
   type Snapshot,
@@ -35,8 +36,10 @@ export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, 
   ];
   const past = kind.descriptor.fields.recount?.(snapshot) ?? [];
   if (past.length > 0) parts.push(past.map(folded).join('\n'));
-  const { notes } = snapshot.health;
-  if (notes.length > 0) parts.push(notes.map((line) => style.caution(folded(line))).join('\n'));
+  const notes = listNotes(snapshot).map(({ text, isRoutine }) =>
+    style[isRoutine ? 'dim' : 'caution'](folded(text)),
+  );
+  if (notes.length > 0) parts.push(notes.join('\n'));
   const burdens = snapshot.nodes.flatMap(burdenLine);
   if (burdens.length > 0) parts.push(burdens.join('\n'));
   if (snapshot.faults.length > 0) parts.push(faultTable(snapshot.faults, snapshot.tMs, style));

@@ -6,7 +6,7 @@ import type { NodeId } from '../../node-id.ts';
 import type { ModeFields } from '../../status/observer.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import { wordOption } from '../../options/shared-options.ts';
-import { leaderlessFields } from '../fields.ts';
+import { leaderlessFields, missingWritesGauge } from '../fields.ts';
 import { leaderless } from '../mode.ts';
 import { findOptionsMistake, leaderlessSettings } from '../settings.ts';
 import { QuorumObserver } from './observer.ts';
@@ -55,14 +55,16 @@ const quorumOptions: readonly OptionSpec[] = [
 
 const quorumFields: ModeFields = {
   page: {
-    gauges: [createGauge('Keys with siblings at each node', 'keys', ['siblings'])],
+    gauges: [missingWritesGauge, createGauge('Keys with siblings at each node', 'keys', ['siblings'])],
     findWriteObstacle: ({ options, members, reached }) =>
       reached.length + 1 < leaderlessSettings(options, members).w ? { why: 'no write quorum' } : null,
   },
   picture: { sketch: () => ({ notes: [] }) },
   cluster: {},
   replica: [
-    ...leaderlessFields.replica.filter(({ name }) => name === 'suspects' || name === 'differsFrom'),
+    ...leaderlessFields.replica.filter(({ name }) =>
+      ['suspects', 'differsFrom', 'isStale', 'missingWrites'].includes(name),
+    ),
     {
       name: 'siblings',
       shape: scalar('number'),

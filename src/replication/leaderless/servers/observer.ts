@@ -5,6 +5,7 @@ import {
   differAt,
   divergedFinding,
   type ClusterReport,
+  type HealthNote,
   type NodeDifference,
   type ObservedCluster,
   type Observer,
@@ -14,11 +15,20 @@ import {
   type SeenNode,
 } from '../../status/observer.ts';
 import { findUnheard, fingerprintReplicas, judgeAgreement, listSuspected } from '../agreement.ts';
-import { leaderlessSettings, quorumsOverlap, type LeaderlessSettings } from '../settings.ts';
+import { listOverlapNotes } from '../findings.ts';
+import { LeaderlessLosses } from '../losses.ts';
+import { leaderlessSettings, type LeaderlessSettings } from '../settings.ts';
+import {
+  listStaleFindings,
+  StaleReplicas,
+  viewStaleness,
+  type Staleness,
+  type StaleReport,
+} from '../stale-replicas.ts';
 import type { QuorumStatus } from './status.ts';
 
 /** The facts about a server that answered, as snapshots contain them. */
-export interface QuorumReplicaReport extends ReplicaReport {
+export interface QuorumReplicaReport extends ReplicaReport, Staleness {
   /** Nodes whose versions of the shared keys differ from those of this node. */
   readonly differsFrom: readonly NodeId[];
   /** The number of keys that have several values; null if they are not counted yet. */
@@ -35,6 +45,12 @@ export class QuorumObserver implements Observer<QuorumStatus> {
   readonly #cluster: ObservedCluster;
   #fingerprint = '';
   #isMoving = false;
+  readonly #stale = new StaleReplicas();
+  /** The homes of each shard that any answer has named. A node with an empty disk knows none. */
+  readonly #homes: Record<string, readonly NodeId[]> = {};
+  readonly #losses = new LeaderlessLosses();
+
+  readonly memory = this.#losses.memory;
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
@@ -54,9 +70,11 @@ export class QuorumObserver implements Observer<QuorumStatus> {
 
   forget(): void {
     this.#fingerprint = '';
+    this.#stale.forget();
+    this.#losses.forget();
   }
 
-  report(nodes: readonly SeenNode<QuorumStatus>[]): ClusterReport {
+  report(nodes: readonly SeenNode<QuorumStatus>[], nowMs: number): ClusterReport {
     const { options } = this.#cluster.readConfiguration?.() ?? this.#cluster;
     const members = nodes.map(({ id }) => id);
     const answered = nodes.flatMap(({ id, replicas }) =>
@@ -73,9 +91,16 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     const damaged = answered.find(({ status }) => status.divergence !== null);
     const damage = damaged && differAt(damaged.id, damaged.status.divergence!);
     const summary = `each key is on ${n} of ${members.length} nodes (w ${w}, r ${r}), and ${damage?.difference ?? clause}`;
+    const stale = this.#findStale(nodes, answered, nowMs);
+    this.#losses.noteDisks(nodes, stale, w);
     const shard = {
       summary,
-      findings: [...listDamage(damage), ...findMissedQuorums(answered, settings), ...listSuspected(answered)],
+      findings: [
+        ...listDamage(damage),
+        ...findMissedQuorums(answered, settings),
+        ...listSuspected(answered),
+        ...listStaleFindings(stale),
+      ],
       missing: findUnheard(members, answered),
       ...report,
       ...(damage && { ...damage, contents: 'diverged' as const }),
@@ -83,12 +108,28 @@ export class QuorumObserver implements Observer<QuorumStatus> {
       replicas: Object.fromEntries(
         answered.map(({ id, status }) => [
           id,
-          reportServer(status, unaudited === undefined ? differing.get(id)! : null),
+          {
+            ...reportServer(status, unaudited === undefined ? differing.get(id)! : null),
+            ...viewStaleness(id, stale),
+          },
         ]),
       ),
     };
-    const notes = listNotes(answered, settings).map((text) => ({ text }));
+    const notes = [...this.#losses.listNotes(settings.versions), ...listNotes(answered, settings)];
     return { cluster: {}, options, summary, facts: {}, notes, shards: [shard] };
+  }
+
+  #findStale(
+    nodes: readonly SeenNode<QuorumStatus>[],
+    answered: readonly AnsweredServer[],
+    nowMs: number,
+  ): StaleReport {
+    const probed = nodes.map(({ id, disk, replicas }) => {
+      const status = replicas?.[0];
+      return { id, disk, partitions: status?.isAudited === true ? status.partitions : null };
+    });
+    for (const { status } of answered) Object.assign(this.#homes, status.homes);
+    return this.#stale.compare(probed, (shard) => this.#homes[shard] ?? [], nowMs);
   }
 }
 
@@ -131,12 +172,7 @@ function findMissedQuorums(
   });
 }
 
-function listNotes(answered: readonly AnsweredServer[], settings: LeaderlessSettings): readonly string[] {
+function listNotes(answered: readonly AnsweredServer[], settings: LeaderlessSettings): readonly HealthNote[] {
   const siblings = Math.max(0, ...answered.map(({ status }) => status.siblings));
-  return [
-    ...(quorumsOverlap(settings)
-      ? []
-      : ['w + r is not larger than n, so a read can miss an acknowledged write']),
-    ...(siblings === 0 ? [] : [describeSiblings(siblings)]),
-  ];
+  return [...listOverlapNotes(settings), ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }])];
 }

@@ -1,3 +1,4 @@
+import type { NodeId } from '../../node-id.ts';
 import type { SharingStatus } from '../agreement.ts';
 
 /** The status of a database server in a cluster without a leader. */
@@ -8,6 +9,8 @@ export interface QuorumStatus extends SharingStatus {
   readonly divergence: string | null;
   /** The number of keys that have several values on this server. */
   readonly siblings: number;
+  /** The nodes that keep each of its `partitions`. */
+  readonly homes: Readonly<Record<string, readonly NodeId[]>>;
   /** The number of writes that the server has stored. Only its growth has a meaning. */
   readonly stored: number;
 }

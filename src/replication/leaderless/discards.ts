@@ -1,0 +1,45 @@
+/**
+ * Counts the writes that lose a conflict under a rule that keeps no siblings. n1 has "Oslo", and n2 has the newer "Lima",
+ * which was written without knowledge of "Oslo". Their join under `lww` has a clock that covers both, so only the node
+ * that makes this join can tell that "Oslo" was not simply overwritten.
+ */
+import { covers, formatDot, type Dot, type VersionVector } from '../causality/version-vector.ts';
+import type { LeaderlessSettings } from './settings.ts';
+import { hasVersion, joinVersions, knownClock, type KeyVersions } from './siblings.ts';
+
+/** Limits the memory. The count is a lower bound anyway. */
+const maxCounted = 100_000;
+
+export class Discards {
+  /** Each read of a key can make the same join again, until a repair has reached its homes. */
+  readonly #versions = new Set<string>();
+
+  get count(): number {
+    return this.#versions.size;
+  }
+
+  /** Joins the versions of a key, and counts those that lose. */
+  join(
+    partition: number,
+    own: KeyVersions,
+    incoming: KeyVersions,
+    settings: LeaderlessSettings,
+  ): KeyVersions {
+    const joined = joinVersions(own, incoming, settings.versions);
+    if (settings.versions === 'dotted') return joined;
+    this.noteReplaced(partition, incoming, knownClock(own), joined);
+    // A coordinator without a copy knows no earlier version, so each of its writes would look like a conflict.
+    if (settings.coordinator === 'home') this.noteReplaced(partition, own, knownClock(incoming), joined);
+    return joined;
+  }
+
+  /** Counts the versions of `before` that `after` lacks, although their successor has not `seen` them. */
+  noteReplaced(partition: number, before: KeyVersions, seen: VersionVector, after: KeyVersions): void {
+    for (const version of before.siblings)
+      if (!hasVersion(after, version) && !covers(seen, version)) this.note(partition, version);
+  }
+
+  note(partition: number, version: Dot): void {
+    if (this.#versions.size < maxCounted) this.#versions.add(`${partition} ${formatDot(version)}`);
+  }
+}

@@ -1,0 +1,229 @@
+/**
+ * Finds the replicas that lack writes. Without a log no node has a position, and under writes the digests of whole nodes
+ * differ nearly always. But each partition is at rest most of the time, and its digests have a past:
+ *
+ *     round         1   2   3   4
+ *     n1, n2        A   B   B   B
+ *     n3            A   -   -   A      (-: n3 is down)
+ *
+ * In round 2 the others have got a write, and n3 has not. So n3 is stale in this partition until it shows their digest,
+ * whether a hint, a read or anti-entropy brings the write. It lacks at least one write there, and one for each missing key.
+ */
+import { encodeAdvice } from '../../lib/advice.ts';
+import type { Hash48 } from '../../lib/hash.ts';
+import { count } from '../../lib/text.ts';
+import type { DiskId, NodeId } from '../node-id.ts';
+import { ordinaryLagMs, type ReportedFinding } from '../status/observer.ts';
+
+/** The number of a partition of the built-in nodes, or the name of a server's shard. */
+export type PartitionId = number | string;
+
+/** What a node has of one partition. `rows` counts its keys with the deleted ones, and `live` without them. */
+export interface PartitionSummary {
+  readonly id: PartitionId;
+  readonly digest: Hash48;
+  readonly rows: number;
+  readonly live: number;
+}
+
+export interface ProbedDisk {
+  readonly id: NodeId;
+  readonly disk: DiskId;
+  /** It may leave out empty partitions. Null: the node did not answer, or has not read all its data yet. */
+  readonly partitions: readonly PartitionSummary[] | null;
+}
+
+/** The fields that a snapshot has for each replica. Older recordings lack them. */
+export interface Staleness {
+  /** It has lacked a write for longer than an ordinary lag, or may lack one, because its data differ from another home's. */
+  readonly isStale?: boolean;
+  /** A lower bound of the writes that a stale replica lacks. A write that another one has replaced does not count. */
+  readonly missingWrites?: number;
+}
+
+export interface StaleReport {
+  /** `missingWrites` of each stale node. */
+  readonly missing: ReadonlyMap<NodeId, number>;
+  /** The nodes that have just lost a disk with writes that no other home had. */
+  readonly lostWith: readonly NodeId[];
+}
+
+type Contents = Omit<PartitionSummary, 'id'>;
+
+/** The last known state of a partition on one disk. */
+interface Copy {
+  contents: Contents;
+  /** Null while nothing shows that it lacks a write. */
+  staleSinceMs: number | null;
+  /** Another home has got a write, and this copy has not changed since. */
+  hasMissedWrite: boolean;
+}
+
+/** A home of a partition in one round. `answer` is null if the node is silent. */
+interface Home {
+  readonly node: NodeId;
+  readonly copy: Copy;
+  readonly answer: Contents | null;
+}
+
+const empty: Contents = { digest: 0, rows: 0, live: 0 };
+
+export class StaleReplicas {
+  /** Each disk that has answered. A silent node keeps its last state, because it may have writes that all others lack. */
+  readonly #disks = new Map<DiskId, { readonly node: NodeId; readonly copies: Map<PartitionId, Copy> }>();
+
+  forget(): void {
+    this.#disks.clear();
+  }
+
+  /** Takes a round of probes. */
+  compare(
+    nodes: readonly ProbedDisk[],
+    homesOf: (partition: PartitionId) => readonly NodeId[],
+    nowMs: number,
+  ): StaleReport {
+    const lostWith = this.#dropFormerDisks(nodes);
+    const missing = new Map<NodeId, number>();
+    for (const homes of this.#listHomes(nodes, homesOf)) {
+      followPartition(homes, nowMs);
+      for (const { node, copy } of homes) {
+        if (!isOverdue(copy, nowMs)) continue;
+        const keys = homes.map((other) => countMissingKeys(copy.contents, other.copy.contents));
+        missing.set(node, (missing.get(node) ?? 0) + Math.max(Number(copy.hasMissedWrite), ...keys));
+      }
+    }
+    return { missing, lostWith };
+  }
+
+  /** For each partition that has had data, the homes that have ever answered. */
+  #listHomes(
+    nodes: readonly ProbedDisk[],
+    homesOf: (partition: PartitionId) => readonly NodeId[],
+  ): readonly (readonly Home[])[] {
+    const used = new Set<PartitionId>();
+    for (const { id: node, disk, partitions } of nodes) {
+      if (partitions !== null && !this.#disks.has(disk)) {
+        const copies = new Map(partitions.map((summary) => [summary.id, createCopy(summary)]));
+        this.#disks.set(disk, { node, copies });
+      }
+      for (const { id } of partitions ?? []) used.add(id);
+      for (const id of this.#disks.get(disk)?.copies.keys() ?? []) used.add(id);
+    }
+
+    const homes = new Map([...used].map((partition): [PartitionId, Home[]] => [partition, []]));
+    for (const { id: node, disk, partitions } of nodes) {
+      const copies = this.#disks.get(disk)?.copies;
+      if (copies === undefined) continue;
+      const answers = new Map(partitions?.map((summary) => [summary.id, summary]));
+      for (const partition of used) {
+        if (!homesOf(partition).includes(node)) {
+          copies.delete(partition);
+          continue;
+        }
+        if (!copies.has(partition)) copies.set(partition, createCopy(empty));
+        const answer = partitions === null ? null : (answers.get(partition) ?? empty);
+        homes.get(partition)!.push({ node, copy: copies.get(partition)!, answer });
+      }
+    }
+    return [...homes.values()];
+  }
+
+  /** Returns the nodes whose former disk had the only current copy of a partition. */
+  #dropFormerDisks(nodes: readonly ProbedDisk[]): readonly NodeId[] {
+    const lostWith = new Set<NodeId>();
+    for (const [disk, { node, copies }] of this.#disks) {
+      if (nodes.some((one) => one.disk === disk)) continue;
+      this.#disks.delete(disk);
+      for (const [partition, gone] of copies) {
+        const left = [...this.#disks.values()].flatMap((other) => other.copies.get(partition) ?? []);
+        if (left.some((copy) => copy.staleSinceMs === null || hasSameData(copy, gone))) continue;
+        if (gone.contents.rows > 0) lostWith.add(node);
+        // No repair can bring what only that disk had, so the others are compared anew.
+        for (const copy of left) markCurrent(copy);
+      }
+    }
+    return [...lostWith];
+  }
+}
+
+/** Takes the answers of a partition's homes, and decides which of their copies are stale. */
+function followPartition(homes: readonly Home[], nowMs: number): void {
+  const { written, unchanged } = enterAnswers(homes, nowMs);
+  const copies = homes.map(({ copy }) => copy);
+  if (copies.every((copy) => hasSameData(copy, copies[0]!))) return copies.forEach(markCurrent);
+
+  const current = copies.filter(({ staleSinceMs }) => staleSinceMs === null);
+  for (const copy of copies) {
+    const hasMissedWrite = unchanged.includes(copy) && written.some((other) => !hasSameData(copy, other));
+    const lacksKeys = copies.some((other) => countMissingKeys(copy.contents, other.contents) > 0);
+    copy.hasMissedWrite ||= hasMissedWrite;
+    if (hasMissedWrite || lacksKeys) copy.staleSinceMs ??= nowMs;
+    else if (current.some((other) => hasSameData(copy, other))) markCurrent(copy);
+  }
+
+  // The copies can be at rest and differ, while nothing shows which is newer, as after writes on both sides of a cut.
+  const trusted = homes.flatMap(({ copy, answer }) => (answer && copy.staleSinceMs === null ? copy : []));
+  const isAtRest = trusted.every((copy) => unchanged.includes(copy));
+  if (isAtRest && trusted.some((copy) => !hasSameData(copy, trusted[0]!)))
+    for (const copy of trusted) copy.staleSinceMs = nowMs;
+}
+
+/** Returns the copies that have got a new write since the last round, and those that have stayed the same. */
+function enterAnswers(
+  homes: readonly Home[],
+  nowMs: number,
+): Readonly<Record<'written' | 'unchanged', Copy[]>> {
+  const before = homes.map(({ copy }) => copy.contents);
+  const written: Copy[] = [];
+  const unchanged: Copy[] = [];
+  for (const { copy, answer } of homes) {
+    if (answer === null || answer.digest === copy.contents.digest) {
+      unchanged.push(copy);
+      continue;
+    }
+    // A stale copy may only have been repaired, and one with fewer rows has only dropped its tombstones.
+    if (copy.staleSinceMs === null && answer.rows >= copy.contents.rows) written.push(copy);
+    // A write that was on its way in the last round has arrived by now.
+    const keepsUp = !isOverdue(copy, nowMs) && before.every((other) => countMissingKeys(answer, other) <= 0);
+    if (keepsUp) copy.staleSinceMs = null;
+    copy.hasMissedWrite = false;
+    copy.contents = answer;
+  }
+  return { written, unchanged };
+}
+
+function createCopy(contents: Contents): Copy {
+  return { contents, staleSinceMs: null, hasMissedWrite: false };
+}
+
+function markCurrent(copy: Copy): void {
+  copy.staleSinceMs = null;
+  copy.hasMissedWrite = false;
+}
+
+function isOverdue({ staleSinceMs }: Copy, nowMs: number): boolean {
+  return staleSinceMs !== null && nowMs - staleSinceMs >= ordinaryLagMs;
+}
+
+function hasSameData(a: Copy, b: Copy): boolean {
+  return a.contents.digest === b.contents.digest;
+}
+
+/** Fewer rows alone can mean that tombstones were collected, and fewer live keys that the other has missed a deletion. */
+function countMissingKeys(own: Contents, other: Contents): number {
+  return Math.min(other.rows - own.rows, other.live - own.live);
+}
+
+export function viewStaleness(node: NodeId, { missing }: StaleReport): Staleness {
+  return { isStale: missing.has(node), missingWrites: missing.get(node) ?? 0 };
+}
+
+export function listStaleFindings({ missing }: StaleReport): readonly ReportedFinding[] {
+  return [...missing].map(([node, atLeast]) => ({
+    level: 'caution',
+    node,
+    text: atLeast === 0 ? 'may lack writes' : `lacks at least ${count(atLeast, 'write')}`,
+    topic: 'behind',
+    next: encodeAdvice('repair'),
+  }));
+}

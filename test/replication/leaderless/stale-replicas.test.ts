@@ -1,0 +1,134 @@
+import { expect, test } from 'vitest';
+import { firstLayout } from '../../../src/replication/layout.ts';
+import { leaderless } from '../../../src/replication/leaderless/mode.ts';
+import { StaleReplicas } from '../../../src/replication/leaderless/stale-replicas.ts';
+import { diskOf } from '../../../src/replication/node-id.ts';
+import { Pump } from './pump.ts';
+import { threeNodes } from './solo.ts';
+
+/**
+ * Plays rounds of one partition, 400 ms apart. A round has a word for each node: a digest and its number of keys, such as
+ * `A2`; `A2-1` if one of them is deleted; `-` for a silent node; and `!` before the first answer of a new disk.
+ */
+function play(rounds: string) {
+  const stale = new StaleReplicas();
+  const disks = threeNodes.map((id) => diskOf(id));
+  const lostWith: string[] = [];
+  let missing = {};
+  for (const [i, round] of rounds.split(' | ').entries()) {
+    const nodes = round.split(' ').map((word, at) => {
+      if (word.startsWith('!')) disks[at]! += 1000;
+      const [, digest, rows, deleted = 0] = /^!?([A-Z])(\d+)(?:-(\d))?$/.exec(word) ?? [];
+      const summary = {
+        id: 0,
+        digest: digest?.charCodeAt(0) ?? 0,
+        rows: Number(rows),
+        live: Number(rows) - Number(deleted),
+      };
+      return { id: threeNodes[at]!, disk: disks[at]!, partitions: word === '-' ? null : [summary] };
+    });
+    const report = stale.compare(nodes, () => threeNodes, 400 * i);
+    missing = Object.fromEntries(report.missing);
+    lostWith.push(...report.lostWith);
+  }
+  return { missing, lostWith };
+}
+
+const stay = (round: string): string => Array.from({ length: 4 }, () => round).join(' | ');
+
+test.for([
+  ['a write that is on its way is no lag', 'A1 A1 A1 | B2 B2 A1 | B2 B2 A1 | B2 B2 A1', {}],
+  ['a busy key is never at rest', 'A1 A1 A1 | B1 C1 A1 | D1 D1 E1 | F1 G1 H1 | I1 J1 K1 | L1 M1 N1', {}],
+  [
+    'a node that is one round behind keeps up',
+    'A1 A1 A1 | B2 B2 A1 | C3 C3 B2 | D4 D4 C3 | E5 E5 D4 | F6 F6 E5',
+    {},
+  ],
+  ['a node comes back without new keys', `A1 A1 A1 | ${stay('B9 B9 -')} | B9 B9 A1`, { n3: 8 }],
+  ['a node comes back with an old value', `A1 A1 A1 | ${stay('B1 B1 -')} | B1 B1 A1`, { n3: 1 }],
+  ['a node has missed a deletion', `A2 A2 A2 | ${stay('B2-1 B2-1 A2')}`, { n3: 1 }],
+  [
+    'later writes do not hide missing keys',
+    `A1 A1 A1 | ${stay('B9 B9 -')} | C10 C10 D2 | E11 E11 F3`,
+    { n3: 8 },
+  ],
+  [
+    'a partial repair does not blame the others',
+    `A1 A1 A1 | ${stay('B9 B9 A1')} | ${stay('B9 B9 C4')}`,
+    { n3: 5 },
+  ],
+  ['a repair ends it', `A1 A1 A1 | ${stay('B9 B9 A1')} | B9 B9 B9`, {}],
+  ['a repair of one node leaves the other', `A1 A1 A1 | ${stay('B1 A1 A1')} | B1 B1 A1`, { n3: 1 }],
+  ['the only node with a write dies', `A1 A1 A1 | B1 A1 A1 | ${stay('- A1 A1')}`, { n2: 1, n3: 1 }],
+  [
+    'a new disk is empty, also under writes',
+    'A9 A9 A9 | B10 B10 !C1 | D11 D11 E2 | F12 F12 G3 | H13 H13 I4',
+    { n3: 9 },
+  ],
+  ['both sides of a cut have written', `A1 A1 A1 | B1 C1 C1 | ${stay('B1 C1 C1')}`, { n1: 0, n2: 0, n3: 0 }],
+  [
+    'collected tombstones are no missing keys',
+    `A3-2 A3-2 A3-2 | B1 A3-2 A3-2 | ${stay('B1 A3-2 A3-2')}`,
+    { n1: 0, n2: 0, n3: 0 },
+  ],
+] as const)('%s', ([, rounds, missing]) => {
+  expect(play(rounds)).toEqual({ missing, lostWith: [] });
+});
+
+test('a disk with the only copy of a write is reported once, and one with shared writes is not', () => {
+  expect(play(`A1 A1 A1 | B2 A1 A1 | ${stay('- A1 A1')} | !Z0 A1 A1 | ${stay('A1 A1 A1')}`)).toEqual({
+    missing: {},
+    lostWith: ['n1'],
+  });
+  expect(play(`A1 A1 A1 | B2 B2 A1 | !Z0 B2 A1 | ${stay('B2 B2 B2')}`)).toEqual({
+    missing: {},
+    lostWith: [],
+  });
+});
+
+/** Two clients write one key without having read it, on both sides of a cut. Then a read joins the versions. */
+function listNotesAfterConflict(options: Readonly<Record<string, string>>, isCut = true): readonly string[] {
+  const all = { w: '1', r: 'all', ...options };
+  const pump = new Pump(3, all);
+  const observer = leaderless.observe({
+    shards: 1,
+    options: all,
+    replaced: [],
+    readConfiguration: () => ({ options: all, layout: firstLayout(threeNodes) }),
+  });
+  pump.pass(10);
+  pump.copies = () => (isCut ? 0 : 1);
+  pump.run('n1', { op: { kind: 'put', key: 'city', value: 'Oslo' }, client: 'alice', seq: 1 });
+  pump.pass(50);
+  pump.run('n2', { op: { kind: 'put', key: 'city', value: 'Lima' }, client: 'bob', seq: 1 });
+  pump.copies = () => 1;
+  pump.run('n3', { op: { kind: 'get', key: 'city' } });
+  pump.pass(50);
+
+  const probe = () => {
+    const nodes = threeNodes.map((id) => ({ id, disk: diskOf(id), replicas: [pump.status(id)], atMs: [0] }));
+    observer.note(nodes);
+    return observer.report(
+      nodes.map((node) => ({ ...node, state: 'running', isAudited: true })),
+      0,
+    );
+  };
+  probe();
+  for (const id of threeNodes) pump.restart(id);
+  return probe().notes.flatMap(({ text, isRoutine }) => (isRoutine ? [] : text));
+}
+
+test('a write that loses a conflict counts once, also after the nodes have restarted', () => {
+  expect(listNotesAfterConflict({ versions: 'lww' })).toEqual([
+    'at least 1 write is lost in conflicts (versions lww)',
+  ]);
+  expect(listNotesAfterConflict({ versions: 'single' })).toEqual([
+    'at least 1 write is lost in conflicts (versions single)',
+  ]);
+});
+
+test('siblings and ordinary overwrites are no losses', () => {
+  expect(listNotesAfterConflict({ versions: 'dotted' })).toEqual([]);
+  expect(listNotesAfterConflict({ versions: 'lww' }, false)).toEqual([]);
+  expect(listNotesAfterConflict({ versions: 'lww', coordinator: 'any', n: '2' }, false)).toEqual([]);
+});
