@@ -2,6 +2,8 @@ import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { identifyRevisions, listRevisionValues } from '../../replication/causality/revisions.ts';
+import type { QuorumStatus } from '../../replication/leaderless/servers/status.ts';
+import type { PartitionSummary } from '../../replication/leaderless/stale-replicas.ts';
 import { nullOnStatus, type CouchConnection } from './connection.ts';
 import {
   catalogShard,
@@ -17,6 +19,8 @@ import {
 export type ReadPage = (connection: CouchConnection, shard: Shard, seq: number) => Promise<ChangePage>;
 
 const updateMs = 100;
+/** A database has few files, so writes keep all of them busy. Of so many partitions, most are at rest. */
+const partitionsPerFile = 128;
 
 const readPlainPage: ReadPage = (connection, { name }, seq) =>
   readChanges(connection, locateShard(name), seq);
@@ -41,6 +45,7 @@ export class ShardInventory {
   readonly documents = new Map<string, DocumentSummary>();
   /** It does not depend on the order in which the documents came. */
   digest: Hash48 = 0;
+  readonly partitions = new Map<number, Omit<PartitionSummary, 'id'>>();
   keys = 0;
   siblings = 0;
   seq = 0;
@@ -66,6 +71,7 @@ export class ShardInventory {
   #clear(generation: string): void {
     this.#generation = generation;
     this.documents.clear();
+    this.partitions.clear();
     [this.digest, this.keys, this.siblings, this.seq] = [0, 0, 0, 0];
   }
 
@@ -74,6 +80,13 @@ export class ShardInventory {
     const hashes = leaves.map((leaf) => hash48(identifyRevisions([leaf]), hash48(id)));
     const values = listRevisionValues(leaves).length;
     const replaces = leaves.flatMap((leaf) => leaf.replaces);
+    const partition = hash48(id) % partitionsPerFile;
+    const { digest = 0, rows = 0, live = 0 } = this.partitions.get(partition) ?? {};
+    this.partitions.set(partition, {
+      digest: hashes.reduce(addHash, oldHashes.reduce(subtractHash, digest)),
+      rows: rows + Number(!this.documents.has(id)),
+      live: live + Number(values > 0) - Number(before > 0),
+    });
     this.documents.set(id, { revs: leaves.map((leaf) => leaf.id), replaces, hashes, values });
     this.digest = hashes.reduce(addHash, oldHashes.reduce(subtractHash, this.digest));
     this.keys += Number(values > 0) - Number(before > 0);
@@ -125,6 +138,16 @@ export class ServerInventory {
         if (!(await shard.inventory.follow(connection, shard, endMs, this.#read))) return false;
       return true;
     });
+  }
+
+  listPartitions(): QuorumStatus['partitions'] {
+    return this.shards.flatMap(({ name, homes, inventory }) =>
+      Array.from(inventory.partitions, ([number, summary]) => ({
+        id: `${name} ${number}`,
+        homes: homes!,
+        ...summary,
+      })),
+    );
   }
 
   /** A digest of the catalog, and of the files that this peer has too. */

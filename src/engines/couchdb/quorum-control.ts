@@ -73,10 +73,7 @@ export class CouchQuorumControl implements QuorumControl {
       isAudited,
       divergence: describeTwins(inventory.catalog),
       shared: Object.fromEntries(peers.map((id) => [id, inventory.digestSharedWith(id)])),
-      partitions: inventory.shards.map(({ name, inventory: { digest, documents, keys } }) => {
-        return { id: name, digest, rows: documents.size, live: keys };
-      }),
-      homes: Object.fromEntries(inventory.shards.map(({ name, homes }) => [name, homes!])),
+      partitions: inventory.listPartitions(),
       suspects,
       stopped: null,
       pending: 0,

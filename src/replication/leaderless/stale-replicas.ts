@@ -15,7 +15,7 @@ import { count } from '../../lib/text.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
 import { ordinaryLagMs, type ReportedFinding } from '../status/observer.ts';
 
-/** The number of a partition of the built-in nodes, or the name of a server's shard. */
+/** The number of a partition of the built-in nodes, or the name of a part of a server's shard. */
 export type PartitionId = number | string;
 
 /** What a node has of one partition. `rows` counts its keys with the deleted ones, and `live` without them. */
@@ -55,6 +55,8 @@ interface Copy {
   contents: Contents;
   /** Null while nothing shows that it lacks a write. */
   staleSinceMs: number | null;
+  /** It has been stale for longer than an ordinary lag. Only the digest of a current copy ends that. */
+  isOverdue: boolean;
   /** Another home has got a write, and this copy has not changed since. */
   hasMissedWrite: boolean;
 }
@@ -87,7 +89,8 @@ export class StaleReplicas {
     for (const homes of this.#listHomes(nodes, homesOf)) {
       followPartition(homes, nowMs);
       for (const { node, copy } of homes) {
-        if (!isOverdue(copy, nowMs)) continue;
+        copy.isOverdue = nowMs - (copy.staleSinceMs ?? nowMs) >= ordinaryLagMs;
+        if (!copy.isOverdue) continue;
         const keys = homes.map((other) => countMissingKeys(copy.contents, other.copy.contents));
         missing.set(node, (missing.get(node) ?? 0) + Math.max(Number(copy.hasMissedWrite), ...keys));
       }
@@ -148,7 +151,7 @@ export class StaleReplicas {
 
 /** Takes the answers of a partition's homes, and decides which of their copies are stale. */
 function followPartition(homes: readonly Home[], nowMs: number): void {
-  const { written, unchanged } = enterAnswers(homes, nowMs);
+  const { written, unchanged } = enterAnswers(homes);
   const copies = homes.map(({ copy }) => copy);
   if (copies.every((copy) => hasSameData(copy, copies[0]!))) return copies.forEach(markCurrent);
 
@@ -169,10 +172,7 @@ function followPartition(homes: readonly Home[], nowMs: number): void {
 }
 
 /** Returns the copies that have got a new write since the last round, and those that have stayed the same. */
-function enterAnswers(
-  homes: readonly Home[],
-  nowMs: number,
-): Readonly<Record<'written' | 'unchanged', Copy[]>> {
+function enterAnswers(homes: readonly Home[]): Readonly<Record<'written' | 'unchanged', Copy[]>> {
   const before = homes.map(({ copy }) => copy.contents);
   const written: Copy[] = [];
   const unchanged: Copy[] = [];
@@ -184,7 +184,7 @@ function enterAnswers(
     // A stale copy may only have been repaired, and one with fewer rows has only dropped its tombstones.
     if (copy.staleSinceMs === null && answer.rows >= copy.contents.rows) written.push(copy);
     // A write that was on its way in the last round has arrived by now.
-    const keepsUp = !isOverdue(copy, nowMs) && before.every((other) => countMissingKeys(answer, other) <= 0);
+    const keepsUp = !copy.isOverdue && before.every((other) => countMissingKeys(answer, other) <= 0);
     if (keepsUp) copy.staleSinceMs = null;
     copy.hasMissedWrite = false;
     copy.contents = answer;
@@ -193,16 +193,12 @@ function enterAnswers(
 }
 
 function createCopy(contents: Contents): Copy {
-  return { contents, staleSinceMs: null, hasMissedWrite: false };
+  return { contents, staleSinceMs: null, isOverdue: false, hasMissedWrite: false };
 }
 
 function markCurrent(copy: Copy): void {
   copy.staleSinceMs = null;
   copy.hasMissedWrite = false;
-}
-
-function isOverdue({ staleSinceMs }: Copy, nowMs: number): boolean {
-  return staleSinceMs !== null && nowMs - staleSinceMs >= ordinaryLagMs;
 }
 
 function hasSameData(a: Copy, b: Copy): boolean {

@@ -9,7 +9,6 @@ const idle = {
   siblings: 0,
   stored: 1,
   partitions: [],
-  homes: {},
   isAudited: true,
   suspects: [],
   stopped: null,

@@ -22,6 +22,7 @@ import {
   listStaleFindings,
   StaleReplicas,
   viewStaleness,
+  type PartitionId,
   type Staleness,
   type StaleReport,
 } from '../stale-replicas.ts';
@@ -46,8 +47,8 @@ export class QuorumObserver implements Observer<QuorumStatus> {
   #fingerprint = '';
   #isMoving = false;
   readonly #stale = new StaleReplicas();
-  /** The homes of each shard that any answer has named. A node with an empty disk knows none. */
-  readonly #homes: Record<string, readonly NodeId[]> = {};
+  /** The homes of each partition that any answer has named. A node with an empty disk knows none. */
+  readonly #homes = new Map<PartitionId, readonly NodeId[]>();
   readonly #losses = new LeaderlessLosses();
 
   readonly memory = this.#losses.memory;
@@ -71,6 +72,7 @@ export class QuorumObserver implements Observer<QuorumStatus> {
   forget(): void {
     this.#fingerprint = '';
     this.#stale.forget();
+    this.#homes.clear();
     this.#losses.forget();
   }
 
@@ -128,8 +130,9 @@ export class QuorumObserver implements Observer<QuorumStatus> {
       const status = replicas?.[0];
       return { id, disk, partitions: status?.isAudited === true ? status.partitions : null };
     });
-    for (const { status } of answered) Object.assign(this.#homes, status.homes);
-    return this.#stale.compare(probed, (shard) => this.#homes[shard] ?? [], nowMs);
+    for (const { status } of answered)
+      for (const { id, homes } of status.partitions) this.#homes.set(id, homes);
+    return this.#stale.compare(probed, (partition) => this.#homes.get(partition)!, nowMs);
   }
 }
 

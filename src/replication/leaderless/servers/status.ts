@@ -1,5 +1,6 @@
 import type { NodeId } from '../../node-id.ts';
 import type { SharingStatus } from '../agreement.ts';
+import type { PartitionSummary } from '../stale-replicas.ts';
 
 /** The status of a database server in a cluster without a leader. */
 export interface QuorumStatus extends SharingStatus {
@@ -9,8 +10,8 @@ export interface QuorumStatus extends SharingStatus {
   readonly divergence: string | null;
   /** The number of keys that have several values on this server. */
   readonly siblings: number;
-  /** The nodes that keep each of its `partitions`. */
-  readonly homes: Readonly<Record<string, readonly NodeId[]>>;
+  /** The servers place their data themselves, so each partition names the nodes that keep it. */
+  readonly partitions: readonly (PartitionSummary & { readonly homes: readonly NodeId[] })[];
   /** The number of writes that the server has stored. Only its growth has a meaning. */
   readonly stored: number;
 }
