@@ -97,12 +97,14 @@ export class Comparisons {
 
   /**
    * Without a leader, the reference is a node with which the most others agree now. During a divergence it must be known
-   * to match the last reference, or the nodes that differ could clear one another.
+   * to match the last reference, or the nodes that differ could clear one another. Only if the disk of that reference is
+   * gone, and no node has matched it, can any node take its place.
    */
   #chooseReference(nodes: readonly SampledDisk[]): SampledDisk | undefined {
     const last = nodes.find(({ disk }) => disk === this.#reference?.disk);
-    const isFree = last === undefined || !this.#hasDiverged();
-    const others = nodes.filter(({ disk }) => isFree || this.#outcomes.get(disk)?.result === 'same');
+    const matching = nodes.filter(({ disk }) => this.#outcomes.get(disk)?.result === 'same');
+    const isFree = !this.#hasDiverged() || (last === undefined && matching.length === 0);
+    const others = isFree ? nodes : matching;
     const candidates = [...new Set(last === undefined ? others : [last, ...others])];
     const groups = Map.groupBy(
       candidates.filter(({ samples }) => samples.length > 0),
@@ -186,6 +188,15 @@ export class Comparisons {
     }
     return compared;
   }
+}
+
+/** The nodes that are not known to have diverged; all of them if each one has. */
+export function preferSound<T extends { readonly id: NodeId }>(
+  nodes: readonly T[],
+  compared: ComparedData['compared'],
+): readonly T[] {
+  const sound = nodes.filter(({ id }) => compared[id]?.result !== 'diverged');
+  return sound.length > 0 ? sound : nodes;
 }
 
 /** `difference` describes a divergence that shows in this round, if there is one. */

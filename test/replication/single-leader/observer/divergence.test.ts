@@ -70,6 +70,11 @@ describe('after n3 has diverged while both followers lag', () => {
     ],
     ['without a leader', 'diverged: n1 same, n2 same, n3 diverged', [silent('n1'), n2(125), n3(111, 90)]],
     [
+      "once the leader's disk is lost",
+      'diverged: n3 diverged, n2 same',
+      [{ ...silent('n1'), disk: diskOf('n1', 2) }, n3(131, 90), n2(131)],
+    ],
+    [
       'after a failover',
       'diverged: n1 same, n3 diverged',
       [silent('n1'), applied(leaderOf('n2', ledByN2(121, 130))), silent('n3')],
