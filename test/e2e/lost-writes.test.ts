@@ -41,7 +41,9 @@ test('a failover by force under load: all tell the number that the acknowledgeme
   const promoted = await ok('promote', 'n3', '--force');
   expect(promoted).toMatch(/n2 has \d+ entries that n3 lacks, and will discard them when it follows n3/);
   const healed = await ok('heal');
-  expect(healed).toMatch(/\d+ acknowledged writes are lost.*; there may be more on disk n1/);
+  expect(healed).toMatch(
+    /\d+ acknowledged writes are lost.*; more may be lost, because disk n1 cannot be checked/,
+  );
   expect(await ok('start', 'n1')).toMatch(/\d+ acknowledged writes are lost/);
   // Later writes to the same keys, which hide from every read that those are gone.
   await awaitWrites('n3', 100);
@@ -136,7 +138,7 @@ test('a wiped disk: what it alone had is lost as far as that was seen, and more 
   const wiped = await ok('kill', 'n1', '--wipe');
   expect(wiped).toContain('the old disk n1 may have had acknowledged writes that no other disk has');
   expect(await ok('promote', 'n2')).toMatch(
-    /^at least 1 acknowledged write is lost; there may be more on disk n1$/m,
+    /^at least 1 acknowledged write is lost; more may be lost, because disk n1 cannot be checked$/m,
   );
   await ok('heal');
   await ok('start', 'n1');

@@ -30,7 +30,7 @@ test.for<readonly [lost: Partial<LostView>, told: readonly string[]]>([
   [
     { acknowledged: 258, perhaps: 1, complete: false, unseen: ['n1'] },
     [
-      'at least 258 acknowledged writes are lost, 1 more is lost that may have been acknowledged; there may be more on disk n1',
+      'at least 258 acknowledged writes are lost, 1 more is lost that may have been acknowledged; more may be lost, because disk n1 cannot be checked',
       '`replab lost` may know more: it also reads all disks and the histories of clients',
     ],
   ],
@@ -44,7 +44,7 @@ test.for<readonly [lost: Partial<LostView>, told: readonly string[]]>([
       ],
     },
     [
-      '3 acknowledged writes are lost; there may be more on disk n3',
+      '3 acknowledged writes are lost; more may be lost, because disk n3 cannot be checked',
       'n3 is down, and its disk may still have 2 of them',
     ],
   ],

@@ -20,7 +20,8 @@ function lossText({ acknowledged, perhaps, complete, unseen }: LostView): Health
     ...(known === 0 ? [] : [`${count(known, 'acknowledged write')} ${known === 1 ? 'is' : 'are'} lost`]),
     ...(maybe === 0 ? [] : [`${known === 0 ? count(maybe, 'write') : maybe} ${lostPerhaps(known, maybe)}`]),
   ];
-  const more = unseen.length === 0 ? '' : `; there may be more on disk ${unseen.join(', ')}`;
+  const more =
+    unseen.length === 0 ? '' : `; more may be lost, because disk ${unseen.join(', ')} cannot be checked`;
   const atLeast = known === 0 || complete ? '' : 'at least ';
   return { text: `${atLeast}${parts.join(', ')}${more}`, topic: 'lost-writes', brief: atLeast + parts[0]! };
 }
