@@ -57,8 +57,7 @@ export function presumesDeath(
   nodes: readonly PlacedNode[],
 ): boolean {
   if (silentWriters.length === 0) return false;
-  // `writes-at-risk` is what a promotion would lose.
-  if (topic === 'no-leader' || topic === 'no-node' || topic === 'writes-at-risk') return true;
+  if (topic === 'no-leader' || topic === 'no-node') return true;
   if (next === null) return false;
 
   const { command, words } = decodeAdvice(next, null);

@@ -1,7 +1,7 @@
 import { connectivityOf, type Connectivity } from '../../faults/connectivity.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { ModePicture } from '../../replication/status/mode-picture.ts';
+import { readLag, type ModePicture } from '../../replication/status/mode-picture.ts';
 import { countMissed, roundMissed, type MissedWrites } from './missed-writes.ts';
 import {
   addWriteSample,
@@ -70,9 +70,8 @@ export function remember(history: ScreenHistory, snapshot: Snapshot, picture: Mo
   const network = followNetwork(history, snapshot);
   const hasLog = picture.lagUnit !== undefined;
   const missed = hasLog ? before.missed : countMissed(before.missed, snapshot, network.wires, writes);
-  const { forkedEnds } = writes.at(-1)!;
-  // A forked node is not behind: waiting does not help it.
-  const lagOf = ({ id, behind }: NodeView): number | null => (id in forkedEnds ? null : behind);
+  const lagOf = (node: NodeView): number | null =>
+    node.role === null ? null : readLag(picture.sketch({ ...node }, snapshot.options), node.behind);
   const newestLag = new Map(
     nodes.map((node) => [node.id, hasLog ? lagOf(node) : roundMissed(missed.get(node.id))]),
   );

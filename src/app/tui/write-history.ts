@@ -17,7 +17,7 @@ export type Positions = Readonly<Record<string, number>>;
 export interface WriteSample {
   /** When the nodes were probed. */
   readonly tMs: number;
-  /** The furthest position of each origin, among the nodes that answered. */
+  /** The furthest position of each origin, among the nodes that answered and a leader that has stopped answering. */
   readonly ends: Positions;
   /** The end of each log that has forked. Clients that stay with an old leader go on writing there. */
   readonly forkedEnds: Readonly<Record<NodeId, number>>;
@@ -53,8 +53,10 @@ export function addWriteSample(writes: WriteHistory, snapshot: Snapshot, picture
   const forkedEnds: Record<NodeId, number> = {};
   for (const node of answering) {
     const sketch = picture.sketch({ ...node }, snapshot.options);
+    // If no leader answers, only the lag of its followers shows where its log ended.
+    const lacked = sketch.lag?.isLowerBound === true ? sketch.lag.amount : 0;
     for (const [origin, position] of Object.entries(positionsOf(sketch)))
-      ends[origin] = Math.max(ends[origin] ?? 0, position);
+      ends[origin] = Math.max(ends[origin] ?? 0, position + lacked);
     if (sketch.log?.isForked === true) forkedEnds[node.id] = sketch.log.length;
   }
 

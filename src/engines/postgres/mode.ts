@@ -8,6 +8,7 @@ import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
 import { sqlEngineOperations } from '../../cluster/servers/drivers/sql-operations.ts';
 import { laggingByLink } from '../../cluster/servers/lagging.ts';
+import { formatLsn } from './wal-point.ts';
 
 const logKeep = pickLeaderOptions('log-keep')[0]!;
 
@@ -41,6 +42,7 @@ export const pgLeaderMode: ServerMode = {
     findOptionsMistake: findLogicalMistake,
     operations: sqlEngineOperations,
     unit: 'byte',
+    formatPosition: formatLsn,
   }),
   lagging: (options) =>
     options['log'] === 'logical'

@@ -1,20 +1,45 @@
 import type { NodeId } from '../node-id.ts';
-import type { Cell, ClusterReport, ShownReplica } from './observer.ts';
+import type { Cell, ClusterReport, ShardReport, ShownReplica } from './observer.ts';
 
 /** The facts about a mode that the picture of a cluster needs. A replica is one that has answered. */
 export interface ModePicture {
   /** What `behind` counts, in the singular, such as `entry` or `byte`. Absent in a mode without a log. */
   readonly lagUnit?: string;
+  /** A position of the log as the engine writes it, such as the LSN `0/1331AC0`. The default is the number. */
+  formatPosition?(position: number): string;
   /** A clause about what a failover loses, if that does not depend on the lag; else null. */
   describeFailover?(options: ClusterReport['options']): string | null;
+  /** The followers that could lead if the leader failed now, the one that loses least first. Only with a single leader. */
+  listHeirs?(shard: ShownShard): readonly Heir[];
   /** With these options, a replica applies an entry only some time after it has stored it. */
   defersApplying?(options: ClusterReport['options']): boolean;
-  sketch(replica: ShownReplica, options: ClusterReport['options']): ReplicaSketch;
+  sketch(replica: ShownReplica, options: ClusterReport['options'], leader?: ShownReplica): ReplicaSketch;
   /** The notes that the settings give a follower, also one that does not answer. */
   listSetNotes?(id: NodeId, options: ClusterReport['options']): readonly Cell[];
   /** Whether the replica has applied the write at this position, provided that it is not lost. Null: not known. */
   hasWrite?(replica: ShownReplica, at: string): boolean | null;
 }
+
+/** One shard of a snapshot, and its network. */
+export interface ShownShard extends Pick<ShardReport, 'writers' | 'compared'> {
+  /** The fields of `ModeFields.cluster`. */
+  readonly cluster: ClusterReport['cluster'];
+  /** The replicas that answer, each with the `id` of its node. */
+  readonly replicas: readonly ShownReplica[];
+  /** Whether messages pass between two nodes, in both directions. */
+  reaches(a: NodeId, b: NodeId): boolean;
+}
+
+export interface Heir {
+  readonly id: NodeId;
+  /** The part of the leader's log that it has not even received. It is a lower bound, because that log may have grown. */
+  readonly loses: number;
+  /** Its data differ from those of the leader, and a failover to it would make them the cluster's. */
+  readonly hasDiverged: boolean;
+}
+
+/** The kind `lag` repeats `behind`, so a view that has a column for the lag leaves the note out. */
+export type ReplicaNote = string | (Exclude<Cell, string> & { readonly kind?: 'lag' });
 
 export interface ReplicaSketch {
   readonly epoch?: number;
@@ -22,8 +47,15 @@ export interface ReplicaSketch {
   readonly follows?: NodeId | null;
   /** The applied part of its log. `behind` of the replica has the same unit. */
   readonly log?: { readonly length: number; readonly unit: string; readonly isForked: boolean };
-  /** The part of the leader's log that it has not even received, and that a failover to it would lose. */
-  readonly unreceived?: number | null;
+  /** The end of its log, with the part that it has not applied yet. */
+  readonly logEnd?: number;
+  /** The part of its forked log after the fork. Known only if the sketch got the leader. */
+  readonly toDiscard?: number;
+  /**
+   * How far it is behind the leader, in a mode in which `behind` does not always say that. It is a lower bound while no
+   * leader answers. Null: it is not known, or the log has forked, so that waiting does not help.
+   */
+  readonly lag?: { readonly amount: number; readonly isLowerBound: boolean } | null;
   /** With several writers: its position in the writes of each origin. Without a log, it knows only its own. */
   readonly have?: Readonly<Record<string, number>>;
   /** For how long it has been behind. */
@@ -41,10 +73,15 @@ export interface ReplicaSketch {
   /** It copies only the published part of the data. */
   readonly hasSubset?: boolean;
   /** Anything else that is unusual, in two or three words each. */
-  readonly notes: readonly Cell[];
+  readonly notes: readonly ReplicaNote[];
 }
 
 /** A note that the picture shows only while `isTrue`. */
-export function noteIf(isTrue: boolean, text: string): readonly Cell[] {
-  return isTrue ? [{ text, paint: 'caution' }] : [];
+export function noteIf(isTrue: boolean, text: string, kind?: 'lag'): readonly ReplicaNote[] {
+  return isTrue ? [{ text, paint: 'caution', ...(kind && { kind }) }] : [];
+}
+
+/** The lag of a replica in the unit of the log; null if it is not known. */
+export function readLag({ lag }: ReplicaSketch, behind: number | null): number | null {
+  return lag === undefined ? behind : (lag?.amount ?? null);
 }

@@ -1,32 +1,54 @@
+import { someOf } from '../../../lib/text.ts';
+import type { Heir } from '../../../replication/status/mode-picture.ts';
 import type { Span } from '../line.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
-import { findSilentLeader, formatCount, measureLag, sketchOf } from './lag.ts';
+import { findLeader, findSilentLeader, formatCount, measureLag } from './lag.ts';
 
-/** Names the best and the worst successor. The leader has gone on since its probe, so each number is a lower bound. */
+/** Draws the mode's forecast of a failover: the heirs that have diverged, and then the best and the worst of the others. */
 export function describeFailover(scene: Scene): readonly Span[] {
-  const { kind, snapshot } = scene;
-  if (kind.descriptor.leaderPer !== 'shard') return [];
-  const fixed = kind.descriptor.fields.picture.describeFailover?.(snapshot.options) ?? null;
+  const { kind, snapshot, wires } = scene;
+  const { picture } = kind.descriptor.fields;
+  if (picture.listHeirs === undefined) return [];
+  const fixed = picture.describeFailover?.(snapshot.options) ?? null;
   if (fixed !== null) return [fixed];
+
+  const heirs = picture.listHeirs({
+    ...snapshot.health.shards[0]!,
+    cluster: { ...snapshot },
+    replicas: snapshot.nodes.filter(({ role }) => role !== null).map((node) => ({ ...node })),
+    reaches: (a, b) => wires.cutBy(a, b).length === 0 && wires.cutBy(b, a).length === 0,
+  });
   const silent = findSilentLeader(scene);
-  if (silent !== undefined) return [['dim', `not known until ${silent} answers`]];
+  const isLossKnown = findLeader(scene) === undefined && (heirs[0]?.loses ?? 0) > 0;
+  if (silent !== undefined && !isLossKnown) return [['dim', `not known until ${silent} answers`]];
+  if (heirs.length === 0) return [['caution', 'no follower could take over']];
 
-  const { writers } = snapshot.health.shards[0]!;
-  const heirs = snapshot.nodes
-    .filter((node) => measureLag(node, scene).amount !== null && !writers.includes(node.id))
-    .map((node) => ({ node, lacks: sketchOf(node, scene)?.unreceived ?? node.behind! }))
-    .toSorted((a, b) => a.lacks - b.lacks);
-  const [best, worst] = [heirs[0], heirs.at(-1)!];
-  if (best === undefined) return [['caution', 'no follower could take over']];
-  if (writers.length === 0)
-    return [['caution', `${best.node.id} has the longest log, and may lack the leader's last writes`]];
+  const diverged = heirs.filter(({ hasDiverged }) => hasDiverged).map(({ id }) => id);
+  const losses = describeLosses(
+    heirs.filter(({ hasDiverged }) => !hasDiverged),
+    scene,
+  );
+  if (diverged.length === 0) return losses;
+  return [['bad', `${someOf(diverged)} ${diverged.length === 1 ? 'has' : 'have'} diverged`], ...losses];
+}
 
-  const describe = ({ node, lacks }: typeof best, verb: string): Span => {
-    const text = `to ${node.id} ${verb}${lacks === 0 ? 'only writes in flight' : `~${formatCount(lacks, scene)}`}`;
-    return measureLag(node, scene).ms < ordinaryLagMs || lacks === 0 ? text : ['caution', text];
+function describeLosses(heirs: readonly Heir[], scene: Scene): readonly Span[] {
+  const [best] = heirs;
+  const worst = heirs.at(-1);
+  if (best === undefined || worst === undefined) return [];
+  const { nodes } = scene.snapshot;
+  const leader = nodes.find(({ id }) => id === findLeader(scene));
+
+  const describe = ({ id, loses }: Heir, verb: string): Span => {
+    if (leader === undefined && loses === 0) return ['caution', `to ${id} may lose the leader's last writes`];
+    if (leader === undefined) return ['caution', `to ${id} ${verb}at least ${formatCount(loses, scene)}`];
+    if (loses === 0) return `to ${id} ${verb}only writes in flight`;
+    const text = `to ${id} ${verb}~${formatCount(loses, scene)}`;
+    const node = nodes.find((one) => one.id === id)!;
+    return measureLag(node, scene).ms < ordinaryLagMs ? text : ['caution', text];
   };
-  const losses = [describe(best, 'would lose '), ...(worst.lacks > best.lacks ? [describe(worst, '')] : [])];
-  const pending = snapshot.nodes.find(({ id }) => id === writers[0])?.pending ?? 0;
-  return pending === 0 || worst.lacks === 0 ? losses : [...losses, ['dim', `${pending} not acknowledged`]];
+  const losses = [describe(best, 'would lose '), ...(worst.loses > best.loses ? [describe(worst, '')] : [])];
+  const pending = leader?.pending ?? 0;
+  return pending === 0 || worst.loses === 0 ? losses : [...losses, ['dim', `${pending} not acknowledged`]];
 }

@@ -2,7 +2,7 @@ import { shortDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
-import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
+import { readLag, type ReplicaSketch } from '../../../replication/status/mode-picture.ts';
 import { roundMissed } from '../missed-writes.ts';
 import { shortBytes } from '../node-words.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
@@ -19,12 +19,20 @@ export interface NodeLag {
 }
 
 /** Null if the node does not answer. */
-export function sketchOf(node: NodeView, { kind, snapshot }: Scene): ReplicaSketch | null {
-  return node.role === null ? null : kind.descriptor.fields.picture.sketch({ ...node }, snapshot.options);
+export function sketchOf(node: NodeView, scene: Scene): ReplicaSketch | null {
+  if (node.role === null) return null;
+  const { kind, snapshot } = scene;
+  const leader = snapshot.nodes.find(({ id, role }) => role !== null && id === findLeader(scene));
+  return kind.descriptor.fields.picture.sketch({ ...node }, snapshot.options, leader && { ...leader });
 }
 
 export function lagUnitOf({ kind }: Scene): string | undefined {
   return kind.descriptor.fields.picture.lagUnit;
+}
+
+/** The node that takes all writes; undefined if there is none, or the mode has several. */
+export function findLeader({ kind, snapshot }: Scene): string | undefined {
+  return kind.descriptor.leaderPer === 'shard' ? snapshot.health.shards[0]!.writers[0] : undefined;
 }
 
 export function findSilentLeader({ kind, snapshot }: Scene): string | undefined {
@@ -37,13 +45,12 @@ export function measureLag(node: NodeView, scene: Scene): NodeLag {
     const missed = history.missed.get(node.id);
     return { amount: roundMissed(missed), ms: nowMs - (missed?.sinceMs ?? nowMs), isLowerBound: false };
   }
-  // Without an answer of the leader, `behind` compares only the followers with each other.
-  const amount = findSilentLeader(scene) === undefined ? node.behind : null;
-  if (amount === null || amount === 0) return { amount, ms: 0, isLowerBound: false };
+  const sketch = sketchOf(node, scene);
+  // The leader that answers in place of a silent one is a deposed one, and no measure for the others.
+  const isDeposed = findSilentLeader(scene) !== undefined && findLeader(scene) !== undefined;
+  const amount = sketch === null || isDeposed ? null : readLag(sketch, node.behind);
+  if (sketch === null || amount === null || amount === 0) return { amount, ms: 0, isLowerBound: false };
 
-  const sketch = sketchOf(node, scene)!;
-  // The positions of a forked log say nothing about those of the leader.
-  if (sketch.log?.isForked === true) return { amount: null, ms: 0, isLowerBound: false };
   const oldest = findOldestMissingWrite(history.writes, positionsOf(sketch));
   // The lag belongs to the moment of the probe. Only if no snapshot follows has it grown since.
   const probedMs = Math.max(snapshot.tMs - (node.seenMs ?? 0), nowMs - ordinaryLagMs);
@@ -69,6 +76,11 @@ export function formatAmount(amount: number, scene: Scene): string {
 export function formatCount(amount: number, scene: Scene): string {
   const unit = lagUnitOf(scene)!;
   return unit === 'byte' ? describeBytes(amount) : count(amount, unit);
+}
+
+/** A position of the log as the engine writes it: `1362`, or `0/1331AC0`. */
+export function formatLogPosition(position: number, { kind }: Scene): string {
+  return kind.descriptor.fields.picture.formatPosition?.(position) ?? String(position);
 }
 
 /** The top of a graph is at least this, so that an ordinary lag of two entries does not fill it. */

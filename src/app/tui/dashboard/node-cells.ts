@@ -2,18 +2,12 @@
 import { wholeUnits } from '../../../lib/duration.ts';
 import { describeSilence, freshComparisonMs, type NodeView } from '../../../model/snapshot.ts';
 import type { Comparison } from '../../../replication/status/observer.ts';
-import { textOfCell } from '../../commands/shared/replica-columns.ts';
 import { hasSteadyWrites } from '../history.ts';
 import { safe, spanText, type Span } from '../line.ts';
 import { roleOf } from '../node-words.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
-import { formatAmount, lagUnitOf, measureLag, sketchOf } from './lag.ts';
-
-/** The node that takes all writes; undefined if there is none, or the mode has several. */
-function findLeader({ kind, snapshot }: Scene): string | undefined {
-  return kind.descriptor.leaderPer === 'shard' ? snapshot.health.shards[0]!.writers[0] : undefined;
-}
+import { findLeader, formatAmount, formatLogPosition, lagUnitOf, measureLag, sketchOf } from './lag.ts';
 
 /** A silent node keeps its last role, in brackets, unless another node has taken over. */
 export function describeState(node: NodeView, scene: Scene): Span {
@@ -30,8 +24,17 @@ export function describeLag(node: NodeView, scene: Scene): string {
     if (!history.missed.has(node.id)) return '-';
     return amount === null ? `${glyphs.behind} missed some` : `${glyphs.behind} ~${amount} missed`;
   }
+  const lag = formatLag(node, scene);
+  return lag === '' || amount === 0 ? lag : `${lag} behind`;
+}
+
+/** The lag in a log: `0`, `◄ 366`, or `◄ 366+` for a lower bound. Empty for the leader, and if it is not known. */
+function formatLag(node: NodeView, scene: Scene): string {
+  const { amount } = measureLag(node, scene);
   if (amount === null || node.id === findLeader(scene)) return '';
-  return amount === 0 ? '0' : `${glyphs.behind} ${formatAmount(amount, scene)} behind`;
+  if (amount === 0) return '0';
+  const more = sketchOf(node, scene)!.lag?.isLowerBound === true ? '+' : '';
+  return `${scene.glyphs.behind} ${formatAmount(amount, scene)}${more}`;
 }
 
 /** The one thing to know about a node, for a cell of ten characters: `○ ◄ 366`, `✕ killed` or `≠ DIVERGED`. */
@@ -43,7 +46,10 @@ export function summarizeNode(node: NodeView, scene: Scene): Span {
   // A state without a colour is that of a follower that works. With several leaders, the lag says more than the role.
   const showsLag = node.role !== null && (typeof state === 'string' || isLagging);
   if (!showsLag) return state;
-  const lag = describeLag(node, scene).replace(/ (behind|missed)$/, '');
+  const lag =
+    lagUnitOf(scene) === undefined
+      ? describeLag(node, scene).replace(/ missed$/, '')
+      : formatLag(node, scene);
   const text = `${spanText(state)[0]} ${lag}`;
   return isLagging ? ['caution', text] : text;
 }
@@ -59,32 +65,23 @@ function describeForkOrDivergence(node: NodeView, scene: Scene): string | null {
 export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
   const mismatch = describeForkOrDivergence(node, scene);
   const notes = node.role === null ? [describeAbsence(node, scene)] : listNotes(node, scene);
-  if (mismatch !== null) return [['bad', mismatch + describeExcess(node, scene)], ...notes];
+  const { lag, logEnd = 0, toDiscard = 0 } = sketchOf(node, scene) ?? {};
+  const excess = toDiscard > 0 ? `, ${formatAmount(toDiscard, scene)} to discard` : '';
+  if (mismatch !== null) return [['bad', mismatch + excess], ...notes];
   if (node.role === null) return notes;
-  if (node.id === findLeader(scene)) return [`log ends at ${findLogEnd(node, scene)}`, ...notes];
+  if (node.id === findLeader(scene)) return [`log ends at ${formatLogPosition(logEnd, scene)}`, ...notes];
+  if (lag?.isLowerBound === true)
+    return [['caution', `lacks at least ${formatAmount(lag.amount, scene)}`], ...notes];
 
   const compared = scene.snapshot.health.shards[0]!.compared?.[node.id];
   const ageMs = Math.min(ageComparison(compared, scene), measureEqualAge(scene));
-  const at = compared?.at == null ? '' : ` at ${compared.at}`;
+  const at = compared?.at == null ? '' : ` at ${formatLogPosition(compared.at, scene)}`;
   // Without a position, "same" would hold only for an instant of a busy cluster.
   const isCurrent = at === '' ? ageMs === 0 && !hasSteadyWrites(scene) : compared!.ageMs < freshComparisonMs;
-  const paint = measureLag(node, scene).ms < ordinaryLagMs ? 'good' : 'dim';
+  // If its lag is not known, a node may lack writes although it matches the other followers.
+  const paint = lag !== null && measureLag(node, scene).ms < ordinaryLagMs ? 'good' : 'dim';
   if (isCurrent) return [[paint, `= same${at}`], ...notes];
   return [...notes, ['dim', ageMs === Infinity ? 'not compared' : describeLastEqual(ageMs)]];
-}
-
-/** A leader can have entries that it has not applied yet. */
-function findLogEnd(leader: NodeView, scene: Scene): number {
-  return (sketchOf(leader, scene)!.log?.length ?? 0) + (leader.behind ?? 0);
-}
-
-/** The part of a forked log after the fork. `behind` of such a node counts from the fork too. */
-function describeExcess(node: NodeView, scene: Scene): string {
-  const log = sketchOf(node, scene)?.log;
-  const leader = scene.snapshot.nodes.find(({ id }) => id === findLeader(scene));
-  if (log?.isForked !== true || leader === undefined || node.behind === null) return '';
-  const excess = log.length - (findLogEnd(leader, scene) - node.behind);
-  return excess > 0 ? `, ${formatAmount(excess, scene)} to discard` : '';
 }
 
 /** A growing age causes no new snapshot. A fresh comparison is renewed without one too, as long as nothing changes. */
@@ -105,7 +102,8 @@ export function describeLastEqual(ageMs: number): string {
 function describeAbsence(node: NodeView, { history, nowMs, ascii }: Scene): Span {
   if (node.state === 'running') return ['caution', safe(describeSilence(node), ascii)];
   const lastMs = history.seen.get(node.id)?.tMs;
-  return ['dim', lastMs === undefined ? '' : `last answered ${wholeUnits(nowMs - lastMs)} ago`];
+  if (lastMs === undefined) return ['dim', ''];
+  return ['dim', `last answered ${nowMs - lastMs < 1000 ? 'a moment' : wholeUnits(nowMs - lastMs)} ago`];
 }
 
 function listNotes(node: NodeView, scene: Scene): readonly Span[] {
@@ -115,8 +113,10 @@ function listNotes(node: NodeView, scene: Scene): readonly Span[] {
   const { length: all } = snapshot.nodes;
   if (lagUnitOf(scene) === undefined && node.suspects?.length)
     notes.push(['caution', `reaches ${all - node.suspects.length} of ${all} nodes`]);
-  // The lag has a column of its own.
-  for (const note of ofMode.filter((one) => !textOfCell(one).endsWith(' behind')))
-    notes.push(typeof note === 'string' ? ['dim', note] : [note.paint, note.text]);
+  for (const note of ofMode) {
+    if (typeof note === 'string') notes.push(['dim', note]);
+    // The lag has a column of its own.
+    else if (note.kind !== 'lag') notes.push([note.paint, note.text]);
+  }
   return notes;
 }

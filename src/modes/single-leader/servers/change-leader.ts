@@ -9,7 +9,7 @@
  */
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
-import { formatDistance } from '../../../replication/single-leader/servers/fields.ts';
+import { formatDistance } from '../../../replication/single-leader/observer/wording.ts';
 import {
   judgeServer,
   listHeirs,

@@ -92,6 +92,7 @@ export const singleLeaderFields: ModeFields = {
       ],
       unknown: unknownLag,
     },
+    field('shortfall', objectShape({ node: text, atLeast: number })),
     field('digest', objectShape({ kind: scalar('string', ['rows', 'pages']), at: text, value: text }), {
       cell: ({ digest }) => digest?.value ?? '?',
     }),
@@ -156,13 +157,14 @@ function indexColumn(name: PositionName): ScreenColumn {
 
 /**
  * The number of entries that the replica lacks. While no node leads, it is in brackets, and compares the replica with
- * the furthest log.
+ * the furthest log that is known: `(3+)`.
  */
-function briefBehind({ lag, role, behind, copy }: LogReplicaReport): Cell {
+function briefBehind({ lag, role, behind, shortfall, copy }: LogReplicaReport): Cell {
   if (copy?.phase === 'copying') return { text: `has ${formatCopied(copy)}`, paint: 'caution' };
   if (lag.forked === true) return { text: 'forked', paint: 'bad' };
   if (role === 'leader' && lag.entries === 0) return { text: '-', paint: 'dim' };
   if (lag.entries === null) {
+    if (shortfall) return { text: `(${shortfall.atLeast}+)`, paint: 'caution' };
     if (behind === null) return { text: '?', paint: 'dim' };
     return { text: `(${behind})`, paint: behind > 0 ? 'caution' : 'dim' };
   }
@@ -178,10 +180,11 @@ function behindFor({ copy, lag: { entries, appliedMs, receivedMs } }: LogReplica
     : { text: shortDuration(ms), paint: 'caution' };
 }
 
-function behindCell({ lag, role, copy }: LogReplicaReport): Cell {
+function behindCell({ lag, role, shortfall, copy }: LogReplicaReport): Cell {
   if (copy?.phase === 'copying') return { text: `${formatCopied(copy)} copied`, paint: 'caution' };
   if (role === 'leader' && lag.entries === 0) return '-';
   if (lag.forked === true) return { text: 'forked', paint: 'bad' };
+  if (shortfall) return { text: `at least ${count(shortfall.atLeast, 'entry')}`, paint: 'caution' };
   if (lag.entries === null) return '?';
   if (lag.entries === 0 && (lag.appliedMs ?? 0) === 0) return { text: 'no', paint: 'good' };
   return { text: lagText(lag), paint: 'caution' };

@@ -1,6 +1,7 @@
 import { containsAt, forkOf, sameEpoch, type EpochStart, type Position } from '../../log/position.ts';
+import { aheadOf, type AnsweredNode } from '../operator/promotion.ts';
 import type { SingleLeaderStatus } from '../status.ts';
-import type { LagView } from './view.ts';
+import type { LagView, ShortfallView } from './view.ts';
 
 /** An end of the newest leader's log, and the time at which it was first seen. */
 export interface LeaderSample {
@@ -68,6 +69,17 @@ export function lagOf(
     appliedMs: behindMs(history, Math.min(common, replica.applied.index), nowMs),
     forked,
   };
+}
+
+/** `lastAnswers` has the last answer of each disk. Null: none of them is ahead of the replica. */
+export function findShortfall(
+  replica: AnsweredNode,
+  lastAnswers: readonly AnsweredNode[],
+): ShortfallView | null {
+  const ahead = aheadOf(replica, lastAnswers);
+  if (ahead === null) return null;
+  const atLeast = lagOf(replica.status, ahead.status, [], 0).entries ?? 0;
+  return atLeast > 0 ? { node: ahead.id, atLeast } : null;
 }
 
 /**

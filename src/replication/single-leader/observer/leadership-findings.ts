@@ -1,11 +1,14 @@
 import { count, someOf } from '../../../lib/text.ts';
-import { diskOf } from '../../node-id.ts';
+import { diskOf, type NodeId } from '../../node-id.ts';
 import type { ReportedFinding, SeenNode, HealthFinding } from '../../status/observer.ts';
 import { compareEpochs, formatEpoch } from '../../log/position.ts';
 import { findElectorate } from '../operator/electorate.ts';
 import { isAutomatic } from '../failover-options.ts';
-import { lagOf } from './lag.ts';
+import { findShortfall } from './lag.ts';
+import type { ShortfallView } from './view.ts';
+import { preferSound, type ComparedData } from '../../status/comparisons.ts';
 import { aheadOf, furthestOf, newestLeader, successorOf, type AnsweredNode } from '../operator/promotion.ts';
+import { formatDistance } from './wording.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 
 interface SeenLeadership {
@@ -14,12 +17,16 @@ interface SeenLeadership {
   readonly nodes: readonly SeenNode[];
   readonly answered: readonly AnsweredNode[];
   readonly silent: readonly AnsweredNode[];
+  readonly lastAnswers: readonly AnsweredNode[];
   readonly leader: AnsweredNode | null;
 }
 
 /** The findings if a shard has no leader, several, or one that cannot take writes. The advice fits the settings. */
-export function judgeLeadership(seen: SeenLeadership): readonly ReportedFinding[] {
-  const { leader, answered, silent } = seen;
+export function judgeLeadership(
+  seen: SeenLeadership,
+  compared: ComparedData['compared'],
+): readonly ReportedFinding[] {
+  const { leader, answered, lastAnswers } = seen;
   if (leader !== null) {
     const why = whyNotServing(leader.status);
     const brief = `${leader.id} ${leader.status.established ? 'has no lease and acknowledges no writes' : 'waits for a majority'}`;
@@ -29,13 +36,33 @@ export function judgeLeadership(seen: SeenLeadership): readonly ReportedFinding[
         : [{ ...badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null), brief }];
     return [...findRivals(leader, answered), ...idle, ...warnOfCatch(seen, leader)];
   }
-  const heir = successorOf(answered.filter(({ status }) => !status.hasSubset && status.halt === null));
-  const text = heir === null ? null : aheadText(heir, silent);
-  const ahead =
-    text === null
-      ? []
-      : [{ level: 'caution', node: null, text, topic: 'writes-at-risk', next: null } as const];
-  return [findLostMajority(seen) ?? describeVacancy(seen, heir), ...ahead];
+
+  const able = answered.filter(({ status }) => !status.hasSubset && status.halt === null);
+  const heir = successorOf(preferSound(able, compared));
+  // A diverged node may have a longer log than the heir. `promote` then needs `--force`.
+  const promote = heir && promoteLine(seen, heir, aheadOf(heir, able) !== null);
+  const vacancy = findLostMajority(seen) ?? describeVacancy(seen, heir, promote);
+  const shortfall = heir && findShortfall(heir, lastAnswers);
+  return heir === null || shortfall === null
+    ? [vacancy]
+    : [vacancy, shortfallFinding(heir.id, shortfall, 'entry')];
+}
+
+/** What a promotion of `heir` would lose. */
+export function shortfallFinding(
+  heir: NodeId,
+  { node, atLeast }: ShortfallView,
+  unit: string,
+): ReportedFinding {
+  const amount = `at least ${formatDistance(atLeast, unit)}`;
+  return {
+    level: 'caution',
+    node: null,
+    text: `${node} had ${amount} that ${heir} lacks`,
+    brief: `${heir} lacks ${amount}`,
+    topic: 'writes-at-risk',
+    next: null,
+  };
 }
 
 /** Why a leader cannot serve yet, or any more, as a clause without its name; null if it can. */
@@ -81,16 +108,17 @@ function joinNames(nodes: readonly { readonly id: string }[]): string {
   return ids.length === 2 ? ids.join(' and ') : someOf(ids);
 }
 
-function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): ReportedFinding {
+function describeVacancy(
+  seen: SeenLeadership,
+  heir: AnsweredNode | null,
+  promote: EncodedAdvice | null,
+): ReportedFinding {
   const { present, needed } = findElectorate(seen.answered);
   const able = present.filter(
     ({ status }) => status.settingsAt > 0 && status.stopped === null && (needed > 0 || !status.keptOut),
   );
   if (!isAutomatic(heir?.status.settings['failover']) || able.length === 0)
-    return (
-      findShootout(seen) ??
-      noLeaderFinding('writes are refused', heir === null ? null : promoteLine(seen, heir))
-    );
+    return findShootout(seen) ?? noLeaderFinding('writes are refused', promote);
   const standing = able.filter(({ status }) => status.candidate).map(({ id }) => id);
   const doing =
     standing.length === 0
@@ -155,17 +183,6 @@ function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): re
     ];
   const text = `${names} and ${newest}, a split brain with fencing off`;
   return [{ ...badFinding(text, fencingLine(leader)), ...several, kind: 'needs-fencing' }];
-}
-
-/**
- * Describes the entries that a promotion would lose. There may be more, because a silent node may have written since
- * its last answer.
- */
-function aheadText(heir: AnsweredNode, silent: readonly AnsweredNode[]): string | null {
-  const ahead = aheadOf(heir, silent);
-  if (ahead === null) return null;
-  const entries = lagOf(heir.status, ahead.status, [], 0).entries ?? 0;
-  return `${ahead.id} had at least ${count(entries, 'entry')} that ${heir.id} lacks`;
 }
 
 function nameLeader({ id, status }: AnsweredNode): string {

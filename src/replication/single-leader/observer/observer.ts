@@ -154,6 +154,10 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
         nodes,
         answered,
         silent,
+        lastAnswers: [...this.#heard.values()].map(({ node, replicas }) => ({
+          id: node,
+          status: replicas[shard] as SingleLeaderStatus,
+        })),
         leader: newestLeader(answered),
         history: this.#histories[shard]!,
         nowMs,

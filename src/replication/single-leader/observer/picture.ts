@@ -1,5 +1,6 @@
-import { noteIf, type ModePicture } from '../../status/mode-picture.ts';
+import { noteIf, type ModePicture, type ReplicaSketch } from '../../status/mode-picture.ts';
 import { compareEpochs, parsePosition } from '../../log/position.ts';
+import { forecastHeirs } from './heirs.ts';
 import { formatCopied } from './join-view.ts';
 import type { LogReplicaReport } from './replica-view.ts';
 
@@ -11,7 +12,8 @@ export function createLeaderPicture(unit: string): ModePicture {
     lagUnit: unit,
     defersApplying: (options) => options['apply'] === 'committed',
     listSetNotes,
-    sketch(replica, options) {
+    listHeirs: forecastHeirs,
+    sketch(replica, options, leader) {
       const report = replica as unknown as LogReplicaReport;
       const { role, lag, copy, hasSubset, suspects } = report;
       return {
@@ -19,7 +21,9 @@ export function createLeaderPicture(unit: string): ModePicture {
         epoch: report.epoch.number,
         follows: report.leader,
         log: { length: report.applied.index, unit, isForked: lag.forked === true },
-        unreceived: lag.entries ?? lag.bytes,
+        logEnd: report.received.index,
+        toDiscard: leader === undefined ? 0 : measureFork(report, leader as unknown as LogReplicaReport),
+        lag: sketchLag(report),
         lagMs: lag.appliedMs,
         notes: [
           ...(copy?.phase === 'copying' ? noteIf(true, `has ${formatCopied(copy)}`) : []),
@@ -28,6 +32,7 @@ export function createLeaderPicture(unit: string): ModePicture {
           ...noteIf(report.candidate, 'asks for votes'),
           ...noteIf(report.degraded, 'waits for no copy'),
           ...noteIf(report.keptOut, 'kept out'),
+          ...noteIf(report.errant !== undefined, 'errant transaction'),
           ...(role === 'leader' ? [] : listSetNotes(String(replica['id']), options)),
           ...(hasSubset ? ['has only a part'] : []),
         ],
@@ -42,4 +47,24 @@ export function createLeaderPicture(unit: string): ModePicture {
       return order < 0 && unit !== 'entry' ? null : order <= 0 && write.index <= applied.index;
     },
   };
+}
+
+function sketchLag(report: LogReplicaReport): NonNullable<ReplicaSketch['lag']> | null {
+  const { lag, behind, shortfall, errant, received, applied } = report;
+  // A follower with an errant transaction still has a place in the leader's log, unlike one on an abandoned branch.
+  if (behind === null || (lag.forked === true && errant === undefined)) return null;
+  const hasLeader = lag.forked !== null;
+  if (hasLeader) return { amount: behind, isLowerBound: false };
+
+  // `behind` now compares only the nodes that answer, so 0 proves nothing.
+  const unapplied = received.index - applied.index;
+  const amount = Math.max(behind, shortfall ? shortfall.atLeast + unapplied : 0);
+  return amount > 0 ? { amount, isLowerBound: true } : null;
+}
+
+/** The part of a forked log after the fork. `behind` of such a replica counts from the fork too. */
+function measureFork({ lag, behind, applied }: LogReplicaReport, leader: LogReplicaReport): number {
+  if (lag.forked !== true || behind === null) return 0;
+  const fork = leader.received.index - behind;
+  return Math.max(0, applied.index - fork);
 }

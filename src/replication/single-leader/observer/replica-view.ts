@@ -5,7 +5,7 @@ import { formatEpoch, formatPosition } from '../../log/position.ts';
 import type { NodeId } from '../../node-id.ts';
 import { listJoinTroubles, type JoinView } from './join-view.ts';
 import type { Role, SingleLeaderStatus } from '../status.ts';
-import type { LagView } from './view.ts';
+import type { LagView, ShortfallView } from './view.ts';
 
 /** The facts about a replica that answered, as snapshots contain them. */
 export interface LogReplicaReport extends ReplicaReport, JoinView {
@@ -30,8 +30,10 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly openTransactions: number;
   readonly rewinding: boolean;
   readonly degraded: boolean;
-  /** The GTIDs of its transactions that the leader lacks. Only a server of MySQL that has some has this field. */
+  /** The GTIDs of its transactions that the leader lacks. Only a server of MySQL or MariaDB that has some has this field. */
   readonly errant?: string;
+  /** Null while a leader answers, and if the replica is not known to lack anything. Older recordings lack this field. */
+  readonly shortfall?: ShortfallView | null;
 }
 
 export const unknownLag: LagView = {
@@ -46,7 +48,11 @@ export const unknownLag: LagView = {
 export function replicaView(
   status: SingleLeaderStatus,
   lag: LagView,
-  { behind, isAudited }: { readonly behind: number | null; readonly isAudited: boolean },
+  {
+    behind,
+    shortfall = null,
+    isAudited,
+  }: Pick<LogReplicaReport, 'behind' | 'shortfall'> & { readonly isAudited: boolean },
   join: JoinView,
 ): LogReplicaReport {
   const { digest } = status;
@@ -71,6 +77,7 @@ export function replicaView(
     applied: positionView(status.applied),
     committed: positionView(status.committed),
     lag,
+    shortfall,
     digest: isAudited
       ? { kind: digest.kind, at: formatPosition(digest.at), value: formatHash(digest.value) }
       : null,

@@ -4,7 +4,6 @@ import {
   noDifference,
   type Agreement,
   type ReportedFinding,
-  type ReplicaReport,
   type SeenNode,
   type ShardReport,
   type NodeDifference,
@@ -22,10 +21,10 @@ import {
   samePosition,
 } from '../../log/position.ts';
 import { describeJoin, listJoinTroubles, viewJoin, type JoinView } from './join-view.ts';
-import { isCaughtUp, lagOf, type LeaderHistory } from './lag.ts';
+import { findShortfall, isCaughtUp, lagOf, type LeaderHistory } from './lag.ts';
 import { furthestOf, lastLeaderOf, type AnsweredNode } from '../operator/promotion.ts';
 import { judgeLeadership, whyNotServing } from './leadership-findings.ts';
-import { replicaView, unknownLag } from './replica-view.ts';
+import { replicaView, unknownLag, type LogReplicaReport } from './replica-view.ts';
 import type { Halt, SingleLeaderStatus } from '../status.ts';
 import type { LagView, LeaderView } from './view.ts';
 import { findOutdatedLog } from './outdated.ts';
@@ -41,6 +40,8 @@ export interface SeenShard {
   readonly answered: readonly AnsweredReplica[];
   /** The nodes that do not answer now, with their last answers. */
   readonly silent: readonly AnsweredNode[];
+  /** The last answer of each disk, also of one that was wiped. */
+  readonly lastAnswers: readonly AnsweredNode[];
   readonly leader: AnsweredReplica | null;
   readonly history: LeaderHistory;
   readonly nowMs: number;
@@ -82,7 +83,7 @@ export function reportShard(seen: SeenShard, { compared, hasDiverged }: Compared
   const minority = Math.floor((ids.length - 1) / 2);
   return {
     summary: `${leadsText(leader)}, ${followersText(ids.length, contents === 'behind')}`,
-    findings: findingsOf(seen, contents, lags),
+    findings: findingsOf(seen, { contents, compared }, lags),
     missing: missingIn(seen),
     contents,
     compared,
@@ -103,18 +104,19 @@ export function reportShard(seen: SeenShard, { compared, hasDiverged }: Compared
       minority: leaderFirst.slice(0, minority),
       majority: leaderFirst.slice(minority),
     },
-    replicas: Object.fromEntries(
-      answered.map(({ id, status, isAudited }): [NodeId, ReplicaReport] => [
-        id,
-        replicaView(
-          status,
-          lags.get(id) ?? unknownLag,
-          { behind: behindOf(status, seen), isAudited },
-          joinOf(status, seen),
-        ),
-      ]),
-    ),
+    replicas: Object.fromEntries(answered.map((one) => [one.id, viewReplica(one, lags.get(one.id)!, seen)])),
   };
+}
+
+function viewReplica(replica: AnsweredReplica, lag: LagView, seen: SeenShard): LogReplicaReport {
+  const { status, isAudited } = replica;
+  const shortfall = seen.leader === null ? findShortfall(replica, seen.lastAnswers) : null;
+  return replicaView(
+    status,
+    lag,
+    { behind: behindOf(status, seen), shortfall, isAudited },
+    joinOf(status, seen),
+  );
 }
 
 function idsOf(answered: readonly AnsweredNode[]): readonly NodeId[] {
@@ -150,11 +152,11 @@ export function followersText(nodes: number, isBehind: boolean): string {
 
 function findingsOf(
   seen: SeenShard,
-  contents: Agreement,
+  { contents, compared }: { readonly contents: Agreement; readonly compared: ComparedData['compared'] },
   lags: ReadonlyMap<NodeId, LagView>,
 ): readonly ReportedFinding[] {
   const outdated = findOutdatedLog(seen);
-  const found = [...judgeLeadership(seen), ...outdated];
+  const found = [...judgeLeadership(seen, compared), ...outdated];
   const add = (
     level: ReportedFinding['level'],
     node: NodeId | null,

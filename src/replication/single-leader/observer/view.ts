@@ -71,6 +71,17 @@ export interface LeaderView {
 }
 
 /**
+ * While no leader answers: the part of the furthest log that a replica has not received. That log may be known only from
+ * the last answer of a node that is down or wiped, and it may have grown after that answer.
+ */
+export interface ShortfallView {
+  /** The node that had the log. */
+  readonly node: NodeId;
+  /** In the unit of `behind`; never 0. */
+  readonly atLeast: number;
+}
+
+/**
  * How far a node is behind the newest leader that answered. All fields are null if this node or every leader did not
  * answer.
  */

@@ -1,7 +1,6 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { objectShape, scalar } from '../../../lib/shape.ts';
-import { describeBytes } from '../../../lib/size.ts';
-import { count, pluralOf } from '../../../lib/text.ts';
+import { pluralOf } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
 import type { Cell, ClusterReport, ModeFields, ReplicaField, ShownReplica } from '../../status/observer.ts';
 import { epochFields, singleLeaderFields } from '../observer/fields.ts';
@@ -9,25 +8,25 @@ import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { createLeaderPage } from '../observer/page.ts';
 import { createLeaderPicture } from '../observer/picture.ts';
+import { formatDistance } from '../observer/wording.ts';
 import { createServerLossFinder } from './write-outcome.ts';
 
 const branchShape = objectShape({
   branch: scalar('string'),
   epoch: objectShape(epochFields),
   parent: objectShape({ branch: scalar('string'), offset: scalar('number') }),
+  lacksAtLeast: { kind: 'scalar', type: 'number', isOptional: true },
   isRewritten: { kind: 'scalar', type: 'boolean', isOptional: true },
 });
-
-/** `3 transactions`, or `1.2 kB` where offsets count bytes. */
-export function formatDistance(distance: number, unit: string): string {
-  return unit === 'byte' ? describeBytes(distance) : count(distance, unit);
-}
 
 /** The fields of the built-in nodes, with the lag in the unit of the engine, and with the engine's own options. */
 export function createServerFields(
   unit: string,
   options: readonly OptionSpec[],
-  electsSafely = false,
+  {
+    electsSafely = false,
+    formatPosition = String,
+  }: { readonly electsSafely?: boolean; readonly formatPosition?: (offset: number) => string } = {},
 ): ModeFields {
   const withUnit = (field: ReplicaField): ReplicaField => {
     const [behind, since] = field.screen!;
@@ -50,6 +49,7 @@ export function createServerFields(
     page: { ...createLeaderPage(pluralOf(unit)), createLossFinder: createServerLossFinder },
     picture: {
       ...createLeaderPicture(unit),
+      formatPosition,
       describeFailover({ log }) {
         if (log === 'logical') return 'is not possible with a logical log';
         return electsSafely ? 'loses no acknowledged write: only a node that has them all is elected' : null;
@@ -75,15 +75,20 @@ export function createServerFields(
 }
 
 function describeLag(replica: ShownReplica, unit: string, isLong: boolean): Cell {
-  const { lag, role, behind, copy } = replica as unknown as LogReplicaReport;
+  const { lag, role, behind, shortfall, copy } = replica as unknown as LogReplicaReport;
   if (copy?.phase === 'copying') return { text: `has ${formatCopied(copy)}`, paint: 'caution' };
   if (lag.forked === true) return { text: 'forked', paint: 'bad' };
+  const format = (amount: number): string =>
+    isLong || unit === 'byte' ? formatDistance(amount, unit) : String(amount);
+  if (shortfall) {
+    const amount = format(shortfall.atLeast);
+    return { text: isLong ? `at least ${amount}` : `${amount}+`, paint: 'caution' };
+  }
   if (behind === null) return { text: '?', paint: 'dim' };
   if (behind === 0) {
     if (role === 'leader' || lag.forked === null) return { text: '-', paint: 'dim' };
     return isLong ? { text: 'no', paint: 'good' } : '0';
   }
-  const distance = isLong || unit === 'byte' ? formatDistance(behind, unit) : String(behind);
   const since = isLong && lag.appliedMs ? `, ${formatDuration(lag.appliedMs)}` : '';
-  return { text: `${distance}${since}`, paint: 'caution' };
+  return { text: `${format(behind)}${since}`, paint: 'caution' };
 }

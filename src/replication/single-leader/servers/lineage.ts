@@ -9,6 +9,8 @@ export interface BranchView {
   readonly epoch: EpochView;
   /** The branch from which it forked, and the last offset that both have; null if it is the first, or not known. */
   readonly parent: LogPoint | null;
+  /** How much of the logs of earlier leaders the failovers up to this branch are known to have dropped. Absent for 0. */
+  readonly lacksAtLeast?: number;
   /**
    * A leader has gone on from another disk since, after a kill with `losesAtKill`, or with a `doubt`. So a log can
    * contain an offset and still lack its write.

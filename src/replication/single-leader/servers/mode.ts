@@ -14,13 +14,15 @@ export interface LeaderEngineFacts extends Partial<
   readonly operations: readonly Op['kind'][];
   /** The thing that offsets count, in the singular: `byte`, `transaction` or `entry`. */
   readonly unit: string;
+  /** An offset as the engine writes it, for screens. The default is the number. */
+  readonly formatPosition?: (offset: number) => string;
   /** True if the engine's elections keep every acknowledged write, as those of Raft do. */
   readonly electsSafely?: true;
 }
 
 /** The mode `single-leader` on a real engine. */
 export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor {
-  const { operations, unit, electsSafely = false, ...own } = facts;
+  const { operations, unit, electsSafely = false, formatPosition = String, ...own } = facts;
   const { name, roles, readRoles, replicasOfKey, hasSiblings } = singleLeader;
   const descriptor: ModeDescriptor<ServerStatus> = {
     name,
@@ -33,7 +35,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
     keepsOrder: true,
     hasShards: false,
     leaderPer: 'shard',
-    fields: createServerFields(unit, facts.options, electsSafely),
+    fields: createServerFields(unit, facts.options, { electsSafely, formatPosition }),
     findOptionsMistake: () => null,
     observe: (cluster) => new ServerObserver(cluster, { unit, electsSafely }),
     chooseReference: (answered) =>

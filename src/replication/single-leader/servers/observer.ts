@@ -1,6 +1,7 @@
-import { noDisk, type DiskId, type NodeId } from '../../node-id.ts';
+import { noDisk, nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import type {
   ClusterReport,
+  HealthNote,
   ObservedCluster,
   Observer,
   ProbeAnswer,
@@ -11,6 +12,7 @@ import type { SeenEvent } from '../../events/event.ts';
 import { epochView } from '../../log/position-view.ts';
 import { FailoverLog } from '../observer/failover-log.ts';
 import type { FailoversView, LostView } from '../observer/view.ts';
+import { formatDistance } from '../observer/wording.ts';
 import { KillDoubts, type DumpedKillDoubts } from './kill-doubts.ts';
 import { judgeContainment, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';
@@ -155,6 +157,7 @@ export class ServerObserver implements Observer<ServerStatus> {
       nodes,
       answered,
       silent,
+      lastAnswers: this.#listLastAnswers(),
       chosen,
       leading,
       lineage,
@@ -166,23 +169,46 @@ export class ServerObserver implements Observer<ServerStatus> {
     const { shard, leaders } = reportServers(seen, this.#comparisons);
     const failovers = this.#failovers.view;
     const votesNeeded = options['failover'] === 'quorum' ? majorityOf(nodes.length) : 0;
-    const epoch = `epoch ${this.#uncertain.at(-1)}`;
-    const unsure = {
-      text: `${epoch} began ${this.#cluster.isFiltered === true ? 'at a filtered follower' : 'without a handover'} and may lack acknowledged writes; \`replab lost\` looks for them`,
-      topic: 'writes-at-risk',
-      brief: `${epoch} may lack acknowledged writes`,
-    } as const;
     return {
       cluster: { leaders, lost: this.#viewLost(leading), failovers, votesNeeded, branches: lineage, unit },
       facts: {
         epoch: leaders[0]?.epoch.text ?? '-',
         ...(failovers.count > 0 && { failovers: String(failovers.count) }),
       },
-      notes: this.#uncertain.length === 0 ? [] : [unsure],
+      notes: this.#uncertain.slice(-1).map((epoch) => this.#describeUncertain(epoch)),
       options,
       summary: shard.summary,
       shards: [{ ...shard, lastWriter: leading.length === 0 ? this.#lastLeader : null }],
     };
+  }
+
+  /** Under consensus an offset counts only committed entries, so a follower may have more than it shows. */
+  #listLastAnswers(): readonly AnsweredServer[] {
+    if (this.#engine.electsSafely) return [];
+    return [...this.#heard].map(([disk, status]) => ({ id: nodeOfDisk(disk), status }));
+  }
+
+  #describeUncertain(epoch: string): HealthNote {
+    const start = this.#cluster.isFiltered === true ? 'at a filtered follower' : 'without a handover';
+    const doubt = 'may lack acknowledged writes';
+    const text = `epoch ${epoch} began ${start} and ${doubt}; \`replab lost\` looks for them`;
+    const dropped = this.#lineage.find((one) => one.epoch.text === epoch)?.lacksAtLeast;
+    if (dropped === undefined) return { text, topic: 'writes-at-risk', brief: `epoch ${epoch} ${doubt}` };
+
+    const lack = `lacks at least ${formatDistance(dropped, this.#engine.unit)}`;
+    return {
+      text: `${text}. It ${lack} that earlier leaders had`,
+      topic: 'writes-at-risk',
+      brief: `epoch ${epoch} ${lack}`,
+    };
+  }
+
+  /** What a branch that forks at `parent` lacks: the rest of the parent's log, and all that the parent lacked. */
+  #measureDropped(parent: LogPoint | null): number {
+    if (parent === null || this.#engine.electsSafely) return 0;
+    const end = this.#samples.findLast((one) => one.end.branch === parent.branch)?.end ?? parent;
+    const inherited = this.#lineage.find(({ branch }) => branch === parent.branch)?.lacksAtLeast ?? 0;
+    return inherited + Math.max(0, end.offset - parent.offset);
   }
 
   #noteRewrite(): void {
@@ -246,7 +272,9 @@ export class ServerObserver implements Observer<ServerStatus> {
       const epoch = epochView(
         point.branch === branch ? { number: epochNumber ?? next, disk } : { number: next, disk: noDisk },
       );
-      this.#lineage = [...this.#lineage, { branch: point.branch, epoch, parent }];
+      const lacksAtLeast = this.#measureDropped(parent);
+      const learned = { branch: point.branch, epoch, parent, ...(lacksAtLeast > 0 && { lacksAtLeast }) };
+      this.#lineage = [...this.#lineage, learned];
       if (!isFirstPoll && !this.#engine.electsSafely) this.#uncertain = [...this.#uncertain, epoch.text];
     }
   }

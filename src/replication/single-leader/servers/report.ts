@@ -10,15 +10,20 @@ import {
   type NodeDifference,
   type HealthNote,
 } from '../../status/observer.ts';
-import type { Comparisons, DigestSample, RoundSamples } from '../../status/comparisons.ts';
+import {
+  preferSound,
+  type ComparedData,
+  type Comparisons,
+  type DigestSample,
+  type RoundSamples,
+} from '../../status/comparisons.ts';
 import { epochView, positionView } from '../../log/position-view.ts';
 import { zeroPosition } from '../../log/position.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import { describeJoin } from '../observer/join-view.ts';
 import { unknownLag, type LogReplicaReport } from '../observer/replica-view.ts';
 import { followersText } from '../observer/shard-report.ts';
-import type { LagView, LeaderView } from '../observer/view.ts';
-import { formatDistance } from './fields.ts';
+import type { LagView, LeaderView, ShortfallView } from '../observer/view.ts';
 import { findCommonOffset, type Lineage } from './lineage.ts';
 import {
   endOfServer,
@@ -29,12 +34,13 @@ import {
   sortByLog,
   type AnsweredServer,
 } from './servers.ts';
+import type { ServerStatus } from './status.ts';
 import type { LogPoint } from '../../log/log-point.ts';
 import { majorityOf } from '../../quorum.ts';
 import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
-import { electionFinding, noLeaderFinding } from '../observer/leadership-findings.ts';
-import { degradedSync, describeKeptOut, divergence, forkedLog } from '../observer/wording.ts';
+import { electionFinding, noLeaderFinding, shortfallFinding } from '../observer/leadership-findings.ts';
+import { degradedSync, describeKeptOut, divergence, forkedLog, formatDistance } from '../observer/wording.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
@@ -47,6 +53,8 @@ export interface SeenServers {
   readonly answered: readonly AnsweredServer[];
   /** The nodes that do not answer now, with their last answers. */
   readonly silent: readonly AnsweredServer[];
+  /** The last answer of each disk, also of one that was wiped. */
+  readonly lastAnswers: readonly AnsweredServer[];
   /** The newest first. */
   readonly leading: readonly AnsweredServer[];
   /** The leader that the supervisor has chosen; null if the servers choose. */
@@ -92,7 +100,7 @@ export function reportServers(
   const shard = {
     summary: `${leads}, ${followersText(ids.length, contents === 'behind')}`,
     findings: [
-      ...judgeLeaders(seen, leaders),
+      ...(leaders.length === 0 ? judgeVacancy(seen, compared) : findRivals(seen, leaders)),
       ...outdated,
       ...(contents === 'diverged' ? [finding('bad', null, divergence, encodeAdvice('diff'))] : []),
       ...answered.flatMap((one) => findTrouble(one, views.get(one.id)!, seen) ?? []),
@@ -127,7 +135,8 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
   const { lag, behind } = measureLag(server, seen);
   const [received, applied] = [positionView(at(status.received)), positionView(at(status.applied))];
   const keptOut = lag.forked === true && options['rejoin'] === 'refuse';
-  const errant = leading.length === 0 ? null : findErrant(leading[0]!.status, status);
+  const gtids = leading.length === 0 ? null : findErrant(leading[0]!.status, status);
+  const errant = gtids === null ? status.errant : formatGtidSet(gtids);
   const isOld = status.leads && id !== leading[0]?.id;
   const from = status.source ?? leading[0]?.id ?? id;
   const troubles = {
@@ -150,6 +159,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     applied,
     committed: applied,
     lag,
+    shortfall: leading.length === 0 ? findShortfall(status, seen) : null,
     digest: status.digest === null ? null : { kind: 'rows', at: applied.text, value: status.digest },
     keys: status.keys < 0 ? null : status.keys,
     suspects: status.suspects,
@@ -168,8 +178,32 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     openTransactions: 0,
     rewinding: false,
     degraded: status.degraded,
-    ...(errant !== null && { errant: formatGtidSet(errant) }),
+    ...(errant !== undefined && { errant }),
   };
+}
+
+/** The offsets up to which a server has received and applied the log of `standard`; null if the logs are unrelated. */
+function findSharedPart(
+  status: ServerStatus,
+  standard: ServerStatus,
+  lineage: Lineage,
+): { readonly common: number; readonly applied: number } | null {
+  const [own, end] = [endOfServer(status), endOfServer(standard)];
+  const byBranch = own === null || end === null ? null : findCommonOffset(lineage, own, end);
+  if (byBranch === null) return null;
+  // An errant transaction of an attached server counts in its offset, and would hide one that it lacks.
+  const lacked = subtractGtids(parseGtidSet(standard.gtids?.all), parseGtidSet(status.gtids?.all));
+  const common = Math.min(byBranch, standard.received - countGtids(lacked));
+  const applied = Math.min(common, status.applied - (common < byBranch ? status.received - common : 0));
+  return { common, applied };
+}
+
+function findShortfall(status: ServerStatus, { lastAnswers, lineage }: SeenServers): ShortfallView | null {
+  const [furthest] = sortByLog(lastAnswers, lineage);
+  const part = furthest === undefined ? null : findSharedPart(status, furthest.status, lineage);
+  if (furthest === undefined || part === null) return null;
+  const atLeast = furthest.status.received - part.common;
+  return atLeast > 0 ? { node: furthest.id, atLeast } : null;
 }
 
 /** Without a leader, `behind` compares the server with the furthest log. */
@@ -178,13 +212,9 @@ function measureLag(
   { lineage, leading, answered, unit, samples, nowMs }: SeenServers,
 ): { readonly lag: LagView; readonly behind: number | null } {
   const standard = (leading[0] ?? sortByLog(answered, lineage)[0]!).status;
-  const [own, end] = [endOfServer(status), endOfServer(standard)];
-  const byBranch = own === null || end === null ? null : findCommonOffset(lineage, own, end);
-  if (byBranch === null) return { lag: unknownLag, behind: null };
-  // An errant transaction of an attached server counts in its offset, and would hide one that it lacks.
-  const lacked = subtractGtids(parseGtidSet(standard.gtids?.all), parseGtidSet(status.gtids?.all));
-  const common = Math.min(byBranch, standard.received - countGtids(lacked));
-  const applied = Math.min(common, status.applied - (common < byBranch ? status.received - common : 0));
+  const part = findSharedPart(status, standard, lineage);
+  if (part === null) return { lag: unknownLag, behind: null };
+  const { common, applied } = part;
   const behind = standard === status ? 0 : standard.received - applied;
   if (leading.length === 0) return { lag: unknownLag, behind };
   const sinceMs = (offset: number): number => {
@@ -242,9 +272,8 @@ function describeDifference(views: Views): NodeDifference {
   return noDifference;
 }
 
-function judgeLeaders(seen: SeenServers, leaders: readonly LeaderView[]): readonly ReportedFinding[] {
+function findRivals(seen: SeenServers, leaders: readonly LeaderView[]): readonly ReportedFinding[] {
   const [newest, ...old] = leaders.map(({ id, epoch }) => `${id} (${epoch.text})`);
-  if (newest === undefined) return [describeVacancy(seen)];
   if (old.length === 0) return [];
   const several = { topic: 'several-leaders', brief: `${leaders.length} leaders` } as const;
   const names = `${several.brief}: ${old.join(', ')}`;
@@ -298,14 +327,29 @@ function findOutdatedServer({
   return [{ ...finding('bad', standard.id, note, encodeAdvice('start', [successor.id])), kind: 'outdated' }];
 }
 
-function describeVacancy({ nodes, answered, lineage, options }: SeenServers): ReportedFinding {
-  const heirs = listHeirs(answered, lineage);
+/** The findings while no server leads. */
+function judgeVacancy(seen: SeenServers, compared: ComparedData['compared']): readonly ReportedFinding[] {
+  const heirs = listHeirs(seen.answered, seen.lineage);
+  const [heir] = preferSound(heirs, compared);
+  if (heir === undefined) return [describeVacancy(seen, null)];
+
+  // A diverged server may have a longer log than the heir. `promote` then needs `--force`.
+  const force = heir !== heirs[0] && judgeServer(seen.lineage, heir.status, heirs[0]!.status) !== 'yes';
+  const vacancy = describeVacancy(seen, encodeAdvice('promote', [heir.id], { force }));
+  const shortfall = findShortfall(heir.status, seen);
+  return shortfall === null ? [vacancy] : [vacancy, shortfallFinding(heir.id, shortfall, seen.unit)];
+}
+
+/** `promote` is null if no follower can lead. */
+function describeVacancy(
+  { nodes, answered, options }: SeenServers,
+  promote: EncodedAdvice | null,
+): ReportedFinding {
   const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
   const start = down.length === 0 ? null : encodeAdvice('start', [down]);
   const { failover } = options;
-  if (failover === undefined || heirs.length === 0) return noLeaderFinding('writes are refused', start);
-  if (failover === 'manual')
-    return noLeaderFinding('writes are refused', encodeAdvice('promote', [heirs[0]!.id]));
+  if (failover === undefined || promote === null) return noLeaderFinding('writes are refused', start);
+  if (failover === 'manual') return noLeaderFinding('writes are refused', promote);
   const needed = failover === 'naive' ? 1 : majorityOf(nodes.length);
   if (answered.length >= needed)
     return electionFinding(
@@ -339,6 +383,8 @@ function findTrouble(
       : { brief: `${id} ${note.text}`, ...note, text: `${note.text}: ${view.errant}` };
   if (view.keptOut) return caution(withGtids(describeKeptOut(id)), encodeAdvice('set', ['rejoin=discard']));
   if (view.copy !== null) return caution(describeJoin(view, null)!);
+  if (status.errant !== undefined)
+    return caution(withGtids({ ...forkedLog, text: 'took a write as a follower' }));
   if (view.lag.forked === true) return caution(withGtids(forkedLog));
   if (status.degraded) return caution(degradedSync);
   if (leading.length === 0 || status.leads) return null;

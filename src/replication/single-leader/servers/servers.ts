@@ -57,7 +57,7 @@ export function judgeServer(
   other: ServerStatus,
 ): ReturnType<typeof judgeContainment> {
   const [end, point] = [endOfServer(holder), endOfServer(other)];
-  if (findErrant(holder, other) !== null) return 'forked';
+  if (findErrant(holder, other) !== null || (holder.leads && other.errant !== undefined)) return 'forked';
   if (point === null) return 'yes';
   return end === null ? 'not-yet' : judgeContainment(lineage, end, point);
 }

@@ -18,6 +18,11 @@ export interface ServerStatus extends ReplicaStatus {
    * it writes. Such a follower can have transactions of its own at any offset.
    */
   readonly gtids?: { readonly all: string; readonly uuid: string };
+  /**
+   * The GTID of the last transaction that a client wrote on this follower, if the server can tell that without `gtids`.
+   * Such transactions are no branch, and do not count in its offsets.
+   */
+  readonly errant?: string;
   /** The engine's own number for the epoch of `branch`, such as a term; null if it has none. */
   readonly epochNumber: number | null;
   readonly received: number;

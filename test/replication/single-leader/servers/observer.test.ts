@@ -359,7 +359,9 @@ describe('an epoch that may lack acknowledged writes has a note', () => {
     expect(look(null, successor).notes.map(({ text }) => text)).toEqual(
       cause === null
         ? []
-        : [`epoch 2@n2 began ${cause} and may lack acknowledged writes; \`replab lost\` looks for them`],
+        : [
+            `epoch 2@n2 began ${cause} and may lack acknowledged writes; \`replab lost\` looks for them. It lacks at least 10 B that earlier leaders had`,
+          ],
     );
   });
 });
