@@ -20,7 +20,7 @@ export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {
 
 /** `SHOW MASTER STATUS` waits for the commit that has its GTID and is not visible yet. */
 const probe = `SELECT @@gtid_binlog_state, @@gtid_current_pos, @@rpl_semi_sync_master_enabled,
-    @@innodb_flush_log_at_trx_commit, @@read_only;
+    @@innodb_flush_log_at_trx_commit, @@read_only, @@global.server_id;
   SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master%'; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS`;
 
 class MariaLeaderControl extends FamilyControl<MariaAdmin> {
@@ -42,11 +42,15 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
 
   protected async probe(): Promise<FamilyProbe> {
     const [variables, counters, channels] = await this.admin.probing().ask(probe);
-    const [stateText, current, isSemiSync, flushLevel, readOnly] = variables!.rows[0]!;
+    const [stateText, current, isSemiSync, flushLevel, readOnly, serverId] = variables!.rows[0]!;
     const counter = (name: string): unknown =>
       counters!.rows.find(([one]) => one === `Rpl_semi_sync_master_${name}`)?.[1];
     const [channel] = this.admin.toChannels(channels!);
-    const last = findLastGtid(0, current, ...(channel === undefined ? [stateText] : []));
+    const newest = findLastGtid(0, current, ...(channel === undefined ? [stateText] : []));
+    // replab gives each follower a server id that no leader has used. So a transaction with that id was written on it.
+    const isErrant = channel !== undefined && !this.node.isAttached && newest?.server === Number(serverId);
+    const replicated = parseGtids(stateText).filter(({ server }) => server !== Number(serverId));
+    const last = isErrant ? findLastGtid(0, formatGtids(replicated)) : newest;
     const applied = last?.sequence ?? 0;
     // Until it has applied the first transaction of a new branch, the server cannot say where the old one ends.
     const fetched = findLastGtid(0, channel?.received);
@@ -59,10 +63,11 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
         fetched !== null && fetched.server === last?.server ? Math.max(fetched.sequence, applied) : applied,
       applied,
       doubt: this.admin.explainFilter(),
+      ...(isErrant && { errant: formatGtids([newest]) }),
     };
     return {
       log,
-      gtid: last === null ? 'none' : formatGtids([last]),
+      gtid: newest === null ? 'none' : formatGtids([newest]),
       channel,
       isReadOnly: !isOff(readOnly),
       hasFallenBack: Number(isSemiSync) === 1 && counter('status') === 'OFF',

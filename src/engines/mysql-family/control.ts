@@ -22,7 +22,7 @@ import { pickSql } from './sql-text.ts';
 /** The fields of a status that follow from the GTIDs of a server. */
 export type LogStatus = Pick<
   ServerStatus,
-  'branch' | 'ancestors' | 'received' | 'applied' | 'gtids' | 'doubt'
+  'branch' | 'ancestors' | 'received' | 'applied' | 'gtids' | 'errant' | 'doubt'
 >;
 
 /** The answers of a server to one probe. */
@@ -248,6 +248,7 @@ function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
   // The supervisor tells a server without a source to follow, which leads to the copy that this one needs.
   const source = channel === undefined || channel.isRefused || leads ? null : channel.source;
   const hearsSource = channel?.isHeard ?? false;
+  const cause = log.errant === undefined ? '' : 'took a write as a follower, and ';
   return {
     leads,
     ...log,
@@ -263,7 +264,7 @@ function buildStatus(probe: FamilyProbe, leads: boolean): ServerStatus {
     digest: null,
     keys: 0,
     suspects: source === null || hearsSource ? [] : [source],
-    stopped: halt === null ? null : `halted at the transaction after ${probe.gtid}: ${halt}`,
+    stopped: halt === null ? null : `${cause}halted at the transaction after ${probe.gtid}: ${halt}`,
     haltReason: halt ?? undefined,
     pending: probe.pending,
   };

@@ -178,6 +178,29 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
     await expectRunawayToEnd(shell);
   });
 
+  test('a write on a follower halts it, and begins no epoch', async () => {
+    const shell = await cluster('--engine', 'mariadb', '--nodes', '2');
+    const { ok, json } = shell;
+    await ok('wait', 'caught-up');
+    const record = JSON.parse(
+      readFileSync(locateOnlyCluster(shell, 'cluster.json'), 'utf8'),
+    ) as ClusterRecord;
+    const { nodes } = await json<SingleLeaderSnapshot>('status');
+    const admin = keepAdminConnection({
+      endpoint: buildEndpoint(mariadbEngine, record, nodes[1]!.address.client!),
+      isAttached: false,
+    });
+    atEnd(admin.close);
+    await admin().ask('SET SESSION sql_log_bin = 1; CREATE DATABASE own');
+    await ok('put', 'a', '1');
+
+    await awaitStatus(shell, /n2 took a write as a follower, and halted/);
+    await ok('expect', 'nodes[1].behind > 0 and nodes[1].lag.forked', '--within', longLimit);
+    const { branches, health } = await json<SingleLeaderSnapshot>('status');
+    expect(branches).toHaveLength(1);
+    expect(health.notes).toEqual([]);
+  });
+
   test('in a ring, ids do not collide, updates diverge in silence, and inserts halt', async () => {
     const shell = await cluster('--engine', 'mariadb', '--mode', 'multi-leader', '--topology', 'circular');
     const { ok } = shell;
