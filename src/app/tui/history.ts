@@ -28,7 +28,7 @@ export interface ScreenHistory {
   /** The last answer of each node. */
   readonly seen: ReadonlyMap<NodeId, SeenNodeView>;
   readonly writes: WriteHistory;
-  /** Only in a mode without a log, and only for the nodes that are cut off from another one or down. */
+  /** Only in a mode without a log, and only for the nodes that are stale, cut off from another one or down. */
   readonly missed: ReadonlyMap<NodeId, MissedWrites>;
   /** Until then the writes count as steady. Infinite while a fault keeps their clients from writing. */
   readonly steadyUntilMs: number;
@@ -69,7 +69,9 @@ export function remember(history: ScreenHistory, snapshot: Snapshot, picture: Mo
   const writes = addWriteSample(before.writes, snapshot, picture);
   const network = followNetwork(history, snapshot);
   const hasLog = picture.lagUnit !== undefined;
-  const missed = hasLog ? before.missed : countMissed(before.missed, snapshot, network.wires, writes);
+  const missed = hasLog
+    ? before.missed
+    : countMissed(before.missed, snapshot, picture, network.wires, writes);
   const lagOf = (node: NodeView): number | null =>
     node.role === null ? null : readLag(picture.sketch({ ...node }, snapshot.options), node.behind);
   const newestLag = new Map(

@@ -1,46 +1,62 @@
 /**
- * A leaderless cluster has no log, so no node knows how many writes it lacks. But each node counts the writes that it
- * has made. If n1 is cut off, and n2 and n3 make 200 writes each meanwhile, then n1 has missed about 400.
+ * A leaderless cluster has no log, so no node knows how many writes it lacks. The supervisor finds a lower bound for each
+ * node that answers. For one that is cut off or down, the screen adds an estimate, because each node counts the writes
+ * that it has made: if n1 is cut off, and n2 and n3 make 200 writes each meanwhile, then n1 has missed about 400.
  */
 import type { Connectivity } from '../../faults/connectivity.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { ModePicture } from '../../replication/status/mode-picture.ts';
 import type { WriteHistory } from './write-history.ts';
 
 export interface MissedWrites {
-  /** Null if the engine does not count the writes of each node. */
+  /** Null if it is not known, as on an engine that does not count the writes of each node. */
   readonly count: number | null;
-  /** When the screen first saw the node cut off or down. */
+  /** The screen's own estimate; null if `count` is only the supervisor's lower bound. */
+  readonly estimate: number | null;
+  /** When the screen first saw the node stale, cut off or down. */
   readonly sinceMs: number;
 }
 
-/** Adds the writes of the newest sample. A node is left out once all others reach it, although it may still lack them. */
+/** Adds the writes of the newest sample. A node is left out if all others reach it, and it is not stale. */
 export function countMissed(
   before: ReadonlyMap<NodeId, MissedWrites>,
   { nodes, options, tMs }: Snapshot,
+  picture: ModePicture,
   wires: Connectivity,
   writes: WriteHistory,
 ): ReadonlyMap<NodeId, MissedWrites> {
   const { ends } = writes.at(-1)!;
   const earlier = writes.at(-2)?.ends ?? ends;
   const isCounted = Object.keys(ends).length > 0;
-  const shareOfKeys = Math.min(1, Number(options['n'] ?? nodes.length) / nodes.length);
+  const ids = nodes.map(({ id }) => id);
+  const shareOfKeys = picture.measureShareOfKeys?.(options, ids) ?? 1;
+
   const missed = new Map<NodeId, MissedWrites>();
-  for (const { id, state } of nodes) {
-    const isDown = state !== 'running';
-    const cutOff = nodes.filter(
-      (other) => other.id !== id && (isDown || wires.cutBy(other.id, id).length > 0),
-    );
-    if (cutOff.length === 0) continue;
-    let count = before.get(id)?.count ?? 0;
-    for (const { id: origin } of cutOff)
-      count += shareOfKeys * Math.max(0, (ends[origin] ?? 0) - (earlier[origin] ?? Infinity));
-    missed.set(id, { count: isCounted ? count : null, sinceMs: before.get(id)?.sinceMs ?? tMs });
+  for (const node of nodes) {
+    const last = before.get(node.id);
+    const sinceMs = last?.sinceMs ?? tMs;
+    const stale = node.role === null ? null : picture.sketch({ ...node }, options).lag;
+    const isAbsent = node.state !== 'running' || (node.role === null && last !== undefined);
+    const cutOff = ids.filter((id) => id !== node.id && (isAbsent || wires.cutBy(id, node.id).length > 0));
+
+    let estimate = last?.estimate ?? last?.count ?? 0;
+    for (const origin of cutOff)
+      estimate += shareOfKeys * Math.max(0, (ends[origin] ?? 0) - (earlier[origin] ?? Infinity));
+
+    if (cutOff.length > 0 && isCounted)
+      missed.set(node.id, { count: Math.max(estimate, stale?.amount ?? 0), estimate, sinceMs });
+    else if (cutOff.length > 0 || stale)
+      missed.set(node.id, {
+        count: (isAbsent ? last?.count : stale?.amount) || null,
+        estimate: null,
+        sinceMs,
+      });
   }
   return missed;
 }
 
-/** 0 for a node that all others reach; null if the number is not known. */
+/** 0 for a node that has missed nothing; null if the number is not known. */
 export function roundMissed(missed: MissedWrites | undefined): number | null {
   if (missed === undefined) return 0;
   return missed.count === null ? null : Math.round(missed.count);

@@ -54,7 +54,7 @@ export function addWriteSample(writes: WriteHistory, snapshot: Snapshot, picture
   for (const node of answering) {
     const sketch = picture.sketch({ ...node }, snapshot.options);
     // If no leader answers, only the lag of its followers shows where its log ended.
-    const lacked = sketch.lag?.isLowerBound === true ? sketch.lag.amount : 0;
+    const lacked = sketch.have === undefined && sketch.lag?.isLowerBound === true ? sketch.lag.amount : 0;
     for (const [origin, position] of Object.entries(positionsOf(sketch)))
       ends[origin] = Math.max(ends[origin] ?? 0, position + lacked);
     if (sketch.log?.isForked === true) forkedEnds[node.id] = sketch.log.length;

@@ -3,7 +3,10 @@ import type { Cell, ModeFields, ShownReplica } from '../status/observer.ts';
 import { noRepairCounts } from '../status/repair-counts.ts';
 import type { LeaderlessReplicaReport } from './observer.ts';
 import { createGauge } from '../status/mode-page.ts';
+import type { ReplicaSketch } from '../status/mode-picture.ts';
+import type { ModeOptions } from '../protocol.ts';
 import { leaderlessSettings } from './settings.ts';
+import type { Staleness } from './stale-replicas.ts';
 
 const hintTotals = ['held', 'delivered', 'expired'];
 const repairTotals = [...Object.keys(noRepairCounts), 'rounds'];
@@ -32,9 +35,12 @@ export const leaderlessFields: ModeFields = {
     },
   },
   picture: {
+    measureShareOfKeys: (options, nodes) =>
+      Math.min(1, leaderlessSettings(options as ModeOptions, nodes).n / nodes.length),
     sketch(replica) {
       const { hints, repairs, antiEntropy, written } = reportOf(replica);
       return {
+        ...sketchStaleness(replica),
         ...(written !== undefined && { have: { [String(replica['id'])]: written } }),
         hints: hints.homes,
         expiredHints: hints.expired,
@@ -114,6 +120,10 @@ export const leaderlessFields: ModeFields = {
     },
   ],
 };
+
+export function sketchStaleness({ isStale, missingWrites = 0 }: Staleness): Pick<ReplicaSketch, 'lag'> {
+  return isStale === true ? { lag: { amount: missingWrites, isLowerBound: true } } : {};
+}
 
 function showHintCounts(replica: ShownReplica): Cell {
   const { held, delivered, expired } = reportOf(replica).hints;

@@ -11,6 +11,8 @@ export interface ModePicture {
   describeFailover?(options: ClusterReport['options']): string | null;
   /** The followers that could lead if the leader failed now, the one that loses least first. Only with a single leader. */
   listHeirs?(shard: ShownShard): readonly Heir[];
+  /** The share of all keys that a node keeps, on average. The default is 1. */
+  measureShareOfKeys?(options: ClusterReport['options'], nodes: readonly NodeId[]): number;
   /** With these options, a replica applies an entry only some time after it has stored it. */
   defersApplying?(options: ClusterReport['options']): boolean;
   sketch(replica: ShownReplica, options: ClusterReport['options'], leader?: ShownReplica): ReplicaSketch;
@@ -53,7 +55,8 @@ export interface ReplicaSketch {
   readonly toDiscard?: number;
   /**
    * How far it is behind the leader, in a mode in which `behind` does not always say that. It is a lower bound while no
-   * leader answers. Null: it is not known, or the log has forked, so that waiting does not help.
+   * leader answers. Null: it is not known, or the log has forked, so that waiting does not help. Without a log, only a
+   * stale replica has it: a lower bound of the writes that it lacks, which can be 0.
    */
   readonly lag?: { readonly amount: number; readonly isLowerBound: boolean } | null;
   /** With several writers: its position in the writes of each origin. Without a log, it knows only its own. */

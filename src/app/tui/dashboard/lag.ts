@@ -43,7 +43,14 @@ export function measureLag(node: NodeView, scene: Scene): NodeLag {
   const { history, snapshot, nowMs } = scene;
   if (lagUnitOf(scene) === undefined) {
     const missed = history.missed.get(node.id);
-    return { amount: roundMissed(missed), ms: nowMs - (missed?.sinceMs ?? nowMs), isLowerBound: false };
+    const seenMs = nowMs - (missed?.sinceMs ?? nowMs);
+    // The supervisor calls a node stale only after an ordinary lag, and does not say since when.
+    const isLowerBound = sketchOf(node, scene)?.lag != null && missed?.estimate === null;
+    return {
+      amount: roundMissed(missed),
+      ms: Math.max(seenMs, isLowerBound ? ordinaryLagMs : 0),
+      isLowerBound,
+    };
   }
   const sketch = sketchOf(node, scene);
   // The leader that answers in place of a silent one is a deposed one, and no measure for the others.

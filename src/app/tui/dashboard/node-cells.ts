@@ -4,6 +4,7 @@ import { describeSilence, freshComparisonMs, type NodeView } from '../../../mode
 import type { Comparison } from '../../../replication/status/observer.ts';
 import { hasSteadyWrites } from '../history.ts';
 import { safe, spanText, type Span } from '../line.ts';
+import { roundMissed, type MissedWrites } from '../missed-writes.ts';
 import { roleOf } from '../node-words.ts';
 import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
@@ -17,24 +18,28 @@ export function describeState(node: NodeView, scene: Scene): Span {
   return ['caution', `${scene.glyphs.unknown} (${role})`];
 }
 
+/** The lag with its noun: `◄ 366 behind`, or `◄ ~211 missed` in a mode without a log. */
 export function describeLag(node: NodeView, scene: Scene): string {
-  const { glyphs, history } = scene;
-  const { amount } = measureLag(node, scene);
-  if (lagUnitOf(scene) === undefined) {
-    if (!history.missed.has(node.id)) return '-';
-    return amount === null ? `${glyphs.behind} missed some` : `${glyphs.behind} ~${amount} missed`;
-  }
   const lag = formatLag(node, scene);
-  return lag === '' || amount === 0 ? lag : `${lag} behind`;
+  if (lagUnitOf(scene) === undefined) return scene.history.missed.has(node.id) ? `${lag} missed` : lag;
+  return lag === '' || measureLag(node, scene).amount === 0 ? lag : `${lag} behind`;
 }
 
-/** The lag in a log: `0`, `◄ 366`, or `◄ 366+` for a lower bound. Empty for the leader, and if it is not known. */
+/** `0`, `◄ 366`, or `◄ 366+` for a lower bound. Empty for the leader, and if the lag in a log is not known. */
 function formatLag(node: NodeView, scene: Scene): string {
   const { amount } = measureLag(node, scene);
+  if (lagUnitOf(scene) === undefined) return formatMissed(scene.history.missed.get(node.id), scene);
   if (amount === null || node.id === findLeader(scene)) return '';
   if (amount === 0) return '0';
   const more = sketchOf(node, scene)!.lag?.isLowerBound === true ? '+' : '';
   return `${scene.glyphs.behind} ${formatAmount(amount, scene)}${more}`;
+}
+
+function formatMissed(missed: MissedWrites | undefined, { glyphs }: Scene): string {
+  if (missed === undefined) return '-';
+  const amount = roundMissed(missed);
+  if (amount === null) return `${glyphs.behind} some`;
+  return `${glyphs.behind} ${missed.estimate === null ? `${amount}+` : `~${amount}`}`;
 }
 
 /** The one thing to know about a node, for a cell of ten characters: `○ ◄ 366`, `✕ killed` or `≠ DIVERGED`. */
@@ -46,11 +51,7 @@ export function summarizeNode(node: NodeView, scene: Scene): Span {
   // A state without a colour is that of a follower that works. With several leaders, the lag says more than the role.
   const showsLag = node.role !== null && (typeof state === 'string' || isLagging);
   if (!showsLag) return state;
-  const lag =
-    lagUnitOf(scene) === undefined
-      ? describeLag(node, scene).replace(/ missed$/, '')
-      : formatLag(node, scene);
-  const text = `${spanText(state)[0]} ${lag}`;
+  const text = `${spanText(state)[0]} ${formatLag(node, scene)}`;
   return isLagging ? ['caution', text] : text;
 }
 
@@ -70,8 +71,10 @@ export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
   if (mismatch !== null) return [['bad', mismatch + excess], ...notes];
   if (node.role === null) return notes;
   if (node.id === findLeader(scene)) return [`log ends at ${formatLogPosition(logEnd, scene)}`, ...notes];
-  if (lag?.isLowerBound === true)
-    return [['caution', `lacks at least ${formatAmount(lag.amount, scene)}`], ...notes];
+  if (lag?.isLowerBound === true) {
+    const lack = lag.amount === 0 ? 'may lack writes' : `lacks at least ${formatAmount(lag.amount, scene)}`;
+    return [['caution', lack], ...notes];
+  }
 
   const compared = scene.snapshot.health.shards[0]!.compared?.[node.id];
   const ageMs = Math.min(ageComparison(compared, scene), measureEqualAge(scene));

@@ -6,7 +6,7 @@ import type { NodeId } from '../../node-id.ts';
 import type { ModeFields } from '../../status/observer.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import { wordOption } from '../../options/shared-options.ts';
-import { leaderlessFields, missingWritesGauge } from '../fields.ts';
+import { leaderlessFields, missingWritesGauge, sketchStaleness } from '../fields.ts';
 import { leaderless } from '../mode.ts';
 import { findOptionsMistake, leaderlessSettings } from '../settings.ts';
 import { QuorumObserver } from './observer.ts';
@@ -59,7 +59,7 @@ const quorumFields: ModeFields = {
     findWriteObstacle: ({ options, members, reached }) =>
       reached.length + 1 < leaderlessSettings(options, members).w ? { why: 'no write quorum' } : null,
   },
-  picture: { sketch: () => ({ notes: [] }) },
+  picture: { sketch: (replica) => ({ ...sketchStaleness(replica), notes: [] }) },
   cluster: {},
   replica: [
     ...leaderlessFields.replica.filter(({ name }) =>
