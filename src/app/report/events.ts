@@ -7,7 +7,7 @@ import type { PageEvent, TimeRange, Timeline } from '../page/page-data.ts';
 const namesByKind: readonly (readonly [PageEvent['kind'], readonly EventName[]])[] = [
   ['election', ['promoted', 'stepped-down', 'failover-detected']],
   ['crash', ['shut-down', 'halted', 'wiped']],
-  ['loss', ['discarded', 'hints-expired', 'conflict', 'trap-fired']],
+  ['loss', ['discarded', 'hints-expired', 'conflict', 'trap-fired', 'diverged']],
   [
     'command',
     ['healed', 'expired', 'reset', 'set', 'paused', 'resumed', 'repair', 'node-added', 'node-removed'],

@@ -77,6 +77,10 @@ export const clusterSentences: EventSentences<keyof typeof clusterFields> = {
     sentence: (who, { node }) => `${who} heard from ${node} again`,
     title: 'hears a node again',
   },
+  diverged: {
+    sentence: (who) => `${who} diverged: the same writes gave different data`,
+    label: () => 'diverged',
+  },
   'write-unknown': {
     sentence: (who, { code }) =>
       `${who} could not confirm a write: ${code === 'stepped-down' ? 'it stepped down' : code === 'not-replicated' ? 'too few replicas answered' : code}`,

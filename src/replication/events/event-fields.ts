@@ -102,6 +102,8 @@ export const clusterFields = {
   'send-dropped': { to: 'string', lane: 'string' },
   suspected: { node: 'string', epoch: 'string?', silentMs: 'number?' },
   unsuspected: { node: 'string' },
+  /** The node's data differ from those of others after the same writes. It has no node if replab cannot tell which differs. */
+  diverged: {},
   'write-unknown': { at: 'string|null', code: 'string', copies: 'number|null' },
 } as const;
 
@@ -143,7 +145,8 @@ export const logFields = {
   subscribed: { from: 'string|null', follower: 'string?', resync: 'full|partial?' },
   /** The leader's entries do not form a valid log, because its disk is damaged. The follower took none of them. */
   'entries-refused': { from: 'string|null', after: 'string', why: 'string' },
-  halted: { at: 'string', reason: 'string' },
+  /** Only built-in nodes have `at`. Without it, `reason` is a whole clause, and says where the server has halted. */
+  halted: { at: 'string?', reason: 'string' },
   skipped: { at: 'string?', from: 'string?', reason: 'string?' },
   /** `errant` has the GTIDs that the node has lost. */
   rewound: {

@@ -168,6 +168,8 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
 
     await ok('sql', 'insert into t values (if(@@global.read_only, 1, 3), null)');
     await awaitStatus(shell, /halted at .*Duplicate entry/);
+    const troubles = await ok('events', '--name', 'diverged,halted', '--node', 'n2');
+    expect(troubles).toMatch(/n2 +diverged[^]*n2 +halted .*Duplicate entry/);
     await ok('skip', 'n2');
     await ok('put', 'after', '1');
     await until(

@@ -23,8 +23,9 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
   },
   'entries-refused': (who, { from, why }) => `${who} refused entries from ${from ?? 'the leader'}: ${why}`,
   halted: {
-    sentence: (who, { at, reason }) => `${who} halted at ${sayEntry(at)}: ${reason}`,
-    details: ({ at, reason }) => `at ${at}: ${reason}`,
+    sentence: (who, { at, reason }) =>
+      at === undefined ? `${who} ${reason}` : `${who} halted at ${sayEntry(at)}: ${reason}`,
+    details: ({ at, reason }) => `${sayIf(at, `at ${at}: `)}${reason}`,
   },
   skipped: (who, { at, from, reason }) =>
     `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from ?? 'another node'}`}${sayIf(reason, `: ${reason}`)}`,
