@@ -7,7 +7,7 @@ import type { Span } from './line.ts';
 /** An event that is worth a sign on a time axis. */
 export interface TimelineMark {
   readonly tMs: number;
-  readonly kind: 'fault' | 'promotion' | 'repair';
+  readonly kind: 'fault' | 'promotion' | 'repair' | 'divergence' | 'halt';
 }
 
 export function findMark(event: ClusterEvent): readonly TimelineMark[] {
@@ -15,6 +15,8 @@ export function findMark(event: ClusterEvent): readonly TimelineMark[] {
   if (isFaultStart(event) || endsProcess(event) || name === 'paused' || name === 'trap-fired')
     return [{ tMs, kind: 'fault' }];
   if (name === 'promoted') return [{ tMs, kind: 'promotion' }];
+  if (name === 'diverged') return [{ tMs, kind: 'divergence' }];
+  if (name === 'halted') return [{ tMs, kind: 'halt' }];
   return isOneOf(name, 'healed', 'expired', 'resumed') ? [{ tMs, kind: 'repair' }] : [];
 }
 
@@ -30,6 +32,8 @@ export function placeMarks(
     ['repair', ['good', glyphs.replica]],
     ['promotion', ['good', glyphs.leader]],
     ['fault', ['bad', glyphs.cut]],
+    ['halt', ['bad', glyphs.paused]],
+    ['divergence', ['bad', glyphs.differs]],
   ];
   const cells = [...axis];
   for (const [kind, sign] of signs)

@@ -12,6 +12,8 @@ export interface EventRow {
   readonly events: readonly [ClusterEvent, ...ClusterEvent[]];
   /** The state of each node before the event. */
   readonly before: NodeStates;
+  /** The number of earlier events of the same name that the dashboard has folded into this row. */
+  readonly folded?: number;
 }
 
 /** The rows of the events whose sentence, name or fields contain `filter`, oldest first. `leaders` lead now. */
@@ -35,8 +37,13 @@ export function eventRows(
 }
 
 /** The sentence of a row. `log`: all events. */
-export function rowText({ events }: EventRow, ascii: boolean, log: readonly ClusterEvent[] = []): string {
-  return safe(events.length === 1 ? describeEvent(events[0], log) : describeDiscards(events), ascii);
+export function rowText(
+  { events, folded }: EventRow,
+  ascii: boolean,
+  log: readonly ClusterEvent[] = [],
+): string {
+  const sentence = events.length === 1 ? describeEvent(events[0], log) : describeDiscards(events);
+  return safe(folded === undefined ? sentence : `${sentence} (+${folded} similar)`, ascii);
 }
 
 interface Laned {

@@ -31,7 +31,7 @@ import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
 import { countsBytes, writesPerSecond } from './write-history.ts';
 import { listDatabase } from '../commands/shared/status-text.ts';
-import { decodeAdvice, formatAdvice } from '../../lib/advice.ts';
+import { decodeAdvice, encodeAdvice, formatAdvice } from '../../lib/advice.ts';
 
 export type ScreenFrame = Omit<ViewBody, 'note'>;
 
@@ -212,10 +212,11 @@ function saidSpans({ command, level, text }: Said, ascii: boolean): Line {
   return [...typed, [level, safe(text.split('\n')[0]!, ascii)], '  '];
 }
 
-/** The suggested command for the first finding that is bad. */
+/** The suggested command for the first finding that is bad. No command ends a divergence, but `diff` shows what differs. */
 function adviceOf({ snapshot, whole: { health }, state, called }: Scene): Line {
   const findings = health.shards.flatMap((shard) => shard.findings);
-  const next = findings.find((one) => one.level === 'bad' && one.next !== null)?.next ?? null;
+  const remedy = findings.find((one) => one.level === 'bad' && one.next !== null)?.next;
+  const next = remedy ?? (findings.some(({ topic }) => topic === 'diverged') ? encodeAdvice('diff') : null);
   if (snapshot.phase !== 'ready' || next === null) return [];
   const advice = decodeAdvice(next, null);
   // The key `m` cannot give an option such as `--shard`.

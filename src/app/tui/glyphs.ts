@@ -49,6 +49,8 @@ export interface Glyphs {
   >;
   /** The bars of a sparkline, the lowest first. The lowest one stands only for 0. */
   readonly bars: readonly string[];
+  /** 0 in a graph of the dashboard, where a blank means "not known". */
+  readonly zero: string;
 }
 
 export const unicodeGlyphs: Glyphs = {
@@ -96,6 +98,7 @@ export const unicodeGlyphs: Glyphs = {
     down: '▼',
   },
   bars: ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'],
+  zero: '·',
 };
 
 export const asciiGlyphs: Glyphs = {
@@ -143,4 +146,5 @@ export const asciiGlyphs: Glyphs = {
     down: 'v',
   },
   bars: ['_', '.', ':', '-', '=', '+', '*', '#'],
+  zero: '_',
 };

@@ -8,8 +8,8 @@ import { followersText } from '../../replication/single-leader/observer/shard-re
 import { hasSteadyWrites } from './history.ts';
 import { isSlow } from './node-words.ts';
 import { isOrdinaryLag, ordinaryLagMs } from './ordinary-lag.ts';
-import { fitFindings, sortByHarm, type News } from './worst-news.ts';
-import { safe, widthOf, type Line, type Paint } from './line.ts';
+import { fitFindings, sortByHarm, type FittedFindings, type News } from './worst-news.ts';
+import { safe, type Line, type Paint } from './line.ts';
 import type { Scene } from './scene.ts';
 
 const levels = ['bad', 'caution', 'good'] as const;
@@ -24,16 +24,27 @@ export function headline(scene: Scene, columns: number): Line {
   const level = levels.find((one) => findings.some((finding) => finding.level === one))!;
   const paint: Paint = level === 'bad' ? 'alarm' : level;
   const mark = { good: glyphs.ok, caution: glyphs.warn, bad: glyphs.down }[level];
-  return [
-    [
-      paint,
-      ` ${mark} ${fitFindings(findings, columns - widthOf(mark) - 3, ` ${glyphs.dot} `, glyphs.more)} `,
-    ],
-  ];
+  return [[paint, ` ${mark} ${fitHeadline(findings, columns, scene).line} `]];
 }
 
+/** The problems that the first line does not show in full: it counts them, shortens them, or joins their nodes. */
+export function listHiddenFindings(scene: Scene, columns: number): readonly News[] {
+  const { texts } = fitHeadline(findingsOf(scene), columns, scene);
+  return findingsOf(scene, 'each-node').filter(
+    ({ level, text }) => level !== 'good' && !texts.includes(text),
+  );
+}
+
+/** The sign of the level and three blanks take four cells. */
+function fitHeadline(findings: readonly News[], columns: number, { glyphs }: Scene): FittedFindings {
+  return fitFindings(findings, columns - 4, ` ${glyphs.dot} `, glyphs.more);
+}
+
+/** Whether the problems of many nodes are joined into one finding, such as "5 more nodes have problems". */
+type Detail = 'few-nodes' | 'each-node';
+
 /** The findings for the first line. There is always at least one. */
-export function findingsOf(scene: Scene): readonly News[] {
+export function findingsOf(scene: Scene, detail: Detail = 'few-nodes'): readonly News[] {
   const { snapshot } = scene;
   const { health } = scene.whole;
   if (scene.silentMs !== null) {
@@ -48,7 +59,7 @@ export function findingsOf(scene: Scene): readonly News[] {
     ...(health.noteDetails ?? health.notes.map((text) => ({ text }))),
   ];
   const more = notes.map((note): News => ({ ...note, level: 'caution' }));
-  const all = [...findOutage(scene), ...listShardFindings(scene), ...more];
+  const all = [...findOutage(scene), ...listShardFindings(scene, detail), ...more];
   if (all.some(({ level }) => level !== 'good')) return sortByHarm(all);
   // The summary would name an ordinary lag, and under writes it would change with each snapshot.
   const keepsUp =
@@ -96,10 +107,10 @@ function joinDownNodes(
 }
 
 /** The views show only the first shard, so a finding names its shard unless all shards have it. */
-function listShardFindings(scene: Scene): readonly News[] {
+function listShardFindings(scene: Scene, detail: Detail): readonly News[] {
   const all = scene.whole.health.shards.map(({ shard, findings }) => {
     const news = findings.filter((one) => !isOrdinaryLag(one, shard, scene.whole, scene.kind));
-    return fewFindings(sortByHarm(joinDownNodes(news, scene)), 2);
+    return detail === 'each-node' ? news : fewFindings(sortByHarm(joinDownNodes(news, scene)), 2);
   });
   return all.flatMap((findings, shard) =>
     findings.flatMap((finding) => {

@@ -32,30 +32,50 @@ function abridge({ text, brief }: News): string {
   return brief ?? text;
 }
 
+export interface FittedFindings {
+  readonly line: string;
+  /** The texts in the line. That of a finding is missing if the finding is shortened, cut or only counted. */
+  readonly texts: readonly string[];
+}
+
 /**
  * Joins sorted findings to a line. The room goes first to the short forms of all grave findings, then to their details,
- * then to lesser findings. Problems that have no room are counted.
+ * then to each lesser finding that fits. Problems that have no room are counted.
  */
 export function fitFindings(
   findings: readonly News[],
   width: number,
   separator: string,
   ellipsis = '…',
-): string {
-  const join = (texts: readonly string[]): string => {
-    const left = findings.slice(texts.length).filter(({ level }) => level !== 'good').length;
-    return [...texts, ...(left === 0 ? [] : [`+${left} more`])].join(separator);
+): FittedFindings {
+  /** The text of each finding in the line; null if it is left out. */
+  type Shown = readonly (string | null)[];
+  const countHidden = (shown: Shown): number =>
+    findings.filter(({ level }, i) => level !== 'good' && shown[i] === null).length;
+  const join = (shown: Shown): FittedFindings => {
+    const texts = shown.filter((text) => text !== null);
+    const hidden = countHidden(shown);
+    return { line: [...texts, ...(hidden === 0 ? [] : [`+${hidden} more`])].join(separator), texts };
   };
-  let shown = [abridge(findings[0]!)];
+  const fits = (shown: Shown): boolean => widthOf(join(shown).line) <= width;
+
+  const worst = abridge(findings[0]!);
+  let shown: Shown = findings.map((_, i) => (i === 0 ? worst : null));
   const show = (index: number, text: string): void => {
-    const wanted = shown.toSpliced(index, 1, text);
-    if (index <= shown.length && widthOf(join(wanted)) <= width) shown = wanted;
+    if (fits(shown.with(index, text))) shown = shown.with(index, text);
   };
   for (const [i, one] of findings.entries()) if (rankHarm(one) <= levelRanks.bad) show(i, abridge(one));
-  for (const [i, { text }] of findings.entries()) show(i, text);
-  if (widthOf(join(shown)) <= width) return join(shown);
+  for (const [i, one] of findings.entries()) {
+    // Good news must not stand where a problem had no room.
+    if (one.level === 'good' && countHidden(shown) > 0) break;
+    show(i, abridge(one));
+    show(i, one.text);
+  }
+  if (fits(shown)) return join(shown);
+
   // A text without a short form gives up its end, so that the count has room.
-  const room = width - widthOf(join([ellipsis]));
+  const room = width - widthOf(join(shown.with(0, ellipsis)).line);
   const mayCut = findings[0]!.brief === undefined && room >= minCells;
-  return mayCut ? join([takeCells(shown[0]!, room) + ellipsis]) : shown[0]!;
+  if (mayCut) return join(shown.with(0, takeCells(worst, room) + ellipsis));
+  return { line: worst, texts: widthOf(worst) <= width ? [worst] : [] };
 }

@@ -6,6 +6,8 @@ import { noRepairCounts } from '../../../src/replication/status/repair-counts.ts
 import type { Comparison } from '../../../src/replication/status/observer.ts';
 import { at, node, sample, silent } from '../../cluster/client/sample.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
+import { plainPainter } from '../../../src/app/tui/line.ts';
+import { readEvent, type StoredEvent } from '../../../src/model/event.ts';
 import { behind, fault, halved, healthy, noLeader, told, twoLeaders } from './story.ts';
 
 const size = { columns: 100, rows: 24 };
@@ -16,7 +18,7 @@ const rowOf = (model: ScreenModel, id: string) =>
     .frame()
     .find((line) => line.slice(1).startsWith(`${id} `))
     ?.slice(1)
-    .replaceAll(/[▁-█]/g, '')
+    .replaceAll(/[▁-█·]{2,}/g, '')
     .replaceAll(/ +/g, ' ');
 const isDashboard = (model: ScreenModel) => textOf(model).includes('what it costs');
 
@@ -199,4 +201,122 @@ test('without a leader, a node that is cut off misses the writes of the others',
   const model = watch(until(6000, snapshotAt));
   expect(rowOf(model, 'n1')).toBe('n1 ○ replica ◄ ~400 missed ~3.8s not compared');
   expect(rowOf(model, 'n2')).toBe('n2 ○ replica ◄ ~0 missed not compared');
+});
+
+describe('the rows of events', () => {
+  type Happening = readonly [tMs: number, node: string | null, name: string, fields?: StoredEvent['fields']];
+  const election: readonly Happening[] = [
+    [6000, null, 'partition', { id: 'f2', text: 'partition n1,n2/n3,n4,n5' }],
+    [7000, 'n3', 'promoted', { epoch: '3@n3' }],
+    [7100, 'n4', 'suspected', { node: 'n1' }],
+    [7100, 'n4', 'suspected', { node: 'n2' }],
+    [7200, 'n5', 'suspected', { node: 'n1' }],
+  ];
+  function tell(happenings: readonly Happening[], rows: number): ScreenModel {
+    const model = told(load(8000, 0, 5), { view: 'map', size: { columns: 80, rows } });
+    model.add(
+      happenings.map(([tMs, id, name, fields = {}], i) =>
+        readEvent({ seq: 8 + i, tMs, node: id, name, fields }),
+      ),
+    );
+    return model;
+  }
+  const listEvents = (model: ScreenModel) =>
+    model.frame().flatMap((line) => /^ +\+[\d.]+s +(.*)/.exec(line)?.[1] ?? []);
+
+  test('a small screen has the partition and the new leader, and not what followed', () => {
+    expect(listEvents(tell(election, 24)).slice(-2)).toEqual([
+      '✕ The partition f2 separated n1 and n2 from n3, n4 and n5',
+      '★ n3 became the leader of epoch 3',
+    ]);
+  });
+
+  test('a large screen folds the chatter, and the view of events has all of it', () => {
+    const model = tell(election, 50);
+    expect(listEvents(model).slice(-2)).toEqual([
+      '★ n3 became the leader of epoch 3',
+      '? n5 stopped hearing from n1 (+2 similar)',
+    ]);
+    model.press('5');
+    expect(textOf(model).match(/n[45] stopped hearing/g)).toHaveLength(3);
+  });
+
+  test('old news gives way to any event', () => {
+    const model = tell([...election, [90_000, null, 'baseline-saved']], 24);
+    expect(listEvents(model).at(-1)).toContain('baseline');
+  });
+
+  test('a divergence and a halt are news, and have marks on the axis', () => {
+    const troubles: readonly Happening[] = [
+      [7500, 'n2', 'diverged'],
+      [8000, 'n4', 'halted', { reason: 'has paused its replay' }],
+      [8000, 'n5', 'suspected', { node: 'n4' }],
+    ];
+    const model = tell(troubles, 24);
+    expect(listEvents(model).slice(-2)).toEqual([
+      '≠ n2 diverged: the same writes gave different data',
+      '‖ n4 has paused its replay',
+    ]);
+    expect(textOf(model)).toContain('─≠‖ now');
+  });
+});
+
+describe('the graphs', () => {
+  /** n3 is a tenth of a second behind, but three seconds from 6 s until 7 s. */
+  const stall = until(9000, (tMs) => behind(3, 1000 + tMs / 10, tMs >= 6000 && tMs < 7000 ? 300 : 10, tMs));
+
+  test.for([24, 30, 40])('keep their rows on a screen of %i while faults come and go', (rows) => {
+    const findGraphs = (faults: readonly FaultView[]) =>
+      told(
+        load(3000, 0, 5).map((one) => ({ ...one, faults })),
+        { view: 'map', size: { columns: 80, rows } },
+      )
+        .frame()
+        .flatMap((line, i) => (/largest lag|[┤└]/.test(line) ? [i] : []));
+    const calm = findGraphs([]);
+    expect(calm.length).toBeGreaterThanOrEqual(4);
+    expect(findGraphs([fault('f1', 'partition n1,n2/n3,n4/n5')])).toEqual(calm);
+    expect(findGraphs([fault('f1', 'isolate n2'), fault('f2', 'link n1:n3 --delay 1s')])).toEqual(calm);
+  });
+
+  test('have a colour only in the columns of a lag that was more than ordinary', () => {
+    const painter = {
+      ...plainPainter,
+      caution: (text: string) => `<${text}>`,
+      good: (text: string) => `{${text}}`,
+    };
+    const frame = told(stall, { view: 'map', size, painter }).frame();
+    const lines = frame.filter((line) => /[┤│]/.test(line));
+    const rateAt = frame.findIndex((line) => line.includes('writes a second'));
+    expect(lines.find((line) => line.includes(' 0 ┤'))).toMatch(/┤ +▂+▂?<█{2,3}>▂+$/);
+    expect(frame[rateAt + 1]).toMatch(/┤ +[▁-█]+$/);
+    expect(frame.find((line) => line.startsWith(' n3'))).toMatch(/ ▂+<▆{2,3}>▂+ /);
+  });
+
+  test('a lag of 0 is a row of dots, and a time before the first snapshot is blank', () => {
+    expect(textOf(watch(load(3000)))).toMatch(/ 0 ┤ +·{5}\n/);
+  });
+
+  test('a lag, a pause of the writes and an event of one time are in one column', () => {
+    const paused = until(7400, (tMs) => behind(3, 1000 + Math.min(tMs, 3000) / 10, tMs > 5000 ? 40 : 0, tMs));
+    const frame = watch(paused).frame();
+    const [lag, rate] = [
+      frame.find((line) => line.includes(' 0 ┤'))!,
+      frame.findLast((line) => line.includes('┤'))!,
+    ];
+    const axis = frame.find((line) => line.endsWith(' now'))!;
+    expect(lag.indexOf('█')).toBe(axis.indexOf('★'));
+    // The rate is that of the last second, so it reaches 0 one column after the last write.
+    expect(rate.indexOf('·')).toBe(axis.indexOf('✕') + 1);
+    expect(axis).toMatch(/^ +-44s └/);
+  });
+});
+
+test('a diverged cluster names `diff`, on the dashboard and beside the boxes', () => {
+  const diverged = node('n2', { replicas: [at(10, { digest: { ...at(10).digest, value: 7 } })] });
+  const model = told([sample({ nodes: [node('n1'), diverged] })], { view: 'map', called: 'npx replab' });
+  expect(textOf(model)).toContain('next: npx replab diff');
+  model.press('d');
+  expect(isDashboard(model)).toBe(true);
+  expect(textOf(model)).toContain('next: npx replab diff');
 });

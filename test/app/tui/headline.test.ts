@@ -5,7 +5,7 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { listLossNotes, type LossFacts } from '../../../src/replication/single-leader/observer/loss-lines.ts';
 import { lagging, sharded } from '../../cluster/client/sample.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
-import { halved, noLeader, told, twoLeaders } from './story.ts';
+import { halved, healthy, noLeader, told, twoLeaders } from './story.ts';
 
 function addLoss(snapshot: Snapshot, loss: Partial<LossFacts['lost']>): Snapshot {
   const facts = snapshot as unknown as LossFacts;
@@ -50,4 +50,19 @@ test.for([
     // On the narrowest screens, a long finding leaves no room for the count.
     if (columns >= 70) expect(shown + Number(/\+(\d+) more$/.exec(line)?.[1] ?? 0)).toBe(problems);
   }
+});
+
+test('help begins with the findings that had no room, and names each node', () => {
+  const model = told([halved(50, 900, 0)]);
+  model.press('?');
+  const [first, , , title, ...rest] = model.frame();
+  expect(title).toBe('Findings for which the first line has no room');
+  for (const text of ['n7 is killed', 'n9 is paused', 'n50 is 12 entries behind'])
+    expect([first, ...rest].filter((line) => line!.includes(text))).toHaveLength(1);
+});
+
+test('help begins with the keys if the first line has all findings', () => {
+  const model = told([healthy(3, 10, 0)]);
+  model.press('?');
+  expect(model.frame().join('\n')).not.toContain('Findings');
 });

@@ -75,13 +75,13 @@ test.for([
   ['n1 waits for a majority', listFindings(sample({ nodes: [leading({ established: false })] }))[0]!],
   ['n2 stays out', judgeFollower(at(10, { keptOut: true }))],
 ] as const)('without room, a finding becomes "%s"', ([brief, finding]) => {
-  expect(fitFindings([finding], 0, ' ')).toBe(brief);
-  expect(fitFindings([readOld(finding)], 0, ' ')).toBe(brief);
+  expect(fitFindings([finding], 0, ' ').line).toBe(brief);
+  expect(fitFindings([readOld(finding)], 0, ' ').line).toBe(brief);
 });
 
 test('a finding without a short form is cut, and the others are counted', () => {
   const long = asNote({ text: 'in eu, us and asia the disks are nearly full' });
-  expect(fitFindings([long, long], 34, ' · ')).toBe('in eu, us and asia the … · +1 more');
+  expect(fitFindings([long, long], 34, ' · ').line).toBe('in eu, us and asia the … · +1 more');
 });
 
 test('lost writes come first, then a split brain, no leader, and different data', () => {
@@ -105,3 +105,13 @@ test.for([deadAhead!, unledRegion!, strandedAtNode, noteFailoverOfServers(), not
     expect(sortByHarm([cut, warning].map(readOld))[0]!.text).toBe(warning.text);
   },
 );
+
+test('a finding that is too long leaves its room to later ones, but not to good news', () => {
+  const texts = [
+    '2 writes are lost',
+    'n1 has 7 entries that n2 lacks, and will discard them',
+    'n4 is killed',
+  ];
+  const findings: readonly News[] = [...texts.map((text) => asNote({ text })), { level: 'good', text: 'ok' }];
+  expect(fitFindings(findings, 50, ' · ').line).toBe('2 writes are lost · n4 is killed · +1 more');
+});

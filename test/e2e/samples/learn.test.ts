@@ -35,7 +35,7 @@ test('the dashboard has the labels, columns and verdicts that docs/watching.md s
   await terminal.shows(/n3 +○ follower .* = same at \d+/);
   await own.ok('partition', 'n1,n2/n3');
 
-  const graphs = [/[▁-█]+/g, /(?<=└)[─✕]+$/gm, /\d+(?= ┤)/g, /(?<=for 4s )╌+/g];
+  const graphs = [/[▁-█·]{2,}/g, /(?<=└)[─✕]+/g, /\d+(?= ┤)/g, /(?<=for 4s )╌+/g];
   const lags = [/343/g, /~3\.4s/g, /(?<= at )\d+$/gm];
   const rates = [/93(?= writes\/s)/g, /43(?= of the last)/g, /104(?= were stale)/g];
   await until('the dashboard of the partition', () => {

@@ -3,9 +3,9 @@
  * one after the other, so that end can be ahead of that which the leader reported a moment before.
  *
  *     ›n1  ★ leader                                       log ends at 1362
- *      n2  ○ follower              0         ▁▁▁▁▁▁▁▁▁▁▁  = same at 1359
+ *      n2  ○ follower              0         ···········  = same at 1359
  *     ╌╌ ✕ partition n1,n2/n3, for 4s ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
- *      n3  ○ follower   ◄ 366 behind  ~4.0s  ▁▁▁▂▃▄▅▆▆▇█  = same at 996
+ *      n3  ○ follower   ◄ 366 behind  ~4.0s  ···▂▂▃▃▄▅▅▆  = same at 996
  */
 import { wholeUnits } from '../../../lib/duration.ts';
 import { pluralOf } from '../../../lib/text.ts';
@@ -16,7 +16,7 @@ import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene, Size } from '../scene.ts';
 import { visibleNodes, windowAround } from '../selection.ts';
 import { peakOf } from '../sparkline.ts';
-import { drawBarRow } from './graphs.ts';
+import { drawBarRow, flagLags, listRates, paintBars, type Series } from './graphs.ts';
 import { formatLagTime, lagUnitOf, measureLag, minScaleOf } from './lag.ts';
 import { describeLag, describeState, listDataFacts, summarizeNode } from './node-cells.ts';
 
@@ -112,15 +112,22 @@ function drawTitles(scene: Scene, width: number, buckets: number): Line {
 
 interface Graph {
   readonly buckets: number;
-  draw(node: NodeView): string;
+  draw(node: NodeView): Line;
 }
 
-/** The small graphs of all nodes have one scale. */
+/** The small graphs of all nodes have one scale. They lack the two highest bars, which would touch the graph above. */
 function createGraph(scene: Scene, buckets: number): Graph {
-  const lagsOf = ({ id }: NodeView): readonly (number | null)[] =>
-    buckets === 0 ? [] : (scene.history.lag.get(id) ?? []).slice(-buckets);
-  const peak = Math.max(minScaleOf(scene), peakOf(scene.snapshot.nodes.map(lagsOf)));
-  return { buckets, draw: (node) => drawBarRow(lagsOf(node), peak, scene.glyphs).padStart(buckets) };
+  const { history, snapshot, glyphs } = scene;
+  const lagsOf = ({ id }: NodeView): Series =>
+    Array.from({ length: buckets }, (_, i) => history.lag.get(id)?.at(i - buckets) ?? null);
+  const peak = Math.max(minScaleOf(scene), peakOf(snapshot.nodes.map(lagsOf)));
+  const rates = listRates(scene, buckets);
+  const lowGlyphs = { ...glyphs, bars: glyphs.bars.slice(0, -2) };
+  const draw = (node: NodeView): Line => {
+    const lags = lagsOf(node);
+    return paintBars(drawBarRow(lags, peak, lowGlyphs), flagLags(lags, rates, scene));
+  };
+  return { buckets, draw };
 }
 
 function drawNode(node: NodeView, width: number, graph: Graph, scene: Scene): Line {
@@ -132,7 +139,7 @@ function drawNode(node: NodeView, width: number, graph: Graph, scene: Scene): Li
     drawName(node, scene),
     fitSpan(describeState(node, scene), widths.state, more),
     [paint, `${fit(describeLag(node, scene), widths.lag, more, true)} ${time.padStart(widths.time)}  `],
-    [paint, graph.buckets === 0 ? '' : `${graph.draw(node)}  `],
+    ...(graph.buckets === 0 ? [] : [...graph.draw(node), '  ']),
   ];
   const [first, ...others] = listDataFacts(node, scene);
   line.push(first!);

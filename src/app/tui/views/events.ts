@@ -98,6 +98,8 @@ function signOf(event: ClusterEvent, { glyphs }: Scene): Exclude<Span, string> {
   if (endsProcess(event)) return ['bad', glyphs.down];
   if (isFaultStart(event) || isOneOf(name, 'trap-fired', 'discarded', 'stepped-down'))
     return ['bad', glyphs.cut];
+  if (name === 'diverged') return ['bad', glyphs.differs];
+  if (name === 'halted') return ['bad', glyphs.paused];
   if (name === 'suspected' || name === 'unread-traffic') return ['caution', glyphs.unknown];
   if (name === 'paused') return ['caution', glyphs.paused];
   if (name === 'started' || name === 'resumed' || name === 'healed') return ['good', glyphs.event];

@@ -1,6 +1,6 @@
 import { fold } from '../../../lib/fold.ts';
 import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';
-import { findingsOf } from '../headline.ts';
+import { listHiddenFindings } from '../headline.ts';
 import { keyGroups } from '../keys.ts';
 import { safe, type Line } from '../line.ts';
 import { findKeys } from '../replay/keys.ts';
@@ -21,6 +21,7 @@ export const helpView: View = (scene, { columns, rows }) => {
   ]);
   const titles = columnWords(scene).flatMap(([title, means]) => explained(title, means, columns));
   const page: readonly Line[] = [
+    ...listFindings(scene, columns),
     ...listGaps(scene, columns),
     ...lines,
     [['bold', 'The signs of the map']],
@@ -30,16 +31,20 @@ export const helpView: View = (scene, { columns, rows }) => {
     ...listDashboardSigns(scene).flatMap(([sign, means]) => explained(sign, means, columns)),
     [],
     ...explainMarks(scene, columns),
-    [['bold', 'All findings of the first line']],
-    ...findingsOf(scene).flatMap(({ level, text }) =>
-      fold(text, Math.max(columns, 30), 2).map((line): Line => [[level, line]]),
-    ),
-    [],
     [['bold', 'The columns']],
     ...titles,
   ];
   return scrolled(page, rows, scene.state.scroll);
 };
+
+function listFindings(scene: Scene, columns: number): readonly Line[] {
+  const lines: Line[] = [];
+  for (const { level, text } of listHiddenFindings(scene, columns))
+    for (const line of fold(text, Math.max(columns, 30), 2)) lines.push([[level, line]]);
+  return lines.length === 0
+    ? []
+    : [[['bold', 'Findings for which the first line has no room']], ...lines, []];
+}
 
 function listGaps({ replay, ascii }: Scene, columns: number): readonly Line[] {
   if (replay === undefined || replay.run.gaps.length === 0) return [];
@@ -53,6 +58,8 @@ function explainMarks({ kind, replay, glyphs }: Scene, columns: number): readonl
     [['bold', 'The marks beside the position']],
     ...explained(glyphs.cut, 'a fault begins, or a node dies or freezes', columns),
     ...explained(glyphs.replica, 'a fault ends, or a frozen node continues', columns),
+    ...explained(glyphs.differs, 'a node diverges', columns),
+    ...explained(glyphs.paused, 'a node halts', columns),
     ...(kind.descriptor.leaderPer === 'shard' ? explained(glyphs.leader, 'a node is promoted', columns) : []),
     [],
   ];
@@ -91,6 +98,7 @@ function listDashboardSigns({ glyphs, kind }: Scene): readonly (readonly [sign: 
       ? [`${glyphs.forked} FORKED`, 'its log has entries that the leader lacks, and it has to discard them']
       : [`${glyphs.conflict} conflict`, 'concurrent writes to one key'];
   const promotion = leaderPer === 'shard' ? `; ${glyphs.leader} a node is promoted` : '';
+  const troubles = `${glyphs.differs} a node diverges; ${glyphs.paused} a node halts`;
   return [
     lag,
     ofMode,
@@ -100,7 +108,11 @@ function listDashboardSigns({ glyphs, kind }: Scene): readonly (readonly [sign: 
     ],
     ['= same', 'its data were compared, and were equal'],
     ['~', 'an estimate'],
-    ['time axis', `${glyphs.cut} a fault begins; ${glyphs.replica} a fault ends${promotion}`],
+    [
+      'graphs',
+      `${glyphs.zero} is 0, and a blank is not known; a lag has a colour where it was more than ordinary`,
+    ],
+    ['time axis', `${glyphs.cut} a fault begins; ${glyphs.replica} a fault ends${promotion}; ${troubles}`],
   ];
 }
 
