@@ -2,7 +2,9 @@ import { assert } from '../lib/assert.ts';
 import { objectShape, scalar, type ValueShape } from '../lib/shape.ts';
 import { allModes, replicationModes } from '../replication/modes.ts';
 import {
+  conflictHandlings,
   healthTopics,
+  type ConflictReport,
   type Comparison,
   type HealthFinding,
   type ModeFields,
@@ -121,6 +123,13 @@ const comparison: Fields<Comparison> = {
   ageMs: number,
 };
 
+const conflicts: Fields<ConflictReport> = {
+  handling: scalar('string', conflictHandlings),
+  policy: text,
+  found: { kind: 'record', of: number },
+  lostAtLeast: number,
+};
+
 const shard: Fields<ShardHealth> = {
   shard: number,
   level,
@@ -136,6 +145,8 @@ const shard: Fields<ShardHealth> = {
   } satisfies Fields<HealthFinding>),
   contents,
   compared: { kind: 'record', of: objectShape(comparison), isOptional: true },
+  soleCopies: { kind: 'record', of: number, isOptional: true },
+  conflicts: { kind: 'object', fields: conflicts, isOptional: true },
   difference: text,
   differenceAt: optionalText,
   isUnaudited: { kind: 'scalar', type: 'boolean', isOptional: true },

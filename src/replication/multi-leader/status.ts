@@ -19,6 +19,14 @@ export const noTraffic = {
 
 export type ChangeTraffic = Readonly<typeof noTraffic>;
 
+/** Writes from the newest conflicts of a region, by their dots: `1@n2/7`. */
+export interface ConflictLosers {
+  /** Reads do not show their values. */
+  readonly lost: readonly string[];
+  /** They had lost, but reads show their values again. */
+  readonly revived: readonly string[];
+}
+
 /** The fields of `SingleLeaderStatus` describe the log of the node's region. */
 export interface MultiLeaderStatus extends SingleLeaderStatus {
   readonly totals: RegionTotals;
@@ -36,5 +44,6 @@ export interface MultiLeaderStatus extends SingleLeaderStatus {
   readonly stranded: number;
   /** Covers the cut changes that the region lacks, and their causes, which the log may have trimmed. */
   readonly cut: VersionVector;
+  readonly losers: ConflictLosers;
   readonly traffic: ChangeTraffic;
 }

@@ -93,6 +93,14 @@ export interface ShardReport {
    */
   readonly compared?: Readonly<Record<NodeId, Comparison>>;
   /**
+   * With several leaders: how much of each node's data no other running node has, in the unit of `behind`. For a node that
+   * does not answer it is a lower bound, from its last answer. A node is left out if its amount is not known. Older
+   * recordings lack this field and the next.
+   */
+  readonly soleCopies?: Readonly<Record<NodeId, number>>;
+  /** With several leaders: what becomes of concurrent writes to a key. */
+  readonly conflicts?: ConflictReport;
+  /**
    * A difference between the replicas that answer, as a clause that begins with a node. Empty: their contents are
    * equal. Null: it is not known whether they are equal; then `wait converged` does not end.
    */
@@ -125,6 +133,19 @@ export interface Comparison {
   readonly at: number | null;
   /** How long ago the two were compared; 0 if it was in this round of probes. */
   readonly ageMs: number;
+}
+
+/** `overwrite`: a node applies an update over a concurrent one, and the engine does not say how often that loses one. */
+export const conflictHandlings = ['discard', 'merge', 'keep', 'overwrite'] as const;
+
+export interface ConflictReport {
+  readonly handling: (typeof conflictHandlings)[number];
+  /** The name of the conflict policy; null if the engine has no choice of them. */
+  readonly policy: string | null;
+  /** The conflicts that each answering node has found, or still has as siblings. Empty for `overwrite`. */
+  readonly found: Readonly<Record<NodeId, number>>;
+  /** The distinct writes that are known to have lost a conflict. Even `merge` and `keep` drop a concurrent deletion. */
+  readonly lostAtLeast: number;
 }
 
 /** True if `contents` is `diverged` only by an earlier round. The nodes may then also lag, or have no digests now. */

@@ -1,6 +1,6 @@
 import { objectShape, scalar } from '../../../lib/shape.ts';
 import { someOf } from '../../../lib/text.ts';
-import type { ModeFields, ReplicaField } from '../../status/observer.ts';
+import type { Cell, ModeFields, ReplicaField, ShownReplica } from '../../status/observer.ts';
 import { multiLeaderOptions } from '../options.ts';
 import { policyIn } from '../settings.ts';
 import { noTraffic } from '../status.ts';
@@ -23,6 +23,16 @@ function countField(name: keyof RegionReplicaReport, means: string): ReplicaFiel
   };
 }
 
+/** The lag of a node in tables. It is a lower bound, such as `59+`, while a silent node has changes that all others lack. */
+export function formatBehind(
+  { behind, unavailable }: ShownReplica,
+  format: (lag: unknown) => string = String,
+): Cell {
+  if (Number(unavailable) > 0)
+    return { text: `${format(Math.max(Number(behind), Number(unavailable)))}+`, paint: 'caution' };
+  return behind === 0 ? '-' : { text: format(behind ?? '?'), paint: 'caution' };
+}
+
 /** The fields of snapshots for a cluster with several leaders, and their form in tables. */
 export const multiLeaderFields: ModeFields = {
   page: {
@@ -35,12 +45,16 @@ export const multiLeaderFields: ModeFields = {
   picture: {
     lagUnit: 'change',
     sketch(replica, options) {
-      const { have, held, conflicts } = replica as unknown as RegionReplicaReport;
+      const { have, held, conflicts, unavailable } = replica as unknown as RegionReplicaReport;
       const length = Object.values(have).reduce((sum, changes) => sum + changes, 0);
       const isOffline = (options['offline'] ?? '')
         .split(',')
         .includes(String(replica['region'] ?? replica['id']));
-      const notes = [...noteIf(isOffline, 'offline'), ...noteIf(held > 0, `holds ${held} back`)];
+      const notes = [
+        ...noteIf(isOffline, 'offline'),
+        ...noteIf(unavailable > 0, `lacks ${unavailable} or more`),
+        ...noteIf(held > 0, `holds ${held} back`),
+      ];
       return {
         log: { length, unit: 'change', isForked: false },
         have,
@@ -75,7 +89,8 @@ export const multiLeaderFields: ModeFields = {
       means: 'the regions to which this leader sends changes',
       cell: ({ sendsTo }) => someOf(sendsTo as readonly string[]) || '-',
     },
-    countField('behind', 'changes that another node has, and this one lacks'),
+    { ...countField('behind', 'changes that another node has, and this one lacks'), cell: formatBehind },
+    { name: 'unavailable', shape: scalar('number') },
     countField('held', 'changes that have arrived, and wait for their causes'),
     countField('conflicts', 'the conflicts that its region has found'),
     {

@@ -4,6 +4,7 @@ import { formatActor } from '../../causality/actor.ts';
 import { firstLayout } from '../../layout.ts';
 import {
   type ClusterReport,
+  type ConflictReport,
   type ReportedFinding,
   type ObservedCluster,
   type Observer,
@@ -18,10 +19,11 @@ import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
 import type { DiskId } from '../../node-id.ts';
 import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../causality/version-vector.ts';
-import { rowOfPolicy } from '../data/policies.ts';
+import { rowOfPolicy, type PolicyName } from '../data/policies.ts';
 import { multiLeaderSettings } from '../settings.ts';
-import { noTraffic, type ChangeTraffic, type MultiLeaderStatus } from '../status.ts';
-import { countOpen, findUnlinked, listRegionFindings } from './findings.ts';
+import { SoleCopies } from '../sole-copies.ts';
+import { noTraffic, type ChangeTraffic, type ConflictLosers, type MultiLeaderStatus } from '../status.ts';
+import { countOpen, describeLosers, findUnlinked, listRegionFindings } from './findings.ts';
 import {
   countLostChanges,
   findBacklog,
@@ -49,6 +51,8 @@ export interface RegionReplicaReport extends ReplicaReport, Pick<MultiLeaderStat
   readonly have: Readonly<Record<string, number>>;
   readonly sendsTo: readonly string[];
   readonly conflicts: number;
+  /** A lower bound of the changes that it lacks and only a silent node has. `behind` leaves them out. */
+  readonly unavailable: number;
 }
 
 /** The fields that this mode adds to a snapshot. */
@@ -60,6 +64,9 @@ export interface RegionsReport {
   readonly lostChanges: { readonly atLeast: number | null };
 }
 
+/** The observer stops counting here, so that its memory stays small. The count is a lower bound anyway. */
+const maxLosers = 50_000;
+
 /** Judges a cluster by the changes that each node has applied. No node leads all the others. */
 export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   readonly #cluster: ObservedCluster;
@@ -68,12 +75,21 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   readonly #heard = new Map<DiskId, MultiLeaderStatus>();
   /** All changes that any answer has shown. Counters have no gaps, so this also covers trimmed changes. */
   #seen: VersionVector = [];
+  /** The dots of the writes that have lost a conflict at any node. */
+  #losers = new Set<string>();
   readonly #comparisons = new Comparisons();
+  readonly #copies = new SoleCopies<VersionVector>(
+    (own, others) => countLacking(others.reduce(joinClocks, []), own),
+    (changes) => count(changes, 'change'),
+  );
 
   readonly memory = {
-    dump: () => ({ seen: this.#seen }),
+    dump: () => ({ seen: this.#seen, losers: [...this.#losers] }),
     load: (dumped: unknown): void => {
-      this.#seen = (dumped as { readonly seen: VersionVector }).seen;
+      // Older releases kept no losers.
+      const { seen, losers = [] } = dumped as { seen: VersionVector; losers?: readonly string[] };
+      this.#seen = seen;
+      this.#losers = new Set(losers);
     },
   };
 
@@ -87,6 +103,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       this.#heard.set(disk, status);
       this.#seen = [status.totals.have, status.cut].reduce(joinClocks, this.#seen);
     }
+    this.#noteLosers(answers.map(({ replicas }) => replicas[0]!.losers));
     this.#comparisons.note(answers);
     this.#contents = [
       describeContents(answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }))),
@@ -102,6 +119,8 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     this.#contents = [];
     this.#seen = [];
     this.#heard.clear();
+    this.#losers.clear();
+    this.#copies.forget();
     this.#comparisons.forget();
   }
 
@@ -119,7 +138,25 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       for (const { status } of answered) traffic[name] += status.traffic[name];
     }
     const data = this.#comparisons.compare(nodes, null, sampleRegions(round), nowMs);
-    const shard = reportRegions(nodes, round, this.#findOutdated(nodes, round), data);
+    const copies = this.#copies.report(
+      nodes.map(({ id }) => id),
+      new Map(answered.map(({ id, status }) => [id, status.totals.have])),
+    );
+    const { policy } = round.settings;
+    const conflicts: ConflictReport = {
+      handling: findHandling(policy),
+      policy,
+      found: Object.fromEntries(answered.map(({ id, status }) => [id, status.totals.conflicts])),
+      lostAtLeast: this.#losers.size,
+    };
+    const shard: ShardReport = {
+      ...reportRegions(nodes, round, this.#findOutdated(nodes, round), data),
+      soleCopies: copies.soleCopies,
+      conflicts,
+      replicas: Object.fromEntries(
+        answered.map((node) => [node.id, reportReplica(node, round, copies.unavailable)]),
+      ),
+    };
     const lost = answered.length < nodes.length ? null : countLostChanges(round, this.#seen);
     const open = countOpen(round);
     return {
@@ -136,12 +173,21 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
                 topic: 'lost-writes',
               } as const,
             ]),
-        ...(open === 0 || rowOfPolicy(round.settings.policy).usesHandler === true
+        ...describeLosers(conflicts),
+        ...copies.notes,
+        ...(open === 0 || rowOfPolicy(policy).usesHandler === true
           ? []
           : [{ text: `${count(open, 'key')} with several values: \`replab conflicts\` lists them` }]),
       ],
       shards: [shard],
     };
+  }
+
+  /** A node that lags may still list a write as lost that another has revived, so revivals come last. */
+  #noteLosers(all: readonly ConflictLosers[]): void {
+    for (const write of all.flatMap(({ lost }) => lost))
+      if (this.#losers.size < maxLosers) this.#losers.add(write);
+    for (const write of all.flatMap(({ revived }) => revived)) this.#losers.delete(write);
   }
 
   #findOutdated(all: readonly SeenNode[], round: RegionRound): readonly ReportedFinding[] {
@@ -156,12 +202,18 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   }
 }
 
+function findHandling(policy: PolicyName): ConflictReport['handling'] {
+  const { order, showsAll } = rowOfPolicy(policy);
+  if (order !== undefined) return 'discard';
+  return showsAll === true ? 'keep' : 'merge';
+}
+
 function reportRegions(
   nodes: readonly SeenNode<MultiLeaderStatus>[],
   round: RegionRound,
   outdated: readonly ReportedFinding[],
   data: ComparedData,
-): ShardReport {
+): Omit<ShardReport, 'replicas'> {
   const { answered, leaders, all } = round;
   const ids = nodes.map(({ id }) => id);
   const silent = nodes.filter(({ replicas }) => replicas === null).map(({ id }) => id);
@@ -196,11 +248,10 @@ function reportRegions(
       minority: ids.slice(0, minority),
       majority: ids.slice(minority),
     },
-    replicas: Object.fromEntries(answered.map((node) => [node.id, reportReplica(node, round)])),
   };
 }
 
-function reportReplica(node: RegionNode, round: RegionRound): RegionReplicaReport {
+function reportReplica(node: RegionNode, round: RegionRound, unavailable: number): RegionReplicaReport {
   const { role, keys, suspects, stopped, pending, held, traffic, totals, ...status } = node.status;
   const region = round.regions.find(({ nodes }) => nodes.includes(node.id))!;
   const troubles: Record<RegionTrouble, boolean> = {
@@ -215,6 +266,7 @@ function reportReplica(node: RegionNode, round: RegionRound): RegionReplicaRepor
   return {
     role,
     behind: countLacking(totals.have, round.all),
+    unavailable,
     troubles: Object.entries(troubles).flatMap(([name, applies]) => (applies ? [name] : [])),
     keys,
     suspects,

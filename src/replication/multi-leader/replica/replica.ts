@@ -21,6 +21,7 @@ import type { MultiLeaderStatus } from '../status.ts';
 import { ClientGate } from './client-gate.ts';
 import { MultiLeaderCore } from './core.ts';
 import { LeaderExchange } from './exchange.ts';
+import { RecentLosers } from './losers.ts';
 import { Salvage } from './salvage.ts';
 
 export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
@@ -28,6 +29,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
   readonly #gate: ClientGate;
   /** Offers the region's new leader the changes that a failover has cut off this node's log. */
   readonly #salvage: Salvage;
+  readonly #losers = new RecentLosers();
   /** The ledger and the streams to other leaders. Null unless this node leads. */
   #exchange: LeaderExchange | null = null;
   /** A cache for `status`: the changes up to `index`, which the log no longer has. */
@@ -81,6 +83,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
         .map(({ node }) => node),
       held: this.#exchange?.delivery.heldCount ?? 0,
       ...this.#salvage.count(),
+      losers: this.#losers.list(store.state, totals.conflicts),
       traffic: { ...traffic },
     };
   }

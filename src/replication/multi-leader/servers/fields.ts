@@ -2,7 +2,7 @@ import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { pluralOf, someOf } from '../../../lib/text.ts';
 import type { ModeFields, ReplicaField } from '../../status/observer.ts';
-import { multiLeaderFields } from '../observer/fields.ts';
+import { formatBehind, multiLeaderFields } from '../observer/fields.ts';
 import type { MeshReplicaReport } from './observer.ts';
 import type { MeshSource } from './status.ts';
 import { listOfflineNodes } from './topology.ts';
@@ -26,7 +26,7 @@ export function listMeshFields(unit: string): ModeFields {
     },
     picture: {
       lagUnit: unit,
-      sketch: ({ id, behind, sources, have }, options) => ({
+      sketch: ({ id, behind, unavailable, sources, have }, options) => ({
         have: have as MeshReplicaReport['have'],
         isOffline: listOfflineNodes(options).includes(String(id)),
         notes: [
@@ -34,19 +34,20 @@ export function listMeshFields(unit: string): ModeFields {
           ...(sources as readonly MeshSource[]).flatMap(({ node, halt }) =>
             noteIf(halt !== null, `halted at ${node}`),
           ),
+          ...noteIf(Number(unavailable) > 0, `lacks ${formatLag(unavailable)} or more`),
           ...noteIf(Number(behind) > 0, `${formatLag(behind)} behind`),
         ],
       }),
     },
     cluster: { regions: multiLeaderFields.cluster['regions']!, origins: numbers, unit: text },
     replica: [
-      ...multiLeaderFields.replica.filter(({ name }) => name === 'sendsTo' || name === 'have'),
+      ...multiLeaderFields.replica.filter(({ name }) => ['sendsTo', 'have', 'unavailable'].includes(name)),
       {
         name: 'behind',
         shape: scalar('number'),
         title: 'BEHIND',
         means: `the ${pluralOf(unit)} in the logs of the other nodes that this one has not applied`,
-        cell: ({ behind }) => (behind === 0 ? '-' : { text: formatLag(behind ?? '?'), paint: 'caution' }),
+        cell: (replica) => formatBehind(replica, formatLag),
       },
       {
         name: 'sources',

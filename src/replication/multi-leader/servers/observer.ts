@@ -1,8 +1,10 @@
 import { formatHash, hash48 } from '../../../lib/hash.ts';
+import { describeBytes } from '../../../lib/size.ts';
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import type {
   ClusterReport,
+  ConflictReport,
   ObservedCluster,
   Observer,
   ProbeAnswer,
@@ -12,11 +14,14 @@ import type {
 } from '../../status/observer.ts';
 import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
+import { describeLosers } from '../observer/findings.ts';
+import { SoleCopies } from '../sole-copies.ts';
 import { findMeshMissing, listMeshFindings } from './findings.ts';
 import { RevisionProgress, type RevisionBacklog } from './revision-progress.ts';
 import {
   compareMesh,
   countBehind,
+  measureSole,
   readMeshRound,
   readPositions,
   sampleMesh,
@@ -34,6 +39,8 @@ export interface MeshReplicaReport extends ReplicaReport, Pick<MeshStatus, 'sour
   /** The sum of `conflictKinds`. */
   readonly conflicts: number | null;
   readonly conflictKinds: MeshStatus['conflicts'];
+  /** A lower bound of what it lacks and only a silent node has. `behind` leaves that out. */
+  readonly unavailable: number;
   /** Only servers with revisions have this field. */
   readonly unsent?: RevisionBacklog['unsent'];
 }
@@ -50,15 +57,22 @@ export class MeshObserver implements Observer<MeshStatus> {
   #contents: readonly string[] = [];
   /** The points of `sampleMesh` hold only within their round. */
   readonly #comparisons = new Comparisons(0);
+  readonly #copies: SoleCopies<MeshNode>;
+  /** The most updates that one node has dropped. Several nodes may drop the same one, and a crash resets their counters. */
+  #dropped = 0;
 
   constructor(cluster: ObservedCluster, rules: MeshRules) {
     this.#cluster = cluster;
     this.#rules = rules;
     this.#progress = rules.keepsRevisions ? new RevisionProgress() : null;
+    this.#copies = new SoleCopies(measureSole, (amount) =>
+      rules.unit === 'byte' ? describeBytes(amount) : count(amount, rules.unit),
+    );
   }
 
   note(answers: readonly ProbeAnswer<MeshStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
+    this.#dropped = Math.max(this.#dropped, ...answered.map(({ status }) => status.dropped ?? 0));
     this.#comparisons.note(answers);
     this.#contents = [describeContents(answered), ...this.#contents.slice(0, 1)];
   }
@@ -69,6 +83,8 @@ export class MeshObserver implements Observer<MeshStatus> {
 
   forget(): void {
     this.#contents = [];
+    this.#dropped = 0;
+    this.#copies.forget();
     this.#progress?.forget();
     this.#comparisons.forget();
   }
@@ -82,18 +98,40 @@ export class MeshObserver implements Observer<MeshStatus> {
     const round = readMeshRound(this.#rules, options, members, this.#progress?.measure(answered) ?? answered);
     const { regions, origins, unit } = round;
     const data = this.#comparisons.compare(nodes, null, sampleMesh(round, countWrites(round)), nowMs);
-    const shard = reportMesh(round, data);
+    // The revisions of a server are not known until it has read its data.
+    const isKnown = round.answered.every(({ backlog }) => backlog?.unsent !== null);
+    const copies = this.#copies.report(
+      members,
+      new Map(isKnown ? round.answered.map((node) => [node.id, node]) : []),
+    );
+    const conflicts: ConflictReport = {
+      handling: round.keepsRevisions === true ? 'keep' : 'overwrite',
+      policy: null,
+      found: Object.fromEntries(
+        answered.flatMap(({ id, status }) =>
+          status.held ? [[id, status.conflicts?.['siblings'] ?? 0]] : [],
+        ),
+      ),
+      lostAtLeast: this.#dropped,
+    };
+    const shard = {
+      ...reportMesh(round, data, copies.unavailable),
+      soleCopies: copies.soleCopies,
+      conflicts,
+    };
     const held = answered.flatMap(({ status }) => status.held ?? []);
     const unreplicated = [...new Set(held.flatMap((one) => one.unreplicated))].toSorted();
     const scope = held[0] && { database: held[0].database, unreplicated };
     const text = `only the database ${scope?.database} replicates and is compared, not ${someOf(unreplicated)}`;
-    const siblings = Math.max(0, ...answered.map(({ status }) => status.conflicts?.['siblings'] ?? 0));
+    const siblings = Math.max(0, ...Object.values(conflicts.found));
     return {
       cluster: { regions, origins, unit, ...scope } satisfies MeshReport,
       options,
       summary: shard.summary,
       facts: { topology: options['topology']! },
       notes: [
+        ...describeLosers(conflicts),
+        ...copies.notes,
         ...(unreplicated.length === 0 ? [] : [{ text }]),
         ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),
       ],
@@ -110,7 +148,7 @@ function countWrites({ origins, unit, keepsRevisions }: MeshRound): number | nul
   return keepsRevisions ? Math.max(0, ...ends) : ends.reduce((sum, end) => sum + end, 0);
 }
 
-function reportMesh(round: MeshRound, data: ComparedData): ShardReport {
+function reportMesh(round: MeshRound, data: ComparedData, unavailable: number): ShardReport {
   const { members, answered } = round;
   const { contents, ...found } = compareMesh(round);
   const writers = answered.map(({ id }) => id);
@@ -131,11 +169,15 @@ function reportMesh(round: MeshRound, data: ComparedData): ShardReport {
     lastWriter: null,
     writes: countWrites(round),
     roles: { leaders: writers, minority: members.slice(0, minority), majority: members.slice(minority) },
-    replicas: Object.fromEntries(answered.map((node) => [node.id, reportServer(node, round)])),
+    replicas: Object.fromEntries(answered.map((node) => [node.id, reportServer(node, round, unavailable)])),
   };
 }
 
-function reportServer(node: MeshNode, { regions, origins }: MeshRound): MeshReplicaReport {
+function reportServer(
+  node: MeshNode,
+  { regions, origins }: MeshRound,
+  unavailable: number,
+): MeshReplicaReport {
   const { keys, stopped, pending, sources, conflicts, digest } = node.status;
   const have = readPositions(node);
   const { offline, sendsTo } = regions.find(({ name }) => name === node.id)!;
@@ -143,6 +185,7 @@ function reportServer(node: MeshNode, { regions, origins }: MeshRound): MeshRepl
     role: 'leader',
     ...node.backlog,
     behind: countBehind(node, origins),
+    unavailable,
     troubles: [
       ...(sources.some(({ halt }) => halt !== null) ? ['halted'] : []),
       ...(offline ? ['offline'] : []),

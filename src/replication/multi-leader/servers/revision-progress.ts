@@ -23,16 +23,17 @@ export interface RevisionBacklog {
  * they cover only direct sources, and they can outlive the data of a disk.
  */
 export class RevisionProgress {
-  #pairs = new Map<NodeId, ReadonlyMap<NodeId, PairProgress>>();
+  readonly #pairs = new Map<NodeId, ReadonlyMap<NodeId, PairProgress>>();
+  /** The last answer of each node that had read its data. */
+  readonly #heard = new Map<NodeId, MeshStatus>();
 
-  /** Takes the answers of a round. A silent node may return with another disk, so its own positions are forgotten. */
+  /** Takes the answers of a round. */
   measure(answered: readonly MeshNode[]): readonly MeshNode[] {
-    const before = this.#pairs;
+    for (const node of answered) this.#noteAnswer(node);
     const isKnown = answered.every(({ status }) => status.digest !== null);
-    this.#pairs = new Map();
     return answered.map(({ id, status }) => {
       const others = answered.filter((other) => other.id !== id);
-      const known = before.get(id) ?? new Map<NodeId, PairProgress>();
+      const known = this.#pairs.get(id) ?? new Map<NodeId, PairProgress>();
       const pairs = new Map(Array.from(known, ([origin, one]) => [origin, { ...one, awaited: null }]));
       const next = new Map<NodeId, PairProgress>(pairs);
       const lacked = new Set<string>();
@@ -44,16 +45,31 @@ export class RevisionProgress {
       this.#pairs.set(id, next);
       const statuses = others.map((other) => other.status);
       const backlog = isKnown
-        ? { behind: lacked.size, unsent: listLacking(statuses, listOffered(status, statuses)).length }
+        ? { behind: lacked.size, unsent: countSoleKeys(status, statuses) }
         : { behind: null, unsent: null };
-      const applied = Object.fromEntries(Array.from(next, ([origin, one]) => [origin, one.applied]));
+      const valid = status.digest === null ? [] : [...next];
+      const applied = Object.fromEntries(valid.map(([origin, one]) => [origin, one.applied]));
       return { id, status: { ...status, applied }, backlog };
     });
   }
 
   forget(): void {
     this.#pairs.clear();
+    this.#heard.clear();
   }
+
+  /** A node may return with another disk. Its positions stay valid only if it still has the revisions that it had. */
+  #noteAnswer({ id, status }: MeshNode): void {
+    if (status.digest === null) return;
+    const last = this.#heard.get(id);
+    if (last !== undefined && countSoleKeys(last, [status]) > 0) this.#pairs.delete(id);
+    this.#heard.set(id, status);
+  }
+}
+
+/** The keys of which a node has a revision that none of the others has. */
+export function countSoleKeys(own: MeshStatus, others: readonly MeshStatus[]): number {
+  return listLacking(others, listOffered(own, others)).length;
 }
 
 /** The position moves when the awaited revisions have arrived. So it also moves while new writes never stop. */

@@ -5,7 +5,7 @@ import type { DigestSample, RoundSamples } from '../../status/comparisons.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import type { RegionView } from '../observer/regions.ts';
 import { findReached } from '../topology.ts';
-import type { RevisionBacklog } from './revision-progress.ts';
+import { countSoleKeys, type RevisionBacklog } from './revision-progress.ts';
 import type { MeshStatus } from './status.ts';
 import { listMeshEdges, listOfflineNodes } from './topology.ts';
 
@@ -86,6 +86,23 @@ export function measureLack(
     (sum, [origin, end]) => sum + (origin === node ? 0 : Math.max(0, end - (have[origin] ?? 0))),
     0,
   );
+}
+
+/** How much of a node's data none of the others has. */
+export function measureSole(own: MeshNode, others: readonly MeshNode[]): number {
+  if (own.status.held !== undefined)
+    return countSoleKeys(
+      own.status,
+      others.map(({ status }) => status),
+    );
+  let sole = 0;
+  for (const [origin, position] of Object.entries(readPositions(own))) {
+    // An origin has all its own writes, also if it was asked before `own` was.
+    if (others.some(({ id }) => id === origin)) continue;
+    const copied = Math.max(0, ...others.map((other) => readPositions(other)[origin] ?? 0));
+    sole += Math.max(0, position - copied);
+  }
+  return sole;
 }
 
 /** Null if it is not known. */

@@ -28,6 +28,7 @@ function describeNode(id: string, difference: Difference = {}) {
     salvaging: 0,
     stranded: 0,
     cut: [],
+    losers: { lost: [], revived: [] },
     traffic: { ...noTraffic, sent: 1 },
     ...difference,
     totals: { ...parseTotals(null), have: clockOf('n1/2 n3/1'), ...difference?.totals },

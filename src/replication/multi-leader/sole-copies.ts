@@ -1,0 +1,57 @@
+/**
+ * Counts the changes that would be lost with a node, because no other running node has them (`ShardReport.soleCopies`).
+ *
+ * A node that dies must not take this knowledge with it. If n1 last answered with 259 changes, and the others have 200 of
+ * them, then n1 had at least 59 that no running node has, and each running node lacks at least 59.
+ */
+import type { NodeId } from '../node-id.ts';
+import type { HealthNote, ShardReport } from '../status/observer.ts';
+
+export interface CopyReport {
+  readonly soleCopies: NonNullable<ShardReport['soleCopies']>;
+  /** The largest of the amounts that only a silent node has; 0 if none is known. */
+  readonly unavailable: number;
+  readonly notes: readonly HealthNote[];
+}
+
+/** `Holding` says which changes a node has, such as a version vector. */
+export class SoleCopies<Holding> {
+  readonly #countSole: (own: Holding, others: readonly Holding[]) => number;
+  readonly #format: (amount: number) => string;
+  readonly #last = new Map<NodeId, Holding>();
+
+  constructor(
+    countSole: (own: Holding, others: readonly Holding[]) => number,
+    format: (amount: number) => string,
+  ) {
+    this.#countSole = countSole;
+    this.#format = format;
+  }
+
+  /** `answers` has the members that answered in this round. */
+  report(members: readonly NodeId[], answers: ReadonlyMap<NodeId, Holding>): CopyReport {
+    for (const [id, holding] of answers) this.#last.set(id, holding);
+
+    const soleCopies: Record<NodeId, number> = {};
+    for (const [id, own] of this.#last) {
+      const others = [...answers].filter(([other]) => other !== id).map(([, holding]) => holding);
+      if (members.includes(id) && answers.size > 0) soleCopies[id] = this.#countSole(own, others);
+    }
+
+    const silent = Object.entries(soleCopies).filter(([id, amount]) => amount > 0 && !answers.has(id));
+    const [worst] = silent.toSorted((a, b) => b[1] - a[1]);
+    if (worst === undefined) return { soleCopies, unavailable: 0, notes: [] };
+    const [id, unavailable] = worst;
+    const had = `${id} had at least ${this.#format(unavailable)}`;
+    const note: HealthNote = {
+      text: `${had} that no other running node has`,
+      topic: 'writes-at-risk',
+      brief: `only ${had}`,
+    };
+    return { soleCopies, unavailable, notes: [note] };
+  }
+
+  forget(): void {
+    this.#last.clear();
+  }
+}
