@@ -17,8 +17,7 @@ export const pgMeshRecipe = defineLogicalRecipe<MeshControl>(planMesh, (server) 
     const { subscriptions, ...state } = await server.read();
     return {
       ...state,
-      // PostgreSQL 18 counts the updates that it skips because their row is gone.
-      dropped: state.conflicts?.['update_missing'] ?? 0,
+      skippedUpdates: state.conflicts?.['update_missing'] ?? 0,
       applied: Object.fromEntries(subscriptions.map(({ node, applied }) => [node, applied])),
       sources: subscriptions.map(({ node, isHeard, halt }) => ({
         node,

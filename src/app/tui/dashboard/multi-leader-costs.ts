@@ -52,5 +52,5 @@ function describeOutcome(
   if (lostAtLeast > 0) return [['caution', `at least ${count(lostAtLeast, 'write')} lost${rule}`]];
   if (handling === 'overwrite') return [['dim', 'concurrent updates can be lost uncounted']];
   const outcomes = { discard: 'no lost write is known', merge: 'merged', keep: 'kept as siblings' };
-  return isAnyFound ? [outcomes[handling] + rule] : [];
+  return isAnyFound ? [outcomes[handling]] : [];
 }

@@ -76,9 +76,7 @@ export function describeLosers({ lostAtLeast, policy }: ConflictReport): readonl
   if (lostAtLeast === 0) return [];
   const brief = `at least ${count(lostAtLeast, 'write')} ${lostAtLeast === 1 ? 'is' : 'are'} lost`;
   const cause = lostAtLeast === 1 ? 'a conflict' : 'conflicts';
-  return [
-    { text: `${brief} to ${cause}${policy === null ? '' : ` (${policy})`}`, topic: 'lost-writes', brief },
-  ];
+  return [{ text: `${brief} to ${cause} (${policy})`, topic: 'lost-writes', brief }];
 }
 
 /** One finding if the changes of an active region (online, with a leader) cannot reach another active one. */

@@ -14,9 +14,9 @@ import type {
 } from '../../status/observer.ts';
 import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
-import { describeLosers } from '../observer/findings.ts';
 import { SoleCopies } from '../sole-copies.ts';
 import { findMeshMissing, listMeshFindings } from './findings.ts';
+import { MeshLosses } from './losses.ts';
 import { RevisionProgress, type RevisionBacklog } from './revision-progress.ts';
 import {
   compareMesh,
@@ -58,21 +58,24 @@ export class MeshObserver implements Observer<MeshStatus> {
   /** The points of `sampleMesh` hold only within their round. */
   readonly #comparisons = new Comparisons(0);
   readonly #copies: SoleCopies<MeshNode>;
-  /** The most updates that one node has dropped. Several nodes may drop the same one, and a crash resets their counters. */
-  #dropped = 0;
+  readonly #losses: MeshLosses;
 
   constructor(cluster: ObservedCluster, rules: MeshRules) {
     this.#cluster = cluster;
     this.#rules = rules;
     this.#progress = rules.keepsRevisions ? new RevisionProgress() : null;
-    this.#copies = new SoleCopies(measureSole, (amount) =>
-      rules.unit === 'byte' ? describeBytes(amount) : count(amount, rules.unit),
-    );
+    const format = (amount: number): string =>
+      rules.unit === 'byte' ? describeBytes(amount) : count(amount, rules.unit);
+    this.#copies = new SoleCopies(measureSole, format);
+    this.#losses = new MeshLosses(format);
+  }
+
+  get memory(): MeshLosses {
+    return this.#losses;
   }
 
   note(answers: readonly ProbeAnswer<MeshStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
-    this.#dropped = Math.max(this.#dropped, ...answered.map(({ status }) => status.dropped ?? 0));
     this.#comparisons.note(answers);
     this.#contents = [describeContents(answered), ...this.#contents.slice(0, 1)];
   }
@@ -83,7 +86,7 @@ export class MeshObserver implements Observer<MeshStatus> {
 
   forget(): void {
     this.#contents = [];
-    this.#dropped = 0;
+    this.#losses.forget();
     this.#copies.forget();
     this.#progress?.forget();
     this.#comparisons.forget();
@@ -112,7 +115,7 @@ export class MeshObserver implements Observer<MeshStatus> {
           status.held ? [[id, status.conflicts?.['siblings'] ?? 0]] : [],
         ),
       ),
-      lostAtLeast: this.#dropped,
+      lostAtLeast: 0,
     };
     const shard = {
       ...reportMesh(round, data, copies.unavailable),
@@ -130,7 +133,7 @@ export class MeshObserver implements Observer<MeshStatus> {
       summary: shard.summary,
       facts: { topology: options['topology']! },
       notes: [
-        ...describeLosers(conflicts),
+        ...this.#losses.report(nodes, copies.soleCopies),
         ...copies.notes,
         ...(unreplicated.length === 0 ? [] : [{ text }]),
         ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),

@@ -14,8 +14,8 @@ export interface MeshStatus extends ReplicaStatus {
   readonly sources: readonly MeshSource[];
   /** The conflicts that the engine has counted here, by its own name for their kind; null if it counts none. */
   readonly conflicts: Readonly<Record<string, number>> | null;
-  /** The updates of other nodes that it has dropped in conflicts, as far as the engine counts them. */
-  readonly dropped?: number;
+  /** The updates of other nodes that it has skipped because their row was missing, if the engine counts them. */
+  readonly skippedUpdates?: number;
   /** Changes whenever the data change. With it, the digest stays valid while the rest of the status changes. */
   readonly dataVersion?: string;
   /** A hash of all data; null if it is not known. The host of the server fills it in. */

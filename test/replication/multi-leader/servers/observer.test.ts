@@ -74,3 +74,30 @@ test('a halt and a broken ring each name their remedy', () => {
     ['the topology has no path from n2 to n1', 'topology'],
   ]);
 });
+
+test('what only a dead server had stays known, and is lost if it returns with another disk', () => {
+  const cluster = { shards: 1, options: { topology: 'all-to-all' }, replaced: [] };
+  const observer = new MeshObserver(cluster, { unit: 'transaction' });
+  const look = (first: MeshStatus | null, disk = 1) => {
+    const others = members.slice(1).map((id) => describeServer(id, [all, 'a']));
+    const nodes = [first, ...others].map((status, i) => ({
+      id: members[i]!,
+      disk: i === 0 ? disk : i + 1,
+      state: 'running' as const,
+      replicas: status && [status],
+      isAudited: true,
+    }));
+    const { notes, shards } = observer.report(nodes, 0);
+    return [shards[0]!.soleCopies!['n1'], ...notes.map(({ text }) => text)];
+  };
+  const ahead = describeServer('n1', [[5, 1, 1], 'b']);
+  expect(look(ahead)).toEqual([3]);
+  expect(look(null)).toEqual([3, 'n1 had at least 3 transactions that no other running node has']);
+  expect(look(ahead)).toEqual([3]);
+  look(null);
+  const renewed = describeServer('n1', [all, 'a']);
+  expect(look(renewed, 101)).toEqual([0, 'a wiped disk has lost at least 3 transactions']);
+  observer.forget();
+  look({ ...renewed, skippedUpdates: 2 });
+  expect(look(renewed)).toEqual([0, 'a node has skipped 2 updates of a missing row']);
+});

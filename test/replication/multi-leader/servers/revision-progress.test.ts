@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { listRevisionConflicts } from '../../../../src/modes/multi-leader/servers/read-revisions.ts';
 import { RevisionProgress } from '../../../../src/replication/multi-leader/servers/revision-progress.ts';
-import type { MeshNode } from '../../../../src/replication/multi-leader/servers/round.ts';
+import { measureSole, type MeshNode } from '../../../../src/replication/multi-leader/servers/round.ts';
 
 /** For each key, its leaf and then the ancestors of that leaf. */
 function server(id: string, written: number, keys: Record<string, string>, isRead = true): MeshNode {
@@ -76,4 +76,15 @@ test('only values that have met at a node are a conflict, and a deleted leaf is 
   expect(listRevisionConflicts({ key: 'x', copies })).toMatchObject([
     { result: ['a', 'b'], versions: [{ wins: false }, { wins: true }], seenBy: ['n1', 'n2'] },
   ]);
+});
+
+test('a node that restarts with its data keeps its positions, and only new keys are sole copies', () => {
+  const progress = new RevisionProgress();
+  const n1 = server('n1', 48, { x: '1-a' });
+  progress.measure([n1, server('n2', 48, { x: '1-a' })]);
+  const n2 = server('n2', 49, { x: '1-a', y: '1-b' });
+  progress.measure([n2]);
+  const [restarted, ahead] = progress.measure([n1, n2]);
+  expect(restarted!.status.applied).toEqual({ n2: 48 });
+  expect(measureSole(ahead!, [restarted!])).toBe(1);
 });
