@@ -205,6 +205,9 @@ test('a loser with the value of the winner is not lost, however long the values 
   expect(await json('conflicts', 'other')).toMatchObject({ total: 1, lost: 1 });
   await type('put same later', 'wait converged');
   expect(await json('conflicts', 'same')).toMatchObject({ total: 1, lost: 0 });
+  expect(await json('status')).toMatchObject({
+    health: { level: 'good', notes: ['at least 1 write is lost to a conflict (lww-hlc)'] },
+  });
 });
 
 test('the conflict of a field stays when other fields change', async () => {

@@ -52,7 +52,7 @@ test('multi-leader: regions are frames, and a conflict names both versions, also
   const lost = /put t Final → ok +✕ LOST[^]*bo's "Final" lost to al's "Draft", which was written earlier/;
   expect(await step('heal', 'wait converged')).toMatch(lost);
   expect((await own.run(['watch', '--once', '--view', 'overview'])).stdout).toMatch(
-    /^ ▲ at least 1 acknowledged write is lost/,
+    /^ ▲ at least 1 write is lost to a conflict \(lww-wall\)/,
   );
   await own.ok('down', '--keep');
   expect((await own.run(['watch', '--replay', 'c1', '--once'])).stdout).toMatch(lost);
