@@ -1,13 +1,13 @@
 import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import { fewFindings } from '../../model/findings.ts';
-import type { NodeView } from '../../model/snapshot.ts';
+import { listNotes, type NodeView } from '../../model/snapshot.ts';
 import { count } from '../../lib/text.ts';
 import { shortDuration } from '../../lib/duration.ts';
-import type { HealthFinding, HealthNote } from '../../replication/status/observer.ts';
+import { ordinaryLagMs, type HealthFinding, type HealthNote } from '../../replication/status/observer.ts';
 import { followersText } from '../../replication/single-leader/observer/shard-report.ts';
 import { hasSteadyWrites } from './history.ts';
 import { isSlow } from './node-words.ts';
-import { isOrdinaryLag, ordinaryLagMs } from './ordinary-lag.ts';
+import { isOrdinaryLag } from './ordinary-lag.ts';
 import { fitFindings, sortByHarm, type FittedFindings, type News } from './worst-news.ts';
 import { safe, type Line, type Paint } from './line.ts';
 import type { Scene } from './scene.ts';
@@ -56,7 +56,7 @@ export function findingsOf(scene: Scene, detail: Detail = 'few-nodes'): readonly
   const notes = [
     ...describeLosses(scene),
     ...[slowText(scene), waitingText(scene)].flatMap((text) => (text === null ? [] : { text })),
-    ...(health.noteDetails ?? health.notes.map((text) => ({ text }))),
+    ...listNotes(scene.whole).filter(({ isRoutine }) => isRoutine !== true),
   ];
   const more = notes.map((note): News => ({ ...note, level: 'caution' }));
   const all = [...findOutage(scene), ...listShardFindings(scene, detail), ...more];

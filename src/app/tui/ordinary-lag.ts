@@ -2,8 +2,6 @@ import type { ClientKind } from '../../cluster/client/client-rules.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { ordinaryLagMs, type HealthFinding } from '../../replication/status/observer.ts';
 
-export { ordinaryLagMs };
-
 /** True for the finding that a follower of this shard is behind, if it is so only for a moment and without a fault. */
 export function isOrdinaryLag(
   { topic, node }: HealthFinding,

@@ -60,7 +60,12 @@ export function addWriteSample(writes: WriteHistory, snapshot: Snapshot, picture
     if (sketch.log?.isForked === true) forkedEnds[node.id] = sketch.log.length;
   }
 
+  // With several leaders, a silent node may have the newest writes of some origin.
   const last = writes.at(-1);
+  if (answering.length < snapshot.nodes.length && snapshot.health.shards[0]!.soleCopies !== undefined)
+    for (const [origin, end] of Object.entries(last?.ends ?? {}))
+      ends[origin] = Math.max(ends[origin] ?? 0, end);
+
   const isBytes = countsBytes(snapshot);
   const counted = isBytes ? countBytes(snapshot, ends) : (snapshot.health.shards[0]?.writes ?? null);
   const count = counted ?? last?.count ?? null;

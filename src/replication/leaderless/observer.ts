@@ -78,6 +78,7 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
       fingerprint !== this.#fingerprint ||
       answered.some(({ status }) => status.pending > 0 || status.round?.running === true);
     this.#fingerprint = fingerprint;
+    this.#stale.beginRound();
     for (const { disk, replicas } of answers) this.#losses.noteDiscarded(disk, replicas[0]!.discarded);
   }
 

@@ -73,17 +73,25 @@ const empty: Contents = { digest: 0, rows: 0, live: 0 };
 export class StaleReplicas {
   /** Each disk that has answered. A silent node keeps its last state, because it may have writes that all others lack. */
   readonly #disks = new Map<DiskId, { readonly node: NodeId; readonly copies: Map<PartitionId, Copy> }>();
+  /** The result for the newest round; null until it is asked for. */
+  #report: StaleReport | null = null;
+
+  beginRound(): void {
+    this.#report = null;
+  }
 
   forget(): void {
     this.#disks.clear();
+    this.#report = null;
   }
 
-  /** Takes a round of probes. */
+  /** Takes the answers of the newest round. A second call changes nothing, or all partitions would seem to be at rest. */
   compare(
     nodes: readonly ProbedDisk[],
     homesOf: (partition: PartitionId) => readonly NodeId[],
     nowMs: number,
   ): StaleReport {
+    if (this.#report !== null) return this.#report;
     const lostWith = this.#dropFormerDisks(nodes);
     const missing = new Map<NodeId, number>();
     for (const homes of this.#listHomes(nodes, homesOf)) {
@@ -95,7 +103,8 @@ export class StaleReplicas {
         missing.set(node, (missing.get(node) ?? 0) + Math.max(Number(copy.hasMissedWrite), ...keys));
       }
     }
-    return { missing, lostWith };
+    this.#report = { missing, lostWith };
+    return this.#report;
   }
 
   /** For each partition that has had data, the homes that have ever answered. */

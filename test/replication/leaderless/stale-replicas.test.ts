@@ -27,6 +27,7 @@ function play(rounds: string) {
       };
       return { id: threeNodes[at]!, disk: disks[at]!, partitions: word === '-' ? null : [summary] };
     });
+    stale.beginRound();
     const report = stale.compare(nodes, () => threeNodes, 400 * i);
     missing = Object.fromEntries(report.missing);
     lostWith.push(...report.lostWith);

@@ -1,8 +1,8 @@
 /** What the lag costs now: stale reads, the writes that a failure would lose, and data that nobody can compare. */
 import { count } from '../../../lib/text.ts';
 import { freshComparisonMs, measureComparisonAge } from '../../../model/snapshot.ts';
+import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import type { Line, Span } from '../line.ts';
-import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
 import { writesPerSecond } from '../write-history.ts';
 import { describeFailover } from './failover-cost.ts';

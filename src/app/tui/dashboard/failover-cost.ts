@@ -1,7 +1,7 @@
 import { someOf } from '../../../lib/text.ts';
 import type { Heir } from '../../../replication/status/mode-picture.ts';
+import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import type { Span } from '../line.ts';
-import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
 import { findLeader, findSilentLeader, formatCount, measureLag } from './lag.ts';
 

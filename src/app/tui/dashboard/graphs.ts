@@ -8,11 +8,11 @@
  * A column is one bucket of the history, in every graph. It has a colour only if its lag was more than ordinary.
  */
 import { pluralOf } from '../../../lib/text.ts';
+import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import { findMark, placeMarks } from '../event-marks.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { bucketMs, maxBuckets } from '../history.ts';
 import type { Line, Paint, Span } from '../line.ts';
-import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene, Size } from '../scene.ts';
 import { peakOf } from '../sparkline.ts';
 import { rule } from '../views/rule.ts';
@@ -35,7 +35,7 @@ export function drawGraphs(scene: Scene, { columns, rows }: Size): readonly Line
   const unit = lagUnitOf(scene);
   const title =
     unit === undefined
-      ? 'most writes missed by a node that is cut off or down, estimated'
+      ? 'most writes that a node has missed and still lacks, estimated'
       : `largest lag in ${pluralOf(unit)}`;
   const rateRows = rows < twoGraphRows ? 0 : Math.floor((rows - 3) / 3);
   const lagRows = rows - 2 - (rateRows === 0 ? 0 : rateRows + 1);

@@ -3,9 +3,9 @@ import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { readLag, type ReplicaSketch } from '../../../replication/status/mode-picture.ts';
+import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import { roundMissed } from '../missed-writes.ts';
 import { shortBytes } from '../node-words.ts';
-import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
 import { findOldestMissingWrite, positionsOf } from '../write-history.ts';
 

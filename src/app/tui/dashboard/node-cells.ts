@@ -1,12 +1,11 @@
 /** The words for a node on the dashboard. Behind, forked and diverged each have their own word and sign. */
 import { wholeUnits } from '../../../lib/duration.ts';
 import { describeSilence, freshComparisonMs, type NodeView } from '../../../model/snapshot.ts';
-import type { Comparison } from '../../../replication/status/observer.ts';
+import { ordinaryLagMs, type Comparison } from '../../../replication/status/observer.ts';
 import { hasSteadyWrites } from '../history.ts';
 import { safe, spanText, type Span } from '../line.ts';
 import { roundMissed, type MissedWrites } from '../missed-writes.ts';
 import { roleOf } from '../node-words.ts';
-import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene } from '../scene.ts';
 import { findLeader, formatAmount, formatLogPosition, lagUnitOf, measureLag, sketchOf } from './lag.ts';
 
@@ -83,6 +82,9 @@ export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
   const isCurrent = at === '' ? ageMs === 0 && !hasSteadyWrites(scene) : compared!.ageMs < freshComparisonMs;
   // If its lag is not known, a node may lack writes although it matches the other followers.
   const paint = lag !== null && measureLag(node, scene).ms < ordinaryLagMs ? 'good' : 'dim';
+  // Among several leaders a node that lags matches only those on its side, and "same" would not say which these are.
+  if (isCurrent && paint === 'dim' && scene.kind.descriptor.leaderPer === 'region')
+    return [...notes, ['dim', 'waits for the others']];
   if (isCurrent) return [[paint, `= same${at}`], ...notes];
   return [...notes, ['dim', ageMs === Infinity ? 'not compared' : describeLastEqual(ageMs)]];
 }

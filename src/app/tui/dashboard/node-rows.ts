@@ -10,9 +10,9 @@
 import { wholeUnits } from '../../../lib/duration.ts';
 import { pluralOf } from '../../../lib/text.ts';
 import type { FaultView, NodeView } from '../../../model/snapshot.ts';
+import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import { bucketMs } from '../history.ts';
 import { beside, fit, safe, spanText, widthOf, widthOfLine, type Line, type Span } from '../line.ts';
-import { ordinaryLagMs } from '../ordinary-lag.ts';
 import type { Scene, Size } from '../scene.ts';
 import { visibleNodes, windowAround } from '../selection.ts';
 import { peakOf } from '../sparkline.ts';

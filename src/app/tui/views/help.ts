@@ -90,7 +90,7 @@ function listDashboardSigns({ glyphs, kind }: Scene): readonly (readonly [sign: 
     fields.picture.lagUnit === undefined
       ? [
           `${glyphs.behind} missed`,
-          'writes that were made while the node was cut off or down; only a repair brings them',
+          'writes that the node lacks, until a hint, a read or a repair brings them',
         ]
       : [`${glyphs.behind} behind`, 'the node lacks writes, and gets them by waiting'];
   const ofMode: readonly [string, string] =
@@ -107,7 +107,7 @@ function listDashboardSigns({ glyphs, kind }: Scene): readonly (readonly [sign: 
       'it has other data after the same writes; this stays until the data match again',
     ],
     ['= same', 'its data were compared, and were equal'],
-    ['~', 'an estimate'],
+    ['~12, 12+', 'an estimate, and a lower bound'],
     [
       'graphs',
       `${glyphs.zero} is 0, and a blank is not known; a lag has a colour where it was more than ordinary`,

@@ -63,6 +63,7 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     );
     this.#isMoving = fingerprint !== this.#fingerprint;
     this.#fingerprint = fingerprint;
+    this.#stale.beginRound();
   }
 
   isMoving(): boolean {

@@ -6,7 +6,7 @@ import { policyIn } from '../settings.ts';
 import { noTraffic } from '../status.ts';
 import type { RegionReplicaReport } from './observer.ts';
 import { createGauge } from '../../status/mode-page.ts';
-import { noteIf } from '../../status/mode-picture.ts';
+import { noteIf, type ReplicaSketch } from '../../status/mode-picture.ts';
 
 const trafficNames = Object.keys(noTraffic);
 const trafficShape = objectShape(Object.fromEntries(trafficNames.map((name) => [name, scalar('number')])));
@@ -23,14 +23,17 @@ function countField(name: keyof RegionReplicaReport, means: string): ReplicaFiel
   };
 }
 
-/** The lag of a node in tables. It is a lower bound, such as `59+`, while a silent node has changes that all others lack. */
-export function formatBehind(
-  { behind, unavailable }: ShownReplica,
-  format: (lag: unknown) => string = String,
-): Cell {
-  if (Number(unavailable) > 0)
-    return { text: `${format(Math.max(Number(behind), Number(unavailable)))}+`, paint: 'caution' };
-  return behind === 0 ? '-' : { text: format(behind ?? '?'), paint: 'caution' };
+/** `behind` compares only the nodes that answer, so it is too small while a silent node has changes that all others lack. */
+export function sketchUnavailable({ behind, unavailable }: ShownReplica): Pick<ReplicaSketch, 'lag'> {
+  if (!unavailable) return {};
+  return { lag: { amount: Math.max(Number(behind), Number(unavailable)), isLowerBound: true } };
+}
+
+/** The lag of a node in tables: `59`, or `59+` for a lower bound. */
+export function formatBehind(replica: ShownReplica, format: (lag: unknown) => string = String): Cell {
+  const { lag } = sketchUnavailable(replica);
+  if (lag) return { text: `${format(lag.amount)}+`, paint: 'caution' };
+  return replica['behind'] === 0 ? '-' : { text: format(replica['behind'] ?? '?'), paint: 'caution' };
 }
 
 /** The fields of snapshots for a cluster with several leaders, and their form in tables. */
@@ -45,18 +48,19 @@ export const multiLeaderFields: ModeFields = {
   picture: {
     lagUnit: 'change',
     sketch(replica, options) {
-      const { have, held, conflicts, unavailable } = replica as unknown as RegionReplicaReport;
+      const { have, held, conflicts, unavailable = 0 } = replica as unknown as RegionReplicaReport;
       const length = Object.values(have).reduce((sum, changes) => sum + changes, 0);
       const isOffline = (options['offline'] ?? '')
         .split(',')
         .includes(String(replica['region'] ?? replica['id']));
       const notes = [
         ...noteIf(isOffline, 'offline'),
-        ...noteIf(unavailable > 0, `lacks ${unavailable} or more`),
+        ...noteIf(unavailable > 0, `lacks ${unavailable} or more`, 'lag'),
         ...noteIf(held > 0, `holds ${held} back`),
       ];
       return {
         log: { length, unit: 'change', isForked: false },
+        ...sketchUnavailable(replica),
         have,
         conflicts,
         heldBack: held,

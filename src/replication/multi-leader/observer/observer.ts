@@ -51,8 +51,8 @@ export interface RegionReplicaReport extends ReplicaReport, Pick<MultiLeaderStat
   readonly have: Readonly<Record<string, number>>;
   readonly sendsTo: readonly string[];
   readonly conflicts: number;
-  /** A lower bound of the changes that it lacks and only a silent node has. `behind` leaves them out. */
-  readonly unavailable: number;
+  /** A lower bound of the changes that it lacks and only a silent node has. `behind` leaves them out. Older recordings lack it. */
+  readonly unavailable?: number;
 }
 
 /** The fields that this mode adds to a snapshot. */

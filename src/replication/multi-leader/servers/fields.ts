@@ -2,7 +2,7 @@ import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { pluralOf, someOf } from '../../../lib/text.ts';
 import type { ModeFields, ReplicaField } from '../../status/observer.ts';
-import { formatBehind, multiLeaderFields } from '../observer/fields.ts';
+import { formatBehind, multiLeaderFields, sketchUnavailable } from '../observer/fields.ts';
 import type { MeshReplicaReport } from './observer.ts';
 import type { MeshSource } from './status.ts';
 import { listOfflineNodes } from './topology.ts';
@@ -27,6 +27,7 @@ export function listMeshFields(unit: string): ModeFields {
     picture: {
       lagUnit: unit,
       sketch: ({ id, behind, unavailable, sources, have }, options) => ({
+        ...sketchUnavailable({ behind, unavailable }),
         have: have as MeshReplicaReport['have'],
         isOffline: listOfflineNodes(options).includes(String(id)),
         notes: [
@@ -34,8 +35,8 @@ export function listMeshFields(unit: string): ModeFields {
           ...(sources as readonly MeshSource[]).flatMap(({ node, halt }) =>
             noteIf(halt !== null, `halted at ${node}`),
           ),
-          ...noteIf(Number(unavailable) > 0, `lacks ${formatLag(unavailable)} or more`),
-          ...noteIf(Number(behind) > 0, `${formatLag(behind)} behind`),
+          ...noteIf(Number(unavailable) > 0, `lacks ${formatLag(unavailable)} or more`, 'lag'),
+          ...noteIf(Number(behind) > 0, `${formatLag(behind)} behind`, 'lag'),
         ],
       }),
     },
