@@ -1,0 +1,152 @@
+// Green means that nothing is lost or missing. Seeded faults run under a load, and each frame is held against the disks.
+import { expect, test } from 'vitest';
+import type { Setup } from '../../../src/app/play/setup.ts';
+import { decodeFault } from '../../../src/faults/faults.ts';
+import type { FaultParams } from '../../../src/faults/fault.ts';
+import { createRng, type Rng } from '../../../src/lib/rng.ts';
+import { ordinaryLagMs } from '../../../src/replication/status/observer.ts';
+import { probeMs, SimulatedWatch, type Write } from './simulated-watch.ts';
+
+/** The screen measures a lag from the first probe that shows the write, and to the next one after the ordinary lag. */
+const graceMs = ordinaryLagMs + 2 * probeMs;
+
+const setups: readonly Setup[] = [
+  { mode: 'single-leader', nodes: 3, options: {} },
+  { mode: 'single-leader', nodes: 5, options: { failover: 'quorum' } },
+  { mode: 'multi-leader', nodes: 3, options: {} },
+  { mode: 'multi-leader', nodes: 3, options: { conflict: 'record' } },
+  { mode: 'leaderless', nodes: 3, options: {} },
+  { mode: 'leaderless', nodes: 3, options: { w: '1', r: '1' } },
+  { mode: 'leaderless', nodes: 3, options: { w: '1', r: '1', versions: 'lww' } },
+];
+
+/** Most keys are written once. Some are written twice, by two nodes if the mode allows that. */
+function write(watch: SimulatedWatch, rng: Rng, canConflict: boolean): void {
+  const { writers } = watch.snapshot.health.shards[0]!;
+  const nodes = writers.filter((id) => watch.running.includes(id));
+  if (nodes.length === 0) return;
+  const last = watch.writes.at(-1)?.key;
+  const isSecond = canConflict && last !== undefined && last !== watch.writes.at(-2)?.key && rng.chance(0.3);
+  watch.put(isSecond ? last : `k${watch.writes.length}`, rng.pick(nodes));
+}
+
+/** Each step is a fault and its end. The steps of one story follow each other, with a few probes between them. */
+function* tellStory(watch: SimulatedWatch, rng: Rng, { mode }: Setup): Generator<string> {
+  const { world } = watch.cluster;
+  for (let round = 0; round < 2; round += 1) {
+    const node = rng.chance(0.6)
+      ? (watch.snapshot.health.shards[0]!.writers[0] ?? 'n1')
+      : rng.pick(world.ids);
+    const fault = rng.pick([
+      `isolate ${node}`,
+      `isolate ${node}`,
+      `link ${node}:${world.ids.find((id) => id !== node)} --delay 3s`,
+      null,
+    ]);
+    if (fault !== null) {
+      world.fault(decodeFault(fault, world.ids) as FaultParams);
+      yield fault;
+    }
+    const isKilled = fault === null || rng.chance(0.6);
+    if (isKilled) {
+      world.kill(node);
+      yield `kill ${node}`;
+    }
+    world.heal();
+    yield 'heal';
+    if (mode === 'single-leader' && isKilled && rng.chance(0.5)) {
+      watch.run({ kind: 'failover' });
+      yield 'failover';
+    }
+    if (isKilled) {
+      const isWiped = rng.chance(0.25);
+      if (isWiped) world.wipe(node);
+      world.start(node);
+      yield `${isWiped ? 'wipe and ' : ''}start ${node}`;
+    }
+    if (mode === 'leaderless' && rng.chance(0.7)) {
+      for (const id of world.ids)
+        world.order(id, {
+          kind: 'repair',
+          id: `r${round}`,
+          from: world.ids.filter((peer) => peer !== id),
+          collect: false,
+        });
+      yield 'repair';
+    }
+  }
+}
+
+/** What the frame hides; null if it hides nothing. */
+function findHidden(
+  frame: readonly string[],
+  watch: SimulatedWatch,
+  lackedSince: Map<string, number>,
+): string | null {
+  const isGreen = frame[0]!.startsWith(' ●');
+  const { ids } = watch.cluster.world;
+  const [leader] = watch.snapshot.mode === 'single-leader' ? watch.snapshot.health.shards[0]!.writers : [];
+  for (const one of watch.writes.filter(({ acknowledgedMs }) => acknowledgedMs !== null)) {
+    const holders = ids.filter((id) => watch.has(id, one));
+    if (isGreen && holders.length === 0) return `it is green, and ${describe(one)} is lost`;
+
+    // No node will get a write that has lost a conflict or a failover. The first line tells of that, and not the rows.
+    const isAwaited = holders.length > 0 && (leader === undefined || holders.includes(leader));
+    const isContested = watch.writes.some((other) => other !== one && other.key === one.key);
+    for (const id of ids) {
+      const name = `${id} ${one.value}`;
+      if (holders.includes(id) || !watch.running.includes(id)) lackedSince.delete(name);
+      else if (!lackedSince.has(name)) lackedSince.set(name, watch.nowMs);
+      if (watch.nowMs - (lackedSince.get(name) ?? Infinity) <= graceMs) continue;
+
+      if (isGreen) return `it is green, and ${id} lacks ${describe(one)}`;
+      const row = frame.find((line) => line.slice(1).startsWith(`${id} `))!;
+      if (isAwaited && !isContested && !/◄|FORKED/.test(row))
+        return `the row of ${id} hides that it lacks ${describe(one)}`;
+    }
+  }
+  return null;
+}
+
+function describe({ key, value, acknowledgedMs }: Write): string {
+  return `${key}=${value} of ${acknowledgedMs} ms`;
+}
+
+/** Fails at the first frame that is wrong. Returns the colour of the last one. */
+function playSeed(setup: Setup, seed: number): 'green' | 'warning' {
+  const rng = createRng(`${setup.mode} ${seed}`);
+  const watch = new SimulatedWatch(setup);
+  const lackedSince = new Map<string, number>();
+  const steps: string[] = [];
+  let frame: readonly string[] = [];
+  const pass = (probes: number, isHealthy = false): void => {
+    const hasLoad = isHealthy || rng.chance(0.8);
+    for (let i = 0; i < probes; i += 1) {
+      if (hasLoad) write(watch, rng, !isHealthy);
+      frame = watch.probe();
+      const isFalseAlarm = isHealthy && !frame[0]!.startsWith(' ●');
+      const hidden = isFalseAlarm ? 'it warns of a healthy cluster' : findHidden(frame, watch, lackedSince);
+      if (hidden !== null)
+        expect.fail(`seed ${seed}, after ${steps.join(', ')}: ${hidden}\n${frame.join('\n')}`);
+    }
+  };
+
+  pass(10, true);
+  for (const step of tellStory(watch, rng, setup)) {
+    steps.push(step);
+    pass(rng.pick([2, 10, 14]));
+  }
+  pass(15);
+  return frame[0]!.startsWith(' ●') ? 'green' : 'warning';
+}
+
+test.for(setups)('no frame hides a lost or missing write: $mode $options', (setup) => {
+  const ends = Array.from({ length: 5 }, (_, seed) => playSeed(setup, seed));
+  // A screen that always warned would hide nothing either.
+  expect(ends).toContain('green');
+});
+
+test.for(setups)('nor with 45 more seeds: $mode $options', { tags: 'full' }, (setup) => {
+  const ends = Array.from({ length: 45 }, (_, seed) => playSeed(setup, 5 + seed));
+  expect(ends).toContain('green');
+});
