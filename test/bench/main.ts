@@ -1,6 +1,6 @@
 /**
  * Measures the built package and prints a Markdown table of medians for each part, or with `--json` every value.
- * `--write` measures the parts of docs/figures.md, and writes its tables.
+ * It exits with 1 if a figure misses its limit. `--write` measures the parts of docs/figures.md, and writes its tables.
  *
  *   npm run bench [-- PART ...] [--runs N] [--package DIR] [--json]
  *   npm run bench -- --write [--from FILE]
@@ -10,7 +10,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root } from '../support/root.ts';
 import { withBench } from './cluster.ts';
-import type { Figure } from './measure.ts';
+import { listMissedLimits, type Figure } from './measure.ts';
 import { parts, type PartName } from './parts.ts';
 import { formatSpreads } from './tables.ts';
 import { writePage } from './write-page.ts';
@@ -71,6 +71,10 @@ if (isMixed || unknown.length > 0 || !Number.isInteger(runs) || runs < 1) {
     console.log(
       `Node.js ${node}, ${cores} × ${cpu}, load ${loadBefore.toFixed(1)} before and ${loadAfter.toFixed(1)} after.`,
     );
+  }
+  for (const sentence of listMissedLimits(figures)) {
+    console.error(sentence);
+    process.exitCode = 1;
   }
 }
 

@@ -7,11 +7,26 @@ export interface Series {
 }
 
 export interface Figure extends Series {
-  readonly unit: 'ms' | 'µs' | 'MB' | 'ops/s' | 's/GB' | 'kB/s' | '%' | 'x' | 'kB' | 'keys' | 'siblings';
+  readonly unit: 'ms' | 'µs' | 'MB' | 'ops/s' | 's/GB' | 'kB/s' | '%' | 'x' | 'kB' | 'keys' | 'siblings' | 'frames/s';
   /** The peers of the figure, in the same unit. */
   readonly beside?: readonly Series[];
   /** A detail is for developers, and docs/figures.md leaves it out. */
   readonly isDetail?: boolean;
+  /** The bench fails if the median is outside these bounds. */
+  readonly limit?: { readonly min?: number; readonly max?: number };
+}
+
+/** One sentence for each figure whose median misses its limit. */
+export function listMissedLimits(figures: readonly Figure[]): readonly string[] {
+  const missed: string[] = [];
+  for (const { name, values, unit, limit } of figures) {
+    if (limit === undefined) continue;
+    const { min = -Infinity, max = Infinity } = limit;
+    const value = median(values);
+    if (value >= min && value <= max) continue;
+    missed.push(`${name}: ${value.toFixed(1)} ${unit} misses the limit of ${value < min ? min : max} ${unit}.`);
+  }
+  return missed;
 }
 
 export function median(values: readonly number[]): number {

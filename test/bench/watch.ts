@@ -3,12 +3,11 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
+import type { Size } from '../../src/app/tui/scene.ts';
 import { tryOr } from '../../src/lib/try-or.ts';
 import type { Bench } from './cluster.ts';
-import { repeat, seriesOf, type Figure } from './measure.ts';
-import { withRelease } from './release.ts';
+import { repeat, seriesOf, type Figure, type Series } from './measure.ts';
 
-const size = { columns: 120, rows: 40 };
 /** The machine compiles what runs often in its first seconds. */
 const warmMs = 4000;
 /** The dashboard changes for five seconds after the last write. */
@@ -16,6 +15,8 @@ const quietMs = 6000;
 /** Node.js collects garbage once for 0.2 s, about eight seconds after a process has become idle. */
 const settleMs = 10_000;
 const measuredMs = 8000;
+/** Ink begins each frame with the mark of synchronized output. */
+const beginFrame = '\u001B[?2026h';
 
 /**
  * The cost of `watch` in a terminal of 120×40, with five nodes, one of them cut off under 200 writes a second,
@@ -25,7 +26,7 @@ const measuredMs = 8000;
 export async function watch(bench: Bench, runs: number): Promise<readonly Figure[]> {
   const rows = await repeat(Math.min(runs, 3), () =>
     bench.withCluster(5, async (name) => {
-      const screen = await openScreen(bench, name);
+      const screen = await openScreen(bench, name, { columns: 120, rows: 40 });
       try {
         const writer = await steadyWrites((await bench.leader(name)).clientPort);
         await bench.replab('isolate', '-c', name, 'n5');
@@ -48,43 +49,32 @@ export async function watch(bench: Bench, runs: number): Promise<readonly Figure
 }
 
 /**
- * This `watch` and that of 0.4.0 show the same three nodes at the same time, under 100 writes and 100 reads a second.
- * Then the leader is killed. The delay counts from the end of its process.
+ * `watch` shows three nodes in a terminal of 200×60, under 100 writes and 100 reads a second. Then the leader is killed.
+ * The delay counts from the end of its process.
  */
 export async function busyWatch(bench: Bench, runs: number): Promise<readonly Figure[]> {
-  const rounds = await withRelease('53dd1ea8', (release) =>
-    repeat(runs, () => bench.withCluster(3, (name) => compareScreens(bench, name, release))),
-  );
-  const [now, before] = [rounds.map(([own]) => own!), rounds.map(([, old]) => old!)];
-  const figure = (words: string, unit: Figure['unit'], field: 'corePercent' | 'killMs'): Figure => ({
-    ...seriesOf(`\`watch\` under 100 writes a second: ${words}`, now, field),
-    unit,
-    beside: [seriesOf('replab 0.4.0', before, field)],
-  });
-  return [figure('of a core', '%', 'corePercent'), figure('until a kill is drawn', 'ms', 'killMs')];
+  const rounds = await repeat(runs, () => bench.withCluster(3, (name) => watchLoad(bench, name)));
+  const series = (words: string, field: keyof BusyCost): Series =>
+    seriesOf(`\`watch\` under 100 writes a second, 200×60: ${words}`, rounds, field);
+  return [
+    // A frame follows the one before after at least 250 ms, so the rate stays a little below four.
+    { ...series('drawn', 'framesPerSecond'), unit: 'frames/s', limit: { min: 3.75 } },
+    { ...series('of a core', 'corePercent'), unit: '%', limit: { max: 8 } },
+    { ...series('until a kill is drawn', 'killMs'), unit: 'ms', limit: { max: 300 } },
+  ];
 }
 
-async function compareScreens(bench: Bench, name: string, release: string) {
-  const screens = await Promise.all([openScreen(bench, name), openScreen(bench, name, release)]);
+async function watchLoad(bench: Bench, name: string): Promise<BusyCost> {
+  const screen = await openScreen(bench, name, { columns: 200, rows: 60 });
   try {
-    await bench.replab(
-      'load',
-      '-c',
-      name,
-      'register',
-      '--rate',
-      '200/s',
-      '--read',
-      'follower',
-      '--background',
-    );
-    const costs = await Promise.all(screens.map((screen) => screen.cost()));
+    await bench.replab(...`load -c ${name} register --rate 200/s --read follower --background`.split(' '));
+    const cost = await screen.cost();
+
     const { pid } = await bench.leader(name);
     const [diedAt] = await Promise.all([noteEnd(pid), bench.replab('kill', '-c', name, '@leader')]);
-    const drawnAt = await Promise.all(screens.map((screen) => screen.killedAt));
-    return costs.map(({ corePercent }, i) => ({ corePercent, killMs: Math.max(0, drawnAt[i]! - diedAt) }));
+    return { ...cost, killMs: Math.max(0, (await screen.killedAt) - diedAt) };
   } finally {
-    await Promise.all(screens.map((screen) => screen.close()));
+    await screen.close();
   }
 }
 
@@ -97,7 +87,12 @@ async function noteEnd(pid: number): Promise<number> {
 
 interface Cost {
   readonly kBPerSecond: number;
+  readonly framesPerSecond: number;
   readonly corePercent: number;
+}
+
+interface BusyCost extends Cost {
+  readonly killMs: number;
 }
 
 interface Screen {
@@ -109,18 +104,20 @@ interface Screen {
   close(): Promise<void>;
 }
 
-async function openScreen(bench: Bench, name: string, program = bench.program): Promise<Screen> {
-  const bin = `${program}.js`;
+async function openScreen(bench: Bench, name: string, size: Size): Promise<Screen> {
+  const bin = `${bench.program}.js`;
   const line = `stty cols ${size.columns} rows ${size.rows}; echo pid=$$; exec '${process.execPath}' '${bin}' watch -c ${name}`;
   const child = spawn('script', ['-qefc', line, '/dev/null'], {
     env: { ...bench.env, TERM: 'xterm-256color' },
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   let bytes = 0;
+  let frames = 0;
   let text = '';
   const killed = Promise.withResolvers<number>();
   child.stdout.on('data', (data: Buffer) => {
     bytes += data.length;
+    frames += data.toString().split(beginFrame).length - 1;
     if (text.length < 100_000) text += data.toString();
     if (data.includes('killed')) killed.resolve(performance.now());
   });
@@ -136,11 +133,12 @@ async function openScreen(bench: Bench, name: string, program = bench.program): 
     },
     async cost() {
       await wait(warmMs);
-      const before = { bytes, cpuMs: cpuMsOf(pid), at: performance.now() };
+      const before = { bytes, frames, cpuMs: cpuMsOf(pid), at: performance.now() };
       await wait(measuredMs);
       const seconds = (performance.now() - before.at) / 1000;
       return {
         kBPerSecond: (bytes - before.bytes) / 1000 / seconds,
+        framesPerSecond: (frames - before.frames) / seconds,
         corePercent: (cpuMsOf(pid) - before.cpuMs) / 10 / seconds,
       };
     },

@@ -5,8 +5,6 @@ import { createElement, memo, useEffect, useSyncExternalStore, type ReactElement
 export abstract class ScreenSource {
   #lines: readonly string[] = [];
   #listener: (() => void) | null = null;
-  /** If true, a `RowWriter` draws the lines, and Ink has only the keys and the modes of the terminal. */
-  readonly changesOften: boolean = false;
   /** Releases the terminal while `use` runs. The app sets it when it is mounted. */
   release: (use: () => void) => Promise<void> = () => Promise.resolve();
 
@@ -27,18 +25,15 @@ export abstract class ScreenSource {
   }
 }
 
-export function App({ stage }: { readonly stage: ScreenSource }): ReactElement | null {
+/** Shows each line as a component of its own, so that React skips lines that have not changed. */
+export function App({ stage }: { readonly stage: ScreenSource }): ReactElement {
   const { suspendTerminal } = useApp();
   useEffect(() => void (stage.release = suspendTerminal), [stage, suspendTerminal]);
   useInput((input, key) => {
     for (const name of keyNames(input, key)) stage.press(name);
   });
   usePaste((text) => stage.paste(text));
-  return stage.changesOften ? null : createElement(Lines, { stage });
-}
 
-/** Shows each line as a component of its own, so that React skips lines that have not changed. */
-function Lines({ stage }: { readonly stage: ScreenSource }): ReactElement {
   const lines = useSyncExternalStore(stage.subscribe, stage.lines);
   return createElement(
     Box,

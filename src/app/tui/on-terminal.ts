@@ -1,7 +1,6 @@
 import { render, type Instance } from 'ink';
 import { createElement } from 'react';
 import { App, type ScreenSource } from './app.ts';
-import { RowWriter } from './row-writer.ts';
 import type { Size } from './scene.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 
@@ -26,8 +25,6 @@ export class OnTerminal<T> {
   readonly #resize: (size: Size) => void;
   readonly #over = Promise.withResolvers<T>();
   #ink: Instance | null = null;
-  /** Null while Ink draws the lines, or the screen is not on the terminal. */
-  #rows: RowWriter | null = null;
 
   constructor(io: ScreenIo, stage: ScreenSource, resize: (size: Size) => void) {
     this.#io = io;
@@ -66,15 +63,10 @@ export class OnTerminal<T> {
     });
     this.#ink = ink;
     const close = (): void => {
-      this.#rows = null;
       this.#ink = null;
       ink.unmount();
     };
     this.#io.onOpen(close);
-    // Ink erases its output after a resize, so this listener has to run after its own.
-    const afterResize = (): void => this.#rows?.write(this.#stage.lines(), true);
-    stdout.on('resize', afterResize);
-    this.#beginRows();
     const unmounted = ink.waitUntilExit();
     unmounted.catch((error: unknown) => this.fail(error));
     shown();
@@ -82,7 +74,6 @@ export class OnTerminal<T> {
       return await this.#over.promise;
     } finally {
       stdout.off('resize', onResize);
-      stdout.off('resize', afterResize);
       signal.removeEventListener('abort', onAbort);
       close();
       await unmounted.catch(() => {});
@@ -92,22 +83,9 @@ export class OnTerminal<T> {
   /** The effects of the keys that every screen has. */
   carryOut(effect: 'interrupt' | 'suspend' | 'redraw'): void {
     if (effect === 'interrupt') this.fail(new ReplabError('interrupted'));
-    if (effect === 'suspend') void this.#suspend();
+    // Like a terminal after Ctrl-Z, this suspends the whole foreground process group. `fg` continues it.
+    if (effect === 'suspend') void this.#stage.release(() => void process.kill(0, 'SIGTSTP'));
     if (effect === 'redraw') this.#redraw();
-  }
-
-  #beginRows(): void {
-    if (!this.#stage.changesOften) return;
-    this.#rows = new RowWriter(this.#io.stdout);
-    this.#rows.write(this.#stage.lines(), true);
-    this.#stage.subscribe(() => this.#rows?.write(this.#stage.lines()));
-  }
-
-  /** Suspends the whole foreground process group, as a terminal does after Ctrl-Z. `fg` continues it. */
-  async #suspend(): Promise<void> {
-    this.#rows = null;
-    await this.#stage.release(() => void process.kill(0, 'SIGTSTP'));
-    if (this.#ink !== null) this.#beginRows();
   }
 
   /** Draws the whole screen again, because another program may have written on it. */
@@ -115,7 +93,6 @@ export class OnTerminal<T> {
     this.#io.stdout.write('\u001B[2J\u001B[H');
     this.#ink?.clear();
     this.#ink?.rerender(createElement(App, { stage: this.#stage }));
-    this.#rows?.write(this.#stage.lines(), true);
   }
 }
 

@@ -8,8 +8,11 @@ const togetherMs = 15;
 const tickMs = 500;
 /** The time between frames while a message moves. */
 const movingTickMs = 110;
-/** While a screen changes all the time, frames come less often, until the process takes only this share of a core. */
-const coreShare = 0.03;
+/**
+ * While a screen changes all the time, frames come less often, until the process takes only this share of a core. It is
+ * well above the usual cost of four frames a second, so that a garbage collection does not delay the next frame.
+ */
+const coreShare = 0.15;
 /** The longest time between two frames for that reason, and the number of frames in a row from which it applies. */
 const slowestMs = 2000;
 const framesInRow = 6;
@@ -20,7 +23,6 @@ const usualEveryMs = 250;
  * moving message, and only if a line has changed. A timer runs only while the screen changes by itself.
  */
 export class Renderer extends ScreenSource {
-  override readonly changesOften = true;
   readonly #model: ScreenModel;
   readonly #everyMs: number;
   readonly #onEffect: (effect: KeyEffect | null) => void;

@@ -1,13 +1,15 @@
-import { Writable } from 'node:stream';
+import { PassThrough, Writable } from 'node:stream';
+import { isDeepStrictEqual, stripVTControlCharacters } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import xterm, { type Terminal } from '@xterm/headless';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { ScreenModel } from '../../../src/app/tui/model.ts';
+import { OnTerminal, type ScreenIo } from '../../../src/app/tui/on-terminal.ts';
 import { painterOf } from '../../../src/app/tui/painter.ts';
 import { Renderer } from '../../../src/app/tui/renderer.ts';
-import { RowWriter } from '../../../src/app/tui/row-writer.ts';
 import type { Size } from '../../../src/app/tui/scene.ts';
 import { behind, healthy, halved, noLeader, told } from './story.ts';
+import { until } from '../../support/until.ts';
 
 /**
  * The cost of the screen as numbers of frames and bytes for a scripted sequence. Time
@@ -15,18 +17,22 @@ import { behind, healthy, halved, noLeader, told } from './story.ts';
  * holds is a screen that costs more on every cluster.
  */
 interface Drawn {
-  /** Bytes of each frame since the last call. */
-  frames(): readonly number[];
-  /** Tells the model and lets the frame be drawn. */
-  after(change: () => void): void;
-  screen(): Promise<readonly string[]>;
+  /** What Ink has written for each frame since the last call. */
+  frames(): readonly string[];
+  /** Tells the model, and waits until the terminal shows the model's frame. */
+  after(change: () => void): Promise<void>;
+  /** Writes on the terminal as another program would, and then acts like Ctrl-L. */
+  redrawOver(text: string): void;
 }
+
+/** Ink puts each frame between the two marks of synchronized output. */
+const [beginFrame, endFrame] = ['\u001B[?2026h', '\u001B[?2026l'];
 
 class FakeTty extends Writable {
   readonly isTTY = true;
   readonly columns: number;
   readonly rows: number;
-  bytes: number[] = [];
+  written = '';
   readonly #emulator: Terminal;
 
   constructor({ columns, rows }: Size) {
@@ -38,7 +44,7 @@ class FakeTty extends Writable {
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
-    this.bytes.push(chunk.length);
+    this.written += chunk.toString();
     this.#emulator.write(chunk);
     done();
   }
@@ -46,25 +52,47 @@ class FakeTty extends Writable {
   async lines(): Promise<readonly string[]> {
     await new Promise<void>((resolve) => this.#emulator.write('', resolve));
     const { active } = this.#emulator.buffer;
-    return Array.from({ length: this.rows }, (_, y) => active.getLine(y)!.translateToString(true));
+    return Array.from({ length: this.rows }, (_, y) => active.getLine(y)!.translateToString().trimEnd());
   }
 }
 
-function draw(model: ScreenModel, size: Size): Drawn {
+/** Opens the screen on an emulated terminal, in the way of `watch`. */
+async function draw(model: ScreenModel, size: Size): Promise<Drawn> {
   const stdout = new FakeTty(size);
+  const stdin = Object.assign(new PassThrough(), { isTTY: true, setRawMode() {}, ref() {}, unref() {} });
   const stage = new Renderer(model, 250, () => {});
-  const rows = new RowWriter(stdout);
-  rows.write(stage.lines(), true);
-  stage.subscribe(() => rows.write(stage.lines()));
-  onTestFinished(() => stage.stop());
-  return {
-    frames: () => stdout.bytes.splice(0),
-    after(change) {
+  const io = { stdin, stdout, signal: new AbortController().signal, onOpen() {} } as unknown as ScreenIo;
+  const terminal = new OnTerminal<void>(io, stage, () => {});
+  const closed = terminal.show();
+  onTestFinished(async () => {
+    stage.stop();
+    terminal.end();
+    await closed;
+  });
+
+  const drawn: Drawn = {
+    frames() {
+      const frames = stdout.written.split(beginFrame).slice(1);
+      stdout.written = '';
+      return frames.map((frame) => frame.split(endFrame)[0]!);
+    },
+    async after(change) {
       change();
       stage.changed(true);
+      const wanted = stage.lines().map((line) => stripVTControlCharacters(line).trimEnd());
+      let shown: readonly string[] = [];
+      await until('the frame', async () => isDeepStrictEqual((shown = await stdout.lines()), wanted), {
+        show: () => [shown, wanted],
+      });
     },
-    screen: () => stdout.lines(),
+    redrawOver(text) {
+      stdout.write(text);
+      terminal.carryOut('redraw');
+    },
   };
+  await drawn.after(() => {});
+  drawn.frames();
+  return drawn;
 }
 
 const usual: Size = { columns: 120, rows: 40 };
@@ -82,14 +110,16 @@ function busy(nodes: number): readonly Snapshot[] {
   );
 }
 
-test('nothing changed: no frame, not a byte', () => {
+test('without a change nothing is written, and a key is one frame', async () => {
   const model = told([healthy(5, 10, 1000)], { size: usual, painter: painterOf(true) });
-  const drawn = draw(model, usual);
-  drawn.frames();
+  const drawn = await draw(model, usual);
   const snapshot = healthy(5, 10, 1000);
-  for (let seq = 0; seq < 50; seq += 1) drawn.after(() => model.receive({ ...snapshot, seq }, 1000));
-  drawn.after(() => model.press('F1'));
-  expect(drawn.frames()).toEqual([]);
+  for (let seq = 0; seq < 50; seq += 1) await drawn.after(() => model.receive({ ...snapshot, seq }, 1000));
+  await drawn.after(() => model.press('F1'));
+  await drawn.after(() => model.press('j'));
+  const frames = drawn.frames();
+  expect(frames).toHaveLength(1);
+  expect(Buffer.byteLength(frames[0]!)).toBeLessThan(1200);
 });
 
 test.for([
@@ -97,35 +127,44 @@ test.for([
   [50, usual, 6200],
   [5, { columns: 80, rows: 24 }, 900],
   [50, { columns: 200, rows: 60 }, 10_500],
-] as const)('busy, %i nodes: a frame a snapshot, of bounded size', ([nodes, size, mostBytes]) => {
+] as const)('busy, %i nodes: a frame a snapshot, of bounded size', async ([nodes, size, mostBytes]) => {
   const model = told([healthy(nodes, 900, 4000)], { size, painter: painterOf(true) });
-  const drawn = draw(model, size);
-  drawn.frames();
-  for (const snapshot of busy(nodes)) drawn.after(() => model.receive(snapshot, standsStill));
+  const drawn = await draw(model, size);
+  for (const snapshot of busy(nodes)) await drawn.after(() => model.receive(snapshot, standsStill));
   const frames = drawn.frames();
   expect(frames).toHaveLength(20);
-  const mean = frames.reduce((sum, bytes) => sum + bytes, 0) / frames.length;
-  expect(mean).toBeLessThan(mostBytes);
+  expect(Buffer.byteLength(frames.join('')) / frames.length).toBeLessThan(mostBytes);
 });
 
-test('a key is one frame', () => {
-  const model = told([healthy(5, 900, 4000)], { size: usual, painter: painterOf(true) });
-  const drawn = draw(model, usual);
-  drawn.frames();
-  drawn.after(() => model.press('j'));
-  const frames = drawn.frames();
-  expect(frames).toHaveLength(1);
-  expect(frames[0]).toBeLessThan(1200);
-});
-
-test('what is on the screen after many changes is the frame itself', async () => {
+test('no frame erases the screen, although each fills the last row', async () => {
   const model = told([healthy(5, 900, 4000)], { size: usual });
-  const drawn = draw(model, usual);
-  for (const snapshot of [...busy(5), halved(5, 1310, 12_000), noLeader(5, 1310, 13_000)]) {
-    drawn.after(() => model.receive(snapshot, standsStill));
-  }
-  for (const key of ['2', 'j', '5', 'enter', 'esc', '1', 'j', 'd', '?', 'q']) {
-    drawn.after(() => model.press(key));
-    expect(await drawn.screen()).toEqual(model.frame().map((line) => line.trimEnd()));
-  }
+  const drawn = await draw(model, usual);
+  for (const snapshot of [...busy(5).slice(8, 12), halved(5, 1310, 12_000), noLeader(5, 1310, 13_000)])
+    await drawn.after(() => model.receive(snapshot, standsStill));
+  for (const key of ['2', 'j', '5', 'enter', 'esc', '1', 'j', 'd', '?', 'q'])
+    await drawn.after(() => model.press(key));
+
+  const frames = drawn.frames();
+  expect(frames.length).toBeGreaterThan(10);
+  expect(model.frame().at(-1)).toContain('q leave');
+  // Ink erases the screen with one sequence, or with one for each whole row.
+  const erasures = ['[J', '[2J', '[3J', '[2K'].map((sequence) => `\u001B${sequence}`);
+  expect(frames.filter((frame) => erasures.some((erasure) => frame.includes(erasure)))).toEqual([]);
+});
+
+test('a change behind wide characters is drawn in its column', async () => {
+  const model = told([healthy(5, 900, 4000)], { size: usual });
+  const drawn = await draw(model, usual);
+  for (const key of [':', ...'名前é の1', 'backspace', '2']) await drawn.after(() => model.press(key));
+  expect(model.frame().join('\n')).toContain('名前é の2');
+  // Ink writes only the rest of the line, so it has to count the cells before it.
+  expect(drawn.frames().at(-1)).not.toContain('名前');
+});
+
+test('a redraw removes what another program has written', async () => {
+  const model = told([healthy(5, 900, 4000)], { size: usual });
+  const drawn = await draw(model, usual);
+  await drawn.after(() => drawn.redrawOver('\u001B[9;7Hnoise\n\nmore noise'));
+  expect(drawn.frames().join('')).toContain('[2 overview]');
+  await drawn.after(() => model.press('j'));
 });
