@@ -43,7 +43,11 @@ export class OnTerminal<T> {
   /** Gives the terminal back before it returns or throws. `shown`: called once the screen is open. */
   async show(shown: () => void = () => {}): Promise<T> {
     const { stdin, stdout, signal } = this.#io;
-    const onResize = (): void => this.#resize(sizeOf(stdout));
+    const onResize = (): void => {
+      this.#resize(sizeOf(stdout));
+      // React would take the new lines a moment later, and Ink would first draw the old ones, which may now wrap.
+      this.#ink?.rerender(createElement(App, { stage: this.#stage }));
+    };
     const onAbort = (): void => this.fail(signal.reason);
     // This listener has to run before that of Ink, because the lines must fit when Ink lays them out again.
     stdout.on('resize', onResize);

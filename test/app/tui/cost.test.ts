@@ -8,6 +8,7 @@ import { OnTerminal, type ScreenIo } from '../../../src/app/tui/on-terminal.ts';
 import { painterOf } from '../../../src/app/tui/painter.ts';
 import { Renderer } from '../../../src/app/tui/renderer.ts';
 import type { Size } from '../../../src/app/tui/scene.ts';
+import { countCells } from '../../../src/lib/cells.ts';
 import { behind, healthy, halved, noLeader, told } from './story.ts';
 import { until } from '../../support/until.ts';
 
@@ -23,6 +24,7 @@ interface Drawn {
   after(change: () => void): Promise<void>;
   /** Writes on the terminal as another program would, and then acts like Ctrl-L. */
   redrawOver(text: string): void;
+  resize(size: Size): void;
 }
 
 /** Ink puts each frame between the two marks of synchronized output. */
@@ -30,8 +32,8 @@ const [beginFrame, endFrame] = ['\u001B[?2026h', '\u001B[?2026l'];
 
 class FakeTty extends Writable {
   readonly isTTY = true;
-  readonly columns: number;
-  readonly rows: number;
+  columns: number;
+  rows: number;
   written = '';
   readonly #emulator: Terminal;
 
@@ -49,6 +51,13 @@ class FakeTty extends Writable {
     done();
   }
 
+  resize({ columns, rows }: Size): void {
+    this.columns = columns;
+    this.rows = rows;
+    this.#emulator.resize(columns, rows);
+    this.emit('resize');
+  }
+
   async lines(): Promise<readonly string[]> {
     await new Promise<void>((resolve) => this.#emulator.write('', resolve));
     const { active } = this.#emulator.buffer;
@@ -62,7 +71,10 @@ async function draw(model: ScreenModel, size: Size): Promise<Drawn> {
   const stdin = Object.assign(new PassThrough(), { isTTY: true, setRawMode() {}, ref() {}, unref() {} });
   const stage = new Renderer(model, 250, () => {});
   const io = { stdin, stdout, signal: new AbortController().signal, onOpen() {} } as unknown as ScreenIo;
-  const terminal = new OnTerminal<void>(io, stage, () => {});
+  const terminal = new OnTerminal<void>(io, stage, (now) => {
+    model.resize(now);
+    stage.changed(true);
+  });
   const closed = terminal.show();
   onTestFinished(async () => {
     stage.stop();
@@ -85,6 +97,7 @@ async function draw(model: ScreenModel, size: Size): Promise<Drawn> {
         show: () => [shown, wanted],
       });
     },
+    resize: (now) => stdout.resize(now),
     redrawOver(text) {
       stdout.write(text);
       terminal.carryOut('redraw');
@@ -155,7 +168,8 @@ test('no frame erases the screen, although each fills the last row', async () =>
 test('a change behind wide characters is drawn in its column', async () => {
   const model = told([healthy(5, 900, 4000)], { size: usual });
   const drawn = await draw(model, usual);
-  for (const key of [':', ...'名前é の1', 'backspace', '2']) await drawn.after(() => model.press(key));
+  for (const key of [':', '名', '前', 'é', 'space', 'の', '1', 'backspace', '2'])
+    await drawn.after(() => model.press(key));
   expect(model.frame().join('\n')).toContain('名前é の2');
   // Ink writes only the rest of the line, so it has to count the cells before it.
   expect(drawn.frames().at(-1)).not.toContain('名前');
@@ -167,4 +181,19 @@ test('a redraw removes what another program has written', async () => {
   await drawn.after(() => drawn.redrawOver('\u001B[9;7Hnoise\n\nmore noise'));
   expect(drawn.frames().join('')).toContain('[2 overview]');
   await drawn.after(() => model.press('j'));
+});
+
+test('after a resize, no line of the old width is drawn again', async () => {
+  const model = told([healthy(5, 900, 4000)], { size: usual });
+  const drawn = await draw(model, usual);
+  await drawn.after(() => drawn.resize({ columns: 70, rows: usual.rows }));
+  const lines = stripVTControlCharacters(drawn.frames().join('\n')).split('\n');
+  expect(Math.max(...lines.map(countCells))).toBeLessThanOrEqual(70);
+  for (const size of [
+    { columns: 70, rows: 20 },
+    { columns: 130, rows: 16 },
+    { columns: 62, rows: 45 },
+    usual,
+  ])
+    await drawn.after(() => drawn.resize(size));
 });
