@@ -8,20 +8,21 @@
  *
  *   npm run picture
  */
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import { withCluster } from '../src/app/commands/shared/with-cluster.ts';
 import { ClusterObserver, observeCluster } from '../src/app/observe/observe-cluster.ts';
+import { follow } from '../src/app/tui/feed.ts';
 import { frameOf } from '../src/app/tui/frame.ts';
 import { plainPainter } from '../src/app/tui/line.ts';
 import { ScreenModel } from '../src/app/tui/model.ts';
 import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
 import { TrafficReader } from '../src/app/observe/motion/seen-traffic.ts';
-import { requestEvents } from '../src/cluster/control/client.ts';
+import { freshComparisonMs, measureComparisonAge } from '../src/model/snapshot.ts';
 import { launchBrowser } from '../test/support/browser.ts';
 import { animateScreens, type TimedScreen } from './svg.ts';
 
@@ -52,14 +53,14 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const stateHome = mkdtempSync(join(tmpdir(), 'rl-picture-'));
 
 try {
-  replab('up --election-timeout 1h');
+  await replab('up --election-timeout 1h');
   const target = { cluster: null, root: join(stateHome, 'replab') };
   drawBoxes(await withCluster(target, playSteps));
   drawDashboard(await withCluster(target, playBusySteps));
   await drawPlayground();
-  replab('lab run split-brain --ci --report docs/scene.svg');
+  await replab('lab run split-brain --ci --report docs/scene.svg');
 } finally {
-  replab('down');
+  await replab('down');
   rmSync(stateHome, { recursive: true, force: true });
 }
 
@@ -115,8 +116,8 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
   model.observed(await observeCluster(cluster, { traffic }), performance.now());
   const screens: TimedScreen[] = [];
   for (const [line, condition] of steps) {
-    showCommand(model, line);
-    if (condition !== undefined) replab(`wait ${condition}`);
+    await showCommand(model, line);
+    if (condition !== undefined) await replab(`wait ${condition}`);
     const seen = await observeCluster(cluster, { traffic });
     let nowMs = performance.now();
     model.receive(seen.snapshot, nowMs);
@@ -128,42 +129,62 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
   return screens;
 }
 
-/** These frames pass in real time, because the graphs show it. */
+/**
+ * These frames pass in real time, because the graphs show it. The model gets its data from `follow`, as in `watch`. That
+ * asks for a snapshot right after a fault, which is the last chance to learn the leader's digest at the entry where an
+ * isolated follower stops. With a later snapshot, that follower may be "not compared" until the fault ends.
+ */
 async function playBusySteps(cluster: ClusterConnection): Promise<readonly TimedScreen[]> {
-  replab('reset');
+  await replab('reset');
   const model = await openScreen(cluster);
+  const from = model.seen.whole;
+  const followed = follow(cluster, from, frameMs, {
+    event: (event) => model.add(event.seq > from.events ? [event] : []),
+    snapshot: (snapshot) => model.receive(snapshot, performance.now()),
+    silent: (ms) => model.silent(ms),
+  });
+  const screens = await Promise.race([takeBusyFrames(cluster, model), followed]);
+  if (screens === undefined) throw new Error('The cluster has ended before the last frame.');
+  return [...screens.slice(warmUpFrames), { ...screens.at(-1)!, seconds: stillSeconds }];
+}
+
+async function takeBusyFrames(
+  cluster: ClusterConnection,
+  model: ScreenModel,
+): Promise<readonly TimedScreen[]> {
   const observer = new ClusterObserver(cluster, {});
   const screens: TimedScreen[] = [];
-  let shownEvents = (await cluster.freshSnapshot()).events;
   for (const [line, frames] of busySteps) {
-    showCommand(model, line);
+    await showCommand(model, line);
     for (let taken = 0; taken < frames;) {
-      for (let round = 0; round < 3; round += 1) {
-        await wait(busyFrameMs / 3);
-        model.receive(await cluster.freshSnapshot(), performance.now());
-      }
+      await wait(busyFrameMs);
       if (model.showsValues) continue;
-      const events = await requestEvents(cluster);
-      model.add(events.filter(({ seq }) => seq > shownEvents));
-      shownEvents = events.at(-1)!.seq;
       model.observed(await observer.pollHistories(model.seen.whole), performance.now());
+      requireCompared(model, line);
       screens.push({ lines: frameOf(model.scene(), size).lines, seconds: busyFrameMs / 1000 });
       taken += 1;
     }
   }
-  return [...screens.slice(warmUpFrames), { ...screens.at(-1)!, seconds: stillSeconds }];
+  return screens;
 }
 
-function showCommand(model: ScreenModel, line: string): void {
-  const text = replab(line).split('\n')[0]!;
+/** The manual says that built-in nodes are compared all the time, so the picture must not show an exception. */
+function requireCompared(model: ScreenModel, line: string): void {
+  if (measureComparisonAge(model.seen.snapshot) < freshComparisonMs) return;
+  throw new Error(`After \`${line}\`, a node is no longer compared:\n${model.frame().join('\n')}`);
+}
+
+async function showCommand(model: ScreenModel, line: string): Promise<void> {
+  const text = (await replab(line)).split('\n')[0]!;
   model.ended(model.began(`replab ${line}`, line.split(' ')), { ok: true, exit: 0, text });
 }
 
-function replab(line: string): string {
-  const env = { ...process.env, XDG_STATE_HOME: stateHome, NO_COLOR: '1' };
-  return execFileSync(process.execPath, ['bin/replab.js', ...line.split(' '), '-q'], {
+/** It must not block this process, which follows the cluster meanwhile. */
+async function replab(line: string): Promise<string> {
+  const env = { XDG_STATE_HOME: stateHome, NO_COLOR: '1' };
+  const { stdout } = await execa(process.execPath, ['bin/replab.js', ...line.split(' '), '-q'], {
     cwd: root,
     env,
-    encoding: 'utf8',
   });
+  return stdout;
 }
