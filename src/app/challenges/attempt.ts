@@ -81,6 +81,7 @@ function failForStartup(error: unknown): Outcome {
  */
 function failForTopology(error: unknown): ChallengeResult {
   if (!(error instanceof ReplabError) || typeof error.facts.node !== 'string') throw error;
-  const clause = `it did not take its \`topology\` (${describeError(error).what.replace(/\.$/, '')})`;
-  return failForMistake(findMistakeIn(error) ?? { node: error.facts.node, clause });
+  const clause = 'it did not take its `topology`';
+  const mistake = { node: error.facts.node, clause, cause: describeError(error).what };
+  return failForMistake(findMistakeIn(error) ?? mistake);
 }

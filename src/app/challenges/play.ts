@@ -24,6 +24,8 @@ import { ScenarioRunner, type ScenarioEnding } from './scenario-runner.ts';
 export interface Mistake {
   readonly node: NodeId;
   readonly clause: string;
+  /** A sentence that follows the one with the clause. */
+  readonly cause?: string;
 }
 
 export interface Played {

@@ -45,10 +45,10 @@ export interface ChallengeResult {
 const protocol = 'protocol';
 
 export function failForMistake(
-  { node, clause }: Mistake,
+  { node, clause, cause = '' }: Mistake,
   figures: ChallengeFigures | null = null,
 ): ChallengeResult {
-  const sentence = `The program of ${node} does not work: ${clause}.`;
+  const sentence = `The program of ${node} does not work: ${clause}. ${cause}`.trimEnd();
   const decisive = { name: protocol, verdict: 'violated', sentence, operations: [] } as const;
   return {
     verdict: 'failed',

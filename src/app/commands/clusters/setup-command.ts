@@ -39,7 +39,7 @@ export async function runSetupCommand(
   const after = await countConnections(context, cluster, otherStore).catch(() => null);
   if (after === before) {
     const error = new ReplabError('wrong-database', {
-      detail: 'The command of --setup made no connection to the cluster',
+      detail: 'The command of --setup made no connection to the cluster.',
       advice: `${capitalize(adviseOnConnecting(cluster.kind.engine))}. A step that needs no database, such as a build, can run before replab.`,
     });
     if (code === 0) reportWrongDatabase(context, options, error);

@@ -41,6 +41,7 @@ interface Guard {
   readonly stores: readonly EngineRow[];
   /** The variables of the project's `.env` files. */
   readonly inFiles: readonly ProjectVariable[];
+  /** Both texts are whole sentences. */
   readonly report: (detail: string, advice: string) => void;
 }
 
@@ -62,9 +63,8 @@ export function guardVariables(
   const files = new Set(
     [...new Set(['.', projectDirectory])].flatMap((directory) => listEnvFiles(directory).loaded),
   );
-  // The slice drops the last full stop, because `report` adds its own.
   const reportUnreadable = (sentences: string): void =>
-    report(sentences.slice(0, -1), 'Make it a readable file, or pass `--check none`.');
+    report(sentences, 'Make it a readable file, or pass `--check none`.');
   const inFiles = [...files].flatMap((path) => readEnvFile(path, reportUnreadable));
 
   const guard = { context, options, stores, inFiles, report };
@@ -91,7 +91,7 @@ function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isE
     if (found.length === 0) return;
     const keep = formatEntry(context, { name: found[0]!.name, which: 'keep' });
     const usual = `${adviseEntries(context, unmapped)} If the program needs such a database too, use \`${keep}\`.`;
-    report(`replab does not replace ${describeVariables(found)}`, advice ?? usual);
+    report(`replab does not replace ${describeVariables(found)}.`, advice ?? usual);
   };
 
   // The built-in nodes are only a default, so a user with an SQL database has probably forgotten the engine.
@@ -123,7 +123,7 @@ function guardPort({ options: { env }, stores, report }: Guard): void {
   for (const mappings of mappingsByStore.values()) {
     const host = mappings.find(({ name, part }) => part === 'host' && !alwaysSet.includes(name));
     if (host !== undefined && !mappings.some(({ part }) => part === 'port'))
-      report(`\`env\` gives it the host in ${host.name}, but no port`, 'Map a variable to `port` too.');
+      report(`\`env\` gives it the host in ${host.name}, but no port.`, 'Map a variable to `port` too.');
   }
 }
 
@@ -144,7 +144,7 @@ function guardLoaders(
   const commands = [options.setup ?? '', options.serve ?? '', argv.join(' ')];
   if (commands.some((command) => letsEnvFileWin(expandScripts(command, scripts))))
     report(
-      `A command uses a loader such as env-cmd, which prefers ${describeVariables(exposed)} to the cluster's address`,
+      `A command uses a loader such as env-cmd, which prefers ${describeVariables(exposed)} to the cluster's address.`,
       'Run the command without that loader, or give the loader an option such as --no-override. If it loads no such file, pass `--check none`.',
     );
 }

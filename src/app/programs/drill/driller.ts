@@ -112,5 +112,5 @@ export class Driller {
 
 function refuseUnconnected({ message, details: { errors = [], fix } }: ScenarioStop): ReplabError {
   const detail = [capitalize(message), ...errors.map((line) => `"${line}"`)].join('. ');
-  return new ReplabError('wrong-database', { detail, advice: `${capitalize(fix!)}.` });
+  return new ReplabError('wrong-database', { detail: `${detail}.`, advice: `${capitalize(fix!)}.` });
 }
