@@ -1,9 +1,9 @@
 import type { LinkEndpoint } from '../model/link-endpoint.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-import { builtInEngine, exchangesFrames } from '../model/spec.ts';
+import { exchangesFrames } from '../model/spec.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { ActiveFault, Flow } from './fault.ts';
-import { judgeFlow, type Judgement, decodeFault } from './faults.ts';
+import { judgeFlow, type Judgement, paramsOf } from './faults.ts';
 import { isFor, type ShapePart } from './shape.ts';
 
 /** Which nodes can reach each other under the faults in force. */
@@ -32,19 +32,9 @@ export function connectivityOf({
   engine,
 }: Pick<Snapshot, 'nodes' | 'faults' | 'engine'>): Connectivity {
   const ids = nodes.map(({ id }) => id);
-  const regions = Object.keys(nodes[0]?.address.clientAt ?? {});
-  return connectivityAmong(ids, regions, faults, engine);
-}
-
-export function connectivityAmong(
-  ids: readonly NodeId[],
-  regions: readonly string[],
-  faults: Snapshot['faults'],
-  engine: string = builtInEngine,
-): Connectivity {
-  const active = faults.flatMap(({ id, text, sinceMs }) => {
-    const params = decodeFault(text, ids, regions);
-    return typeof params === 'string' ? [] : [{ id, since: sinceMs, params }];
+  const active = faults.flatMap((fault) => {
+    const params = paramsOf(fault, { nodes });
+    return params === null ? [] : [{ id: fault.id, since: fault.sinceMs, params }];
   });
   return connectivityUnder(ids, active, engine);
 }

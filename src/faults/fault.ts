@@ -1,9 +1,13 @@
-import type { TrapEffect, TrapManner } from '../model/commit.ts';
-import type { LinkId, LinkEndpoint } from '../model/link-endpoint.ts';
+import type {
+  FaultParams,
+  FlowFaultParams,
+  LinkConditions,
+  NodeFaultParams,
+  TrapParams,
+} from '../model/fault-params.ts';
+import type { LinkId } from '../model/link-endpoint.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { Lane, MessageClass } from '../replication/messages/message-class.ts';
 import type { Conditions } from './conditions.ts';
-import type { LinkConditions } from './shape.ts';
 
 /**
  * One direction of a link. `forward` carries what the dialling side sends, and `back` what the dialled side sends.
@@ -26,74 +30,7 @@ export interface Flow extends LinkId {
  */
 export type FlowVerdict = 'pass' | 'hold' | 'reset' | LinkConditions;
 
-/** The parameters of faults on links. The proxy applies them. */
-export type FlowFaultParams =
-  | ({
-      readonly kind: 'partition';
-      readonly groups: readonly (readonly LinkEndpoint[])[];
-      /** The word that the user typed instead of groups: `ring`, `bridge:n3`. */
-      readonly preset?: string;
-    } & CutOptions)
-  | ({
-      readonly kind: 'cut';
-      readonly from: readonly LinkEndpoint[];
-      readonly to: readonly LinkEndpoint[];
-    } & CutOptions)
-  | ({ readonly kind: 'isolate'; readonly node: NodeId } & CutOptions)
-  | ({
-      readonly kind: 'link';
-      readonly from: readonly LinkEndpoint[];
-      readonly to: readonly LinkEndpoint[];
-      readonly both: boolean;
-      readonly lanes: readonly Lane[];
-      readonly classes: readonly MessageClass[];
-    } & Omit<LinkConditions, 'only'>)
-  | {
-      readonly kind: 'lag';
-      readonly target: '@followers' | '@all' | readonly NodeId[];
-      /** Null: a pause. */
-      readonly delayMs: number | null;
-      /** The links that it delays now. They are no part of its text. */
-      readonly links?: readonly LateLink[];
-    };
-
-interface LateLink extends Pick<LinkConditions, 'delayMs' | 'only'> {
-  readonly from: readonly LinkEndpoint[];
-  readonly to: NodeId;
-}
-
-interface CutOptions {
-  /** Reset connections instead of holding their bytes. */
-  readonly reset?: true;
-}
-
-/** The parameters of faults on nodes. The node itself applies them. */
-export type NodeFaultParams =
-  | {
-      readonly kind: 'skew';
-      readonly node: NodeId;
-      readonly offsetMs: number;
-      readonly driftPercent: number;
-      readonly monotonicDriftPercent: number;
-    }
-  | { readonly kind: 'limit'; readonly node: NodeId; readonly perS: number }
-  | DiskParams;
-
-type DiskParams = { readonly kind: 'disk'; readonly node: NodeId } & (
-  | { readonly trouble: 'slow'; readonly slowMs: number }
-  | { readonly trouble: 'full' | 'lose-unsynced' }
-);
-
-interface TrapParams extends TrapManner {
-  readonly kind: 'trap';
-  readonly effect: TrapEffect;
-  /** It fires at this one of the matching commits, counted from 1. */
-  readonly nth: number;
-  /** A pattern for `matchCommit`. Null: every commit matches. */
-  readonly match: string | null;
-}
-
-export type FaultParams = FlowFaultParams | NodeFaultParams | TrapParams;
+export type { FaultParams };
 
 export type FaultKindName = FaultParams['kind'];
 export type FlowFaultName = FlowFaultParams['kind'];

@@ -1,4 +1,5 @@
 import { splitWords } from '../lib/shell-words.ts';
+import type { FaultView, Snapshot } from '../model/snapshot.ts';
 import { type NodeId, isNodeName } from '../replication/node-id.ts';
 import { mergeConditions, type NodeConditions } from './conditions.ts';
 import { cut } from './cut.ts';
@@ -107,7 +108,7 @@ export function formatFault(params: FaultParams): string {
   return kindOf(params).format(params as never);
 }
 
-/** The reverse of `formatFault`, or the reason why `text` is no fault. Snapshots and events hold a fault only as text. */
+/** The reverse of `formatFault`, or the reason why `text` is no fault. Events hold a fault only as text. */
 export function decodeFault(
   text: string,
   nodes: readonly NodeId[],
@@ -119,6 +120,28 @@ export function decodeFault(
   return Object.hasOwn(faultKinds, kind)
     ? parseFault(kind as FaultKindName, args, nodes, regions)
     : 'There is no such kind';
+}
+
+/**
+ * The parameters of a fault in a snapshot. A recording or a supervisor of an older release has only the fault's text,
+ * which is then decoded. Null: that text does not fit the nodes.
+ */
+export function paramsOf(fault: FaultView, { nodes }: Pick<Snapshot, 'nodes'>): FaultParams | null {
+  if (fault.params !== undefined) return fault.params;
+  const ids = nodes.map(({ id }) => id);
+  const decoded = decodeFault(fault.text, ids, Object.keys(nodes[0]?.address.clientAt ?? {}));
+  return typeof decoded === 'string' ? null : decoded;
+}
+
+/** The faults in force that the node itself applies: `skew`, `limit` and `disk`. */
+export function listFaultsOn(
+  node: NodeId,
+  snapshot: Pick<Snapshot, 'nodes' | 'faults'>,
+): readonly (FaultView & { readonly params: FaultParams })[] {
+  return snapshot.faults.flatMap((fault) => {
+    const params = paramsOf(fault, snapshot);
+    return params !== null && nodeOf(params) === node ? [{ ...fault, params }] : [];
+  });
 }
 
 /**

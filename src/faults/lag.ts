@@ -43,8 +43,7 @@ export const lag: FlowFaultKind<'lag'> = {
     return { kind: 'lag', target: isRole ? named : listed.toSorted(compareNodes), delayMs };
   },
 
-  format: ({ target, delayMs }) =>
-    `lag ${String(target)} ${delayMs === null ? '--pause' : exactDuration(delayMs)}`,
+  format: (params) => `lag ${String(params.target)} ${formatDelay(params)}`,
 
   verdict({ links = [] }, flow) {
     const link = links.find(({ from, to }) => to === receiverOf(flow) && from.includes(senderOf(flow)));
@@ -55,8 +54,12 @@ export const lag: FlowFaultKind<'lag'> = {
 };
 
 /** The text of a lag without its nodes, for a place beside one of them: `lag 2s`, `lag --pause`. */
-export function labelLag(text: string): string {
-  return text.replace(/ \S+/, '');
+export function labelLag(params: Params): string {
+  return `lag ${formatDelay(params)}`;
+}
+
+function formatDelay({ delayMs }: Params): string {
+  return delayMs === null ? '--pause' : exactDuration(delayMs);
 }
 
 export function isLag(fault: ActiveFault): fault is ActiveLag {

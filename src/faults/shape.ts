@@ -1,26 +1,7 @@
 import { messageClasses, type MessageClass } from '../replication/messages/message-class.ts';
 import type { Rng } from '../lib/rng.ts';
-import { drawLatencyMs, measuredLatencies, type MeasuredName } from '../model/measured-latency.ts';
-
-/** The delay, bandwidth, loss and so on that a fault gives to a flow. */
-export interface LinkConditions {
-  /** In one direction. */
-  readonly delayMs: number;
-  /** The delay of each frame or chunk is `delayMs` plus or minus a random part of this. */
-  readonly jitterMs: number;
-  /** Each frame gets a delay of its own from this distribution, so frames overtake each other. */
-  readonly latency?: { readonly name: MeasuredName; readonly scale: number };
-  readonly bytesPerSecond: number | null;
-  /**
-   * The probabilities for each frame. In a stream that does not use our protocol, `loss` applies to each TCP segment,
-   * and delays the stream instead of losing bytes.
-   */
-  readonly loss: number;
-  readonly duplicate: number;
-  readonly reorder: number;
-  /** Applies only to frames of these classes; null: to all bytes. */
-  readonly only: readonly MessageClass[] | null;
-}
+import type { LinkConditions } from '../model/fault-params.ts';
+import { drawLatencyMs, measuredLatencies } from '../model/measured-latency.ts';
 
 export interface ShapePart extends LinkConditions {
   /** The id of the fault, or `distance`. */

@@ -1,5 +1,5 @@
 import { assert } from '../lib/assert.ts';
-import { objectShape, scalar, type ValueShape } from '../lib/shape.ts';
+import { objectShape, scalar, unknownShape, type ValueShape } from '../lib/shape.ts';
 import { allModes, replicationModes } from '../replication/modes.ts';
 import {
   conflictHandlings,
@@ -91,6 +91,7 @@ const fault: Fields<FaultView> = {
   id: text,
   kind: text,
   text,
+  params: unknownShape,
   sinceMs: number,
   untilMs: number,
   hit: objectShape(hit),

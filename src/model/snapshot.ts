@@ -1,5 +1,6 @@
 import { formatDuration } from '../lib/duration.ts';
 import type { TrapView } from './commit.ts';
+import type { FaultParams } from './fault-params.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type {
   Agreement,
@@ -163,6 +164,8 @@ export interface FaultView {
   readonly kind: string;
   /** The fault as the user types it, such as `isolate n3`. */
   readonly text: string;
+  /** The same as data. Snapshots of 0.5.0 and older lack it, so replab's own code reads it with `paramsOf`. */
+  readonly params?: FaultParams;
   readonly sinceMs: number;
   readonly untilMs: number | null;
   readonly hit: HitView;

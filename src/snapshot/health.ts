@@ -18,7 +18,7 @@ import type {
   ReportedFinding,
   HealthNote,
 } from '../replication/status/observer.ts';
-import { formatFault } from '../faults/faults.ts';
+import { listFaultsOn, paramsOf } from '../faults/faults.ts';
 import { encodeAdvice } from '../lib/advice.ts';
 import { labelLag } from '../faults/lag.ts';
 import { findSilentWriters, presumesDeath } from './silence.ts';
@@ -109,14 +109,14 @@ function judgeShard(
     const kind = node.isSilent === true ? 'silent' : null;
     const found =
       text === null
-        ? own.map((one) => markIntended(one, around.faults))
+        ? own.map((one) => markIntended(one, around))
         : [{ level: 'caution', text, kind, next, manualFix } as const];
     return found.map((one) => ({ ...one, node: node.id, text: `${node.id} ${one.text}` }));
   });
   const silentWriters = findSilentWriters(report, around.nodes);
   const findings = [
     ...report.findings.filter((one) => one.node === null && !presumesDeath(one, silentWriters, around.nodes)),
-    ...refusals(report.writers, around.faults),
+    ...refusals(report.writers, around),
     ...(cut === null ? [] : [cut]),
     ...ofNodes,
   ].toSorted((a, b) => levels.indexOf(a.level) - levels.indexOf(b.level));
@@ -129,10 +129,11 @@ function judgeShard(
 }
 
 /** A backlog that the user has asked for must not read like a stall. */
-function markIntended(finding: ReportedFinding, faults: readonly FaultView[]): ReportedFinding {
-  const fault = faults.find(({ lag }) => lag?.nodes.includes(finding.node!));
-  return fault !== undefined && finding.topic === 'behind'
-    ? { ...finding, text: `${finding.text} (${labelLag(fault.text)})` }
+function markIntended(finding: ReportedFinding, around: Surroundings): ReportedFinding {
+  const fault = around.faults.find(({ lag }) => lag?.nodes.includes(finding.node!));
+  const params = fault && paramsOf(fault, around);
+  return params?.kind === 'lag' && finding.topic === 'behind'
+    ? { ...finding, text: `${finding.text} (${labelLag(params)})` }
     : finding;
 }
 
@@ -165,9 +166,11 @@ function processTrouble(node: NodeView, shard: number): string | null {
  * A finding if all nodes that take writes have a full disk: they refuse every write, even if they are healthy
  * otherwise.
  */
-function refusals(writers: readonly NodeId[], faults: readonly FaultView[]): readonly ReportedFinding[] {
+function refusals(writers: readonly NodeId[], around: Surroundings): readonly ReportedFinding[] {
   const full = writers.flatMap(
-    (node) => faults.find(({ text }) => text === formatFault({ kind: 'disk', node, trouble: 'full' })) ?? [],
+    (node) =>
+      listFaultsOn(node, around).find(({ params }) => params.kind === 'disk' && params.trouble === 'full') ??
+      [],
   );
   const [first] = full;
   if (first === undefined || full.length < writers.length) return [];

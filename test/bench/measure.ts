@@ -7,7 +7,19 @@ export interface Series {
 }
 
 export interface Figure extends Series {
-  readonly unit: 'ms' | 'µs' | 'MB' | 'ops/s' | 's/GB' | 'kB/s' | '%' | 'x' | 'kB' | 'keys' | 'siblings' | 'frames/s';
+  readonly unit:
+    | 'ms'
+    | 'µs'
+    | 'MB'
+    | 'ops/s'
+    | 's/GB'
+    | 'kB/s'
+    | '%'
+    | 'x'
+    | 'kB'
+    | 'keys'
+    | 'siblings'
+    | 'frames/s';
   /** The peers of the figure, in the same unit. */
   readonly beside?: readonly Series[];
   /** A detail is for developers, and docs/figures.md leaves it out. */
@@ -24,7 +36,9 @@ export function listMissedLimits(figures: readonly Figure[]): readonly string[] 
     const { min = -Infinity, max = Infinity } = limit;
     const value = median(values);
     if (value >= min && value <= max) continue;
-    missed.push(`${name}: ${value.toFixed(1)} ${unit} misses the limit of ${value < min ? min : max} ${unit}.`);
+    missed.push(
+      `${name}: ${value.toFixed(1)} ${unit} misses the limit of ${value < min ? min : max} ${unit}.`,
+    );
   }
   return missed;
 }

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { clientEndpoint, type LinkEndpoint } from '../../src/model/link-endpoint.ts';
 import type { ActiveFault } from '../../src/faults/fault.ts';
-import { addFault, countsOf, judgeFlow } from '../../src/faults/faults.ts';
+import { addFault, countsOf, judgeFlow, listFaultsOn, paramsOf } from '../../src/faults/faults.ts';
+import type { FaultView, NodeView } from '../../src/model/snapshot.ts';
 import { receiverOf, senderOf } from '../../src/faults/flow.ts';
 import { active, cutText, faultText, flows, held, nodes, parsed, partitionText } from './texts.ts';
 import { fc } from '../support/property.ts';
@@ -165,5 +166,24 @@ describe('faults in force', () => {
         );
       }),
     );
+  });
+});
+
+describe('a fault in a snapshot', () => {
+  const views = nodes.map((id) => ({ id, address: { clientAt: { eu: '' } } }) as unknown as NodeView);
+
+  test('has its parameters, whatever its text says', () => {
+    const params = parsed('disk n1 slow 2s');
+    const faults = [{ id: 'f1', text: 'a slow disk', params } as FaultView];
+    expect(paramsOf(faults[0]!, { nodes: views })).toBe(params);
+    expect(listFaultsOn('n1', { nodes: views, faults })).toEqual(faults);
+    expect(listFaultsOn('n10', { nodes: views, faults })).toEqual([]);
+  });
+
+  test('of an older release gets them from its text', () => {
+    const decode = (text: string): unknown => paramsOf({ text } as FaultView, { nodes: views });
+    expect(decode('lag @followers --pause')).toEqual({ kind: 'lag', target: '@followers', delayMs: null });
+    expect(decode('cut client@eu:n2')).toEqual({ kind: 'cut', from: ['client@eu'], to: ['n2'] });
+    expect(decode('isolate n7')).toBeNull();
   });
 });

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { BandwidthGate } from '../../src/faults/bandwidth.ts';
 import { TrafficShaper, type SharedFlow, type Sent } from '../../src/faults/traffic-shaper.ts';
-import type { FrameOutcome, LinkConditions } from '../../src/faults/shape.ts';
+import type { FrameOutcome } from '../../src/faults/shape.ts';
+import type { LinkConditions } from '../../src/model/fault-params.ts';
 import { createRng } from '../../src/lib/rng.ts';
 import { fc } from '../support/property.ts';
 import { shapeOf } from './texts.ts';

@@ -9,7 +9,7 @@ import {
   type RequestParts,
 } from '../../cluster/client/node-connection.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { outlineFault } from '../../faults/faults.ts';
+import { listFaultsOn } from '../../faults/faults.ts';
 import { compareText } from '../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -35,13 +35,11 @@ interface ValueSearch {
 }
 
 /** The nodes that answer. One with a `limit` is left alone, because a read would use up the requests of its clients. */
-export function listReadable({ nodes, faults }: Snapshot): readonly NodeView[] {
-  const limited = new Set(
-    faults.flatMap(({ kind, text }) => (kind === 'limit' ? outlineFault(text).groups.flat() : [])),
-  );
-  return nodes.filter(
+export function listReadable(snapshot: Snapshot): readonly NodeView[] {
+  const isLimited = (id: string): boolean => listFaultsOn(id, snapshot).some(({ kind }) => kind === 'limit');
+  return snapshot.nodes.filter(
     ({ id, state, role, address }) =>
-      state === 'running' && role !== null && address.direct !== null && !limited.has(id),
+      state === 'running' && role !== null && address.direct !== null && !isLimited(id),
   );
 }
 

@@ -1,6 +1,7 @@
 /** What a click on a node or a link offers at one moment, and the story that follows from a choice. */
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { isDrop } from './command.ts';
 import { findFrame, isAtRest, type Frame, type Recording } from './recording.ts';
 import { findKey, type Step, type Story } from './story.ts';
 
@@ -68,11 +69,13 @@ export function listLinkActions(frame: Frame, a: NodeId, b: NodeId): readonly Ac
   const { cuts, delays } = readLink(frame, a, b);
   const heal = (ids: readonly string[]): string => `heal ${ids.join(' ')}`;
   // The end of an isolation heals other links too, so the label names it.
-  const isolation = frame.snapshot.faults.find(({ id, kind }) => kind === 'isolate' && cuts.includes(id));
+  const isolation = frame.snapshot.faults.find(
+    ({ id, kind }) => kind === 'isolate' && cuts.includes(id),
+  )?.params;
   const actions = [
     cuts.length === 0
       ? { label: 'Cut', line: `cut ${a},${b}:${a},${b}` }
-      : { label: isolation?.text.replace('isolate', 'Reconnect') ?? 'Heal', line: heal(cuts) },
+      : { label: isolation?.kind === 'isolate' ? `Reconnect ${isolation.node}` : 'Heal', line: heal(cuts) },
     delays.length === 0
       ? { label: 'Slow down', line: `link ${a}:${b} --both --delay 200ms` }
       : { label: 'Speed up', line: heal(delays) },
@@ -87,7 +90,7 @@ export function branchStory(recording: Recording, atMs: number, line: string): S
   const kept = story.steps.slice(0, findFrame(recording, atMs).steps);
   const sinceMs = atMs - (steps[kept.length - 1]?.atMs ?? recording.startMs);
   // Heartbeats travel at rest too, and one can be dropped only before it arrives.
-  const canWait = isAtRest(recording, atMs) && !line.startsWith('drop ');
+  const canWait = isAtRest(recording, atMs) && !isDrop(line, story.setup);
   const step: Step = { line, afterMs: canWait ? null : Math.floor(sinceMs) };
   return { setup: story.setup, steps: [...kept, step] };
 }

@@ -71,7 +71,7 @@ export class PlayCluster {
       entrances: { addresses: [] },
       links: [],
       faults: world.faults.map(({ id, params }) => {
-        return { id, kind: params.kind, text: formatFault(params), sinceMs: 0, untilMs: null, hit };
+        return { id, kind: params.kind, text: formatFault(params), params, sinceMs: 0, untilMs: null, hit };
       }),
     });
   }

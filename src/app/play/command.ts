@@ -81,3 +81,8 @@ export function parseCommand(line: string, setup: Setup): PlayCommand {
     }
   }
 }
+
+/** A drop names one message of one run, so it is no command of replab, and does not fit a run with other settings. */
+export function isDrop(line: string, setup: Setup): boolean {
+  return parseCommand(line, setup).kind === 'drop';
+}

@@ -4,7 +4,7 @@
  *
  *     #v=0.5.0-1f3a9c&up=--mode+single-leader+--nodes+3&do=put+fruit+fig&do=12~kill+n1
  */
-import { parseCommand } from './command.ts';
+import { isDrop, parseCommand } from './command.ts';
 import { formatSetup, parseSetup, StoryError, type Setup } from './setup.ts';
 
 export interface Step {
@@ -40,7 +40,7 @@ function listKeys({ setup, steps }: Story): readonly string[] {
 
 /** The commands alone. Times and numbers of messages hold only for the same replicas with the same settings. */
 export function withoutTiming({ setup, steps }: Story): Story {
-  const commands = steps.filter(({ line }) => !line.startsWith('drop '));
+  const commands = steps.filter(({ line }) => !isDrop(line, setup));
   return { setup, steps: commands.map(({ line }) => ({ line, afterMs: null })) };
 }
 

@@ -3,7 +3,7 @@
  * misses every probe, and a wait for it may never end. So `expect` and the selectors give such a *slowed* node the time
  * of one commit at most. Then they warn, and go on without it, as they do without a paused node.
  */
-import { decodeFault } from '../../faults/faults.ts';
+import { listFaultsOn } from '../../faults/faults.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 
 /** The longest wait of a command that can succeed without the node. */
@@ -25,11 +25,8 @@ export function isGivenUp(node: NodeView, snapshot: Snapshot, { waitedMs, wouldF
 }
 
 /** The extra time that a fault adds to each commit of the node; null without such a fault. */
-function findSlowdownMs({ id }: NodeView, { faults }: Snapshot): number | null {
-  for (const { text } of faults) {
-    const params = decodeFault(text, [id]);
-    if (typeof params === 'string' || params.kind !== 'disk') continue;
-    if (params.trouble === 'slow' && params.node === id) return params.slowMs;
-  }
+function findSlowdownMs({ id }: NodeView, snapshot: Snapshot): number | null {
+  for (const { params } of listFaultsOn(id, snapshot))
+    if (params.kind === 'disk' && params.trouble === 'slow') return params.slowMs;
   return null;
 }

@@ -3,7 +3,7 @@ import { describeSilence, type NodeView, type Snapshot } from '../../model/snaps
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { HealthFinding } from '../../replication/status/observer.ts';
-import { decodeFault } from '../../faults/faults.ts';
+import { listFaultsOn } from '../../faults/faults.ts';
 import { advise, decodeAdvice, type Advice } from '../../lib/advice.ts';
 import type { LeaderFact } from '../control/errors/single-leader-errors.ts';
 import type { ErrorFacts, CauseFact, OnlyFacts } from '../control/errors/facts.ts';
@@ -96,11 +96,8 @@ export function lagTrouble(id: NodeId | null, snapshot: Snapshot): Trouble | nul
   return faultTrouble(lags, snapshot);
 }
 
-function faultsOn(id: NodeId, { faults }: Snapshot, kinds: readonly string[]): Snapshot['faults'] {
-  return faults.filter(({ text }) => {
-    const fault = decodeFault(text, [id]);
-    return typeof fault !== 'string' && 'node' in fault && fault.node === id && kinds.includes(fault.kind);
-  });
+function faultsOn(id: NodeId, snapshot: Snapshot, kinds: readonly string[]): Snapshot['faults'] {
+  return listFaultsOn(id, snapshot).filter(({ kind }) => kinds.includes(kind));
 }
 
 export function faultTrouble(faults: Snapshot['faults'], snapshot: Snapshot): Trouble | null {

@@ -2,8 +2,7 @@ import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseLsof } from '../../../src/cluster/proxy/process-sockets.ts';
 import { reserveHubPort } from '../../../src/cluster/servers/process/reserve-ports.ts';
-import { connectivityAmong } from '../../../src/faults/connectivity.ts';
-import type { FaultView } from '../../../src/model/snapshot.ts';
+import { connectivityUnder } from '../../../src/faults/connectivity.ts';
 import { clientEndpoint, linkName } from '../../../src/model/link-endpoint.ts';
 import { until } from '../../support/until.ts';
 import { dial, listen, startNet } from './support.ts';
@@ -37,9 +36,11 @@ test('a one-way reset ends a stream that the receiver dialled, and so it cuts bo
   const { faults, follower } = await connectFollower();
   await faults('cut n1:n2 --reset');
   await until('the reset', () => follower.error === 'ECONNRESET');
-  const views = [{ id: 'f1', kind: 'cut', text: 'cut n1:n2 --reset', sinceMs: 0 } as FaultView];
-  expect(connectivityAmong(['n1', 'n2'], [], views, 'postgres').cutBy('n2', 'n1')).toEqual(['f1']);
-  expect(connectivityAmong(['n1', 'n2'], [], views, 'replab').cutBy('n2', 'n1')).toEqual([]);
+  const active = [
+    { id: 'f1', since: 0, params: { kind: 'cut', from: ['n1'], to: ['n2'], reset: true } },
+  ] as const;
+  expect(connectivityUnder(['n1', 'n2'], active, 'postgres').cutBy('n2', 'n1')).toEqual(['f1']);
+  expect(connectivityUnder(['n1', 'n2'], active, 'replab').cutBy('n2', 'n1')).toEqual([]);
 });
 
 test('a hub gives each connection to the link of its caller, until the links are closed', async () => {

@@ -1,5 +1,6 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { snapshotToSelect, expandSelectors, selectorNames } from '../../../cluster/client/selectors.ts';
+import { isClientEndpoint, type LinkEndpoint } from '../../../model/link-endpoint.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import type { FaultKindName, FaultParams, ParamsOf } from '../../../faults/fault.ts';
@@ -162,9 +163,15 @@ function doneText({ cutsDrop }: Engine, fault: FaultParams, answer: Methods['fau
   if ('reset' in fault) return `it resets ${connections}, and refuses new ones`;
   if (fault.kind === 'link') return `it ${linkVerb(fault)} ${links}`;
   if (cutsDrop === undefined) return `it holds back all messages on ${links}`;
-  return answer.text.includes('client')
+  return listEndpoints(fault).some(isClientEndpoint)
     ? `on ${links}, it holds back the messages of clients, and drops those between nodes`
     : `it drops all messages on ${links}`;
+}
+
+/** The endpoints that a cut or a partition names. */
+function listEndpoints(fault: FaultParams): readonly LinkEndpoint[] {
+  if (fault.kind === 'partition') return fault.groups.flat();
+  return fault.kind === 'cut' ? [...fault.from, ...fault.to] : [];
 }
 
 /** A fault that only loses, copies or reorders messages does not make the link slower. */

@@ -84,7 +84,7 @@ export function findApplying(
   const [{ picture }, { nodes, options }] = [now.kind.descriptor.fields, now.snapshot];
   const faults = [...before.snapshot.faults, ...now.snapshot.faults];
   if (picture.defersApplying?.(options) === true) return 'deferred';
-  if (appliesLate(faults, node)) return 'late';
+  if (appliesLate(before.snapshot, node) || appliesLate(now.snapshot, node)) return 'late';
   const view = nodes.find(({ id, role }) => id === node && role !== null);
   const heldBack = view && picture.sketch({ ...view }, options).heldBack;
   return heldBack !== undefined && faults.length > 0 ? 'ordered' : 'at-once';

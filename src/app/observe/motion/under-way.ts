@@ -2,13 +2,13 @@ import { isFollowed, isUnderWay, listRuns, type PassingMessage } from '../../../
 import type { Connectivity } from '../../../faults/connectivity.ts';
 import { isFor } from '../../../faults/shape.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
-import type { Snapshot, FaultView } from '../../../model/snapshot.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
 import { shortenForNote, type CarriedWrite } from '../../../replication/messages/message-notes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardOf } from '../../../replication/shard.ts';
 import { findSeenPosition, findWritten, isAcknowledgedWrite } from '../anomalies.ts';
 import type { Observation, SeenOperation } from '../observation.ts';
-import { outlineFault, decodeFault } from '../../../faults/faults.ts';
+import { listFaultsOn, paramsOf } from '../../../faults/faults.ts';
 
 /** A message on its link. `position` goes from 0 at the sender to 1 at the receiver. */
 export interface Traveller {
@@ -107,8 +107,7 @@ export function listUncopied(seen: Observation, wires: Connectivity): readonly P
       picture.sketch({ ...to }, options).follows === from;
     return nodes
       .filter(
-        ({ id, role }) =>
-          id !== from && role !== null && isHeld(from, id) && !appliesLate(snapshot.faults, id),
+        ({ id, role }) => id !== from && role !== null && isHeld(from, id) && !appliesLate(snapshot, id),
       )
       .filter((to) => takesFrom(to) && picture.hasWrite!({ ...to }, at) === false)
       .map(({ id: to }): PassingMessage => ({
@@ -131,23 +130,14 @@ export function listUncopied(seen: Observation, wires: Connectivity): readonly P
 /** The delay that `lag` gives to the writes on the links to a node. Infinity: they are paused. */
 function findLinkLagMs({ faults, nodes }: Snapshot, node: NodeId): number {
   const fault = faults.findLast(({ lag }) => lag?.by === 'link' && lag.nodes.includes(node));
-  const params =
-    fault &&
-    decodeFault(
-      fault.text,
-      nodes.map(({ id }) => id),
-      [],
-    );
-  return typeof params === 'object' && params.kind === 'lag' ? (params.delayMs ?? Infinity) : 0;
+  const params = fault && paramsOf(fault, { nodes });
+  return params?.kind === 'lag' ? (params.delayMs ?? Infinity) : 0;
 }
 
 /** A fault lets the node apply writes some time after they have left their link. */
-export function appliesLate(faults: readonly FaultView[], node: NodeId): boolean {
-  return faults.some(({ kind, text, lag }) =>
-    kind === 'disk'
-      ? outlineFault(text).groups.flat().includes(node)
-      : lag?.by === 'apply' && lag.nodes.includes(node),
-  );
+export function appliesLate(snapshot: Snapshot, node: NodeId): boolean {
+  const hasDiskFault = listFaultsOn(node, snapshot).some(({ kind }) => kind === 'disk');
+  return hasDiskFault || snapshot.faults.some(({ lag }) => lag?.by === 'apply' && lag.nodes.includes(node));
 }
 
 /** The same write has the same text in every message. Without a leader, several keys have the same position. */

@@ -5,6 +5,7 @@ import { describeMoment } from '../caption.ts';
 import { examples, type Example } from '../examples.ts';
 import type { Moment } from '../moment.ts';
 import { formatSetup, parseSetup, StoryError } from '../setup.ts';
+import { isDrop } from '../command.ts';
 import { createStory, decodeLink, encodeLink, withoutTiming, type Story } from '../story.ts';
 import { judgeTask, startTask, type PlayTask } from '../task.ts';
 import { fill, find } from './dom.ts';
@@ -138,7 +139,7 @@ function changeSetting({ name, value }: HTMLInputElement): void {
   const kept = isNewCluster ? `--mode ${setup.mode} --nodes ${setup.nodes}` : formatSetup(setup);
   const story = { setup: parseSetup(`${kept} --${name} ${value}`), steps: isNewCluster ? [] : steps };
 
-  const hasDrop = story.steps.some(({ line }) => line.startsWith('drop '));
+  const hasDrop = story.steps.some(({ line }) => isDrop(line, setup));
   open(hasDrop ? withoutTiming(story) : story);
   saveAddress('pushState');
   if (hasDrop)

@@ -1,6 +1,7 @@
 /** The menu of a node, a link or a message. The clock stands still while it is open. */
 import { tag } from '../../page/markup.ts';
 import { listLinkActions, listNodeActions, type Action } from '../actions.ts';
+import { isDrop } from '../command.ts';
 import type { Moment } from '../moment.ts';
 import { fill, find } from './dom.ts';
 
@@ -50,8 +51,9 @@ function listActions({ dataset }: HTMLElement, moment: Moment): readonly [title:
 
 function openMenu(clicked: HTMLElement, moment: Moment): void {
   const [title, actions] = listActions(clicked, moment);
+  const { setup } = moment.recording.story;
   const buttons = actions.map(({ label, line }) =>
-    tag('button', { value: line }, tag('span', {}, label), !line.startsWith('drop') && tag('code', {}, line)),
+    tag('button', { value: line }, tag('span', {}, label), !isDrop(line, setup) && tag('code', {}, line)),
   );
   fill(menu, tag('div', {}, tag('h2', { id: 'menu-title' }, title), buttons));
   menu.showModal();

@@ -209,7 +209,7 @@ function drawBeside(moment: Moment, { id, suspects }: NodeView, maxCells: number
     return tag('span', { class: paint }, value, mark !== '' && tag('small', {}, mark));
   });
 
-  const isSkewed = snapshot.faults.some(({ text }) => text.startsWith(`skew ${id} `));
+  const isSkewed = snapshot.faults.some(({ params }) => params?.kind === 'skew' && params.node === id);
   const suspicion = suspects?.length ? `suspects ${suspects.join(' ')}` : null;
   const note = countdown?.name ?? (isSkewed ? 'clock +45 min' : suspicion);
   fill(

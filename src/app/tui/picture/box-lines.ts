@@ -1,7 +1,7 @@
-import { shortDuration, wholeUnits } from '../../../lib/duration.ts';
+import { exactDuration, shortDuration, wholeUnits } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
-import { outlineFault } from '../../../faults/faults.ts';
-import type { FaultView } from '../../../model/snapshot.ts';
+import { nodeOf, paramsOf } from '../../../faults/faults.ts';
+import type { FaultView, Snapshot } from '../../../model/snapshot.ts';
 import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
 import { isClientEndpoint } from '../../../model/link-endpoint.ts';
 import { findWritten, listPossibleWrites, listSources } from '../../observe/anomalies.ts';
@@ -268,7 +268,7 @@ export function listNodeNotes(
       `${count(pending, 'write')} waiting`,
       `${pending} waiting`,
     ),
-    ...snapshot.faults.flatMap((fault) => warn(true, ...describeNodeFault(fault, id))),
+    ...snapshot.faults.flatMap((fault) => warn(true, ...describeNodeFault(fault, id, snapshot))),
     ...warn(hints > 0, `holds ${count(hints, 'hint')}`, count(hints, 'hint')),
     ...warn(state.isReplaced === true, `still in epoch ${sketch.epoch}`, `epoch ${sketch.epoch}`),
   ];
@@ -276,14 +276,19 @@ export function listNodeNotes(
 }
 
 /** Forms of a note about a fault inside this node, the longest first. The offset of a clock has a note of its own. */
-function describeNodeFault({ kind, text, lag }: FaultView, id: string): readonly string[] {
-  if (lag?.nodes.includes(id) === true) {
-    const [verb, time] = [lag.by === 'apply' ? 'applies' : 'receives', text.split(' ').at(-1)];
-    return [time === '--pause' ? `${verb} nothing` : `${verb} ${time} late`, labelLag(text)];
+function describeNodeFault(fault: FaultView, id: string, snapshot: Snapshot): readonly string[] {
+  const params = paramsOf(fault, snapshot);
+  if (params?.kind === 'lag' && fault.lag?.nodes.includes(id) === true) {
+    const verb = fault.lag.by === 'apply' ? 'applies' : 'receives';
+    const effect = params.delayMs === null ? 'nothing' : `${exactDuration(params.delayMs)} late`;
+    return [`${verb} ${effect}`, labelLag(params)];
   }
-  if (!outlineFault(text).groups.flat().includes(id)) return [];
-  if (kind === 'skew') return text.includes('drift') ? ['clock drifts'] : [];
-  return kind === 'limit' || kind === 'disk'
-    ? [text.replace(/ \S+/, '').replaceAll('--', ''), `${kind} fault`]
-    : [];
+
+  if (params === null || nodeOf(params) !== id) return [];
+  if (params.kind === 'skew')
+    return params.driftPercent === 0 && params.monotonicDriftPercent === 0 ? [] : ['clock drifts'];
+  if (params.kind === 'limit') return [`limit ${params.perS}/s`, 'limit fault'];
+  if (params.kind !== 'disk') return [];
+  const time = params.trouble === 'slow' ? ` ${exactDuration(params.slowMs)}` : '';
+  return [`disk ${params.trouble}${time}`, 'disk fault'];
 }

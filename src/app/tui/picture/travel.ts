@@ -170,7 +170,7 @@ export class LinkLoads {
   #findLastDrawn(id: NodeId): number {
     const { kind, snapshot, nodes, shards } = this.#story;
     const isLate =
-      appliesLate(snapshot.faults, id) || kind.descriptor.fields.picture.defersApplying?.(snapshot.options);
+      appliesLate(snapshot, id) || kind.descriptor.fields.picture.defersApplying?.(snapshot.options);
     if (!kind.rules.hasCommonLog || shards.length > 1 || isLate) return Infinity;
     return nodes.find((one) => one.id === id)?.sketch.log?.length ?? Infinity;
   }
@@ -213,7 +213,7 @@ export class LinkLoads {
     const { kind, snapshot, wires, shards } = this.#story;
     const behind = to.view.behind ?? 0;
     if (behind === 0 || this.isMoment) return null;
-    const isLate = appliesLate(snapshot.faults, to.id);
+    const isLate = appliesLate(snapshot, to.id);
     const { log, follows } = to.sketch;
     // A follower that has given its link up names no leader.
     const isFollower = kind.rules.hasCommonLog && !to.leads && (follows ?? from.id) === from.id;

@@ -32,7 +32,7 @@ import type { NodeHits } from '../nodes/node-hits.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import type { Engine } from '../../servers/kind.ts';
 import type { RunningCluster } from '../cluster.ts';
-import { connectivityAmong } from '../../../faults/connectivity.ts';
+import { connectivityUnder } from '../../../faults/connectivity.ts';
 import { findLag } from '../../../faults/lag.ts';
 import { majorityOf } from '../../../replication/quorum.ts';
 
@@ -124,6 +124,7 @@ export class FaultControl {
       id: fault.id,
       kind: fault.params.kind,
       text: formatFault(fault.params),
+      params: fault.params,
       sinceMs: Math.round(this.#since.get(fault.id) ?? 0),
       untilMs: this.#endings.of(fault.id),
       ...viewEffects(fault, counted, this.#world.hits),
@@ -133,8 +134,8 @@ export class FaultControl {
 
   /** Which nodes reach each other, in both directions, under the faults in force. Nodes notice a cut only after a timeout. */
   readCuts(): (a: NodeId, b: NodeId) => boolean {
-    const { regions, engine } = this.#world;
-    const { cutBy } = connectivityAmong(this.#ids, regions, this.views(nothingCounted), engine.name);
+    const { record, engine } = this.#world;
+    const { cutBy } = connectivityUnder(this.#ids, record.now.faults, engine.name);
     return (a, b) => cutBy(a, b).length + cutBy(b, a).length === 0;
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LinkConditions } from '../../../../src/faults/shape.ts';
+import type { LinkConditions } from '../../../../src/model/fault-params.ts';
 import type { ModeOptions } from '../../../../src/replication/protocol.ts';
 import { singleLeaderStage, type SingleLeaderStage } from '../../../../src/verify/sim/single-leader/stage.ts';
 

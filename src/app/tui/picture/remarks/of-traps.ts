@@ -1,5 +1,5 @@
 import type { ParamsOf } from '../../../../faults/fault.ts';
-import { decodeFault } from '../../../../faults/faults.ts';
+import { paramsOf } from '../../../../faults/faults.ts';
 import type { TrapEffect } from '../../../../model/commit.ts';
 import type { FaultView } from '../../../../model/snapshot.ts';
 import { shortenStatement } from '../../../../model/trap-words.ts';
@@ -47,7 +47,7 @@ export function tellTrap(story: PictureStory): Remark | null {
   const armed = story.snapshot.faults.findLast(({ trap }) => trap?.fired === null);
   const fired = story.firedTraps.at(-1);
   if (fired !== undefined && fired.sinceMs >= (armed?.sinceMs ?? 0)) return tellHit(fired, story);
-  const params = armed && decodeTrap(armed);
+  const params = armed && readTrap(armed, story);
   if (!params) return null;
   const left = params.nth - armed.trap!.passed;
   const which = params.match === null ? '' : ` that matches "${showText(params.match, 30, story)}"`;
@@ -61,7 +61,7 @@ export function tellTrap(story: PictureStory): Remark | null {
 /** A command of replab is named as its row shows it, and not as the node got it. */
 function tellHit(fault: FaultView, story: PictureStory, command?: SeenOperation): Remark | null {
   const { node, statement } = fault.trap!.fired!;
-  const params = decodeTrap(fault);
+  const params = readTrap(fault, story);
   const [who, shown] =
     command === undefined
       ? ['the client', `"${showText(shortenStatement(statement), 60, story)}"`]
@@ -72,7 +72,7 @@ function tellHit(fault: FaultView, story: PictureStory, command?: SeenOperation)
   return params && { level: 'caution', text: effectWords[params.effect].did(node, shown, who) };
 }
 
-function decodeTrap({ text }: FaultView): ParamsOf<'trap'> | null {
-  const params = decodeFault(text, []);
-  return typeof params !== 'string' && params.kind === 'trap' ? params : null;
+function readTrap(fault: FaultView, { snapshot }: PictureStory): ParamsOf<'trap'> | null {
+  const params = paramsOf(fault, snapshot);
+  return params?.kind === 'trap' ? params : null;
 }
