@@ -45,8 +45,8 @@ export class OnTerminal<T> {
     const { stdin, stdout, signal } = this.#io;
     const onResize = (): void => {
       this.#resize(sizeOf(stdout));
-      // React would take the new lines a moment later, and Ink would first draw the old ones, which may now wrap.
-      this.#ink?.rerender(createElement(App, { stage: this.#stage }));
+      // Ink would first draw the old lines, which may now wrap. And a terminal that grows can show old cells again.
+      this.#redraw();
     };
     const onAbort = (): void => this.fail(signal.reason);
     // This listener has to run before that of Ink, because the lines must fit when Ink lays them out again.

@@ -61,7 +61,9 @@ class FakeTty extends Writable {
   async lines(): Promise<readonly string[]> {
     await new Promise<void>((resolve) => this.#emulator.write('', resolve));
     const { active } = this.#emulator.buffer;
-    return Array.from({ length: this.rows }, (_, y) => active.getLine(y)!.translateToString().trimEnd());
+    return Array.from({ length: this.rows }, (_, y) =>
+      active.getLine(y)!.translateToString(false, 0, this.columns).trimEnd(),
+    );
   }
 }
 
