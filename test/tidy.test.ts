@@ -212,7 +212,6 @@ describe('files', () => {
       // A snapshot records its engine, and the playground simulates only this one.
       'src/app/play/cluster.ts',
       'src/cluster/load/setup.ts',
-      'src/faults/connectivity.ts',
       'src/model/spec.ts',
     ]);
   });

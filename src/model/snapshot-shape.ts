@@ -1,5 +1,5 @@
 import { assert } from '../lib/assert.ts';
-import { objectShape, scalar, unknownShape, type ValueShape } from '../lib/shape.ts';
+import { objectShape, scalar, type ScalarType, type ValueShape } from '../lib/shape.ts';
 import { allModes, replicationModes } from '../replication/modes.ts';
 import {
   conflictHandlings,
@@ -87,11 +87,28 @@ const hit: Fields<HitView> = {
   counts: { kind: 'record', of: number },
 };
 
+/** A fault has only the parameters of its kind, so all but `kind` are optional. */
+const faultParams: Readonly<Record<string, ValueShape>> = {
+  kind: text,
+  ...optionalFields('string', 'node from to groups preset target lanes classes trouble effect match ending'),
+  ...optionalFields('number', 'delayMs jitterMs bytesPerSecond loss duplicate reorder perS slowMs nth'),
+  ...optionalFields('number', 'offsetMs driftPercent monotonicDriftPercent'),
+  ...optionalFields('boolean', 'reset both pipeline'),
+  latency: { kind: 'object', fields: { name: text, scale: number }, isOptional: true },
+  links: { kind: 'object', fields: { from: text, to: text, delayMs: number, only: text }, isOptional: true },
+};
+
+function optionalFields(type: ScalarType, names: string): Readonly<Record<string, ValueShape>> {
+  return Object.fromEntries(
+    names.split(' ').map((name) => [name, { kind: 'scalar', type, isOptional: true }]),
+  );
+}
+
 const fault: Fields<FaultView> = {
   id: text,
   kind: text,
   text,
-  params: unknownShape,
+  params: { kind: 'object', fields: faultParams, isOptional: true },
   sinceMs: number,
   untilMs: number,
   hit: objectShape(hit),
