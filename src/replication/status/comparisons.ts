@@ -162,8 +162,11 @@ export class Comparisons {
     result: Outcome['result'],
     atMs: number,
   ): void {
-    const isOutdated = point !== samples[0]?.point && (at ?? 0) < (this.#outcomes.get(disk)?.at ?? 0);
+    const last = this.#outcomes.get(disk);
+    const isOutdated = point !== samples[0]?.point && (at ?? 0) < (last?.at ?? 0);
     if (!isOutdated) this.#outcomes.set(disk, { result, at, atMs });
+    // A node that is cut off may offer only older points than its last match. It is still being compared.
+    else if (result === 'same' && last?.result === 'same') this.#outcomes.set(disk, { ...last, atMs });
   }
 
   /** Two nodes can differ at a point for which the reference has shown no digest. */
