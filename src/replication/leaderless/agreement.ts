@@ -84,7 +84,7 @@ function compareContents(
     return { contents: 'unknown', ...found, clause: 'not all of them answer' };
   return found === noDifference
     ? { contents: 'equal', ...found, clause: 'all of them agree' }
-    : { contents: 'behind', ...found, clause: 'some writes have yet to reach all of them' };
+    : { contents: 'behind', ...found, clause: 'new writes are on their way' };
 }
 
 function listDiffering({ id, status }: Answer, all: readonly Answer[]): readonly NodeId[] {

@@ -2,8 +2,9 @@
  * Remembers the writes that a leaderless cluster has lost, because its nodes agree again afterwards. With `versions=lww`,
  * n1 takes "Oslo" and n2 takes "Lima" during a cut. After a repair all nodes have "Lima", and only a counter tells of "Oslo".
  */
-import { count, someOf } from '../../lib/text.ts';
+import { someOf } from '../../lib/text.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
+import { describeConflictLosses } from '../status/conflict-losses.ts';
 import type { HealthNote, SeenNode } from '../status/observer.ts';
 import type { StaleReport } from './stale-replicas.ts';
 
@@ -54,13 +55,8 @@ export class LeaderlessLosses {
   }
 
   listNotes(rule: string): readonly HealthNote[] {
-    const notes: HealthNote[] = [];
     // Several homes discard the same version, so a sum would count it several times.
-    const discarded = Math.max(0, ...this.#discarded.values());
-    if (discarded > 0) {
-      const brief = `at least ${count(discarded, 'write')} ${discarded === 1 ? 'is' : 'are'} lost`;
-      notes.push({ text: `${brief} in conflicts (versions ${rule})`, topic: 'lost-writes', brief });
-    }
+    const notes = [...describeConflictLosses(Math.max(0, ...this.#discarded.values()), `versions ${rule}`)];
     if (this.#lostWith.size > 0)
       notes.push({
         text: `the old disk of ${someOf([...this.#lostWith])} may have had acknowledged writes that no other disk has`,

@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { ScreenModel } from '../../../src/app/tui/model.ts';
 import { buildSnapshot } from '../../../src/snapshot/build-snapshot.ts';
 import type { FaultView, Snapshot } from '../../../src/model/snapshot.ts';
-import { noRepairCounts } from '../../../src/replication/status/repair-counts.ts';
+import { firstLayout } from '../../../src/replication/layout.ts';
+import { statusOf as leaderlessStatus } from '../../replication/leaderless/statuses.ts';
 import type { Comparison } from '../../../src/replication/status/observer.ts';
 import { at, node, sample, silent } from '../../cluster/client/sample.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
@@ -182,25 +183,40 @@ describe('a single leader', () => {
   });
 });
 
-test('without a leader, a node that is cut off misses the writes of the others', () => {
-  const ids = ['n1', 'n2', 'n3'];
-  const snapshotAt = (tMs: number): Snapshot => {
-    const statusOf = (id: string) => ({
-      ...{ stopped: null, pending: 0, suspects: [], heard: ids, keys: 3, repairs: 0, layout: 1, round: null },
-      ...{ tombstones: 0, leftover: 0, antiEntropy: { ...noRepairCounts, rounds: 0 } },
-      written: id === 'n1' ? 0 : tMs / 20,
-      shared: Object.fromEntries(ids.map((other) => [other, id === 'n1' ? 1 : 2])),
-      hints: { held: {}, created: 0, delivered: 0, expired: 0, moved: 0 },
-    });
-    const faults = tMs > 2000 ? [fault('f1', 'isolate n1')] : [];
-    const nodes = ids.map((id) => observed(id, statusOf(id)));
-    return buildSnapshot(
-      observations(nodes, { mode: 'leaderless', tMs, faults }, { options: { n: '3', w: '2', r: '2' } }),
-    );
-  };
-  const model = watch(until(6000, snapshotAt));
-  expect(rowOf(model, 'n1')).toBe('n1 ○ replica ◄ ~400 missed ~3.8s not compared');
-  expect(rowOf(model, 'n2')).toBe('n2 ○ replica ◄ ~0 missed not compared');
+describe('without a leader', () => {
+  /** n1 is isolated after 2 s. Each other node makes 50 writes a second. */
+  function watchIsolation(
+    ids: readonly string[],
+    options: Readonly<Record<string, string>>,
+    layout = firstLayout(ids),
+  ) {
+    const snapshotAt = (tMs: number): Snapshot => {
+      const statusOf = (id: string) =>
+        leaderlessStatus({
+          heard: ids,
+          written: id === 'n1' ? 0 : tMs / 20,
+          shared: Object.fromEntries(ids.map((other) => [other, id === 'n1' ? 1 : 2])),
+        });
+      const faults = tMs > 2000 ? [fault('f1', 'isolate n1')] : [];
+      const nodes = ids.map((id) => observed(id, statusOf(id)));
+      const cluster = { options, readConfiguration: () => ({ options, layout }) };
+      return buildSnapshot(observations(nodes, { mode: 'leaderless', tMs, faults }, cluster));
+    };
+    return watch(until(6000, snapshotAt));
+  }
+
+  test('a node that is cut off misses the writes of the others', () => {
+    const model = watchIsolation(['n1', 'n2', 'n3'], { n: '3', w: '2', r: '2' });
+    expect(rowOf(model, 'n1')).toBe('n1 ○ replica ◄ ~400 missed ~3.8s not compared');
+    expect(rowOf(model, 'n2')).toBe('n2 ○ replica ◄ ~0 missed not compared');
+  });
+
+  test('it misses only the writes of its share of the keys, also with replica counts by region', () => {
+    const ids = ['n1', 'n2', 'n3', 'n4'];
+    const layout = { ...firstLayout(ids), regions: { n1: 'eu', n2: 'us', n3: 'eu', n4: 'us' } };
+    const model = watchIsolation(ids, { n: 'eu:1,us:1', w: '1', r: '1' }, layout);
+    expect(rowOf(model, 'n1')).toBe('n1 ○ replica ◄ ~300 missed ~3.8s not compared');
+  });
 });
 
 describe('the rows of events', () => {

@@ -58,7 +58,7 @@ test('says that contents are equal only if all nodes answer', () => {
   expect(look(pump)).toMatchObject({
     contents: 'behind',
     difference: expect.stringMatching(/^n\d and n\d have different versions of some keys$/),
-    summary: expect.stringContaining('some writes have yet to reach all of them'),
+    summary: expect.stringContaining('new writes are on their way'),
   });
   expect(look(pump, {}, ['n3'])).toMatchObject({
     contents: 'unknown',

@@ -121,10 +121,10 @@ function listNotesAfterConflict(options: Readonly<Record<string, string>>, isCut
 
 test('a write that loses a conflict counts once, also after the nodes have restarted', () => {
   expect(listNotesAfterConflict({ versions: 'lww' })).toEqual([
-    'at least 1 write is lost in conflicts (versions lww)',
+    'at least 1 write is lost to a conflict (versions lww)',
   ]);
   expect(listNotesAfterConflict({ versions: 'single' })).toEqual([
-    'at least 1 write is lost in conflicts (versions single)',
+    'at least 1 write is lost to a conflict (versions single)',
   ]);
 });
 

@@ -12,7 +12,7 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import { listDivergedFindings, type ComparedData } from '../../status/comparisons.ts';
-import type { ConflictReport, HealthNote, ReportedFinding } from '../../status/observer.ts';
+import type { ReportedFinding } from '../../status/observer.ts';
 import { successorOf } from '../../single-leader/operator/promotion.ts';
 import { rowOfPolicy } from '../data/policies.ts';
 import { movingHome } from '../homes.ts';
@@ -69,14 +69,6 @@ export function listRegionFindings(round: RegionRound, data: ComparedData): read
 /** The number of keys with an unresolved conflict (several values), on the node that has the most. */
 export function countOpen({ answered }: RegionRound): number {
   return Math.max(0, ...answered.map(({ status }) => status.totals.open));
-}
-
-/** A note, and no finding: the cluster does what its policy says, so its health and the exit codes stay as they are. */
-export function describeLosers({ lostAtLeast, policy }: ConflictReport): readonly HealthNote[] {
-  if (lostAtLeast === 0) return [];
-  const brief = `at least ${count(lostAtLeast, 'write')} ${lostAtLeast === 1 ? 'is' : 'are'} lost`;
-  const cause = lostAtLeast === 1 ? 'a conflict' : 'conflicts';
-  return [{ text: `${brief} to ${cause} (${policy})`, topic: 'lost-writes', brief }];
 }
 
 /** One finding if the changes of an active region (online, with a leader) cannot reach another active one. */

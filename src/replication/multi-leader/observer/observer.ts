@@ -16,6 +16,7 @@ import {
   noDifference,
 } from '../../status/observer.ts';
 import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
+import { describeConflictLosses } from '../../status/conflict-losses.ts';
 import type { DiskId } from '../../node-id.ts';
 import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../causality/version-vector.ts';
@@ -23,7 +24,7 @@ import { rowOfPolicy, type PolicyName } from '../data/policies.ts';
 import { multiLeaderSettings } from '../settings.ts';
 import { SoleCopies } from '../sole-copies.ts';
 import { noTraffic, type ChangeTraffic, type ConflictLosers, type MultiLeaderStatus } from '../status.ts';
-import { countOpen, describeLosers, findUnlinked, listRegionFindings } from './findings.ts';
+import { countOpen, findUnlinked, listRegionFindings } from './findings.ts';
 import {
   countLostChanges,
   findBacklog,
@@ -173,7 +174,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
                 topic: 'lost-writes',
               } as const,
             ]),
-        ...describeLosers(conflicts),
+        ...describeConflictLosses(conflicts.lostAtLeast, policy),
         ...copies.notes,
         ...(open === 0 || rowOfPolicy(policy).usesHandler === true
           ? []
