@@ -32,7 +32,7 @@ import { describeFilter } from '../servers/setting-table.ts';
 import type { SupervisorKind } from './supervisor-kind.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
 import { readEvent } from '../../model/event.ts';
-import { logTroubles } from './status/trouble-events.ts';
+import { logStateChanges } from './status/state-events.ts';
 import { Pacer } from './lag/pacer.ts';
 
 /** The parts of a running cluster. */
@@ -115,7 +115,7 @@ export async function createCluster(
   const regions = regionNames(spec.regions);
   const faults = new FaultControl({ ...world, pacer, kind, engine, regions, nodes, nowMs });
   const parts = { spec, kind, nodes, roster, sampler, record, events, faults, observer };
-  logTroubles(parts);
+  logStateChanges(parts);
   const operator = kind.createOperator(parts);
   const loads = new Loads(world);
   const cluster: RunningCluster = {

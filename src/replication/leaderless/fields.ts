@@ -16,7 +16,7 @@ function fill<T>(names: readonly string[], value: T): Readonly<Record<string, T>
 }
 
 export const missingWritesGauge = createGauge('Writes that each node lacks, at least', 'writes', [
-  'missingWrites',
+  'missingAtLeast',
 ]);
 
 /** The fields of snapshots for a cluster without a leader, and their form in tables. */
@@ -80,7 +80,7 @@ export const leaderlessFields: ModeFields = {
       },
     },
     { name: 'isStale', shape: scalar('boolean') },
-    { name: 'missingWrites', shape: scalar('number') },
+    { name: 'missingAtLeast', shape: scalar('number') },
     {
       name: 'repairs',
       shape: scalar('number'),
@@ -121,8 +121,8 @@ export const leaderlessFields: ModeFields = {
   ],
 };
 
-export function sketchStaleness({ isStale, missingWrites = 0 }: Staleness): Pick<ReplicaSketch, 'lag'> {
-  return isStale === true ? { lag: { amount: missingWrites, isLowerBound: true } } : {};
+export function sketchStaleness({ isStale, missingAtLeast = 0 }: Staleness): Pick<ReplicaSketch, 'lag'> {
+  return isStale === true ? { lag: { amount: missingAtLeast, isLowerBound: true } } : {};
 }
 
 function showHintCounts(replica: ShownReplica): Cell {

@@ -38,11 +38,11 @@ export interface Staleness {
   /** It has lacked a write for longer than an ordinary lag, or may lack one, because its data differ from another home's. */
   readonly isStale?: boolean;
   /** A lower bound of the writes that a stale replica lacks. A write that another one has replaced does not count. */
-  readonly missingWrites?: number;
+  readonly missingAtLeast?: number;
 }
 
 export interface StaleReport {
-  /** `missingWrites` of each stale node. */
+  /** `missingAtLeast` of each stale node. */
   readonly missing: ReadonlyMap<NodeId, number>;
   /** The nodes that have just lost a disk with writes that no other home had. */
   readonly lostWith: readonly NodeId[];
@@ -220,7 +220,7 @@ function countMissingKeys(own: Contents, other: Contents): number {
 }
 
 export function viewStaleness(node: NodeId, { missing }: StaleReport): Staleness {
-  return { isStale: missing.has(node), missingWrites: missing.get(node) ?? 0 };
+  return { isStale: missing.has(node), missingAtLeast: missing.get(node) ?? 0 };
 }
 
 export function listStaleFindings({ missing }: StaleReport): readonly ReportedFinding[] {

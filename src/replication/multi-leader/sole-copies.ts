@@ -10,7 +10,7 @@ import type { HealthNote, ShardReport } from '../status/observer.ts';
 export interface CopyReport {
   readonly soleCopies: NonNullable<ShardReport['soleCopies']>;
   /** The largest of the amounts that only a silent node has; 0 if none is known. */
-  readonly unavailable: number;
+  readonly missingAtLeast: number;
   readonly notes: readonly HealthNote[];
 }
 
@@ -40,15 +40,15 @@ export class SoleCopies<Holding> {
 
     const silent = Object.entries(soleCopies).filter(([id, amount]) => amount > 0 && !answers.has(id));
     const [worst] = silent.toSorted((a, b) => b[1] - a[1]);
-    if (worst === undefined) return { soleCopies, unavailable: 0, notes: [] };
-    const [id, unavailable] = worst;
-    const had = `${id} had at least ${this.#format(unavailable)}`;
+    if (worst === undefined) return { soleCopies, missingAtLeast: 0, notes: [] };
+    const [id, missingAtLeast] = worst;
+    const had = `${id} had at least ${this.#format(missingAtLeast)}`;
     const note: HealthNote = {
       text: `${had} that no other running node has`,
       topic: 'writes-at-risk',
       brief: `only ${had}`,
     };
-    return { soleCopies, unavailable, notes: [note] };
+    return { soleCopies, missingAtLeast, notes: [note] };
   }
 
   forget(): void {

@@ -194,12 +194,12 @@ export class Comparisons {
 }
 
 /** The nodes that are not known to have diverged; all of them if each one has. */
-export function preferSound<T extends { readonly id: NodeId }>(
+export function preferNotDiverged<T extends { readonly id: NodeId }>(
   nodes: readonly T[],
   compared: ComparedData['compared'],
 ): readonly T[] {
-  const sound = nodes.filter(({ id }) => compared[id]?.result !== 'diverged');
-  return sound.length > 0 ? sound : nodes;
+  const others = nodes.filter(({ id }) => compared[id]?.result !== 'diverged');
+  return others.length > 0 ? others : nodes;
 }
 
 /** `difference` describes a divergence that shows in this round, if there is one. */

@@ -10,7 +10,7 @@ export interface ModePicture {
   /** A clause about what a failover loses, if that does not depend on the lag; else null. */
   describeFailover?(options: ClusterReport['options']): string | null;
   /** The followers that could lead if the leader failed now, the one that loses least first. Only with a single leader. */
-  listHeirs?(shard: ShownShard): readonly Heir[];
+  listFailoverCandidates?(shard: ShownShard): readonly Heir[];
   /** The share of all keys that a node keeps, on average. The default is 1. */
   measureShareOfKeys?(options: ClusterReport['options'], nodes: readonly NodeId[]): number;
   /** With these options, a replica applies an entry only some time after it has stored it. */

@@ -41,7 +41,7 @@ test('servers have only the fields that they can report', () => {
     'suspects',
     'differsFrom',
     'isStale',
-    'missingWrites',
+    'missingAtLeast',
     'siblings',
   ]);
 });

@@ -9,11 +9,11 @@ import { findLeader, findSilentLeader, formatCount, measureLag } from './lag.ts'
 export function describeFailover(scene: Scene): readonly Span[] {
   const { kind, snapshot, wires } = scene;
   const { picture } = kind.descriptor.fields;
-  if (picture.listHeirs === undefined) return [];
+  if (picture.listFailoverCandidates === undefined) return [];
   const fixed = picture.describeFailover?.(snapshot.options) ?? null;
   if (fixed !== null) return [fixed];
 
-  const heirs = picture.listHeirs({
+  const heirs = picture.listFailoverCandidates({
     ...snapshot.health.shards[0]!,
     cluster: { ...snapshot },
     replicas: snapshot.nodes.filter(({ role }) => role !== null).map((node) => ({ ...node })),

@@ -63,7 +63,7 @@ const quorumFields: ModeFields = {
   cluster: {},
   replica: [
     ...leaderlessFields.replica.filter(({ name }) =>
-      ['suspects', 'differsFrom', 'isStale', 'missingWrites'].includes(name),
+      ['suspects', 'differsFrom', 'isStale', 'missingAtLeast'].includes(name),
     ),
     {
       name: 'siblings',

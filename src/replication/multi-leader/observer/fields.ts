@@ -24,14 +24,14 @@ function countField(name: keyof RegionReplicaReport, means: string): ReplicaFiel
 }
 
 /** `behind` compares only the nodes that answer, so it is too small while a silent node has changes that all others lack. */
-export function sketchUnavailable({ behind, unavailable }: ShownReplica): Pick<ReplicaSketch, 'lag'> {
-  if (!unavailable) return {};
-  return { lag: { amount: Math.max(Number(behind), Number(unavailable)), isLowerBound: true } };
+export function sketchMissing({ behind, missingAtLeast }: ShownReplica): Pick<ReplicaSketch, 'lag'> {
+  if (!missingAtLeast) return {};
+  return { lag: { amount: Math.max(Number(behind), Number(missingAtLeast)), isLowerBound: true } };
 }
 
 /** The lag of a node in tables: `59`, or `59+` for a lower bound. */
 export function formatBehind(replica: ShownReplica, format: (lag: unknown) => string = String): Cell {
-  const { lag } = sketchUnavailable(replica);
+  const { lag } = sketchMissing(replica);
   if (lag) return { text: `${format(lag.amount)}+`, paint: 'caution' };
   return replica['behind'] === 0 ? '-' : { text: format(replica['behind'] ?? '?'), paint: 'caution' };
 }
@@ -48,19 +48,19 @@ export const multiLeaderFields: ModeFields = {
   picture: {
     lagUnit: 'change',
     sketch(replica, options) {
-      const { have, held, conflicts, unavailable = 0 } = replica as unknown as RegionReplicaReport;
+      const { have, held, conflicts, missingAtLeast = 0 } = replica as unknown as RegionReplicaReport;
       const length = Object.values(have).reduce((sum, changes) => sum + changes, 0);
       const isOffline = (options['offline'] ?? '')
         .split(',')
         .includes(String(replica['region'] ?? replica['id']));
       const notes = [
         ...noteIf(isOffline, 'offline'),
-        ...noteIf(unavailable > 0, `lacks ${unavailable} or more`, 'lag'),
+        ...noteIf(missingAtLeast > 0, `lacks ${missingAtLeast} or more`, 'lag'),
         ...noteIf(held > 0, `holds ${held} back`),
       ];
       return {
         log: { length, unit: 'change', isForked: false },
-        ...sketchUnavailable(replica),
+        ...sketchMissing(replica),
         have,
         conflicts,
         heldBack: held,
@@ -94,7 +94,7 @@ export const multiLeaderFields: ModeFields = {
       cell: ({ sendsTo }) => someOf(sendsTo as readonly string[]) || '-',
     },
     { ...countField('behind', 'changes that another node has, and this one lacks'), cell: formatBehind },
-    { name: 'unavailable', shape: scalar('number') },
+    { name: 'missingAtLeast', shape: scalar('number') },
     countField('held', 'changes that have arrived, and wait for their causes'),
     countField('conflicts', 'the conflicts that its region has found'),
     {

@@ -53,7 +53,7 @@ export interface RegionReplicaReport extends ReplicaReport, Pick<MultiLeaderStat
   readonly sendsTo: readonly string[];
   readonly conflicts: number;
   /** A lower bound of the changes that it lacks and only a silent node has. `behind` leaves them out. Older recordings lack it. */
-  readonly unavailable?: number;
+  readonly missingAtLeast?: number;
 }
 
 /** The fields that this mode adds to a snapshot. */
@@ -155,7 +155,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       soleCopies: copies.soleCopies,
       conflicts,
       replicas: Object.fromEntries(
-        answered.map((node) => [node.id, reportReplica(node, round, copies.unavailable)]),
+        answered.map((node) => [node.id, reportReplica(node, round, copies.missingAtLeast)]),
       ),
     };
     const lost = answered.length < nodes.length ? null : countLostChanges(round, this.#seen);
@@ -252,7 +252,7 @@ function reportRegions(
   };
 }
 
-function reportReplica(node: RegionNode, round: RegionRound, unavailable: number): RegionReplicaReport {
+function reportReplica(node: RegionNode, round: RegionRound, missingAtLeast: number): RegionReplicaReport {
   const { role, keys, suspects, stopped, pending, held, traffic, totals, ...status } = node.status;
   const region = round.regions.find(({ nodes }) => nodes.includes(node.id))!;
   const troubles: Record<RegionTrouble, boolean> = {
@@ -267,7 +267,7 @@ function reportReplica(node: RegionNode, round: RegionRound, unavailable: number
   return {
     role,
     behind: countLacking(totals.have, round.all),
-    unavailable,
+    missingAtLeast,
     troubles: Object.entries(troubles).flatMap(([name, applies]) => (applies ? [name] : [])),
     keys,
     suspects,

@@ -2,7 +2,7 @@ import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { pluralOf, someOf } from '../../../lib/text.ts';
 import type { ModeFields, ReplicaField } from '../../status/observer.ts';
-import { formatBehind, multiLeaderFields, sketchUnavailable } from '../observer/fields.ts';
+import { formatBehind, multiLeaderFields, sketchMissing } from '../observer/fields.ts';
 import type { MeshReplicaReport } from './observer.ts';
 import type { MeshSource } from './status.ts';
 import { listOfflineNodes } from './topology.ts';
@@ -26,8 +26,8 @@ export function listMeshFields(unit: string): ModeFields {
     },
     picture: {
       lagUnit: unit,
-      sketch: ({ id, behind, unavailable, sources, have }, options) => ({
-        ...sketchUnavailable({ behind, unavailable }),
+      sketch: ({ id, behind, missingAtLeast, sources, have }, options) => ({
+        ...sketchMissing({ behind, missingAtLeast }),
         have: have as MeshReplicaReport['have'],
         isOffline: listOfflineNodes(options).includes(String(id)),
         notes: [
@@ -35,14 +35,14 @@ export function listMeshFields(unit: string): ModeFields {
           ...(sources as readonly MeshSource[]).flatMap(({ node, halt }) =>
             noteIf(halt !== null, `halted at ${node}`),
           ),
-          ...noteIf(Number(unavailable) > 0, `lacks ${formatLag(unavailable)} or more`, 'lag'),
+          ...noteIf(Number(missingAtLeast) > 0, `lacks ${formatLag(missingAtLeast)} or more`, 'lag'),
           ...noteIf(Number(behind) > 0, `${formatLag(behind)} behind`, 'lag'),
         ],
       }),
     },
     cluster: { regions: multiLeaderFields.cluster['regions']!, origins: numbers, unit: text },
     replica: [
-      ...multiLeaderFields.replica.filter(({ name }) => ['sendsTo', 'have', 'unavailable'].includes(name)),
+      ...multiLeaderFields.replica.filter(({ name }) => ['sendsTo', 'have', 'missingAtLeast'].includes(name)),
       {
         name: 'behind',
         shape: scalar('number'),

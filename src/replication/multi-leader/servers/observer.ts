@@ -40,7 +40,7 @@ export interface MeshReplicaReport extends ReplicaReport, Pick<MeshStatus, 'sour
   readonly conflicts: number | null;
   readonly conflictKinds: MeshStatus['conflicts'];
   /** A lower bound of what it lacks and only a silent node has. `behind` leaves that out. */
-  readonly unavailable: number;
+  readonly missingAtLeast: number;
   /** Only servers with revisions have this field. */
   readonly unsent?: RevisionBacklog['unsent'];
 }
@@ -118,7 +118,7 @@ export class MeshObserver implements Observer<MeshStatus> {
       lostAtLeast: 0,
     };
     const shard = {
-      ...reportMesh(round, data, copies.unavailable),
+      ...reportMesh(round, data, copies.missingAtLeast),
       soleCopies: copies.soleCopies,
       conflicts,
     };
@@ -151,7 +151,7 @@ function countWrites({ origins, unit, keepsRevisions }: MeshRound): number | nul
   return keepsRevisions ? Math.max(0, ...ends) : ends.reduce((sum, end) => sum + end, 0);
 }
 
-function reportMesh(round: MeshRound, data: ComparedData, unavailable: number): ShardReport {
+function reportMesh(round: MeshRound, data: ComparedData, missingAtLeast: number): ShardReport {
   const { members, answered } = round;
   const { contents, ...found } = compareMesh(round);
   const writers = answered.map(({ id }) => id);
@@ -172,14 +172,16 @@ function reportMesh(round: MeshRound, data: ComparedData, unavailable: number): 
     lastWriter: null,
     writes: countWrites(round),
     roles: { leaders: writers, minority: members.slice(0, minority), majority: members.slice(minority) },
-    replicas: Object.fromEntries(answered.map((node) => [node.id, reportServer(node, round, unavailable)])),
+    replicas: Object.fromEntries(
+      answered.map((node) => [node.id, reportServer(node, round, missingAtLeast)]),
+    ),
   };
 }
 
 function reportServer(
   node: MeshNode,
   { regions, origins }: MeshRound,
-  unavailable: number,
+  missingAtLeast: number,
 ): MeshReplicaReport {
   const { keys, stopped, pending, sources, conflicts, digest } = node.status;
   const have = readPositions(node);
@@ -188,7 +190,7 @@ function reportServer(
     role: 'leader',
     ...node.backlog,
     behind: countBehind(node, origins),
-    unavailable,
+    missingAtLeast,
     troubles: [
       ...(sources.some(({ halt }) => halt !== null) ? ['halted'] : []),
       ...(offline ? ['offline'] : []),

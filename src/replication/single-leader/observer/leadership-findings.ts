@@ -6,7 +6,7 @@ import { findElectorate } from '../operator/electorate.ts';
 import { isAutomatic } from '../failover-options.ts';
 import { findShortfall } from './lag.ts';
 import type { ShortfallView } from './view.ts';
-import { preferSound, type ComparedData } from '../../status/comparisons.ts';
+import { preferNotDiverged, type ComparedData } from '../../status/comparisons.ts';
 import { aheadOf, furthestOf, newestLeader, successorOf, type AnsweredNode } from '../operator/promotion.ts';
 import { formatDistance } from './wording.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
@@ -38,7 +38,7 @@ export function judgeLeadership(
   }
 
   const able = answered.filter(({ status }) => !status.hasSubset && status.halt === null);
-  const heir = successorOf(preferSound(able, compared));
+  const heir = successorOf(preferNotDiverged(able, compared));
   // A diverged node may have a longer log than the heir. `promote` then needs `--force`.
   const promote = heir && promoteLine(seen, heir, aheadOf(heir, able) !== null);
   const vacancy = findLostMajority(seen) ?? describeVacancy(seen, heir, promote);

@@ -12,7 +12,7 @@ export function createLeaderPicture(unit: string): ModePicture {
     lagUnit: unit,
     defersApplying: (options) => options['apply'] === 'committed',
     listSetNotes,
-    listHeirs: forecastHeirs,
+    listFailoverCandidates: forecastHeirs,
     sketch(replica, options, leader) {
       const report = replica as unknown as LogReplicaReport;
       const { role, lag, copy, hasSubset, suspects } = report;

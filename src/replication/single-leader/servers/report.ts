@@ -11,7 +11,7 @@ import {
   type HealthNote,
 } from '../../status/observer.ts';
 import {
-  preferSound,
+  preferNotDiverged,
   type ComparedData,
   type Comparisons,
   type DigestSample,
@@ -330,7 +330,7 @@ function findOutdatedServer({
 /** The findings while no server leads. */
 function judgeVacancy(seen: SeenServers, compared: ComparedData['compared']): readonly ReportedFinding[] {
   const heirs = listHeirs(seen.answered, seen.lineage);
-  const [heir] = preferSound(heirs, compared);
+  const [heir] = preferNotDiverged(heirs, compared);
   if (heir === undefined) return [describeVacancy(seen, null)];
 
   // A diverged server may have a longer log than the heir. `promote` then needs `--force`.

@@ -117,7 +117,7 @@ test('the changes that only a dead leader had stay known until it returns', () =
   expect(look()).toMatchObject({ soleCopies: { n1: 0, n2: 0, n3: 3, n4: 0 }, notes: [] });
   expect(look(['n3'])).toMatchObject({
     soleCopies: { n3: 3 },
-    replicas: { n1: { behind: 0, unavailable: 3 } },
+    replicas: { n1: { behind: 0, missingAtLeast: 3 } },
     notes: [{ text: 'n3 had at least 3 changes that no other running node has', topic: 'writes-at-risk' }],
   });
   heal();

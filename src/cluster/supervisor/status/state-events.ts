@@ -15,9 +15,9 @@ type Dependencies = Pick<
   'spec' | 'kind' | 'record' | 'nodes' | 'observer' | 'sampler' | 'events'
 >;
 
-export function logTroubles(world: Dependencies): void {
+export function logStateChanges(world: Dependencies): void {
   const { spec, kind, record, sampler, events } = world;
-  const watches = Array.from({ length: spec.shards }, () => new TroubleWatch());
+  const watches = Array.from({ length: spec.shards }, () => new StateChanges());
 
   sampler.onRound((round) => {
     if (record.now.phase !== 'ready') return;
@@ -38,8 +38,8 @@ export function logTroubles(world: Dependencies): void {
   });
 }
 
-/** Remembers the troubles of one shard that have an event. A trouble ends only when a round shows that it has. */
-export class TroubleWatch {
+/** Remembers the divergences and halts of one shard that have an event. Each ends only when a round shows that it has. */
+export class StateChanges {
   /** Null stands for a divergence that no node is blamed for. */
   readonly #diverged = new Set<NodeId | null>();
   readonly #halted = new Set<NodeId>();

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { TroubleWatch } from '../../../../src/cluster/supervisor/status/trouble-events.ts';
+import { StateChanges } from '../../../../src/cluster/supervisor/status/state-events.ts';
 import type { Agreement, Comparison, ShardReport } from '../../../../src/replication/status/observer.ts';
 
 function listDivergences(...rounds: readonly (readonly [Agreement, Comparison['result']?])[]) {
-  const watch = new TroubleWatch();
+  const watch = new StateChanges();
   return rounds.map(([contents, result]) => {
     const compared = result === undefined ? {} : { n2: { result, at: 1, ageMs: 0 } };
     return watch.takeDivergences({ contents, compared } as ShardReport);
@@ -22,7 +22,7 @@ test('a divergence that blames no node lasts until the contents are equal', () =
 });
 
 test('a server halts once, also if it misses a probe, and again after it has worked or skipped', () => {
-  const watch = new TroubleWatch();
+  const watch = new StateChanges();
   const take = (replicas: object) =>
     watch
       .takeHalts({
