@@ -24,6 +24,17 @@ async function typing(...more: string[]) {
 }
 
 describe('a cluster without a leader', () => {
+  test('status names a node that lacks a write, and a wipe of the only copy', async () => {
+    const { ok } = await typing();
+    await ok('kill -c t2 n2 n3');
+    await ok('put -c t2 x 1 --w 1');
+    await ok('start -c t2 n2 n3');
+    await ok(`expect -c t2 "nodes[1].missingAtLeast = 1" --within ${longLimit}`);
+    expect(await ok('status -c t2')).toContain('n2 lacks at least 1 write');
+    await ok('kill -c t2 n1 --wipe');
+    expect(await ok('status -c t2')).toContain('the old disk of n1 may have had acknowledged writes');
+  });
+
   test('a node that was down lacks a write until a read repairs it; a minority takes no writes', async () => {
     const { ok, say } = await typing();
     await ok('kill -c t2 n3');

@@ -64,6 +64,8 @@ export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): H
     heal: ({ ids }) => whileUp().then(() => cluster.faults.heal(ids)),
     async node(params, { item }) {
       await whileUp();
+      // After a wipe, nothing but the last probe tells of the writes that only this disk had.
+      if (params.wipe === true) await cluster.sampler.fresh();
       const done = await actOn(cluster, params, (progress) => item({ progress }));
       // Clients choose nodes by the latest round, so it has to show the nodes that are back, or paused.
       if (['start', 'restart', 'resume', 'pause'].includes(params.action)) await cluster.sampler.fresh();

@@ -8,7 +8,7 @@ import { describeConflictLosses } from '../status/conflict-losses.ts';
 import type { HealthNote, SeenNode } from '../status/observer.ts';
 import type { StaleReport } from './stale-replicas.ts';
 
-interface Remembered {
+export interface RememberedLosses {
   readonly discarded: readonly (readonly [DiskId, number])[];
   readonly lostWith: readonly NodeId[];
 }
@@ -21,11 +21,12 @@ export class LeaderlessLosses {
   readonly #disks = new Map<NodeId, DiskId>();
   /** The nodes whose former disk may have had the only copy of a write. */
   #lostWith = new Set<NodeId>();
+  #hasHadKeys = false;
 
   readonly memory = {
-    dump: (): Remembered => ({ discarded: [...this.#discarded], lostWith: [...this.#lostWith] }),
+    dump: (): RememberedLosses => ({ discarded: [...this.#discarded], lostWith: [...this.#lostWith] }),
     load: (dumped: unknown): void => {
-      const { discarded, lostWith } = dumped as Remembered;
+      const { discarded, lostWith } = dumped as RememberedLosses;
       for (const [disk, versions] of discarded) this.#discarded.set(disk, versions);
       this.#lostWith = new Set(lostWith);
     },
@@ -40,9 +41,10 @@ export class LeaderlessLosses {
 
   noteDisks(nodes: readonly SeenNode[], { lostWith }: StaleReport, w: number): void {
     for (const node of lostWith) this.#lostWith.add(node);
+    this.#hasHadKeys ||= nodes.some(({ replicas }) => (replicas?.[0]!.keys ?? 0) > 0);
     for (const { id, disk } of nodes) {
       // With w = 1, a disk can have acknowledged a write after its last probe, and no other node need have that.
-      if (w === 1 && (this.#disks.get(id) ?? disk) !== disk) this.#lostWith.add(id);
+      if (w === 1 && this.#hasHadKeys && (this.#disks.get(id) ?? disk) !== disk) this.#lostWith.add(id);
       this.#disks.set(id, disk);
     }
   }
@@ -52,6 +54,7 @@ export class LeaderlessLosses {
     this.#counters.clear();
     this.#disks.clear();
     this.#lostWith.clear();
+    this.#hasHadKeys = false;
   }
 
   listNotes(rule: string): readonly HealthNote[] {

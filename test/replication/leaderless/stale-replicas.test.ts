@@ -5,6 +5,7 @@ import { StaleReplicas } from '../../../src/replication/leaderless/stale-replica
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { Pump } from './pump.ts';
 import { threeNodes } from './solo.ts';
+import { statusOf } from './statuses.ts';
 
 /**
  * Plays rounds of one partition, 400 ms apart. A round has a word for each node: a digest and its number of keys, such as
@@ -132,4 +133,21 @@ test('siblings and ordinary overwrites are no losses', () => {
   expect(listNotesAfterConflict({ versions: 'dotted' })).toEqual([]);
   expect(listNotesAfterConflict({ versions: 'lww' }, false)).toEqual([]);
   expect(listNotesAfterConflict({ versions: 'lww', coordinator: 'any', n: '2' }, false)).toEqual([]);
+});
+
+test.for([
+  [0, []],
+  [1, ['writes-at-risk']],
+] as const)('with w = 1, a wipe in a cluster of %i keys may have lost a write: %j', ([keys, topics]) => {
+  const observer = leaderless.observe({ shards: 1, options: { w: '1', r: 'all' }, replaced: [] });
+  const probe = (wipes: number) =>
+    observer.report(
+      threeNodes.map((id) => {
+        const disk = diskOf(id) + (id === 'n3' ? 1000 * wipes : 0);
+        return { id, disk, state: 'running', replicas: [statusOf({ keys })], isAudited: true };
+      }),
+      0,
+    );
+  probe(0);
+  expect(probe(1).notes.map(({ topic }) => topic)).toEqual(topics);
 });
