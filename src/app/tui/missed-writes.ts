@@ -36,22 +36,21 @@ export function countMissed(
   for (const node of nodes) {
     const last = before.get(node.id);
     const sinceMs = last?.sinceMs ?? tMs;
-    const stale = node.role === null ? null : picture.sketch({ ...node }, options).lag;
+    const lowerBound = node.role === null ? undefined : picture.sketch({ ...node }, options).lag?.amount;
+    // A node that misses one probe must not lose its count.
     const isAbsent = node.state !== 'running' || (node.role === null && last !== undefined);
     const cutOff = ids.filter((id) => id !== node.id && (isAbsent || wires.cutBy(id, node.id).length > 0));
 
-    let estimate = last?.estimate ?? last?.count ?? 0;
-    for (const origin of cutOff)
-      estimate += shareOfKeys * Math.max(0, (ends[origin] ?? 0) - (earlier[origin] ?? Infinity));
-
-    if (cutOff.length > 0 && isCounted)
-      missed.set(node.id, { count: Math.max(estimate, stale?.amount ?? 0), estimate, sinceMs });
-    else if (cutOff.length > 0 || stale)
-      missed.set(node.id, {
-        count: (isAbsent ? last?.count : stale?.amount) || null,
-        estimate: null,
-        sinceMs,
-      });
+    if (cutOff.length > 0 && isCounted) {
+      let estimate = last?.estimate ?? last?.count ?? 0;
+      for (const origin of cutOff)
+        estimate += shareOfKeys * Math.max(0, (ends[origin] ?? 0) - (earlier[origin] ?? Infinity));
+      missed.set(node.id, { count: Math.max(estimate, lowerBound ?? 0), estimate, sinceMs });
+    } else if (cutOff.length > 0 || lowerBound !== undefined) {
+      // A lower bound of 0 says nothing about the number.
+      const count = (isAbsent ? last?.count : lowerBound) ?? 0;
+      missed.set(node.id, { count: count === 0 ? null : count, estimate: null, sinceMs });
+    }
   }
   return missed;
 }

@@ -53,10 +53,10 @@ export function addWriteSample(writes: WriteHistory, snapshot: Snapshot, picture
   const forkedEnds: Record<NodeId, number> = {};
   for (const node of answering) {
     const sketch = picture.sketch({ ...node }, snapshot.options);
-    // If no leader answers, only the lag of its followers shows where its log ended.
-    const lacked = sketch.have === undefined && sketch.lag?.isLowerBound === true ? sketch.lag.amount : 0;
-    for (const [origin, position] of Object.entries(positionsOf(sketch)))
-      ends[origin] = Math.max(ends[origin] ?? 0, position + lacked);
+    const positions =
+      sketch.silentLeaderEnd === undefined ? positionsOf(sketch) : { log: sketch.silentLeaderEnd };
+    for (const [origin, position] of Object.entries(positions))
+      ends[origin] = Math.max(ends[origin] ?? 0, position);
     if (sketch.log?.isForked === true) forkedEnds[node.id] = sketch.log.length;
   }
 

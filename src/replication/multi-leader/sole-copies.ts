@@ -5,6 +5,7 @@
  * them, then n1 had at least 59 that no running node has, and each running node lacks at least 59.
  */
 import type { NodeId } from '../node-id.ts';
+import { formatDistance } from '../status/distance.ts';
 import type { HealthNote, ShardReport } from '../status/observer.ts';
 
 export interface CopyReport {
@@ -17,15 +18,12 @@ export interface CopyReport {
 /** `Holding` says which changes a node has, such as a version vector. */
 export class SoleCopies<Holding> {
   readonly #countSole: (own: Holding, others: readonly Holding[]) => number;
-  readonly #format: (amount: number) => string;
+  readonly #unit: string;
   readonly #last = new Map<NodeId, Holding>();
 
-  constructor(
-    countSole: (own: Holding, others: readonly Holding[]) => number,
-    format: (amount: number) => string,
-  ) {
+  constructor(countSole: (own: Holding, others: readonly Holding[]) => number, unit: string) {
     this.#countSole = countSole;
-    this.#format = format;
+    this.#unit = unit;
   }
 
   /** `answers` has the members that answered in this round. */
@@ -42,7 +40,7 @@ export class SoleCopies<Holding> {
     const [worst] = silent.toSorted((a, b) => b[1] - a[1]);
     if (worst === undefined) return { soleCopies, missingAtLeast: 0, notes: [] };
     const [id, missingAtLeast] = worst;
-    const had = `${id} had at least ${this.#format(missingAtLeast)}`;
+    const had = `${id} had at least ${formatDistance(missingAtLeast, this.#unit)}`;
     const note: HealthNote = {
       text: `${had} that no other running node has`,
       topic: 'writes-at-risk',

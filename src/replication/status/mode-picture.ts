@@ -54,11 +54,15 @@ export interface ReplicaSketch {
   /** The part of its forked log after the fork. Known only if the sketch got the leader. */
   readonly toDiscard?: number;
   /**
-   * How far it is behind the leader, in a mode in which `behind` does not always say that. It is a lower bound while no
-   * leader answers. Null: it is not known, or the log has forked, so that waiting does not help. Without a log, only a
-   * stale replica has it: a lower bound of the writes that it lacks, which can be 0.
+   * How far it is behind, where `behind` does not say that. Absent: it does.
+   * - Exact: a follower whose leader answers.
+   * - A lower bound: a silent leader had 101 entries more, or a leaderless replica lacks 282 writes. That can be 0 for a
+   *   replica whose data only differ.
+   * - Null: it is not known, or the log has forked, so that waiting does not help.
    */
   readonly lag?: { readonly amount: number; readonly isLowerBound: boolean } | null;
+  /** While no leader answers: how far the leader's log is known to have come. */
+  readonly silentLeaderEnd?: number;
   /** With several writers: its position in the writes of each origin. Without a log, it knows only its own. */
   readonly have?: Readonly<Record<string, number>>;
   /** For how long it has been behind. */

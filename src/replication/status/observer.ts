@@ -144,8 +144,11 @@ export interface ConflictReport {
   readonly policy: string | null;
   /** The conflicts that each answering node has found, or still has as siblings. Empty for `overwrite`. */
   readonly found: Readonly<Record<NodeId, number>>;
-  /** The distinct writes that are known to have lost a conflict. Even `merge` and `keep` drop a concurrent deletion. */
-  readonly lostAtLeast: number;
+  /**
+   * The distinct writes that are known to have lost a conflict; null with `overwrite`. Even `merge` and `keep` drop a
+   * concurrent deletion.
+   */
+  readonly lostAtLeast: number | null;
 }
 
 /** True if `contents` is `diverged` only by an earlier round. The nodes may then also lag, or have no digests now. */

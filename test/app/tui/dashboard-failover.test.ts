@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { pgLeaderMode } from '../../../src/engines/postgres/mode.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import { at, busy, node, sample } from '../../cluster/client/sample.ts';
 import { behind, fault, noLeader, told } from './story.ts';
@@ -26,6 +25,13 @@ describe('a screen that is opened when the leader is gone', () => {
     expect(lineOf('failover')).toBe(
       'failover to n2 would lose at least 3 entries · to n3 at least 8 entries',
     );
+  });
+
+  test('keeps the lag in the boxes, and in the age of reads', () => {
+    const model = told([behind(3, 100, 5, 1000), noLeader(3, 100, 5000)], { view: 'map' });
+    expect(model.frame().join('\n')).toMatch(/3\+ behind.*8\+ behind/);
+    model.press('d');
+    expect(model.frame().join('\n')).toMatch(/reads +at n3 they can be .* old/);
   });
 
   test('does so too if the leader is only silent', () => {
@@ -87,5 +93,7 @@ describe('the failover line', () => {
 });
 
 test('PostgreSQL gives its positions as LSNs', () => {
-  expect(pgLeaderMode.descriptor.fields.picture.formatPosition!(20_126_400)).toBe('0/1331AC0');
+  const snapshot = { ...behind(3, 20_126_400, 0, 5000), engine: 'postgres' };
+  expect(open(snapshot).lineOf('n1')).toContain('log ends at 0/1331AC0');
+  expect(told([snapshot], { view: 'map' }).frame().join('\n')).toContain('at 0/1331AC0');
 });

@@ -1,4 +1,4 @@
-// Green means that nothing is lost or missing. Seeded faults run under a load, and each frame is held against the disks.
+// Green means that nothing is lost or missing. Seeded faults run under a load, and each frame is compared with the disks.
 import { expect, test } from 'vitest';
 import type { Setup } from '../../../src/app/play/setup.ts';
 import { decodeFault } from '../../../src/faults/faults.ts';

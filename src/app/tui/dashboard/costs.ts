@@ -34,8 +34,9 @@ export function listCosts(scene: Scene): readonly Line[] {
 function describeReads(scene: Scene): readonly Span[] {
   const { observed, glyphs, snapshot, nowMs } = scene;
   const [worst] = snapshot.nodes
-    .filter(({ behind }) => (behind ?? 0) > 0)
+    .filter(({ role }) => role !== null)
     .map((node) => ({ id: node.id, ...measureLag(node, scene) }))
+    .filter(({ amount }) => (amount ?? 0) > 0)
     .toSorted((a, b) => b.ms - a.ms);
   const reads = observed?.now.loadReads;
   if (reads !== undefined && nowMs - reads.lastMs < readsLastMs) {

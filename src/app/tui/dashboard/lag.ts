@@ -1,7 +1,6 @@
 import { shortDuration } from '../../../lib/duration.ts';
-import { describeBytes } from '../../../lib/size.ts';
-import { count } from '../../../lib/text.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
+import { formatDistance } from '../../../replication/status/distance.ts';
 import { readLag, type ReplicaSketch } from '../../../replication/status/mode-picture.ts';
 import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import { roundMissed } from '../missed-writes.ts';
@@ -81,8 +80,7 @@ export function formatAmount(amount: number, scene: Scene): string {
 
 /** The same with the noun: `366 entries`, or `12 KB`. */
 export function formatCount(amount: number, scene: Scene): string {
-  const unit = lagUnitOf(scene)!;
-  return unit === 'byte' ? describeBytes(amount) : count(amount, unit);
+  return formatDistance(amount, lagUnitOf(scene)!);
 }
 
 /** A position of the log as the engine writes it: `1362`, or `0/1331AC0`. */

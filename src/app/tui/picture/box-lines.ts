@@ -168,20 +168,34 @@ function limitLog({ sketch: { log, epoch } }: StoryNode, nodes: readonly StoryNo
   return { ...log, length: Math.min(log.length, end ?? Infinity) };
 }
 
+/** While the leader is silent, `behind` compares only the nodes that answer, and the mode knows more. */
+export function countBehind({ sketch, view }: StoryNode): number {
+  return sketch.lag?.isLowerBound === true && sketch.log !== undefined
+    ? sketch.lag.amount
+    : (view.behind ?? 0);
+}
+
+/** `20`, `12K` for bytes, and `20+` for a lower bound. */
+export function formatBehind(node: StoryNode): string {
+  const { log, lag } = node.sketch;
+  const behind = countBehind(node);
+  return `${log?.unit === 'byte' ? shortBytes(behind) : behind}${lag?.isLowerBound === true ? '+' : ''}`;
+}
+
 const maxLogCells = 12;
 
 /** The end of the log, one cell for each entry. The same entry has the same column in every box. */
 export function describeLog(
   node: StoryNode,
   width: number,
-  story: Pick<PictureStory, 'glyphs' | 'nodes'>,
+  story: Pick<PictureStory, 'glyphs' | 'nodes' | 'kind'>,
 ): Line {
-  const { glyphs, nodes } = story;
+  const { glyphs, nodes, kind } = story;
   const { view } = node;
   const log = limitLog(node, nodes);
   if (log === undefined) return describeUnknown(node);
-  const behind = view.behind ?? 0;
-  const lag = log.unit === 'byte' ? shortBytes(behind) : String(behind);
+  const behind = countBehind(node);
+  const lag = formatBehind(node);
   const words: readonly Span[] = log.isForked
     ? [['bad', 'forked']]
     : behind === 0
@@ -189,16 +203,14 @@ export function describeLog(
       : [['caution', `${lag} behind`]];
   if (log.unit === 'byte') {
     const position: readonly Span[] = [
-      ['dim', `at byte ${log.length}`],
+      ['dim', `at ${kind.descriptor.fields.picture.formatPosition?.(log.length) ?? `byte ${log.length}`}`],
       ['dim', `${log.length} B`],
       ['dim', shortBytes(log.length)],
     ];
     return firstFitting(width, ...(words.length > 0 ? words : position).map((word) => [word]));
   }
   const logs = nodes.map((other) => limitLog(other, nodes));
-  const ends = logs.map((own, i) =>
-    own?.isForked === false ? own.length + (nodes[i]!.view.behind ?? 0) : 0,
-  );
+  const ends = logs.map((own, i) => (own?.isForked === false ? own.length + countBehind(nodes[i]!) : 0));
   const end = Math.max(...ends);
   const last = Math.max(end, ...logs.map((own) => own?.length ?? 0));
   if (last === 0) return [['dim', 'empty']];

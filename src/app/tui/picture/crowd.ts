@@ -1,6 +1,6 @@
 import { count } from '../../../lib/text.ts';
 import { spanText, widthOf, type Line, type Span } from '../line.ts';
-import { shortBytes } from '../node-words.ts';
+import { countBehind, formatBehind } from './box-lines.ts';
 import type { PictureStory, StoryNode } from './story.ts';
 
 /** The nodes without a box: a line for each kind of node, the worst first. With too few `rows`, one line counts them. */
@@ -22,12 +22,12 @@ export function describeCrowd(
     return rows === 0 ? [] : [[['dim', head], ...counts]];
   }
   return kinds.map(({ same, kind }, i): Line => {
-    const behind = Math.max(...same.map(({ view }) => view.behind ?? 0));
-    const lag = same[0]!.sketch.log?.unit === 'byte' ? shortBytes(behind) : behind;
+    const furthest = same.toSorted((a, b) => countBehind(b) - countBehind(a))[0]!;
+    const lag = `, ${same.length > 1 ? 'up to ' : ''}${formatBehind(furthest)} behind`;
     return [
       ['dim', i === 0 ? head : ' '.repeat(widthOf(head))],
       [kind[0], `${glyphs[same[0]!.state.sign]} ${kind[1]}`],
-      ['caution', behind === 0 ? '' : `, ${same.length > 1 ? 'up to ' : ''}${lag} behind`],
+      ['caution', countBehind(furthest) === 0 ? '' : lag],
       `  ${listRanges(same)}`,
     ];
   });

@@ -9,7 +9,7 @@
  */
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
-import { formatDistance } from '../../../replication/single-leader/observer/wording.ts';
+import { formatDistance } from '../../../replication/status/distance.ts';
 import {
   judgeServer,
   listHeirs,

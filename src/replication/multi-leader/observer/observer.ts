@@ -81,7 +81,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   readonly #comparisons = new Comparisons();
   readonly #copies = new SoleCopies<VersionVector>(
     (own, others) => countLacking(others.reduce(joinClocks, []), own),
-    (changes) => count(changes, 'change'),
+    'change',
   );
 
   readonly memory = {
@@ -174,7 +174,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
                 topic: 'lost-writes',
               } as const,
             ]),
-        ...describeConflictLosses(conflicts.lostAtLeast, policy),
+        ...describeConflictLosses(this.#losers.size, policy),
         ...copies.notes,
         ...(open === 0 || rowOfPolicy(policy).usesHandler === true
           ? []

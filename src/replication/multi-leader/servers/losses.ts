@@ -4,18 +4,19 @@
  */
 import { count } from '../../../lib/text.ts';
 import type { DiskId, NodeId } from '../../node-id.ts';
+import { formatDistance } from '../../status/distance.ts';
 import type { HealthNote, SeenNode } from '../../status/observer.ts';
 import type { MeshStatus } from './status.ts';
 
 export class MeshLosses {
-  readonly #format: (amount: number) => string;
+  readonly #unit: string;
   /** The disk with which each node last answered, and how much of it no other node turned out to have. */
   readonly #disks = new Map<NodeId, { readonly disk: DiskId; sole: number }>();
   /** `skipped` is the largest count of one node, because several nodes may skip the same update. */
   #known = { wiped: 0, skipped: 0 };
 
-  constructor(format: (amount: number) => string) {
-    this.#format = format;
+  constructor(unit: string) {
+    this.#unit = unit;
   }
 
   report(
@@ -38,7 +39,10 @@ export class MeshLosses {
     const { wiped, skipped } = this.#known;
     const notes: HealthNote[] = [];
     if (wiped > 0)
-      notes.push({ text: `a wiped disk has lost at least ${this.#format(wiped)}`, topic: 'lost-writes' });
+      notes.push({
+        text: `a wiped disk has lost at least ${formatDistance(wiped, this.#unit)}`,
+        topic: 'lost-writes',
+      });
     // This need not be a loss: with three nodes, a deletion can overtake the update that it follows.
     if (skipped > 0)
       notes.push({

@@ -1,5 +1,4 @@
 import { formatHash, hash48 } from '../../../lib/hash.ts';
-import { describeBytes } from '../../../lib/size.ts';
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import type {
@@ -64,10 +63,8 @@ export class MeshObserver implements Observer<MeshStatus> {
     this.#cluster = cluster;
     this.#rules = rules;
     this.#progress = rules.keepsRevisions ? new RevisionProgress() : null;
-    const format = (amount: number): string =>
-      rules.unit === 'byte' ? describeBytes(amount) : count(amount, rules.unit);
-    this.#copies = new SoleCopies(measureSole, format);
-    this.#losses = new MeshLosses(format);
+    this.#copies = new SoleCopies(measureSole, rules.unit);
+    this.#losses = new MeshLosses(rules.unit);
   }
 
   get memory(): MeshLosses {
@@ -115,7 +112,7 @@ export class MeshObserver implements Observer<MeshStatus> {
           status.held ? [[id, status.conflicts?.['siblings'] ?? 0]] : [],
         ),
       ),
-      lostAtLeast: 0,
+      lostAtLeast: round.keepsRevisions === true ? 0 : null,
     };
     const shard = {
       ...reportMesh(round, data, copies.missingAtLeast),

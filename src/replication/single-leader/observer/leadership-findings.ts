@@ -8,7 +8,7 @@ import { findShortfall } from './lag.ts';
 import type { ShortfallView } from './view.ts';
 import { preferNotDiverged, type ComparedData } from '../../status/comparisons.ts';
 import { aheadOf, furthestOf, newestLeader, successorOf, type AnsweredNode } from '../operator/promotion.ts';
-import { formatDistance } from './wording.ts';
+import { formatDistance } from '../../status/distance.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 
 interface SeenLeadership {

@@ -16,6 +16,7 @@ export function createLeaderPicture(unit: string): ModePicture {
     sketch(replica, options, leader) {
       const report = replica as unknown as LogReplicaReport;
       const { role, lag, copy, hasSubset, suspects } = report;
+      const distance = sketchLag(report);
       return {
         hasSubset,
         epoch: report.epoch.number,
@@ -23,7 +24,8 @@ export function createLeaderPicture(unit: string): ModePicture {
         log: { length: report.applied.index, unit, isForked: lag.forked === true },
         logEnd: report.received.index,
         toDiscard: leader === undefined ? 0 : measureFork(report, leader as unknown as LogReplicaReport),
-        lag: sketchLag(report),
+        lag: distance,
+        ...(distance?.isLowerBound === true && { silentLeaderEnd: report.applied.index + distance.amount }),
         lagMs: lag.appliedMs,
         notes: [
           ...(copy?.phase === 'copying' ? noteIf(true, `has ${formatCopied(copy)}`) : []),

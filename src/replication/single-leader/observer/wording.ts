@@ -1,5 +1,4 @@
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
-import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
 import type { ClusterReport, HealthNote } from '../../status/observer.ts';
@@ -13,11 +12,6 @@ import type { FailoversView } from './view.ts';
 export const divergence: HealthNote = { text: 'diverged', topic: 'diverged' };
 export const forkedLog: HealthNote = { text: 'has entries that the leader lacks', topic: 'writes-at-risk' };
 export const degradedSync: HealthNote = { text: 'acknowledges without its followers' };
-
-/** `3 transactions`, or `1.2 kB` where offsets count bytes. */
-export function formatDistance(distance: number, unit: string): string {
-  return unit === 'byte' ? describeBytes(distance) : count(distance, unit);
-}
 
 export function describeKeptOut(node: string): HealthNote {
   return {

@@ -8,7 +8,7 @@ import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
 import { createLeaderPage } from '../observer/page.ts';
 import { createLeaderPicture } from '../observer/picture.ts';
-import { formatDistance } from '../observer/wording.ts';
+import { formatDistance } from '../../status/distance.ts';
 import { createServerLossFinder } from './write-outcome.ts';
 
 const branchShape = objectShape({

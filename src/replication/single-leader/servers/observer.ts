@@ -12,7 +12,7 @@ import type { SeenEvent } from '../../events/event.ts';
 import { epochView } from '../../log/position-view.ts';
 import { FailoverLog } from '../observer/failover-log.ts';
 import type { FailoversView, LostView } from '../observer/view.ts';
-import { formatDistance } from '../observer/wording.ts';
+import { formatDistance } from '../../status/distance.ts';
 import { KillDoubts, type DumpedKillDoubts } from './kill-doubts.ts';
 import { judgeContainment, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';

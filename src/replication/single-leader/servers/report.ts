@@ -40,7 +40,8 @@ import { majorityOf } from '../../quorum.ts';
 import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 import { electionFinding, noLeaderFinding, shortfallFinding } from '../observer/leadership-findings.ts';
-import { degradedSync, describeKeptOut, divergence, forkedLog, formatDistance } from '../observer/wording.ts';
+import { formatDistance } from '../../status/distance.ts';
+import { degradedSync, describeKeptOut, divergence, forkedLog } from '../observer/wording.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
