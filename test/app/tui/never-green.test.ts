@@ -40,6 +40,7 @@ function* tellStory(watch: SimulatedWatch, rng: Rng, { mode }: Setup): Generator
     const fault = rng.pick([
       `isolate ${node}`,
       `isolate ${node}`,
+      `disk ${world.ids.findLast((id) => id !== node)} full`,
       `link ${node}:${world.ids.find((id) => id !== node)} --delay 3s`,
       null,
     ]);

@@ -22,6 +22,7 @@ import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../causality/version-vector.ts';
 import { rowOfPolicy, type PolicyName } from '../data/policies.ts';
 import { multiLeaderSettings } from '../settings.ts';
+import { LaggingNodes } from '../lagging-nodes.ts';
 import { SoleCopies } from '../sole-copies.ts';
 import { noTraffic, type ChangeTraffic, type ConflictLosers, type MultiLeaderStatus } from '../status.ts';
 import { countOpen, findUnlinked, listRegionFindings } from './findings.ts';
@@ -79,6 +80,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   /** The dots of the writes that have lost a conflict at any node. */
   #losers = new Set<string>();
   readonly #comparisons = new Comparisons();
+  readonly #lagging = new LaggingNodes('change');
   readonly #copies = new SoleCopies<VersionVector>(
     (own, others) => countLacking(others.reduce(joinClocks, []), own),
     'change',
@@ -122,6 +124,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     this.#heard.clear();
     this.#losers.clear();
     this.#copies.forget();
+    this.#lagging.forget();
     this.#comparisons.forget();
   }
 
@@ -150,14 +153,12 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       found: Object.fromEntries(answered.map(({ id, status }) => [id, status.totals.conflicts])),
       lostAtLeast: this.#losers.size,
     };
-    const shard: ShardReport = {
-      ...reportRegions(nodes, round, this.#findOutdated(nodes, round), data),
-      soleCopies: copies.soleCopies,
-      conflicts,
-      replicas: Object.fromEntries(
-        answered.map((node) => [node.id, reportReplica(node, round, copies.missingAtLeast)]),
-      ),
-    };
+    const replicas = Object.fromEntries(
+      answered.map((node) => [node.id, reportReplica(node, round, copies.missingAtLeast)]),
+    );
+    const judged = reportRegions(nodes, round, this.#findOutdated(nodes, round), data);
+    const findings = [...judged.findings, ...this.#lagging.listFindings(replicas, nowMs)];
+    const shard: ShardReport = { ...judged, findings, soleCopies: copies.soleCopies, conflicts, replicas };
     const lost = answered.length < nodes.length ? null : countLostChanges(round, this.#seen);
     const open = countOpen(round);
     return {

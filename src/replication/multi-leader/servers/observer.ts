@@ -13,6 +13,7 @@ import type {
 } from '../../status/observer.ts';
 import { Comparisons, type ComparedData } from '../../status/comparisons.ts';
 import { describeSiblings } from '../../causality/revisions.ts';
+import { LaggingNodes } from '../lagging-nodes.ts';
 import { SoleCopies } from '../sole-copies.ts';
 import { findMeshMissing, listMeshFindings } from './findings.ts';
 import { MeshLosses } from './losses.ts';
@@ -58,6 +59,9 @@ export class MeshObserver implements Observer<MeshStatus> {
   readonly #comparisons = new Comparisons(0);
   readonly #copies: SoleCopies<MeshNode>;
   readonly #losses: MeshLosses;
+  readonly #lagging: LaggingNodes;
+  /** Until the first round after a reset, a report can come with the answers of the old disks. */
+  #awaitsRound = false;
 
   constructor(cluster: ObservedCluster, rules: MeshRules) {
     this.#cluster = cluster;
@@ -65,6 +69,7 @@ export class MeshObserver implements Observer<MeshStatus> {
     this.#progress = rules.keepsRevisions ? new RevisionProgress() : null;
     this.#copies = new SoleCopies(measureSole, rules.unit);
     this.#losses = new MeshLosses(rules.unit);
+    this.#lagging = new LaggingNodes(rules.unit);
   }
 
   get memory(): MeshLosses {
@@ -73,6 +78,7 @@ export class MeshObserver implements Observer<MeshStatus> {
 
   note(answers: readonly ProbeAnswer<MeshStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
+    this.#awaitsRound = false;
     this.#comparisons.note(answers);
     this.#contents = [describeContents(answered), ...this.#contents.slice(0, 1)];
   }
@@ -83,8 +89,10 @@ export class MeshObserver implements Observer<MeshStatus> {
 
   forget(): void {
     this.#contents = [];
+    this.#awaitsRound = true;
     this.#losses.forget();
     this.#copies.forget();
+    this.#lagging.forget();
     this.#progress?.forget();
     this.#comparisons.forget();
   }
@@ -114,11 +122,12 @@ export class MeshObserver implements Observer<MeshStatus> {
       ),
       lostAtLeast: round.keepsRevisions === true ? 0 : null,
     };
-    const shard = {
-      ...reportMesh(round, data, copies.missingAtLeast),
-      soleCopies: copies.soleCopies,
-      conflicts,
-    };
+    const replicas = Object.fromEntries(
+      round.answered.map((node) => [node.id, reportServer(node, round, copies.missingAtLeast)]),
+    );
+    const judged = reportMesh(round, data);
+    const findings = [...judged.findings, ...this.#lagging.listFindings(replicas, nowMs)];
+    const shard: ShardReport = { ...judged, findings, soleCopies: copies.soleCopies, conflicts, replicas };
     const held = answered.flatMap(({ status }) => status.held ?? []);
     const unreplicated = [...new Set(held.flatMap((one) => one.unreplicated))].toSorted();
     const scope = held[0] && { database: held[0].database, unreplicated };
@@ -130,7 +139,7 @@ export class MeshObserver implements Observer<MeshStatus> {
       summary: shard.summary,
       facts: { topology: options['topology']! },
       notes: [
-        ...this.#losses.report(nodes, copies.soleCopies),
+        ...this.#losses.report(this.#awaitsRound ? [] : nodes, copies.soleCopies),
         ...copies.notes,
         ...(unreplicated.length === 0 ? [] : [{ text }]),
         ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),
@@ -148,7 +157,7 @@ function countWrites({ origins, unit, keepsRevisions }: MeshRound): number | nul
   return keepsRevisions ? Math.max(0, ...ends) : ends.reduce((sum, end) => sum + end, 0);
 }
 
-function reportMesh(round: MeshRound, data: ComparedData, missingAtLeast: number): ShardReport {
+function reportMesh(round: MeshRound, data: ComparedData): Omit<ShardReport, 'replicas'> {
   const { members, answered } = round;
   const { contents, ...found } = compareMesh(round);
   const writers = answered.map(({ id }) => id);
@@ -169,9 +178,6 @@ function reportMesh(round: MeshRound, data: ComparedData, missingAtLeast: number
     lastWriter: null,
     writes: countWrites(round),
     roles: { leaders: writers, minority: members.slice(0, minority), majority: members.slice(minority) },
-    replicas: Object.fromEntries(
-      answered.map((node) => [node.id, reportServer(node, round, missingAtLeast)]),
-    ),
   };
 }
 

@@ -98,6 +98,7 @@ test('what only a dead server had stays known, and is lost if it returns with an
   const renewed = describeServer('n1', [all, 'a']);
   expect(look(renewed, 101)).toEqual([0, 'a wiped disk has lost at least 3 transactions']);
   observer.forget();
+  observer.note([]);
   look({ ...renewed, skippedUpdates: 2 });
   expect(look(renewed)).toEqual([0, 'a node has skipped 2 updates of a missing row']);
 });
