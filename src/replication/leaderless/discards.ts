@@ -5,7 +5,7 @@
  */
 import { covers, formatDot, type Dot, type VersionVector } from '../causality/version-vector.ts';
 import type { LeaderlessSettings } from './settings.ts';
-import { hasVersion, joinVersions, knownClock, type KeyVersions } from './siblings.ts';
+import { hasVersion, joinVersions, knownClock, type KeyVersions, type Sibling } from './siblings.ts';
 
 /** Limits the memory. The count is a lower bound anyway. */
 const maxCounted = 100_000;
@@ -35,11 +35,19 @@ export class Discards {
 
   /** Counts the versions of `before` that `after` lacks, although their successor has not `seen` them. */
   noteReplaced(partition: number, before: KeyVersions, seen: VersionVector, after: KeyVersions): void {
-    for (const version of before.siblings)
-      if (!hasVersion(after, version) && !covers(seen, version)) this.note(partition, version);
+    for (const version of before.siblings) {
+      if (hasVersion(after, version) || covers(seen, version)) continue;
+      // A client knows its own earlier write, even if the node that took its next one had missed it.
+      const isOverwritten = after.siblings.some((winner) => isLaterOfSameClient(winner, version));
+      if (!isOverwritten) this.note(partition, version);
+    }
   }
 
   note(partition: number, version: Dot): void {
     if (this.#versions.size < maxCounted) this.#versions.add(`${partition} ${formatDot(version)}`);
   }
+}
+
+function isLaterOfSameClient(a: Sibling, b: Sibling): boolean {
+  return a.client !== undefined && a.client === b.client && (a.seq ?? 0) > (b.seq ?? 0);
 }

@@ -6,54 +6,105 @@ import { someOf } from '../../lib/text.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
 import { describeConflictLosses } from '../status/conflict-losses.ts';
 import type { HealthNote, SeenNode } from '../status/observer.ts';
-import type { StaleReport } from './stale-replicas.ts';
+import { versionPartitions } from '../store/versions-core.ts';
+import type { Ring } from './ring.ts';
+import { StaleReplicas, type PartitionId, type ProbedDisk, type StaleNodes } from './stale-replicas.ts';
+import type { HintCounts, LeaderlessStatus } from './status.ts';
 
 export interface RememberedLosses {
   readonly discarded: readonly (readonly [DiskId, number])[];
   readonly lostWith: readonly NodeId[];
+  readonly hasLostHints: boolean;
+}
+
+/** One round of probes, and the place of each partition. */
+export interface PlacedRound {
+  readonly disks: readonly ProbedDisk[];
+  readonly w: number;
+  homesOf(partition: PartitionId): readonly NodeId[];
 }
 
 export class LeaderlessLosses {
+  readonly #replicas = new StaleReplicas();
+  /** The result for the newest round; null until it is asked for. */
+  #stale: StaleNodes | null = null;
   /** The versions that each disk has discarded since `up` or `reset`, and its counter in the last answer. */
   readonly #discarded = new Map<DiskId, number>();
   readonly #counters = new Map<DiskId, number>();
-  /** The disk of each node in the last round. */
+  /** The disk of each node in the last round, and the hints in the last answer of each disk. */
   readonly #disks = new Map<NodeId, DiskId>();
+  readonly #hints = new Map<DiskId, HintCounts>();
   /** The nodes whose former disk may have had the only copy of a write. */
   #lostWith = new Set<NodeId>();
+  #hasLostHints = false;
   #hasHadKeys = false;
 
   readonly memory = {
-    dump: (): RememberedLosses => ({ discarded: [...this.#discarded], lostWith: [...this.#lostWith] }),
+    dump: (): RememberedLosses => ({
+      discarded: [...this.#discarded],
+      lostWith: [...this.#lostWith],
+      hasLostHints: this.#hasLostHints,
+    }),
     load: (dumped: unknown): void => {
-      const { discarded, lostWith } = dumped as RememberedLosses;
+      const { discarded, lostWith, hasLostHints } = dumped as RememberedLosses;
       for (const [disk, versions] of discarded) this.#discarded.set(disk, versions);
       this.#lostWith = new Set(lostWith);
+      this.#hasLostHints = hasLostHints;
     },
   };
 
-  /** A node counts from 0 after each start. */
-  noteDiscarded(disk: DiskId, counter: number): void {
-    const last = this.#counters.get(disk) ?? 0;
-    this.#counters.set(disk, counter);
-    this.#discarded.set(disk, (this.#discarded.get(disk) ?? 0) + (counter < last ? counter : counter - last));
+  beginRound(): void {
+    this.#stale = null;
   }
 
-  noteDisks(nodes: readonly SeenNode[], { lostWith }: StaleReport, w: number): void {
+  /** Each round counts once, however often it is reported. Otherwise all partitions would seem to be at rest. */
+  findStale({ disks, w, homesOf }: PlacedRound, nowMs: number): StaleNodes {
+    if (this.#stale !== null) return this.#stale;
+    const { stale, lostWith } = this.#replicas.compare(disks, homesOf, nowMs);
     for (const node of lostWith) this.#lostWith.add(node);
-    this.#hasHadKeys ||= nodes.some(({ replicas }) => (replicas?.[0]!.keys ?? 0) > 0);
-    for (const { id, disk } of nodes) {
+
+    this.#hasHadKeys ||= disks.some(({ partitions }) => partitions?.some(({ rows }) => rows > 0));
+    for (const { id, disk } of disks) {
       // With w = 1, a disk can have acknowledged a write after its last probe, and no other node need have that.
       if (w === 1 && this.#hasHadKeys && (this.#disks.get(id) ?? disk) !== disk) this.#lostWith.add(id);
       this.#disks.set(id, disk);
     }
+    this.#stale = stale;
+    return stale;
   }
 
+  /** Takes the counters that only the built-in nodes have. Call it before `findStale`. */
+  noteCounters(nodes: readonly SeenNode<LeaderlessStatus>[], ring: Ring): void {
+    if (this.#stale !== null) return;
+    const earlier = new Map(this.#hints);
+    let hasDroppedHints = false;
+    for (const [disk, { held }] of earlier) {
+      if (nodes.some((node) => node.disk === disk)) continue;
+      hasDroppedHints ||= Object.keys(held).length > 0;
+      this.#hints.delete(disk);
+    }
+
+    for (const { disk, replicas } of nodes) {
+      if (replicas === null) continue;
+      const { hints, discarded } = replicas[0]!;
+      hasDroppedHints ||= hints.expired > (earlier.get(disk)?.expired ?? 0);
+      this.#hints.set(disk, hints);
+
+      // A node counts from 0 after each start.
+      const last = this.#counters.get(disk) ?? 0;
+      this.#counters.set(disk, discarded);
+      this.#discarded.set(disk, (this.#discarded.get(disk) ?? 0) + discarded - (discarded < last ? 0 : last));
+    }
+    if (hasDroppedHints && mayBeOnlyInHints([...earlier.values()], ring)) this.#hasLostHints = true;
+  }
+
+  /** Until the next round, a report can still come with the answers from before the reset. These must not count. */
   forget(): void {
-    this.#discarded.clear();
-    this.#counters.clear();
-    this.#disks.clear();
-    this.#lostWith.clear();
+    this.#replicas.forget();
+    this.#stale = new Map();
+    for (const known of [this.#discarded, this.#counters, this.#disks, this.#hints, this.#lostWith])
+      known.clear();
+    this.#hasLostHints = false;
     this.#hasHadKeys = false;
   }
 
@@ -66,6 +117,21 @@ export class LeaderlessLosses {
         topic: 'writes-at-risk',
         brief: 'acknowledged writes may be gone with a disk',
       });
+    if (this.#hasLostHints)
+      notes.push({
+        text: 'acknowledged writes may be lost: hints are gone that were meant for all replicas of some keys',
+        topic: 'writes-at-risk',
+        brief: 'acknowledged writes may be gone with hints',
+      });
     return notes;
   }
+}
+
+/** A write that has reached no home leaves a hint for each of them. Any other write shows as a stale replica. */
+function mayBeOnlyInHints(hints: readonly HintCounts[], ring: Ring): boolean {
+  const awaited = new Set(hints.flatMap(({ held }) => Object.keys(held)));
+  const placements = Array.from({ length: versionPartitions }, (_, partition) => ring.place(partition));
+  return placements.some(
+    ({ readers, standIns }) => standIns.length > 0 && readers.every((home) => awaited.has(home)),
+  );
 }

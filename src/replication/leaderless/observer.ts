@@ -25,10 +25,10 @@ import { Ring } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
 import {
   listStaleFindings,
-  StaleReplicas,
   viewStaleness,
+  type PartitionId,
   type Staleness,
-  type StaleReport,
+  type StaleNodes,
 } from './stale-replicas.ts';
 import type { HintCounts, LeaderlessStatus } from './status.ts';
 
@@ -62,7 +62,6 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   #fingerprint = '';
   #isMoving = false;
   #ring: Ring | null = null;
-  readonly #stale = new StaleReplicas();
   readonly #losses = new LeaderlessLosses();
 
   readonly memory = this.#losses.memory;
@@ -78,8 +77,7 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
       fingerprint !== this.#fingerprint ||
       answered.some(({ status }) => status.pending > 0 || status.round?.running === true);
     this.#fingerprint = fingerprint;
-    this.#stale.beginRound();
-    for (const { disk, replicas } of answers) this.#losses.noteDiscarded(disk, replicas[0]!.discarded);
+    this.#losses.beginRound();
   }
 
   isMoving(): boolean {
@@ -88,7 +86,6 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
 
   forget(): void {
     this.#fingerprint = '';
-    this.#stale.forget();
     this.#losses.forget();
   }
 
@@ -102,13 +99,14 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
     if (this.#ring?.layout !== layout) this.#ring = new Ring(layout, settings);
     const ring = this.#ring;
 
-    const probed = nodes.map(({ id, disk, replicas }) => ({
+    this.#losses.noteCounters(nodes, ring);
+    const disks = nodes.map(({ id, disk, replicas }) => ({
       id,
       disk,
       partitions: replicas?.[0]!.partitions ?? null,
     }));
-    const stale = this.#stale.compare(probed, (partition) => ring.place(Number(partition)).readers, nowMs);
-    this.#losses.noteDisks(nodes, stale, settings.w);
+    const homesOf = (partition: PartitionId): readonly NodeId[] => ring.place(Number(partition)).readers;
+    const stale = this.#losses.findStale({ disks, w: settings.w, homesOf }, nowMs);
 
     const shard = reportShard(nodes, { settings, ring }, stale);
     const tombstones = nodes.reduce((sum, { replicas }) => sum + (replicas?.[0]!.tombstones ?? 0), 0);
@@ -129,7 +127,7 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
 function reportShard(
   nodes: readonly SeenNode<LeaderlessStatus>[],
   cluster: PlacedCluster,
-  stale: StaleReport,
+  stale: StaleNodes,
 ): ShardReport {
   const answered = nodes.flatMap(({ id, replicas }): readonly AnsweredReplica[] =>
     replicas === null ? [] : [{ id, status: replicas[0]! }],
@@ -187,10 +185,9 @@ function listNotes(
   tombstones: number,
 ): readonly HealthNote[] {
   const notes = [...listOverlapNotes(settings)];
-  // A held hint has yet to arrive, and an expired one may have been the only copy of its write.
-  if (hints.held + hints.expired > 0) notes.push({ text: describeHints(hints) });
-  else if (settings.sloppy || hints.delivered > 0)
-    notes.push({ text: describeHints(hints), isRoutine: true });
+  // Only a held hint is news by itself. If an expired one is missed, a replica is stale, or a note tells of the loss.
+  if (settings.sloppy || Object.values(hints).some((count) => count > 0))
+    notes.push({ text: describeHints(hints), ...(hints.held === 0 && { isRoutine: true }) });
 
   if (tombstones > 0)
     notes.push({ text: `tombstones: ${tombstones} on all nodes together`, isRoutine: true });

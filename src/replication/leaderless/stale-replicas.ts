@@ -41,9 +41,11 @@ export interface Staleness {
   readonly missingAtLeast?: number;
 }
 
+/** `missingAtLeast` of each stale node. */
+export type StaleNodes = ReadonlyMap<NodeId, number>;
+
 export interface StaleReport {
-  /** `missingAtLeast` of each stale node. */
-  readonly missing: ReadonlyMap<NodeId, number>;
+  readonly stale: StaleNodes;
   /** The nodes that have just lost a disk with writes that no other home had. */
   readonly lostWith: readonly NodeId[];
 }
@@ -73,25 +75,17 @@ const empty: Contents = { digest: 0, rows: 0, live: 0 };
 export class StaleReplicas {
   /** Each disk that has answered. A silent node keeps its last state, because it may have writes that all others lack. */
   readonly #disks = new Map<DiskId, { readonly node: NodeId; readonly copies: Map<PartitionId, Copy> }>();
-  /** The result for the newest round; null until it is asked for. */
-  #report: StaleReport | null = null;
-
-  beginRound(): void {
-    this.#report = null;
-  }
 
   forget(): void {
     this.#disks.clear();
-    this.#report = null;
   }
 
-  /** Takes the answers of the newest round. A second call changes nothing, or all partitions would seem to be at rest. */
+  /** Takes the answers of a round. */
   compare(
     nodes: readonly ProbedDisk[],
     homesOf: (partition: PartitionId) => readonly NodeId[],
     nowMs: number,
   ): StaleReport {
-    if (this.#report !== null) return this.#report;
     const lostWith = this.#dropFormerDisks(nodes);
     const missing = new Map<NodeId, number>();
     for (const homes of this.#listHomes(nodes, homesOf)) {
@@ -103,8 +97,7 @@ export class StaleReplicas {
         missing.set(node, (missing.get(node) ?? 0) + Math.max(Number(copy.hasMissedWrite), ...keys));
       }
     }
-    this.#report = { missing, lostWith };
-    return this.#report;
+    return { stale: missing, lostWith };
   }
 
   /** For each partition that has had data, the homes that have ever answered. */
@@ -167,9 +160,9 @@ function followPartition(homes: readonly Home[], nowMs: number): void {
   const current = copies.filter(({ staleSinceMs }) => staleSinceMs === null);
   for (const copy of copies) {
     const hasMissedWrite = unchanged.includes(copy) && written.some((other) => !hasSameData(copy, other));
-    const lacksKeys = copies.some((other) => countMissingKeys(copy.contents, other.contents) > 0);
+    const lacksRows = copies.some((other) => other.contents.rows > copy.contents.rows);
     copy.hasMissedWrite ||= hasMissedWrite;
-    if (hasMissedWrite || lacksKeys) copy.staleSinceMs ??= nowMs;
+    if (hasMissedWrite || lacksRows) copy.staleSinceMs ??= nowMs;
     else if (current.some((other) => hasSameData(copy, other))) markCurrent(copy);
   }
 
@@ -219,12 +212,12 @@ function countMissingKeys(own: Contents, other: Contents): number {
   return Math.min(other.rows - own.rows, other.live - own.live);
 }
 
-export function viewStaleness(node: NodeId, { missing }: StaleReport): Staleness {
-  return { isStale: missing.has(node), missingAtLeast: missing.get(node) ?? 0 };
+export function viewStaleness(node: NodeId, stale: StaleNodes): Staleness {
+  return { isStale: stale.has(node), missingAtLeast: stale.get(node) ?? 0 };
 }
 
-export function listStaleFindings({ missing }: StaleReport): readonly ReportedFinding[] {
-  return [...missing].map(([node, atLeast]) => ({
+export function listStaleFindings(stale: StaleNodes): readonly ReportedFinding[] {
+  return [...stale].map(([node, atLeast]) => ({
     level: 'caution',
     node,
     text: atLeast === 0 ? 'may lack writes' : `lacks at least ${count(atLeast, 'write')}`,

@@ -179,7 +179,9 @@ export class Writes {
 
     const written = writeVersion(old, version, context, rule);
     if (rule === 'lww') this.#reportOverruled(key, version, written.siblings[0]!);
-    else if (rule !== 'dotted') core.discards.noteReplaced(partitionOf(key), old, context, written);
+    // Under `lww`, the write of a client without a name reads nothing first, and is meant to replace any value.
+    const isBlind = rule === 'lww' && task.context === null && request.client === undefined;
+    if (rule !== 'dotted' && !isBlind) core.discards.noteReplaced(partitionOf(key), old, context, written);
     this.#made += 1;
     if (isHome) keys.set(key, written);
     this.#copies.begin(this.#prepareAnswer(task, version, written), isHome ? [core.self] : []);

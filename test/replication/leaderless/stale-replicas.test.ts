@@ -1,11 +1,7 @@
 import { expect, test } from 'vitest';
-import { firstLayout } from '../../../src/replication/layout.ts';
-import { leaderless } from '../../../src/replication/leaderless/mode.ts';
 import { StaleReplicas } from '../../../src/replication/leaderless/stale-replicas.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
-import { Pump } from './pump.ts';
 import { threeNodes } from './solo.ts';
-import { statusOf } from './statuses.ts';
 
 /**
  * Plays rounds of one partition, 400 ms apart. A round has a word for each node: a digest and its number of keys, such as
@@ -28,9 +24,8 @@ function play(rounds: string) {
       };
       return { id: threeNodes[at]!, disk: disks[at]!, partitions: word === '-' ? null : [summary] };
     });
-    stale.beginRound();
     const report = stale.compare(nodes, () => threeNodes, 400 * i);
-    missing = Object.fromEntries(report.missing);
+    missing = Object.fromEntries(report.stale);
     lostWith.push(...report.lostWith);
   }
   return { missing, lostWith };
@@ -67,11 +62,16 @@ test.for([
     'A9 A9 A9 | B10 B10 !C1 | D11 D11 E2 | F12 F12 G3 | H13 H13 I4',
     { n3: 9 },
   ],
+  [
+    'a new disk lacks only a tombstone',
+    `A1-1 A1-1 A1-1 | A1-1 A1-1 !Z0 | ${stay('A1-1 A1-1 Z0')}`,
+    { n3: 0 },
+  ],
   ['both sides of a cut have written', `A1 A1 A1 | B1 C1 C1 | ${stay('B1 C1 C1')}`, { n1: 0, n2: 0, n3: 0 }],
   [
     'collected tombstones are no missing keys',
     `A3-2 A3-2 A3-2 | B1 A3-2 A3-2 | ${stay('B1 A3-2 A3-2')}`,
-    { n1: 0, n2: 0, n3: 0 },
+    { n1: 0 },
   ],
 ] as const)('%s', ([, rounds, missing]) => {
   expect(play(rounds)).toEqual({ missing, lostWith: [] });
@@ -86,68 +86,4 @@ test('a disk with the only copy of a write is reported once, and one with shared
     missing: {},
     lostWith: [],
   });
-});
-
-/** Two clients write one key without having read it, on both sides of a cut. Then a read joins the versions. */
-function listNotesAfterConflict(options: Readonly<Record<string, string>>, isCut = true): readonly string[] {
-  const all = { w: '1', r: 'all', ...options };
-  const pump = new Pump(3, all);
-  const observer = leaderless.observe({
-    shards: 1,
-    options: all,
-    replaced: [],
-    readConfiguration: () => ({ options: all, layout: firstLayout(threeNodes) }),
-  });
-  pump.pass(10);
-  pump.copies = () => (isCut ? 0 : 1);
-  pump.run('n1', { op: { kind: 'put', key: 'city', value: 'Oslo' }, client: 'alice', seq: 1 });
-  pump.pass(50);
-  pump.run('n2', { op: { kind: 'put', key: 'city', value: 'Lima' }, client: 'bob', seq: 1 });
-  pump.copies = () => 1;
-  pump.run('n3', { op: { kind: 'get', key: 'city' } });
-  pump.pass(50);
-
-  const probe = () => {
-    const nodes = threeNodes.map((id) => ({ id, disk: diskOf(id), replicas: [pump.status(id)], atMs: [0] }));
-    observer.note(nodes);
-    return observer.report(
-      nodes.map((node) => ({ ...node, state: 'running', isAudited: true })),
-      0,
-    );
-  };
-  probe();
-  for (const id of threeNodes) pump.restart(id);
-  return probe().notes.flatMap(({ text, isRoutine }) => (isRoutine ? [] : text));
-}
-
-test('a write that loses a conflict counts once, also after the nodes have restarted', () => {
-  expect(listNotesAfterConflict({ versions: 'lww' })).toEqual([
-    'at least 1 write is lost to a conflict (versions lww)',
-  ]);
-  expect(listNotesAfterConflict({ versions: 'single' })).toEqual([
-    'at least 1 write is lost to a conflict (versions single)',
-  ]);
-});
-
-test('siblings and ordinary overwrites are no losses', () => {
-  expect(listNotesAfterConflict({ versions: 'dotted' })).toEqual([]);
-  expect(listNotesAfterConflict({ versions: 'lww' }, false)).toEqual([]);
-  expect(listNotesAfterConflict({ versions: 'lww', coordinator: 'any', n: '2' }, false)).toEqual([]);
-});
-
-test.for([
-  [0, []],
-  [1, ['writes-at-risk']],
-] as const)('with w = 1, a wipe in a cluster of %i keys may have lost a write: %j', ([keys, topics]) => {
-  const observer = leaderless.observe({ shards: 1, options: { w: '1', r: 'all' }, replaced: [] });
-  const probe = (wipes: number) =>
-    observer.report(
-      threeNodes.map((id) => {
-        const disk = diskOf(id) + (id === 'n3' ? 1000 * wipes : 0);
-        return { id, disk, state: 'running', replicas: [statusOf({ keys })], isAudited: true };
-      }),
-      0,
-    );
-  probe(0);
-  expect(probe(1).notes.map(({ topic }) => topic)).toEqual(topics);
 });

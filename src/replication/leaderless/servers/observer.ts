@@ -20,11 +20,10 @@ import { LeaderlessLosses } from '../losses.ts';
 import { leaderlessSettings, type LeaderlessSettings } from '../settings.ts';
 import {
   listStaleFindings,
-  StaleReplicas,
   viewStaleness,
   type PartitionId,
   type Staleness,
-  type StaleReport,
+  type StaleNodes,
 } from '../stale-replicas.ts';
 import type { QuorumStatus } from './status.ts';
 
@@ -46,7 +45,6 @@ export class QuorumObserver implements Observer<QuorumStatus> {
   readonly #cluster: ObservedCluster;
   #fingerprint = '';
   #isMoving = false;
-  readonly #stale = new StaleReplicas();
   /** The homes of each partition that any answer has named. A node with an empty disk knows none. */
   readonly #homes = new Map<PartitionId, readonly NodeId[]>();
   readonly #losses = new LeaderlessLosses();
@@ -63,7 +61,7 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     );
     this.#isMoving = fingerprint !== this.#fingerprint;
     this.#fingerprint = fingerprint;
-    this.#stale.beginRound();
+    this.#losses.beginRound();
   }
 
   isMoving(): boolean {
@@ -72,7 +70,6 @@ export class QuorumObserver implements Observer<QuorumStatus> {
 
   forget(): void {
     this.#fingerprint = '';
-    this.#stale.forget();
     this.#homes.clear();
     this.#losses.forget();
   }
@@ -94,8 +91,7 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     const damaged = answered.find(({ status }) => status.divergence !== null);
     const damage = damaged && differAt(damaged.id, damaged.status.divergence!);
     const summary = `each key is on ${n} of ${members.length} nodes (w ${w}, r ${r}), and ${damage?.difference ?? clause}`;
-    const stale = this.#findStale(nodes, answered, nowMs);
-    this.#losses.noteDisks(nodes, stale, w);
+    const stale = this.#findStale(nodes, w, nowMs);
     const shard = {
       summary,
       findings: [
@@ -122,18 +118,14 @@ export class QuorumObserver implements Observer<QuorumStatus> {
     return { cluster: {}, options, summary, facts: {}, notes, shards: [shard] };
   }
 
-  #findStale(
-    nodes: readonly SeenNode<QuorumStatus>[],
-    answered: readonly AnsweredServer[],
-    nowMs: number,
-  ): StaleReport {
-    const probed = nodes.map(({ id, disk, replicas }) => {
+  #findStale(nodes: readonly SeenNode<QuorumStatus>[], w: number, nowMs: number): StaleNodes {
+    const disks = nodes.map(({ id, disk, replicas }) => {
       const status = replicas?.[0];
       return { id, disk, partitions: status?.isAudited === true ? status.partitions : null };
     });
-    for (const { status } of answered)
-      for (const { id, homes } of status.partitions) this.#homes.set(id, homes);
-    return this.#stale.compare(probed, (partition) => this.#homes.get(partition)!, nowMs);
+    for (const { id, homes } of disks.flatMap(({ partitions }) => partitions ?? []))
+      this.#homes.set(id, homes);
+    return this.#losses.findStale({ disks, w, homesOf: (partition) => this.#homes.get(partition)! }, nowMs);
   }
 }
 
