@@ -5,7 +5,7 @@ import { widthOf } from './line.ts';
 export type News = HealthNote & Pick<HealthFinding, 'level'>;
 
 /** The lower the rank, the more harm. Warnings of a loss or of refused operations come before cuts and lag. */
-const levelRanks = { bad: 5, caution: 7, good: 8 } as const;
+const levelRanks = { bad: 5, caution: 7, good: 9 } as const;
 const topicRanks: Readonly<Record<HealthTopic, number>> = {
   'lost-writes': 0,
   'several-leaders': 1,
@@ -16,9 +16,12 @@ const topicRanks: Readonly<Record<HealthTopic, number>> = {
   refusal: 6,
   cut: levelRanks.caution,
   behind: levelRanks.caution,
+  suspected: 8,
 };
 
 function rankHarm({ level, topic }: News): number {
+  // A suspicion only repeats a cut or a death, so it is the one topic that ranks below its level.
+  if (topic === 'suspected') return topicRanks.suspected;
   return Math.min(levelRanks[level], topic === undefined ? Infinity : topicRanks[topic]);
 }
 

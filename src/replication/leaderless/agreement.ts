@@ -119,6 +119,14 @@ export function listSuspected(answered: readonly Answer[]): readonly ReportedFin
     const by = answered.flatMap(({ id: one, status }) => (status.suspects.includes(id) ? [one] : []));
     return by.length === 0
       ? []
-      : [{ level: 'caution', node: id, text: `is suspected by ${someOf(by)}`, next: null }];
+      : [
+          {
+            level: 'caution',
+            node: id,
+            text: `is suspected by ${someOf(by)}`,
+            topic: 'suspected',
+            next: null,
+          },
+        ];
   });
 }

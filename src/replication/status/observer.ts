@@ -190,6 +190,7 @@ export const healthTopics = [
   'refusal',
   'cut',
   'behind',
+  'suspected',
 ] as const;
 
 export type HealthTopic = (typeof healthTopics)[number];

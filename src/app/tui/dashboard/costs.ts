@@ -50,7 +50,8 @@ function describeReads(scene: Scene): readonly Span[] {
     const found: Span = stale > 0 && isFaulty ? ['caution', `! ${text}`] : text;
     return siblings === 0 ? [found] : [found, `${glyphs.conflict} ${siblings} showed a conflict`];
   }
-  const unchecked: Span = ['dim', 'none to check: that needs `load register`'];
+  const reason = reads === undefined ? 'that needs `load register`' : 'no read of a load was answered lately';
+  const unchecked: Span = ['dim', `none to check: ${reason}`];
   if (worst === undefined || worst.ms < ordinaryLagMs) return [unchecked];
   return [['caution', `at ${worst.id} they can be ${formatLagTime(worst)} old`]];
 }

@@ -84,7 +84,7 @@ export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
   const paint = lag !== null && measureLag(node, scene).ms < ordinaryLagMs ? 'good' : 'dim';
   // Among several leaders a node that lags matches only those on its side, and "same" would not say which these are.
   if (isCurrent && paint === 'dim' && scene.kind.descriptor.leaderPer === 'region')
-    return [...notes, ['dim', 'waits for the others']];
+    return [...notes, ['dim', 'lacks changes of others']];
   if (isCurrent) return [[paint, `= same${at}`], ...notes];
   return [...notes, ['dim', ageMs === Infinity ? 'not compared' : describeLastEqual(ageMs)]];
 }
