@@ -141,10 +141,10 @@ export class ServerInventory {
   }
 
   listPartitions(): QuorumStatus['partitions'] {
-    return this.shards.flatMap(({ name, homes, inventory }) =>
+    return [this.catalog, ...this.shards].flatMap(({ name, homes, inventory }) =>
       Array.from(inventory.partitions, ([number, summary]) => ({
         id: `${name} ${number}`,
-        homes: homes!,
+        homes,
         ...summary,
       })),
     );

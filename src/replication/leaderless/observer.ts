@@ -100,9 +100,10 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
     const ring = this.#ring;
 
     this.#losses.noteCounters(nodes, ring);
-    const disks = nodes.map(({ id, disk, replicas }) => ({
+    const disks = nodes.map(({ id, disk, state, replicas }) => ({
       id,
       disk,
+      state,
       partitions: replicas?.[0]!.partitions ?? null,
     }));
     const homesOf = (partition: PartitionId): readonly NodeId[] => ring.place(Number(partition)).readers;

@@ -13,7 +13,7 @@ import { encodeAdvice } from '../../lib/advice.ts';
 import type { Hash48 } from '../../lib/hash.ts';
 import { count } from '../../lib/text.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
-import { ordinaryLagMs, type ReportedFinding } from '../status/observer.ts';
+import { ordinaryLagMs, type NodeState, type ReportedFinding } from '../status/observer.ts';
 
 /** The number of a partition of the built-in nodes, or the name of a part of a server's shard. */
 export type PartitionId = number | string;
@@ -29,7 +29,8 @@ export interface PartitionSummary {
 export interface ProbedDisk {
   readonly id: NodeId;
   readonly disk: DiskId;
-  /** It may leave out empty partitions. Null: the node did not answer, or has not read all its data yet. */
+  readonly state: NodeState;
+  /** It leaves out partitions that never had a key. Null: the node did not answer, or replab has yet to read its data. */
   readonly partitions: readonly PartitionSummary[] | null;
 }
 
@@ -57,8 +58,8 @@ interface Copy {
   contents: Contents;
   /** Null while nothing shows that it lacks a write. */
   staleSinceMs: number | null;
-  /** It has been stale for longer than an ordinary lag. Only the digest of a current copy ends that. */
-  isOverdue: boolean;
+  /** The writes that it lacks at least; null unless it has been stale for longer than an ordinary lag. */
+  missing: number | null;
   /** Another home has got a write, and this copy has not changed since. */
   hasMissedWrite: boolean;
 }
@@ -68,6 +69,8 @@ interface Home {
   readonly node: NodeId;
   readonly copy: Copy;
   readonly answer: Contents | null;
+  /** It is silent although it runs. */
+  readonly isBusy: boolean;
 }
 
 const empty: Contents = { digest: 0, rows: 0, live: 0 };
@@ -75,9 +78,12 @@ const empty: Contents = { digest: 0, rows: 0, live: 0 };
 export class StaleReplicas {
   /** Each disk that has answered. A silent node keeps its last state, because it may have writes that all others lack. */
   readonly #disks = new Map<DiskId, { readonly node: NodeId; readonly copies: Map<PartitionId, Copy> }>();
+  /** The partitions of databases that a server has dropped. A node that still has one is not ahead of the others. */
+  readonly #dropped = new Set<PartitionId>();
 
   forget(): void {
     this.#disks.clear();
+    this.#dropped.clear();
   }
 
   /** Takes the answers of a round. */
@@ -87,17 +93,22 @@ export class StaleReplicas {
     nowMs: number,
   ): StaleReport {
     const lostWith = this.#dropFormerDisks(nodes);
-    const missing = new Map<NodeId, number>();
+    const stale = new Map<NodeId, number>();
     for (const homes of this.#listHomes(nodes, homesOf)) {
+      // Within a round, the nodes are read at different times. Only the round before has certainly come earlier.
+      const earlier = homes.map(({ copy }) => copy.contents);
       followPartition(homes, nowMs);
-      for (const { node, copy } of homes) {
-        copy.isOverdue = nowMs - (copy.staleSinceMs ?? nowMs) >= ordinaryLagMs;
-        if (!copy.isOverdue) continue;
-        const keys = homes.map((other) => countMissingKeys(copy.contents, other.copy.contents));
-        missing.set(node, (missing.get(node) ?? 0) + Math.max(Number(copy.hasMissedWrite), ...keys));
+      for (const { node, copy, isBusy } of homes) {
+        // A busy node may have got its writes meanwhile, so it keeps its last verdict.
+        if (!isBusy) judgeCopy(copy, earlier, nowMs);
+        if (copy.missing !== null) stale.set(node, (stale.get(node) ?? 0) + copy.missing);
       }
     }
-    return { stale: missing, lostWith };
+
+    // A new disk whose data are not read yet may have nothing.
+    const hasData = nodes.some(({ partitions }) => partitions?.some(({ rows }) => rows > 0));
+    for (const { id, disk } of nodes) if (hasData && !this.#disks.has(disk)) stale.set(id, 0);
+    return { stale, lostWith };
   }
 
   /** For each partition that has had data, the homes that have ever answered. */
@@ -116,7 +127,7 @@ export class StaleReplicas {
     }
 
     const homes = new Map([...used].map((partition): [PartitionId, Home[]] => [partition, []]));
-    for (const { id: node, disk, partitions } of nodes) {
+    for (const { id: node, disk, state, partitions } of nodes) {
       const copies = this.#disks.get(disk)?.copies;
       if (copies === undefined) continue;
       const answers = new Map(partitions?.map((summary) => [summary.id, summary]));
@@ -126,10 +137,14 @@ export class StaleReplicas {
           continue;
         }
         if (!copies.has(partition)) copies.set(partition, createCopy(empty));
+        const copy = copies.get(partition)!;
+        if (partitions !== null && !answers.has(partition) && copy.contents.live > 0)
+          this.#dropped.add(partition);
         const answer = partitions === null ? null : (answers.get(partition) ?? empty);
-        homes.get(partition)!.push({ node, copy: copies.get(partition)!, answer });
+        homes.get(partition)!.push({ node, copy, answer, isBusy: answer === null && state === 'running' });
       }
     }
+    for (const partition of this.#dropped) homes.delete(partition);
     return [...homes.values()];
   }
 
@@ -142,7 +157,7 @@ export class StaleReplicas {
       for (const [partition, gone] of copies) {
         const left = [...this.#disks.values()].flatMap((other) => other.copies.get(partition) ?? []);
         if (left.some((copy) => copy.staleSinceMs === null || hasSameData(copy, gone))) continue;
-        if (gone.contents.rows > 0) lostWith.add(node);
+        if (gone.contents.rows > 0 && !this.#dropped.has(partition)) lostWith.add(node);
         // No repair can bring what only that disk had, so the others are compared anew.
         for (const copy of left) markCurrent(copy);
       }
@@ -176,6 +191,9 @@ function followPartition(homes: readonly Home[], nowMs: number): void {
 /** Returns the copies that have got a new write since the last round, and those that have stayed the same. */
 function enterAnswers(homes: readonly Home[]): Readonly<Record<'written' | 'unchanged', Copy[]>> {
   const before = homes.map(({ copy }) => copy.contents);
+  const currentDigests = homes.flatMap(({ copy }) =>
+    copy.staleSinceMs === null ? copy.contents.digest : [],
+  );
   const written: Copy[] = [];
   const unchanged: Copy[] = [];
   for (const { copy, answer } of homes) {
@@ -186,16 +204,22 @@ function enterAnswers(homes: readonly Home[]): Readonly<Record<'written' | 'unch
     // A stale copy may only have been repaired, and one with fewer rows has only dropped its tombstones.
     if (copy.staleSinceMs === null && answer.rows >= copy.contents.rows) written.push(copy);
     // A write that was on its way in the last round has arrived by now.
-    const keepsUp = !copy.isOverdue && before.every((other) => countMissingKeys(answer, other) <= 0);
-    if (keepsUp) copy.staleSinceMs = null;
+    const keepsUp = copy.missing === null && before.every((other) => countMissingKeys(answer, other) <= 0);
+    if (keepsUp || currentDigests.includes(answer.digest)) copy.staleSinceMs = null;
     copy.hasMissedWrite = false;
     copy.contents = answer;
   }
   return { written, unchanged };
 }
 
+function judgeCopy(copy: Copy, others: readonly Contents[], nowMs: number): void {
+  const isOverdue = copy.staleSinceMs !== null && nowMs - copy.staleSinceMs >= ordinaryLagMs;
+  const keys = others.map((other) => countMissingKeys(copy.contents, other));
+  copy.missing = isOverdue ? Math.max(Number(copy.hasMissedWrite), ...keys) : null;
+}
+
 function createCopy(contents: Contents): Copy {
-  return { contents, staleSinceMs: null, isOverdue: false, hasMissedWrite: false };
+  return { contents, staleSinceMs: null, missing: null, hasMissedWrite: false };
 }
 
 function markCurrent(copy: Copy): void {

@@ -5,7 +5,8 @@ import { threeNodes } from './solo.ts';
 
 /**
  * Plays rounds of one partition, 400 ms apart. A round has a word for each node: a digest and its number of keys, such as
- * `A2`; `A2-1` if one of them is deleted; `-` for a silent node; and `!` before the first answer of a new disk.
+ * `A2`; `A2-1` if one of them is deleted; `-` for a node that is down, and `?` for a busy one; `x` if it has
+ * dropped the partition; and `!` before the first answer of a new disk.
  */
 function play(rounds: string) {
   const stale = new StaleReplicas();
@@ -22,7 +23,9 @@ function play(rounds: string) {
         rows: Number(rows),
         live: Number(rows) - Number(deleted),
       };
-      return { id: threeNodes[at]!, disk: disks[at]!, partitions: word === '-' ? null : [summary] };
+      const state = word === '-' ? ('killed' as const) : ('running' as const);
+      const partitions = /[-?]$/.test(word) ? null : word === 'x' ? [] : [summary];
+      return { id: threeNodes[at]!, disk: disks[at]!, state, partitions };
     });
     const report = stale.compare(nodes, () => threeNodes, 400 * i);
     missing = Object.fromEntries(report.stale);
@@ -47,7 +50,7 @@ test.for([
   [
     'later writes do not hide missing keys',
     `A1 A1 A1 | ${stay('B9 B9 -')} | C10 C10 D2 | E11 E11 F3`,
-    { n3: 8 },
+    { n3: 7 },
   ],
   [
     'a partial repair does not blame the others',
@@ -60,13 +63,18 @@ test.for([
   [
     'a new disk is empty, also under writes',
     'A9 A9 A9 | B10 B10 !C1 | D11 D11 E2 | F12 F12 G3 | H13 H13 I4',
-    { n3: 9 },
+    { n3: 8 },
   ],
   [
     'a new disk lacks only a tombstone',
     `A1-1 A1-1 A1-1 | A1-1 A1-1 !Z0 | ${stay('A1-1 A1-1 Z0')}`,
     { n3: 0 },
   ],
+  ['a busy node is not accused', `A1 A1 A1 | ${stay('B9 B9 ?')} | C12 C12 B9`, {}],
+  ['a busy node keeps its verdict', `A1 A1 A1 | ${stay('B9 B9 A1')} | C20 C20 ?`, { n3: 8 }],
+  ['a new disk is in doubt until it is read', 'A1 A1 A1 | A1 A1 !?', { n3: 0 }],
+  ['a repaired node may be one round behind', `A1 A1 A1 | ${stay('B9 B9 A1')} | C10 C10 B9`, {}],
+  ['a dropped database is not missed', `A9 A9 A9 | A9 A9 - | ${stay('x x -')}`, {}],
   ['both sides of a cut have written', `A1 A1 A1 | B1 C1 C1 | ${stay('B1 C1 C1')}`, { n1: 0, n2: 0, n3: 0 }],
   [
     'collected tombstones are no missing keys',

@@ -119,12 +119,12 @@ export class QuorumObserver implements Observer<QuorumStatus> {
   }
 
   #findStale(nodes: readonly SeenNode<QuorumStatus>[], w: number, nowMs: number): StaleNodes {
-    const disks = nodes.map(({ id, disk, replicas }) => {
+    const disks = nodes.map(({ id, disk, state, replicas }) => {
       const status = replicas?.[0];
-      return { id, disk, partitions: status?.isAudited === true ? status.partitions : null };
+      return { id, disk, state, partitions: status?.isAudited === true ? status.partitions : null };
     });
     for (const { id, homes } of disks.flatMap(({ partitions }) => partitions ?? []))
-      this.#homes.set(id, homes);
+      this.#homes.set(id, homes ?? nodes.map((node) => node.id));
     return this.#losses.findStale({ disks, w, homesOf: (partition) => this.#homes.get(partition)! }, nowMs);
   }
 }
