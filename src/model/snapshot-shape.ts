@@ -133,6 +133,7 @@ const note: Fields<HealthNote> = {
   topic: { kind: 'scalar', type: 'string', values: healthTopics, isOptional: true },
   brief: optionalText,
   isRoutine: { kind: 'scalar', type: 'boolean', isOptional: true },
+  lostAtLeast: { kind: 'scalar', type: 'number', isOptional: true },
 };
 
 const comparison: Fields<Comparison> = {

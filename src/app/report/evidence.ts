@@ -1,10 +1,12 @@
 import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
+import { listNotes } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/status/mode-page.ts';
+import type { TimeRange } from '../page/page-data.ts';
 import { listWitnessed } from './contradictions.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { findTellingMessages } from './message-labels.ts';
 import { isDuring, type TimedOperation } from './operations.ts';
-import type { RunEvidence } from './result.ts';
+import type { LossStep, RunEvidence } from './result.ts';
 import { listDivergences, listOutages, listSplitBrains, type NodeSpan, type SplitBrain } from './spans.ts';
 
 /** All that happened in the time of a page, also what its diagram leaves out. */
@@ -20,6 +22,7 @@ export function gatherEvidence(
   recording: Recording,
   mode: ModePage,
   contents: TimelineContents,
+  { fromMs, toMs }: TimeRange,
 ): RunEvidence {
   const { judged, operations, messages, spans } = contents;
   const { spec, snapshots, histories } = recording;
@@ -47,6 +50,10 @@ export function gatherEvidence(
     countedLosses: snapshots
       .map(({ tMs }, i) => ({ atMs: tMs, more: lost[i]! - (lost[i - 1] ?? 0) }))
       .filter(({ more }) => more > 0),
+    notedLosses:
+      mode.countLost === undefined
+        ? listNotedLosses(recording).filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
+        : [],
     drops: (recording.drops ?? [])
       .filter(({ acknowledged }) => acknowledged === 'yes')
       .map(({ event, count, unknown }) => ({
@@ -55,6 +62,28 @@ export function gatherEvidence(
         isExact: unknown === null,
       })),
   };
+}
+
+/** The changes of the lower bound that `status` gives. It falls if a discarded write is revived, and begins anew at a reset. */
+function listNotedLosses({ snapshots, events }: Recording): readonly LossStep[] {
+  const resets = events.filter(({ name }) => name === 'reset');
+  const steps: LossStep[] = [];
+  let before = { lost: 0, tMs: 0 };
+  for (const snapshot of snapshots) {
+    const { tMs, nodes, phase } = snapshot;
+    if (phase !== 'ready') continue;
+    const known = resets.some((reset) => reset.tMs > before.tMs && reset.tMs <= tMs) ? 0 : before.lost;
+
+    // Two notes can count the same write, so they are not added. One without a count stands for at least one write.
+    const notes = listNotes(snapshot).filter(({ topic }) => topic === 'lost-writes');
+    const noted = Math.max(0, ...notes.map(({ lostAtLeast }) => lostAtLeast ?? 1));
+    // Some losses can be counted only while all nodes answer.
+    const lost = nodes.some(({ role }) => role === null) ? Math.max(known, noted) : noted;
+
+    if (lost !== known) steps.push({ atMs: tMs, more: lost - known });
+    before = { lost, tMs };
+  }
+  return steps;
 }
 
 /** Two leaders do less harm if only one of them confirms writes, so the alarm says that. */

@@ -87,6 +87,7 @@ export function countRun(
   all: readonly TimedOperation[],
   judged: readonly JudgedHistory[],
   messages: readonly RecordedMessage[],
+  unmarkedLosses: number,
 ): RunCounts {
   const operations = all.filter(({ operation }) => !operation.final);
   const countOf = (is: (one: TimedOperation) => boolean): number => operations.filter(is).length;
@@ -104,8 +105,9 @@ export function countRun(
     staleReads: countOf(({ isStale }) => isStale),
     areStaleReadsComplete:
       judged.length > 0 && judged.every(({ stale, isWhole }) => stale !== null && isWhole),
-    lostWrites: countOf(({ loss }) => loss !== null),
-    areLostWritesComplete: judged.length > 0 && judged.every((one) => one.knowsAllLosses),
+    lostWrites: countOf(({ loss }) => loss !== null) + unmarkedLosses,
+    areLostWritesComplete:
+      unmarkedLosses === 0 && judged.length > 0 && judged.every((one) => one.knowsAllLosses),
     messages: byOutcome,
   };
 }
@@ -115,6 +117,7 @@ export function listTotals(
   read = 'read',
 ): readonly PageFact[] {
   const someStale = staleReads === 0 ? null : `at least ${staleReads}`;
+  const someLost = counts.lostWrites === 0 ? null : `at least ${counts.lostWrites}`;
   return listFacts({
     operations: counts.operations,
     [`answered ${read}s`]: counts.answeredReads,
@@ -123,7 +126,7 @@ export function listTotals(
     'outcome unknown': counts.unknown,
     'final reads': counts.finalReads || null,
     'stale reads': counts.areStaleReadsComplete ? staleReads : someStale,
-    'lost writes': counts.areLostWritesComplete ? counts.lostWrites : counts.lostWrites || null,
+    'lost writes': counts.areLostWritesComplete ? counts.lostWrites : someLost,
     messages: messages.all || null,
     'held messages': messages.held || null,
     'delayed messages': messages.delayed || null,

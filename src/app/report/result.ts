@@ -24,6 +24,11 @@ import type { NamedRange, NodeSpan, Outage, SplitBrain } from './spans.ts';
 import { sayStaleRead } from './stale-reads.ts';
 import { showsWrite, staleNames, type StaleRead } from '../../verify/checkers/staleness/stale-reads.ts';
 
+export interface LossStep {
+  readonly atMs: number;
+  readonly more: number;
+}
+
 /** All that a result can speak of. */
 export interface RunEvidence {
   readonly operations: readonly TimedOperation[];
@@ -42,7 +47,9 @@ export interface RunEvidence {
     readonly isPromised: boolean;
   }[];
   /** The moments at which the supervisor counted more lost writes. It also knows those of other clients. */
-  readonly countedLosses: readonly { readonly atMs: number; readonly more: number }[];
+  readonly countedLosses: readonly LossStep[];
+  /** The same for a mode that has only a lower bound, in the notes of its status. */
+  readonly notedLosses: readonly LossStep[];
   readonly firedTraps: readonly ClusterEvent[];
   /** The committed changes of all clients that failovers have dropped. */
   readonly drops?: readonly { readonly atMs: number; readonly count: number; readonly isExact: boolean }[];
@@ -85,7 +92,10 @@ function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
     tellOutages(part),
   ];
   // Refusals and stale reads are side effects then, and would hide the loss.
-  if (loss !== null) return [...worst, tellRestartedLeader(part)];
+  if (loss !== null) {
+    const cause = countUnmarkedLosses(part) > 0 ? tellOverwritten(part) : null;
+    return [...worst, cause, tellRestartedLeader(part)];
+  }
   const failures = tellFailures(part);
   const hadTrouble = part.outages.length > 0 || failures !== null;
   const staleMs = part.operations.find((one) => one.stale !== null)?.fromMs ?? -Infinity;
@@ -125,6 +135,7 @@ function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvi
     drops: (whole.drops ?? []).filter(({ atMs }) => has(atMs)),
     firedTraps: whole.firedTraps.filter(({ tMs }) => has(tMs)),
     countedLosses: whole.countedLosses.filter(({ atMs }) => has(atMs)),
+    notedLosses: whole.notedLosses.filter(({ atMs }) => has(atMs)),
   };
 }
 
@@ -153,9 +164,20 @@ function listRivals(
   });
 }
 
+/** How many more lost writes the status has noted than the operations show. */
+export function countUnmarkedLosses({ notedLosses, operations }: RunEvidence): number {
+  const noted = notedLosses.reduce((sum, { more }) => sum + more, 0);
+  return Math.max(0, noted - operations.filter(({ loss }) => loss !== null).length);
+}
+
 function tellLosses(part: RunEvidence, whole: RunEvidence): News {
   const lost = part.operations.filter(({ loss }) => loss !== null);
   const areLost = (amount: number): string => `${amount === 1 ? 'is' : 'are'} lost`;
+  // A write and the note on its loss can be in different scenes, so a part has no more unmarked losses than the whole.
+  const unmarked = Math.min(countUnmarkedLosses(part), countUnmarkedLosses(whole));
+  const total = lost.length + unmarked;
+  if (unmarked > 0 && !lost.some(isTyped))
+    return ['bad', `the cluster reported that at least ${printCount(total, 'write')} ${areLost(total)}`];
   if (lost.length === 0) {
     const counted = part.countedLosses.reduce((sum, { more }) => sum + more, 0);
     if (whole.operations.some(({ loss }) => loss !== null)) return null;
@@ -167,7 +189,7 @@ function tellLosses(part: RunEvidence, whole: RunEvidence): News {
   if (first !== undefined) {
     const split = saySplitLoss(part, first, lost);
     if (split !== null) return ['bad', split];
-    const more = lost.length - 1;
+    const more = total - 1;
     return [
       'bad',
       sayLoss(first) + (more === 0 ? '' : `. ${printCount(more, 'more write')} ${areLost(more)}`),

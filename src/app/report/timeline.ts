@@ -20,7 +20,7 @@ import {
   type TimedOperation,
 } from './operations.ts';
 import { plotGauge, plotOperations } from './plots.ts';
-import { tellResult, type RunEvidence } from './result.ts';
+import { countUnmarkedLosses, tellResult, type RunEvidence } from './result.ts';
 import { listFaultRanges, listNodeSpans, listSilences } from './spans.ts';
 import { sortMessages } from './sort-messages.ts';
 import { labelOwnMessage } from './message-labels.ts';
@@ -69,7 +69,7 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     (a, b) => a.fromMs - b.fromMs,
   );
   const contents = { judged, operations, messages, spans };
-  const evidence = gatherEvidence(recording, mode, contents);
+  const evidence = gatherEvidence(recording, mode, contents, range);
   const diagram = listDiagramParts(request, contents, evidence);
   const tell: CountedTimeline['tell'] = (part) => ({
     result: tellResult(evidence, part),
@@ -79,7 +79,7 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     ...one.notes,
     ...describeUndecided(histories[index]!.name, one.claims),
   ]);
-  const counts = countRun(operations, [...judged.values()], messages);
+  const counts = countRun(operations, [...judged.values()], messages, countUnmarkedLosses(evidence));
   return {
     ...range,
     counts,

@@ -6,5 +6,5 @@ export function describeConflictLosses(lostAtLeast: number, rule: string): reado
   if (lostAtLeast === 0) return [];
   const brief = `at least ${count(lostAtLeast, 'write')} ${lostAtLeast === 1 ? 'is' : 'are'} lost`;
   const cause = lostAtLeast === 1 ? 'a conflict' : 'conflicts';
-  return [{ text: `${brief} to ${cause} (${rule})`, topic: 'lost-writes', brief }];
+  return [{ text: `${brief} to ${cause} (${rule})`, topic: 'lost-writes', brief, lostAtLeast }];
 }

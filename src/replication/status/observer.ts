@@ -202,6 +202,8 @@ export interface HealthNote {
   readonly brief?: string;
   /** Only for a note: it tells of nothing that is wrong, so it is no warning. */
   readonly isRoutine?: true;
+  /** Only for the topic `lost-writes`: the lower bound in `text`, in modes that have no log of lost writes. */
+  readonly lostAtLeast?: number;
 }
 
 export interface HealthFinding extends HealthNote {

@@ -3,6 +3,7 @@ import { buildTimeline } from '../../../src/app/report/timeline.ts';
 import type { RecordedMessage, Recording } from '../../../src/cluster/recording/recording.ts';
 import { leaderlessNotes } from '../../../src/replication/leaderless/message-notes.ts';
 import { parseEpoch } from '../../../src/replication/log/position.ts';
+import { describeConflictLosses } from '../../../src/replication/status/conflict-losses.ts';
 import { checkHistory } from '../../../src/verify/checkers/check-report.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 
@@ -337,3 +338,38 @@ test('the result explains the moment in which a restarted leader has its old rol
   expect(result.text).toContain('After its restart, n1 kept its old role of leader for 20 ms.');
   expect(alarms.at(-1)!.text).toBe('n1 restarts with its old role; 2 nodes lead: n2, n1');
 });
+
+/** A snapshot whose notes count `lost` writes. Null: a node is silent, and nothing can be counted. */
+function noteLosses(tMs: number, lost: number | null): object {
+  const nodes = [{ id: 'n1', state: 'running', role: lost === null ? null : 'leader', replicas: [] }];
+  const noteDetails = describeConflictLosses(lost ?? 0, 'lww');
+  const health = { level: 'good', notes: [], noteDetails, shards: [] };
+  return {
+    tMs,
+    phase: 'ready',
+    nodes,
+    options: {},
+    links: [],
+    faults: [],
+    health,
+    divergence: { state: 'none' },
+  };
+}
+
+test.for([
+  ['leaderless', 'grows', [0, 2, 3], [], 3],
+  ['multi-leader', 'is unknown for a while', [2, null, 2, null], [], 2],
+  ['multi-leader', 'falls after a revival', [3, 2], [], 2],
+  ['multi-leader', 'begins anew at a reset', [3, 2], [[2500, null, 'reset']], 5],
+] as const)(
+  'a %s report has the lost writes of a status whose count %s',
+  async ([mode, , counts, events, lost]) => {
+    const snapshots = counts.map((count, i) => noteLosses(2000 + i * 1000, count));
+    const timeline = await tell(mode, ['al write x A n1'], events, [], { snapshots });
+    expect(timeline.result).toEqual({
+      tone: 'bad',
+      text: `The cluster reported that at least ${lost} writes are lost.`,
+    });
+    expect(timeline.totals).toContainEqual({ name: 'lost writes', value: `at least ${lost}` });
+  },
+);

@@ -40,7 +40,7 @@ function failOver(logKeep: string) {
 }
 
 test.for([
-  ['64kB', 200, [{ text: 'at least 200 changes are lost', topic: 'lost-writes' }]],
+  ['64kB', 200, [{ text: 'at least 200 changes are lost', topic: 'lost-writes', lostAtLeast: 200 }]],
   ['256MB', 0, []],
 ] as const)('with a log of %s, a failover loses %i changes', ([logKeep, atLeast, notes]) => {
   const { cluster, look } = failOver(logKeep);

@@ -173,6 +173,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
               {
                 text: `at least ${count(lost, 'change')} ${lost === 1 ? 'is' : 'are'} lost`,
                 topic: 'lost-writes',
+                lostAtLeast: lost,
               } as const,
             ]),
         ...describeConflictLosses(this.#losers.size, policy),
