@@ -14,6 +14,9 @@ export function findMark(event: ClusterEvent): readonly TimelineMark[] {
   const { name, tMs } = event;
   if (isFaultStart(event) || endsProcess(event) || name === 'paused' || name === 'trap-fired')
     return [{ tMs, kind: 'fault' }];
+  // `offline` and `online` change a setting. It is a repair only if no region stays offline.
+  if (event.name === 'set' && 'offline' in event.fields)
+    return [{ tMs, kind: event.fields['offline'] === 'none' ? 'repair' : 'fault' }];
   if (name === 'promoted') return [{ tMs, kind: 'promotion' }];
   if (name === 'diverged') return [{ tMs, kind: 'divergence' }];
   if (name === 'halted') return [{ tMs, kind: 'halt' }];
@@ -30,10 +33,10 @@ export function placeMarks(
   // If marks share a cell, the last of these kinds is shown.
   const signs: readonly (readonly [TimelineMark['kind'], Span])[] = [
     ['repair', ['good', glyphs.replica]],
+    ['divergence', ['bad', glyphs.differs]],
     ['promotion', ['good', glyphs.leader]],
     ['fault', ['bad', glyphs.cut]],
     ['halt', ['bad', glyphs.paused]],
-    ['divergence', ['bad', glyphs.differs]],
   ];
   const cells = [...axis];
   for (const [kind, sign] of signs)

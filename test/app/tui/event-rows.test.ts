@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { eventRows, rowText } from '../../../src/app/tui/event-rows.ts';
+import { chooseNews } from '../../../src/app/tui/dashboard/news.ts';
+import { findMark } from '../../../src/app/tui/event-marks.ts';
 import { healthy, told } from './story.ts';
 
 type Fields = ClusterEvent['fields'];
@@ -62,4 +64,24 @@ describe('entries that a cut log discards', () => {
     model.add(discarded('n1', 30, 33));
     expect(model.frame().slice(3, -2)).toEqual(before);
   });
+});
+
+test('going offline, a lost conflict and a repair outlast the chatter of the dashboard', () => {
+  const conflict = { key: 'x', versions: '', resolution: 'lww' };
+  const all = log(
+    [null, 'set', { offline: 'n3' }],
+    [null, 'set', { offline: 'none' }],
+    ['n1', 'conflict', { ...conflict, losers: 'a/1' }],
+    ['n2', 'conflict', { ...conflict, losers: 'a/1' }],
+    ['n3', 'conflict', conflict],
+    [null, 'repair', { nodes: 'all' }],
+    ['n1', 'repaired', { from: 'n2', keys: 1, bytes: 9 }],
+  );
+  expect(chooseNews(all, 4).map((row) => rowText(row, false))).toEqual([
+    'The cluster set offline to n3',
+    'The cluster set offline to none',
+    'n2 discarded a write in a conflict on x: lww (+2 similar)',
+    'replab started anti-entropy on all nodes',
+  ]);
+  expect(all.flatMap(findMark).map(({ kind }) => kind)).toEqual(['fault', 'repair']);
 });

@@ -7,7 +7,7 @@
  *     +5.21s  ● n3 began to send n5 its log after entry 289 (+1 similar)
  */
 import type { ClusterEvent } from '../../../model/event.ts';
-import { isOneOf } from '../../../replication/events/event.ts';
+import { isNamed, isOneOf } from '../../../replication/events/event.ts';
 import { findMark } from '../event-marks.ts';
 import { eventRows, type EventRow } from '../event-rows.ts';
 
@@ -16,24 +16,29 @@ const newsBonusMs = 60_000;
 
 /** At most `maxRows` rows, the oldest first. */
 export function chooseNews(events: readonly ClusterEvent[], maxRows: number): readonly EventRow[] {
-  // Conflicts come by the hundred, and have a count among the costs.
-  const listed = events.filter(({ name }) => name !== 'conflict');
-  const rows = foldChatter(eventRows(listed, ''));
+  const rows = foldChatter(eventRows(events, ''));
 
-  const rank = (row: EventRow): number => row.events[0].tMs + (isNews(row) ? newsBonusMs : 0);
+  const rank = (row: EventRow): number =>
+    row.events[0].tMs + (isNews(row) || losesWrite(row) ? newsBonusMs : 0);
   const chosen = new Set(rows.toSorted((a, b) => rank(a) - rank(b)).slice(-maxRows));
   return rows.filter((row) => chosen.has(row));
 }
 
-/** News is what has a mark on the time axis, a loss of data, or the return of a node. All else is chatter. */
+/** News is what has a mark on the time axis, a loss of data, a repair, or the return of a node. All else is chatter. */
 function isNews({ events: [event], before }: EventRow): boolean {
   if (event.name === 'started') return before.has(event.node!);
   return (
-    findMark(event).length > 0 || isOneOf(event.name, 'discarded', 'hints-expired', 'wiped', 'disk-restored')
+    findMark(event).length > 0 ||
+    isOneOf(event.name, 'discarded', 'hints-expired', 'wiped', 'disk-restored', 'repair')
   );
 }
 
-/** Between two pieces of news, the newest event of each name stands for the others. */
+/** Conflicts come by the hundred, so they are folded like chatter. But one that discards a write ranks as news. */
+function losesWrite({ events: [event] }: EventRow): boolean {
+  return isNamed('conflict')(event) && Boolean(event.fields.losers);
+}
+
+/** Between two pieces of news, the newest event of each name stands for the others, unless it would hide a lost write. */
 function foldChatter(rows: readonly EventRow[]): readonly EventRow[] {
   const kept = new Set<EventRow>();
   const newestByName = new Map<string, EventRow>();
@@ -41,10 +46,11 @@ function foldChatter(rows: readonly EventRow[]): readonly EventRow[] {
     if (isNews(row)) newestByName.clear();
     const { name } = row.events[0];
     const earlier = newestByName.get(name);
-    const newest = earlier === undefined ? row : { ...row, folded: (earlier.folded ?? 0) + 1 };
+    const shown = earlier !== undefined && losesWrite(earlier) && !losesWrite(row) ? earlier : row;
+    const newest = earlier === undefined ? row : { ...shown, folded: (earlier.folded ?? 0) + 1 };
     if (earlier !== undefined) kept.delete(earlier);
     kept.add(newest);
     if (!isNews(row)) newestByName.set(name, newest);
   }
-  return [...kept];
+  return [...kept].toSorted((a, b) => a.events[0].seq - b.events[0].seq);
 }
