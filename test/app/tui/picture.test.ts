@@ -323,3 +323,11 @@ test('on a server with revisions, siblings name their winner, and only a key at 
     /1-0a1b.*1-7051.*"A" wins by its revision/,
   );
 });
+
+test('nodes that agree after a loss are no good news', () => {
+  const agreed = healthy(3, 9, 0);
+  const noteDetails = [{ text: 'at least 1 change is lost', topic: 'lost-writes' }] as const;
+  const afterLoss = { ...agreed, health: { ...agreed.health, noteDetails } };
+  expect(asText(draw(observationOf(agreed, [])))).toContain('= All nodes have the same data.');
+  expect(asText(draw(observationOf(afterLoss, [])))).toContain('▲ All nodes have the same data.');
+});

@@ -1,3 +1,4 @@
+import { listNotes } from '../../../../model/snapshot.ts';
 import type { PictureStory } from '../story.ts';
 import {
   tellCalm,
@@ -61,7 +62,14 @@ const rules: readonly ((story: PictureStory) => Remark | null)[] = [
   (story) => tellDifference(story, story.keys),
 ];
 
+/** Green means that nothing is lost, and nodes also agree after a loss. */
 export function findRemark(story: PictureStory): Remark {
+  const remark = applyRules(story);
+  const hasLoss = listNotes(story.snapshot).some(({ topic }) => topic === 'lost-writes');
+  return hasLoss && remark.level === 'good' ? { ...remark, level: 'caution' } : remark;
+}
+
+function applyRules(story: PictureStory): Remark {
   for (const rule of rules) {
     const remark = rule(story);
     if (remark !== null) return remark;
