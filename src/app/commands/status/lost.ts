@@ -20,7 +20,7 @@ async function refuseWithoutLog(cluster: ClusterConnection): Promise<ReplabError
     kind.rules.regional === undefined
       ? ''
       : `\`replab conflicts -c ${name}\` lists the writes that lost a conflict. `;
-  const advice = `${conflicts}A load counts the writes that get lost while it runs: \`replab load -c ${name} register --for 2s\`.`;
+  const advice = `${conflicts}\`replab status -c ${name}\` counts the known losses. A load counts the writes that get lost while it runs: \`replab load -c ${name} register --for 2s\`.`;
   return unsupportedWithoutLeader(await cluster.freshSnapshot(), 'single log that shows lost writes', advice);
 }
 
