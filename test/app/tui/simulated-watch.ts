@@ -65,7 +65,9 @@ export class SimulatedWatch {
       // A leaderless write first reads a quorum, and replaces what it finds. That read may wait until a cut has healed.
       const { mode, options } = this.#setup;
       const readsFirst = mode === 'leaderless' && options['versions'] !== 'lww';
-      if (readsFirst || this.has(node, earlier)) earlier.successors.push(write.value);
+      // A node with a full disk forwards the write to one that may know more.
+      const isForwarded = mode === 'leaderless' && this.cluster.world.node(node).conditions.diskFull;
+      if (readsFirst || isForwarded || this.has(node, earlier)) earlier.successors.push(write.value);
       if (readsFirst && earlier.acknowledgedMs === null) write.successors.push(earlier.value);
     }
     this.writes.push(write);
