@@ -202,7 +202,7 @@ export interface HealthNote {
   readonly brief?: string;
   /** Only for a note: it tells of nothing that is wrong, so it is no warning. */
   readonly isRoutine?: true;
-  /** Only for the topic `lost-writes`: the lower bound in `text`, in modes that have no log of lost writes. */
+  /** Only for the topic `lost-writes`: the lower bound in `text`, in the modes without a single leader. */
   readonly lostAtLeast?: number;
 }
 

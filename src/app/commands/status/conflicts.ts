@@ -4,7 +4,7 @@ import type {
   VersionConflicts,
   HaltConflicts,
 } from '../../../cluster/client/listed-conflict.ts';
-import { withRegions, type RegionsSnapshot } from '../../../modes/multi-leader/client/view.ts';
+import { withRegions } from '../../../modes/multi-leader/client/view.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { count } from '../../../lib/text.ts';
 import { type Snapshot, listNotes, listProbeErrors } from '../../../model/snapshot.ts';
@@ -12,7 +12,6 @@ import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.
 import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import { nodeList } from '../../../replication/node-id.ts';
-import { unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import {
   conflictPaints,
@@ -63,7 +62,8 @@ export const conflictsCommand = defineCommand({
   ],
   run: (context, { args: { key }, options }) =>
     withCluster(context, async (cluster) => {
-      const snapshot = withConflictList(await cluster.freshSnapshot());
+      const seen = await cluster.freshSnapshot();
+      const snapshot = withRegions(seen, 'list of conflicts', adviseOnCount(seen));
       const { engine, rules } = cluster.kind;
       const found = await rules.regional!.readConflicts(snapshot, {
         key,
@@ -78,12 +78,9 @@ export const conflictsCommand = defineCommand({
 });
 
 /** A leaderless cluster that has lost writes to conflicts has only their count, and a new cluster would not show them. */
-function withConflictList(snapshot: Snapshot): RegionsSnapshot {
-  const subject = 'list of conflicts';
-  if (snapshot.mode !== 'leaderless' || listNotes(snapshot).every(({ topic }) => topic !== 'lost-writes'))
-    return withRegions(snapshot, subject);
-  const advice = `\`replab status -c ${snapshot.cluster}\` counts the writes that are lost to conflicts.`;
-  throw unsupportedWithoutLeader(snapshot, subject, advice);
+function adviseOnCount(snapshot: Snapshot): string | undefined {
+  if (listNotes(snapshot).every(({ lostAtLeast }) => lostAtLeast === undefined)) return undefined;
+  return `\`replab status -c ${snapshot.cluster}\` counts the writes that are lost to conflicts.`;
 }
 
 interface Shown {

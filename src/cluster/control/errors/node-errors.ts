@@ -164,7 +164,7 @@ export const nodeErrors = {
     (f) => detail(f, 'This cluster cannot do that.'),
     (f) => detail(f, 'Its mode has no such operation.'),
     (f) => {
-      if (typeof f.neededMode === 'string')
+      if (typeof f.neededMode === 'string' && !f.advice)
         return replaceCluster(f, `a ${f.neededMode} cluster`, {
           engine: f.neededEngine ?? false,
           mode: f.neededMode,

@@ -18,8 +18,15 @@ import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
 
 export type RegionsSnapshot = Snapshot & RegionsReport;
 
-/** Throws `unsupported` for a cluster of another mode. `subject` is what only this mode has, such as `homes`. */
-export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'): RegionsSnapshot {
+/**
+ * Throws `unsupported` for a cluster of another mode. `subject` is what only this mode has, such as `homes`. Without
+ * `advice`, the error advises a new cluster.
+ */
+export function withRegions(
+  snapshot: Snapshot,
+  subject = 'leaders in regions',
+  advice?: string,
+): RegionsSnapshot {
   const { cluster, mode, engine } = snapshot;
   if (mode === 'multi-leader') return snapshot as RegionsSnapshot;
   // A user with siblings on a server wants its conflicts. Several leaders on an SQL engine may need another version.
@@ -29,6 +36,7 @@ export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'):
     detail: `The mode ${mode} has no ${subject}; this needs the mode multi-leader`,
     neededMode: 'multi-leader',
     ...(keepsEngine && { neededEngine: engine }),
+    ...(advice !== undefined && { advice }),
   });
 }
 
