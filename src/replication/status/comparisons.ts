@@ -122,6 +122,10 @@ export class Comparisons {
     this.#expected.clear();
     const outcome = this.#outcomes.get(disk);
     if (outcome?.result !== 'same') this.#outcomes.delete(disk);
+    // Matches among the others since the leader's last one do not show that they equal the leader.
+    else if (leads)
+      for (const [other, { result, atMs }] of this.#outcomes)
+        if (result === 'same' && atMs > outcome.atMs) this.#outcomes.set(other, outcome);
     if (outcome?.result !== 'diverged') return;
     for (const [other, { result }] of this.#outcomes) if (result === 'same') this.#outcomes.delete(other);
     this.#outcomes.set(last!, outcome);

@@ -413,3 +413,11 @@ test.for([
     expect(look(null, successor, lagging).replicas['n3']).toMatchObject({ lag: { receivedMs: ms } });
   },
 );
+
+test('followers that matched only each other are not called equal to a leader that returns', () => {
+  const { look } = observe();
+  const ahead = { ...leader, received: 150, applied: 150, digest: 'y' };
+  look(leader, follower, follower);
+  look('killed', follower, follower);
+  expect(look(ahead, follower, follower).compared).toMatchObject({ n2: { ageMs: 210 }, n3: { ageMs: 210 } });
+});
