@@ -2,21 +2,49 @@
  * Remembers the losses after which real servers look healthy again. If n1 dies with 3 transactions that no other node
  * has, and returns with an empty disk, all nodes soon have the same data, and yet at least 3 transactions are lost.
  */
-import { count } from '../../../lib/text.ts';
-import type { DiskId, NodeId } from '../../node-id.ts';
+import { count, joinWithAnd } from '../../../lib/text.ts';
+import { compareNodes, type DiskId, type NodeId } from '../../node-id.ts';
 import { formatDistance } from '../../status/distance.ts';
 import type { HealthNote, SeenNode } from '../../status/observer.ts';
 import type { MeshStatus } from './status.ts';
+
+interface Known {
+  /** The nodes that took concurrent writes: see `noteConcurrentWrites`. */
+  apart?: readonly NodeId[];
+  wiped: number;
+  skipped: number;
+}
 
 export class MeshLosses {
   readonly #unit: string;
   /** The disk with which each node last answered, and how much of it no other node turned out to have. */
   readonly #disks = new Map<NodeId, { readonly disk: DiskId; sole: number }>();
+  /** The last answer of each node. */
+  readonly #heard = new Map<NodeId, MeshStatus>();
   /** `skipped` is the largest count of one node, because several nodes may skip the same update. */
-  #known = { wiped: 0, skipped: 0 };
+  #known: Known = { wiped: 0, skipped: 0 };
 
   constructor(unit: string) {
     this.#unit = unit;
+  }
+
+  /**
+   * Two nodes took concurrent writes if each lacks a write of the other. Under load that is nearly always so for a moment,
+   * so it counts only if one of them is lagging or down. Positions must count writes.
+   */
+  noteConcurrentWrites(nodes: readonly SeenNode<MeshStatus>[], lagging: readonly (NodeId | null)[]): void {
+    for (const { id, replicas } of nodes) if (replicas !== null) this.#heard.set(id, replicas[0]!);
+    const lacks = (node: NodeId, origin: NodeId): boolean =>
+      (this.#heard.get(node)?.applied[origin] ?? 0) < (this.#heard.get(origin)?.written ?? 0);
+
+    const apart = new Set(this.#known.apart);
+    for (const { id, state } of nodes) {
+      if (state === 'running' && !lagging.includes(id)) continue;
+      for (const { id: other, replicas } of nodes)
+        if (other !== id && replicas !== null && lacks(id, other) && lacks(other, id))
+          apart.add(id).add(other);
+    }
+    this.#known.apart = [...apart].toSorted(compareNodes);
   }
 
   report(
@@ -36,7 +64,7 @@ export class MeshLosses {
       this.#known.skipped = Math.max(this.#known.skipped, replicas[0]!.skippedUpdates ?? 0);
     }
 
-    const { wiped, skipped } = this.#known;
+    const { wiped, skipped, apart = [] } = this.#known;
     const notes: HealthNote[] = [];
     if (wiped > 0)
       notes.push({
@@ -49,6 +77,13 @@ export class MeshLosses {
         text: `a node has skipped ${count(skipped, 'update')} of a missing row`,
         topic: 'writes-at-risk',
       });
+    const brief = `${joinWithAnd(apart)} took writes apart from each other`;
+    if (apart.length > 0)
+      notes.push({
+        text: `${brief}; this engine may have overwritten some, and does not count them`,
+        topic: 'writes-at-risk',
+        brief,
+      });
     return notes;
   }
 
@@ -57,11 +92,12 @@ export class MeshLosses {
   }
 
   load(dumped: unknown): void {
-    this.#known = dumped as { wiped: number; skipped: number };
+    this.#known = dumped as Known;
   }
 
   forget(): void {
     this.#disks.clear();
+    this.#heard.clear();
     this.#known = { wiped: 0, skipped: 0 };
   }
 }

@@ -4,6 +4,7 @@ import type { NodeId } from '../../node-id.ts';
 import type {
   ClusterReport,
   ConflictReport,
+  HealthNote,
   ObservedCluster,
   Observer,
   ProbeAnswer,
@@ -48,6 +49,12 @@ export interface MeshReplicaReport extends ReplicaReport, Pick<MeshStatus, 'sour
 /** The fields that this mode adds to a snapshot of a real engine. */
 export type MeshReport = Pick<MeshRound, 'regions' | 'origins' | 'unit'> &
   Partial<Pick<HeldRevisions, 'database' | 'unreplicated'>>;
+
+/** Positions in bytes also grow without writes, so they cannot show that two nodes took concurrent writes. */
+const uncountedOverwrites: HealthNote = {
+  text: 'concurrent updates of a row overwrite each other, and replab does not count the lost ones',
+  isRoutine: true,
+};
 
 /** Judges database servers by the position that each has of each origin, and by their digests. */
 export class MeshObserver implements Observer<MeshStatus> {
@@ -126,7 +133,13 @@ export class MeshObserver implements Observer<MeshStatus> {
       round.answered.map((node) => [node.id, reportServer(node, round, copies.missingAtLeast)]),
     );
     const judged = reportMesh(round, data);
-    const findings = [...judged.findings, ...this.#lagging.listFindings(replicas, nowMs)];
+    const lagging = this.#lagging.listFindings(replicas, nowMs);
+    if (conflicts.handling === 'overwrite' && unit !== 'byte' && !this.#awaitsRound)
+      this.#losses.noteConcurrentWrites(
+        nodes,
+        lagging.map(({ node }) => node),
+      );
+    const findings = [...judged.findings, ...lagging];
     const shard: ShardReport = { ...judged, findings, soleCopies: copies.soleCopies, conflicts, replicas };
     const held = answered.flatMap(({ status }) => status.held ?? []);
     const unreplicated = [...new Set(held.flatMap((one) => one.unreplicated))].toSorted();
@@ -141,6 +154,7 @@ export class MeshObserver implements Observer<MeshStatus> {
       notes: [
         ...this.#losses.report(this.#awaitsRound ? [] : nodes, copies.soleCopies),
         ...copies.notes,
+        ...(unit === 'byte' ? [uncountedOverwrites] : []),
         ...(unreplicated.length === 0 ? [] : [{ text }]),
         ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),
       ],

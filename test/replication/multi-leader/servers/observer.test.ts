@@ -102,3 +102,36 @@ test('what only a dead server had stays known, and is lost if it returns with an
   look({ ...renewed, skippedUpdates: 2 });
   expect(look(renewed)).toEqual([0, 'a node has skipped 2 updates of a missing row']);
 });
+
+test.for([
+  [
+    'both write apart for long',
+    'transaction',
+    [2, 2, 1],
+    1000,
+    ['n1 and n2 took writes apart from each other'],
+  ],
+  ['both write within the ordinary lag', 'transaction', [2, 2, 1], 500, []],
+  ['only one writes', 'transaction', all, 1000, []],
+  ['positions are bytes', 'byte', [2, 2, 1], 1000, []],
+] as const)('the warnings after a heal if %s', ([, unit, second, apartMs, warnings]) => {
+  const observer = new MeshObserver(
+    { shards: 1, options: { topology: 'all-to-all' }, replaced: [] },
+    { unit },
+  );
+  const look = (nowMs: number, ...positions: readonly (readonly number[])[]) => {
+    const nodes = members.map((id, i) => ({
+      id,
+      disk: i + 1,
+      state: 'running' as const,
+      replicas: [describeServer(id, [positions[i]!, null])],
+      isAudited: true,
+    }));
+    return observer.report(nodes, nowMs).notes;
+  };
+  for (const nowMs of [0, apartMs]) look(nowMs, [3, 1, 1], second, second);
+  const healed = second.with(0, 3);
+  const notes = look(5000, healed, healed, healed);
+  expect(notes.filter(({ isRoutine }) => !isRoutine).map(({ brief }) => brief)).toEqual(warnings);
+  expect(notes.some(({ isRoutine }) => isRoutine)).toBe(unit === 'byte');
+});
