@@ -36,6 +36,8 @@ export interface Heir {
   readonly id: NodeId;
   /** The part of the leader's log that it has not even received. It is a lower bound, because that log may have grown. */
   readonly loses: number;
+  /** Under synchronous replication: it has every acknowledged write, so `loses` has only unacknowledged ones. */
+  readonly hasAcknowledged: boolean;
   /** Its data differ from those of the leader, and a failover to it would make them the cluster's. */
   readonly hasDiverged: boolean;
 }

@@ -69,13 +69,24 @@ describe('the failover line', () => {
     expect(open(sample({ nodes })).lineOf('failover')).toBe('failover to n3 would lose ~4 entries');
   });
 
+  test.for([
+    ['all', 'would lose no acknowledged write'],
+    ['1', 'to n2 would lose no acknowledged write · to n3 ~4 entries'],
+    ['n3', 'would lose no acknowledged write'],
+  ] as const)('knows who has the acknowledged writes under sync %s', ([sync, forecast]) => {
+    const leader = node('n1', { replicas: [at(10, { role: 'leader', pending: 4 })] });
+    const snapshot = sample({ nodes: [leader, node('n2'), node('n3', { replicas: [at(6)] })] });
+    const options = { ...snapshot.options, sync };
+    expect(open({ ...snapshot, options }).lineOf('failover')).toBe(`failover ${forecast}`);
+  });
+
   test('leaves out a minority under quorum failover', () => {
     const cutOff = ['n3', 'n4', 'n5'].map((id) => node(id, { replicas: [at(6)] }));
     const cut = sample({
       nodes: [node('n1'), node('n2'), ...cutOff],
       faults: [fault('f1', 'partition n1,n2/n3,n4,n5')],
     });
-    expect(open(cut).lineOf('failover')).toContain('to n2 would lose only writes in flight');
+    expect(open(cut).lineOf('failover')).toContain('to n2 would lose no acknowledged write');
     expect(open({ ...cut, votesNeeded: 3 } as Snapshot).lineOf('failover')).toBe(
       'failover to n3 would lose ~4 entries',
     );

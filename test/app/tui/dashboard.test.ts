@@ -108,7 +108,7 @@ describe('a single leader', () => {
     expect(rowOf(model, 'n3')).toContain(lag);
     expect(rowOf(model, 'n1')).toBe('n1 ★ leader log ends at 1600');
     expect(textOf(model)).toContain(
-      `to n2 would lose only writes in flight · to n3 ~${delayMs / 10} entries`,
+      `to n2 would lose no acknowledged write · to n3 ~${delayMs / 10} entries`,
     );
   });
 

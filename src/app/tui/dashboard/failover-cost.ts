@@ -1,4 +1,4 @@
-import { someOf } from '../../../lib/text.ts';
+import { joinWithAnd, someOf } from '../../../lib/text.ts';
 import type { Heir } from '../../../replication/status/mode-picture.ts';
 import { ordinaryLagMs } from '../../../replication/status/observer.ts';
 import type { Span } from '../line.ts';
@@ -30,7 +30,8 @@ export function describeFailover(scene: Scene): readonly Span[] {
     scene,
   );
   if (diverged.length === 0) return losses;
-  return [['bad', `${someOf(diverged)} ${diverged.length === 1 ? 'has' : 'have'} diverged`], ...losses];
+  const names = diverged.length > 4 ? someOf(diverged) : joinWithAnd(diverged);
+  return [['bad', `${names} ${diverged.length === 1 ? 'has' : 'have'} diverged`], ...losses];
 }
 
 function describeLosses(heirs: readonly Heir[], scene: Scene): readonly Span[] {
@@ -48,6 +49,11 @@ function describeLosses(heirs: readonly Heir[], scene: Scene): readonly Span[] {
     const node = nodes.find((one) => one.id === id)!;
     return measureLag(node, scene).ms < ordinaryLagMs ? text : ['caution', text];
   };
+  if (best.hasAcknowledged) {
+    const safe = 'would lose no acknowledged write';
+    const risky = heirs.findLast(({ hasAcknowledged }) => !hasAcknowledged);
+    return risky === undefined ? [safe] : [`to ${best.id} ${safe}`, describe(risky, '')];
+  }
   const losses = [describe(best, 'would lose '), ...(worst.loses > best.loses ? [describe(worst, '')] : [])];
   const pending = leader?.pending ?? 0;
   return pending === 0 || worst.loses === 0 ? losses : [...losses, ['dim', `${pending} not acknowledged`]];

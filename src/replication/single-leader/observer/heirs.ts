@@ -6,19 +6,21 @@
  */
 import type { NodeId } from '../../node-id.ts';
 import type { Heir, ShownShard } from '../../status/mode-picture.ts';
+import { ordinaryLagMs } from '../../status/observer.ts';
+import type { ModeOptions } from '../../protocol.ts';
+import { copiesRequired } from '../ack-rule.ts';
+import { readSettings } from '../settings.ts';
 import type { LogReplicaReport } from './replica-view.ts';
 
 type ShownNode = LogReplicaReport & { readonly id: NodeId };
 
-export function forecastHeirs({
-  cluster,
-  replicas,
-  writers,
-  compared,
-  reaches,
-}: ShownShard): readonly Heir[] {
+export function forecastHeirs(
+  { cluster, replicas, writers, compared, reaches }: ShownShard,
+  hasOptInSync: boolean,
+): readonly Heir[] {
   const nodes = replicas as unknown as readonly ShownNode[];
   const voters = nodes.filter(({ id, member }) => member === 'full' && !writers.includes(id));
+  const leader = nodes.find(({ id }) => id === writers[0]);
   const votesNeeded = Number(cluster['votesNeeded'] ?? 0);
 
   const heirs: Heir[] = [];
@@ -30,10 +32,33 @@ export function forecastHeirs({
     heirs.push({
       id,
       loses: lag.entries ?? lag.bytes ?? shortfall?.atLeast ?? 0,
+      hasAcknowledged:
+        !hasOptInSync && leader !== undefined && hasAcknowledged(node, leader, voters, cluster),
       hasDiverged: compared?.[id]?.result === 'diverged' || errant !== undefined,
     });
   }
   return heirs.toSorted((a, b) => a.loses - b.loses);
+}
+
+/** If k followers must have a write, a follower has every acknowledged one unless k others may be ahead of it. */
+function hasAcknowledged(
+  node: ShownNode,
+  leader: ShownNode,
+  followers: readonly ShownNode[],
+  cluster: ShownShard['cluster'],
+): boolean {
+  const lackOf = ({ lag }: ShownNode): number => lag.entries ?? lag.bytes ?? Infinity;
+  // An old lag may date from before the setting, unless the writes that still wait explain it.
+  const isOldLag = (node.lag.receivedMs ?? Infinity) >= ordinaryLagMs && lackOf(node) > leader.pending;
+  if (leader.degraded || isOldLag) return false;
+
+  const members = (cluster['nodes'] as readonly unknown[]).length;
+  const { sync } = readSettings(cluster['options'] as ModeOptions);
+  const required = copiesRequired(sync, members);
+  const notAhead = followers.filter((other) => lackOf(other) >= lackOf(node));
+  if (required.node !== null && required.node !== leader.id)
+    return notAhead.some(({ id }) => id === required.node);
+  return members - 1 - notAhead.length < required.count;
 }
 
 function canLead({ role, stopped, keptOut, hasSubset, copy, behind, lag, errant }: ShownNode): boolean {

@@ -4,15 +4,15 @@ import { forecastHeirs } from './heirs.ts';
 import { formatCopied } from './join-view.ts';
 import type { LogReplicaReport } from './replica-view.ts';
 
-/** `unit`: what the log counts, such as `entry`. */
-export function createLeaderPicture(unit: string): ModePicture {
+/** `unit`: what the log counts, such as `entry`. `hasOptInSync`: a client can get an acknowledgement without the copies that `sync` asks for. */
+export function createLeaderPicture(unit: string, hasOptInSync = false): ModePicture {
   const listSetNotes: NonNullable<ModePicture['listSetNotes']> = (id, options) =>
     (options['sync'] ?? '').split(/\W+/).includes(id) ? ['synchronous'] : [];
   return {
     lagUnit: unit,
     defersApplying: (options) => options['apply'] === 'committed',
     listSetNotes,
-    listFailoverCandidates: forecastHeirs,
+    listFailoverCandidates: (shard) => forecastHeirs(shard, hasOptInSync),
     sketch(replica, options, leader) {
       const report = replica as unknown as LogReplicaReport;
       const { role, lag, copy, hasSubset, suspects } = report;

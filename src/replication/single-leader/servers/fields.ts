@@ -25,8 +25,13 @@ export function createServerFields(
   options: readonly OptionSpec[],
   {
     electsSafely = false,
+    hasOptInSync = false,
     formatPosition = String,
-  }: { readonly electsSafely?: boolean; readonly formatPosition?: (offset: number) => string } = {},
+  }: {
+    readonly electsSafely?: boolean;
+    readonly hasOptInSync?: boolean;
+    readonly formatPosition?: (offset: number) => string;
+  } = {},
 ): ModeFields {
   const withUnit = (field: ReplicaField): ReplicaField => {
     const [behind, since] = field.screen!;
@@ -48,7 +53,7 @@ export function createServerFields(
     ...singleLeaderFields,
     page: { ...createLeaderPage(pluralOf(unit)), createLossFinder: createServerLossFinder },
     picture: {
-      ...createLeaderPicture(unit),
+      ...createLeaderPicture(unit, hasOptInSync),
       formatPosition,
       describeFailover({ log }) {
         if (log === 'logical') return 'is not possible with a logical log';

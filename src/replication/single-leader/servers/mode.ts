@@ -18,11 +18,20 @@ export interface LeaderEngineFacts extends Partial<
   readonly formatPosition?: (offset: number) => string;
   /** True if the engine's elections keep every acknowledged write, as those of Raft do. */
   readonly electsSafely?: true;
+  /** True if `sync` holds only for the clients that ask for it, as with `WAIT` of Redis. */
+  readonly hasOptInSync?: true;
 }
 
 /** The mode `single-leader` on a real engine. */
 export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor {
-  const { operations, unit, electsSafely = false, formatPosition = String, ...own } = facts;
+  const {
+    operations,
+    unit,
+    electsSafely = false,
+    hasOptInSync = false,
+    formatPosition = String,
+    ...own
+  } = facts;
   const { name, roles, readRoles, replicasOfKey, hasSiblings } = singleLeader;
   const descriptor: ModeDescriptor<ServerStatus> = {
     name,
@@ -35,7 +44,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
     keepsOrder: true,
     hasShards: false,
     leaderPer: 'shard',
-    fields: createServerFields(unit, facts.options, { electsSafely, formatPosition }),
+    fields: createServerFields(unit, facts.options, { electsSafely, hasOptInSync, formatPosition }),
     findOptionsMistake: () => null,
     observe: (cluster) => new ServerObserver(cluster, { unit, electsSafely }),
     chooseReference: (answered) =>
