@@ -72,7 +72,7 @@ test.for<
       ),
     ],
   ],
-  ['bad', 'diverged', withN3(followerWith({ digest: { ...follower.digest, value: 43 } }))],
+  ['bad', 'diverged on n3', withN3(followerWith({ digest: { ...follower.digest, value: 43 } }))],
   ['caution', 'n1 leads epoch 1@n1; n3 is killed', withN3(null, { state: 'killed', pid: null })],
   ['caution', 'n1 leads epoch 1@n1; n3 does not answer', withN3(null)],
   ['caution', 'n1 leads epoch 1@n1; n3 is 1 entry behind', withN3(upTo(8))],
@@ -243,7 +243,7 @@ describe('several shards', () => {
       'shard 1: n2 leads epoch 1@n1; n3 halted: needs snapshot',
       followerWith({ stopped: 'halted: needs snapshot' }),
     ],
-    ['bad', 'shard 1: diverged', followerWith({ digest: { ...follower.digest, value: 43 } })],
+    ['bad', 'shard 1: diverged on n3', followerWith({ digest: { ...follower.digest, value: 43 } })],
     [
       'caution',
       'n1 leads shard 0, n2 leads shard 1; all followers are up to date; cut into {n1 n2}, {n3}',

@@ -169,9 +169,13 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
         .filter(({ server }) => server === own.server)
         .map(({ sequence }) => Math.min(sequence, own.sequence)),
     );
+    // The source knows the server id of an old leader, and a leader has no channel.
+    const isOwnId =
+      nodeOfDisk(last.server) === node.id && log.state.every(({ server }) => server !== last.server);
+    const asFollower = isOwnId && (await this.admin.listChannels()).length > 0;
     await copyMariaData(node, source, this.admin.acting());
-    if (isForked)
-      node.note('rewound', { entries: last.sequence - Math.max(0, ...common), by: 'mariadb-dump' });
+    const entries = last.sequence - Math.max(0, ...common);
+    if (isForked) node.note('rewound', { entries, by: 'mariadb-dump', ...(asFollower && { asFollower }) });
   }
 
   async #readState(): Promise<readonly Gtid[]> {

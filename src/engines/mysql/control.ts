@@ -9,7 +9,7 @@ import { FamilyControl, type BinlogFork, type FamilyProbe } from '../mysql-famil
 import { MysqlAdmin } from './admin.ts';
 import { readBinlogTail } from './binlog-tail.ts';
 import { copyMysqlData, inspectSourceLog } from './copy.ts';
-import { countDiverged, createMark, isBranchOf, listMarks } from './lineage.ts';
+import { countDiverged, countFollowerWrites, createMark, isBranchOf, listMarks } from './lineage.ts';
 import { fillLoginCache } from './logins.ts';
 import { probeMysql } from './probe.ts';
 import { prepareMysqlServer } from './start.ts';
@@ -70,7 +70,7 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
 
   /** MySQL would let a server with other transactions follow without an error. So it follows only after a comparison. */
   protected async join(node: ServerNode, source: NodeId): Promise<void> {
-    const [[channel], { executed }] = [await this.admin.listChannels(), await this.admin.readGtids()];
+    const [[channel], { executed, uuid }] = [await this.admin.listChannels(), await this.admin.readGtids()];
     const own = parseGtidSet(formatGtidSet(executed), channel?.received);
     if (executed.size === 0) return this.#copy(node, source);
     const log = node.reaches(source) ? await inspectSourceLog(node, source).catch(() => null) : null;
@@ -81,7 +81,14 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     if (entries === 0 && subtractGtids(log.purged, executed).size === 0) return this.startFollowing(source);
     await this.#copy(node, source);
     const errant = formatGtidSet(subtractGtids(own, log.executed));
-    if (entries > 0) node.note('rewound', { entries, by: 'mysqldump', ...(errant !== '' && { errant }) });
+    const asFollower = errant.includes(uuid) && countFollowerWrites(executed, uuid) > 0;
+    if (entries > 0)
+      node.note('rewound', {
+        entries,
+        by: 'mysqldump',
+        ...(errant !== '' && { errant }),
+        ...(asFollower && { asFollower }),
+      });
   }
 
   protected startFollowing(source: NodeId): Promise<void> {

@@ -50,13 +50,19 @@ export function findOffset(set: GtidSet): number {
  * can have some of another server, because a new leader sends its own before its mark. From that mark on, they count.
  */
 function countErrant(set: GtidSet): number {
-  const [marks, ends] = [listMarks(set), listAncestors(set)];
   const writers = new Set([...set.keys()].map((origin) => origin.split(':')[0]!));
-  const countLed = (uuid: string): number =>
-    ends.reduce((sum, end, i) => sum + (isBranchOf(end.branch, uuid) ? end.offset - marks[i]!.offset : 0), 0);
-  return [...writers]
-    .filter((uuid) => !isForeign(uuid) && !isBranchOf(marks.at(-1)?.branch ?? '', uuid))
-    .reduce((sum, uuid) => sum + Math.max(0, countGtids(splitGtids(set, uuid).own) - countLed(uuid)), 0);
+  return [...writers].reduce((sum, uuid) => sum + countFollowerWrites(set, uuid), 0);
+}
+
+/** The transactions that the server `uuid` has written outside its own branches. The fork of an old leader has none. */
+export function countFollowerWrites(set: GtidSet, uuid: string): number {
+  const [marks, ends] = [listMarks(set), listAncestors(set)];
+  if (isForeign(uuid) || isBranchOf(marks.at(-1)?.branch ?? '', uuid)) return 0;
+  const led = ends.reduce(
+    (sum, end, i) => sum + (isBranchOf(end.branch, uuid) ? end.offset - marks[i]!.offset : 0),
+    0,
+  );
+  return Math.max(0, countGtids(splitGtids(set, uuid).own) - led);
 }
 
 /** An admin can give a transaction any GTID. Then nothing shows whether a leader or a follower has written it. */

@@ -4,6 +4,7 @@ import type { FamilyProbe } from '../mysql-family/control.ts';
 import { isOff } from '../mysql-family/sql-text.ts';
 import type { MysqlAdmin } from './admin.ts';
 import {
+  countFollowerWrites,
   explainForeignGtids,
   findLogEnd,
   findOffset,
@@ -48,7 +49,7 @@ export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
     received: end?.offset ?? 0,
     applied: findOffset(executed),
     doubt: admin.explainFilter() ?? explainForeignGtids(all),
-    gtids: { all: formatGtidSet(all), uuid },
+    gtids: { all: formatGtidSet(all), uuid, followerWrites: countFollowerWrites(executed, uuid) },
   };
   const ofLeader = [...executed].filter(
     ([origin]) => !isMark(origin) && isBranchOf(log.branch ?? '', origin),

@@ -148,7 +148,7 @@ export const logFields = {
   /** Only built-in nodes have `at`. Without it, `reason` is a whole clause, and says where the server has halted. */
   halted: { at: 'string?', reason: 'string' },
   skipped: { at: 'string?', from: 'string?', reason: 'string?' },
-  /** `errant` has the GTIDs that the node has lost. */
+  /** `errant` has the GTIDs that the node has lost. `asFollower`: a client wrote some of them on it while it followed. */
   rewound: {
     to: 'string?',
     entries: 'number?',
@@ -156,6 +156,7 @@ export const logFields = {
     by: 'string?',
     ms: 'number?',
     errant: 'string?',
+    asFollower: 'boolean?',
   },
   /** `entry` is the kind of an entry without a `key`. */
   discarded: {

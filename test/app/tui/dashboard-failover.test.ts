@@ -20,7 +20,7 @@ function open(snapshot: Snapshot) {
 describe('a screen that is opened when the leader is gone', () => {
   test('shows what the followers lack in their rows, the failover line and the first line', () => {
     const { lines, lineOf } = open(noLeader(3, 100, 5000));
-    expect(lines[0]).toContain('n1 had at least 3 entries that n2 lacks');
+    expect(lines[0]).toContain('n1 had at least 3 entries that followers lack');
     expect(lineOf('n2')).toMatch(/◄ 3\+ behind .* lacks at least 3$/);
     expect(lineOf('failover')).toBe(
       'failover to n2 would lose at least 3 entries · to n3 at least 8 entries',
@@ -37,7 +37,7 @@ describe('a screen that is opened when the leader is gone', () => {
   test('does so too if the leader is only silent', () => {
     const before = [node('n1', { replicas: [at(111, { role: 'leader' })] }), node('n2'), node('n3')];
     const { lines, lineOf } = open(sample({ before, nodes: before.with(0, node('n1', busy)) }));
-    expect(lines[0]).toContain('n1 had at least 101 entries that n2 lacks');
+    expect(lines[0]).toContain('n1 had at least 101 entries that followers lack');
     expect(lineOf('failover')).toBe('failover to n2 would lose at least 101 entries');
   });
 

@@ -54,7 +54,7 @@ describe('history', () => {
     const size = { columns: 120, rows: 24 };
     const model = told([healthy(3, 40, 1000), noLeader(3, 37, 2000)], { size });
     expect(model.frame()[0]).toContain(
-      'no leader: writes are refused · n1 had at least 3 entries that n2 lacks · n1 is killed',
+      'no leader: writes are refused · n1 had at least 3 entries that followers lack · n1 is killed',
     );
     expect(model.frame().join('\n')).toMatch(/n1 +✕ killed +\? +\(40\)/);
   });
@@ -113,7 +113,7 @@ describe('the first line', () => {
   test('a diverged key by name, once it is known', () => {
     const digest = { ...at(10).digest, value: 43 };
     const snapshot = sample({ nodes: [node('n1'), node('n2', { replicas: [at(10, { digest })] })] });
-    expect(said(snapshot)[0]).toBe('diverged');
+    expect(said(snapshot)[0]).toBe('diverged on n2');
     const [n1] = differing.kind === 'read' ? differing.diff.nodes : [];
     if (n1?.state !== 'diverged' || differing.kind !== 'read') throw new Error('the sample has diverged');
     const diff = { ...differing, diff: { ...differing.diff, nodes: [{ ...n1, forked: false }] } };

@@ -201,6 +201,10 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
     const { branches, health } = await json<SingleLeaderSnapshot>('status');
     expect(branches).toHaveLength(1);
     expect(health.notes).toEqual([]);
+
+    await ok('restart', 'n2');
+    await awaitStatus(shell, /n2 took a write as a follower, which it has discarded/);
+    expect(await ok('lost')).toMatch(/discarded\napart from that, no acknowledged write is lost/);
   });
 
   test('in a ring, ids do not collide, updates diverge in silence, and inserts halt', async () => {

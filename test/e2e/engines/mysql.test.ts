@@ -86,7 +86,9 @@ describe.skipIf(!(await isEngineInstalled('mysql')))('MySQL', () => {
     await (await connect(shell, 'n1', '--admin')).query('insert into t (id) values (5)');
     await until('n1 has discarded it', async () => (await ok('events')).match(/rewound/g)?.length === 2);
     expect(await ok('events')).toMatch(/rewound .*errant=00000001-/);
+    expect((await ok('events')).match(/asFollower/g)).toHaveLength(1);
     await awaitStatus(shell, /contents equal/);
+    expect((await say(['lost'])).stdout).toContain('n1 took a write as a follower, which it has discarded');
 
     await (await connect(shell, 'n1', '--admin')).query('set sql_log_bin = 0; insert into t (id) values (6)');
     await ok('sql', 'insert into t (id) values (6)');

@@ -235,7 +235,10 @@ describe('what earlier rounds showed', () => {
     note(observer, [seen('n1', leader), seen('n2', statusOf([[e1, 7]])), seen('n3', statusOf([[e1, 6]]))]);
     const left = [seen('n1', null), seen('n2', statusOf([[e1, 7]])), seen('n3', statusOf([[e1, 6]]))];
     const textsOf = () => observer.report(left, 1000).shards[0]!.findings.map(({ text }) => text);
-    expect(textsOf()).toEqual(['no leader: writes are refused', 'n1 had at least 2 entries that n2 lacks']);
+    expect(textsOf()).toEqual([
+      'no leader: writes are refused',
+      'n1 had at least 2 entries that followers lack',
+    ]);
     observer.forget();
     expect(textsOf()).toEqual(['no leader: writes are refused']);
   });

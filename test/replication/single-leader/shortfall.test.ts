@@ -20,7 +20,7 @@ describe('built-in nodes without a leader', () => {
       n3: { behind: 7, shortfall: { node: 'n1', atLeast: 108 } },
     });
     expect(shard!.findings.map(formatFinding)).toContain(
-      'caution: n1 had at least 101 entries that n2 lacks',
+      'caution: n1 had at least 101 entries that followers lack',
     );
   });
 
@@ -102,4 +102,34 @@ test('a server that took a write as a follower has forked, falls behind, and beg
   );
   expect(report).toMatchObject({ contents: 'forked', notes: [], replicas: { n2: { behind: 40 } } });
   expect(report.findings.map(formatFinding)).toContain('caution: n2 took a write as a follower: 0-2-101');
+});
+
+test('on MySQL, errant GTIDs are a write on a follower only if the server wrote them while it followed', () => {
+  const [first, second] = [1, 2].map((n) => `0000000${n}-0000-0000-0000-000000000000`) as [string, string];
+  const describeFollower = (followerWrites: number) =>
+    observe().look(
+      { ...leader, gtids: { all: `${first}:1-100`, uuid: first } },
+      { ...follower, gtids: { all: `${first}:1-100,${second}:1`, uuid: second, followerWrites } },
+    ).findings[0]!.text;
+  expect(describeFollower(1)).toBe(`took a write as a follower: ${second}:1`);
+  expect(describeFollower(0)).toBe(`has entries that the leader lacks: ${second}:1`);
+});
+
+test('a discarded write on a follower stays known until a reset, unlike the fork of an old leader', () => {
+  const before = observe();
+  before.look(leader, follower, { ...follower, errant: '0-3-101' });
+  before.observer.noteEvent({ tMs: 0, node: 'n1', name: 'rewound', fields: { entries: 1 } });
+  before.observer.noteEvent({ tMs: 0, node: 'n2', name: 'rewound', fields: { asFollower: true } });
+  before.look(leader, follower, { ...follower, incarnation: 2 });
+
+  const { observer, look } = observe();
+  observer.memory.load(JSON.parse(JSON.stringify(before.observer.memory.dump())));
+  expect(look(leader, follower, follower).notes).toMatchObject(
+    ['n2', 'n3'].map((id) => ({
+      text: `${id} took a write as a follower, which it has discarded`,
+      topic: 'lost-writes',
+    })),
+  );
+  observer.forget();
+  expect(look(leader, follower, follower).notes).toEqual([]);
 });

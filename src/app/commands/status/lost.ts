@@ -63,11 +63,14 @@ export const lostCommand = defineCommand({
       const report = await find();
       if (options.restore) return await restoreKept(context, report, find, options.force);
       const dropped = engine.logsEntries ? undefined : await findPresentDrops(cluster);
+      // No leader has seen a write on a follower of a real engine, so only the snapshot knows of its loss.
+      const notes = engine.logsEntries ? [] : ((await cluster.freshSnapshot()).health.noteDetails ?? []);
+      const otherLosses = notes.filter(({ topic }) => topic === 'lost-writes').map(({ text }) => text);
       return {
         kind: 'document',
         json: { schema: 'replab.lost/1', cluster: cluster.name, ...report, ...(dropped && { dropped }) },
         exit: exitOf(report),
-        text: (style) => formatLost(report, options.limit, style, dropped),
+        text: (style) => formatLost(report, options.limit, style, dropped, otherLosses),
         next: report.writes.some(isRestorable) ? [advise('lost', cluster.name, [], { restore: true })] : [],
       };
     }),

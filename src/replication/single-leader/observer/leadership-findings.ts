@@ -43,23 +43,26 @@ export function judgeLeadership(
   const promote = heir && promoteLine(seen, heir, aheadOf(heir, able) !== null);
   const vacancy = findLostMajority(seen) ?? describeVacancy(seen, heir, promote);
   const shortfall = heir && findShortfall(heir, lastAnswers);
-  return heir === null || shortfall === null
-    ? [vacancy]
-    : [vacancy, shortfallFinding(heir.id, shortfall, 'entry')];
+  if (heir === null || shortfall === null) return [vacancy];
+  const others = answered.filter((one) => one !== heir).map((one) => findShortfall(one, lastAnswers));
+  return [vacancy, shortfallFinding(heir.id, shortfall, others, 'entry')];
 }
 
-/** What a promotion of `heir` would lose. */
+/** What a promotion of `heir` would lose. If the `others` that answer lack as much, it speaks of them all. */
 export function shortfallFinding(
   heir: NodeId,
   { node, atLeast }: ShortfallView,
+  others: readonly (ShortfallView | null)[],
   unit: string,
 ): ReportedFinding {
   const amount = `at least ${formatDistance(atLeast, unit)}`;
+  const allLack = others.length > 0 && others.every((other) => (other?.atLeast ?? 0) >= atLeast);
+  const lack = allLack ? 'followers lack' : `${heir} lacks`;
   return {
     level: 'caution',
     node: null,
-    text: `${node} had ${amount} that ${heir} lacks`,
-    brief: `${heir} lacks ${amount}`,
+    text: `${node} had ${amount} that ${lack}`,
+    brief: `${lack} ${amount}`,
     topic: 'writes-at-risk',
     next: null,
   };

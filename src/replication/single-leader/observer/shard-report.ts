@@ -29,7 +29,7 @@ import type { Halt, SingleLeaderStatus } from '../status.ts';
 import type { LagView, LeaderView } from './view.ts';
 import { findOutdatedLog } from './outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
-import { degradedSync, describeKeptOut, divergence, forkedLog } from './wording.ts';
+import { degradedSync, describeDivergence, describeKeptOut, forkedLog } from './wording.ts';
 
 /** The state of one shard, as the answers of its replicas show it. `leader` is the newest one that answered. */
 export interface SeenShard {
@@ -166,7 +166,7 @@ function findingsOf(
   const { answered, leader } = seen;
   // An old leader catches up only when the split brain ends.
   const fence = found.find(({ kind, level }) => kind === 'needs-fencing' && level === 'bad')?.next ?? null;
-  if (contents === 'diverged') add('bad', null, divergence);
+  if (contents === 'diverged') add('bad', null, describeDivergence(compared));
   for (const { id, status } of answered) {
     const join = describeJoin(joinOf(status, seen), lags.get(id)!.entries);
     const trouble = join === null ? troubleOf(status, lags.get(id)!, leader) : { text: join };

@@ -1,6 +1,7 @@
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
-import { count } from '../../../lib/text.ts';
+import { count, joinWithAnd, someOf } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
+import type { ComparedData } from '../../status/comparisons.ts';
 import type { ClusterReport, HealthNote } from '../../status/observer.ts';
 import { failoverOptions } from '../failover-options.ts';
 import { logOptions } from '../log-options.ts';
@@ -9,9 +10,18 @@ import type { AnyFields } from '../../events/field-types.ts';
 import type { FailoversView } from './view.ts';
 
 // Built-in nodes and database servers share these findings. The supervisor puts the node's name before those of a node.
-export const divergence: HealthNote = { text: 'diverged', topic: 'diverged' };
 export const forkedLog: HealthNote = { text: 'has entries that the leader lacks', topic: 'writes-at-risk' };
 export const degradedSync: HealthNote = { text: 'acknowledges without its followers' };
+
+export function describeDivergence(compared: ComparedData['compared']): HealthNote {
+  const ids = Object.keys(compared).filter((id) => compared[id]!.result === 'diverged');
+  const names = ids.length > 4 ? someOf(ids) : joinWithAnd(ids);
+  return {
+    text: ids.length === 0 ? 'diverged' : `diverged on ${names}`,
+    topic: 'diverged',
+    brief: 'diverged',
+  };
+}
 
 export function describeKeptOut(node: string): HealthNote {
   return {

@@ -26,12 +26,18 @@ interface Remembered {
   readonly uncertain: readonly string[];
   readonly failovers: FailoversView;
   readonly killDoubts?: DumpedKillDoubts;
+  readonly discarders?: readonly NodeId[];
 }
 
 /** Whether the last leader may have lost commits when its cluster ended. `dumped` is the memory of any observer. */
 export function hasDoubtfulLeader(dumped: unknown): boolean {
   const { lineage, killDoubts } = (dumped ?? {}) as Partial<Remembered>;
   return killDoubts?.doubtful.some((node) => node === lineage?.at(-1)?.epoch.node) === true;
+}
+
+function describeDiscardedWrite(node: NodeId): HealthNote {
+  const text = `${node} took a write as a follower, which it has discarded`;
+  return { text, topic: 'lost-writes', brief: `${node} has discarded a write` };
 }
 
 /** With one sample for each round, the lag is known for about a quarter of an hour. After that it is too short. */
@@ -58,6 +64,8 @@ export class ServerObserver implements Observer<ServerStatus> {
   readonly #caughtUp = new Set<DiskId>();
   /** The nodes that have got a saved disk, and have not caught up since. */
   readonly #restored = new Set<NodeId>();
+  /** The nodes that took a write as a follower, and have since been rebuilt without it. */
+  #discarders = new Set<NodeId>();
   readonly #failovers = new FailoverLog();
   /** An offset can repeat with other data, and data can change without a new offset. So no past digest counts. */
   readonly #comparisons = new Comparisons(0);
@@ -68,9 +76,11 @@ export class ServerObserver implements Observer<ServerStatus> {
       uncertain: this.#uncertain,
       failovers: this.#failovers.view,
       killDoubts: this.#killDoubts.dump(),
+      discarders: [...this.#discarders],
     }),
     load: (dumped: unknown): void => {
-      const { lineage, uncertain, failovers, killDoubts } = dumped as Remembered;
+      const { lineage, uncertain, failovers, killDoubts, discarders } = dumped as Remembered;
+      this.#discarders = new Set(discarders);
       this.#killDoubts = new KillDoubts(killDoubts);
       [this.#lineage, this.#uncertain, this.#failovers.view] = [lineage, uncertain, failovers];
     },
@@ -85,6 +95,10 @@ export class ServerObserver implements Observer<ServerStatus> {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
     for (const { disk, replicas } of answers) this.#heard.set(disk, replicas[0]!);
+    for (const [disk, { errant }] of this.#heard) {
+      const isWiped = ![noDisk, disk].includes(diskOfNode(nodeOfDisk(disk)));
+      if (isWiped && errant !== undefined) this.#discarders.add(nodeOfDisk(disk));
+    }
     this.#comparisons.note(answers);
     const inDoubt = answered.map(({ id, status }) => this.#killDoubts.noteAnswer(id, status));
     const last = this.#lineage.at(-1)?.epoch;
@@ -117,6 +131,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
     this.#killDoubts.noteEvent(event);
+    if (event.name === 'rewound' && event.fields.asFollower === true) this.#discarders.add(event.node!);
     if (event.name === 'disk-restored' && this.#engine.electsSafely) this.#restored.add(event.node!);
     if (event.name === 'promoted' && event.fields.handover === true && this.#cluster.isFiltered !== true)
       this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields.epoch);
@@ -138,6 +153,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     this.#heard.clear();
     this.#caughtUp.clear();
     this.#restored.clear();
+    this.#discarders.clear();
     this.#highest = 0;
   }
 
@@ -175,7 +191,10 @@ export class ServerObserver implements Observer<ServerStatus> {
         epoch: leaders[0]?.epoch.text ?? '-',
         ...(failovers.count > 0 && { failovers: String(failovers.count) }),
       },
-      notes: this.#uncertain.slice(-1).map((epoch) => this.#describeUncertain(epoch)),
+      notes: [
+        ...[...this.#discarders].map(describeDiscardedWrite),
+        ...this.#uncertain.slice(-1).map((epoch) => this.#describeUncertain(epoch)),
+      ],
       options,
       summary: shard.summary,
       shards: [{ ...shard, lastWriter: leading.length === 0 ? this.#lastLeader : null }],

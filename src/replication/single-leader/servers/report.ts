@@ -41,7 +41,7 @@ import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 import { electionFinding, noLeaderFinding, shortfallFinding } from '../observer/leadership-findings.ts';
 import { formatDistance } from '../../status/distance.ts';
-import { degradedSync, describeKeptOut, divergence, forkedLog } from '../observer/wording.ts';
+import { degradedSync, describeDivergence, describeKeptOut, forkedLog } from '../observer/wording.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
@@ -103,7 +103,9 @@ export function reportServers(
     findings: [
       ...(leaders.length === 0 ? judgeVacancy(seen, compared) : findRivals(seen, leaders)),
       ...outdated,
-      ...(contents === 'diverged' ? [finding('bad', null, divergence, encodeAdvice('diff'))] : []),
+      ...(contents === 'diverged'
+        ? [finding('bad', null, describeDivergence(compared), encodeAdvice('diff'))]
+        : []),
       ...answered.flatMap((one) => findTrouble(one, views.get(one.id)!, seen) ?? []),
       ...(leaders.length === 0 || outdated.length > 0 ? [] : [finding('good', null, leads)]),
     ],
@@ -338,7 +340,9 @@ function judgeVacancy(seen: SeenServers, compared: ComparedData['compared']): re
   const force = heir !== heirs[0] && judgeServer(seen.lineage, heir.status, heirs[0]!.status) !== 'yes';
   const vacancy = describeVacancy(seen, encodeAdvice('promote', [heir.id], { force }));
   const shortfall = findShortfall(heir.status, seen);
-  return shortfall === null ? [vacancy] : [vacancy, shortfallFinding(heir.id, shortfall, seen.unit)];
+  if (shortfall === null) return [vacancy];
+  const others = seen.answered.filter((one) => one !== heir).map(({ status }) => findShortfall(status, seen));
+  return [vacancy, shortfallFinding(heir.id, shortfall, others, seen.unit)];
 }
 
 /** `promote` is null if no follower can lead. */
@@ -384,7 +388,7 @@ function findTrouble(
       : { brief: `${id} ${note.text}`, ...note, text: `${note.text}: ${view.errant}` };
   if (view.keptOut) return caution(withGtids(describeKeptOut(id)), encodeAdvice('set', ['rejoin=discard']));
   if (view.copy !== null) return caution(describeJoin(view, null)!);
-  if (status.errant !== undefined)
+  if (status.errant !== undefined || (view.errant !== undefined && (status.gtids?.followerWrites ?? 0) > 0))
     return caution(withGtids({ ...forkedLog, text: 'took a write as a follower' }));
   if (view.lag.forked === true) return caution(withGtids(forkedLog));
   if (status.degraded) return caution(degradedSync);

@@ -15,9 +15,9 @@ export interface ServerStatus extends ReplicaStatus {
   readonly ancestors: readonly LogPoint[];
   /**
    * Present if the engine names its transactions as MySQL does: all that the server has received, and the UUID of those that
-   * it writes. Such a follower can have transactions of its own at any offset.
+   * it writes. Such a follower can have transactions of its own at any offset. `followerWrites` counts those that it wrote while it followed.
    */
-  readonly gtids?: { readonly all: string; readonly uuid: string };
+  readonly gtids?: { readonly all: string; readonly uuid: string; readonly followerWrites?: number };
   /**
    * The GTID of the last transaction that a client wrote on this follower, if the server can tell that without `gtids`.
    * Such transactions are no branch, and do not count in its offsets.

@@ -132,7 +132,9 @@ describe('contents', () => {
   ])('are %s with %s at the same position', ([contents, , follower]) => {
     const shard = shardAfter([n1, follower]);
     expect(shard.contents).toBe(contents);
-    expect(shard.findings.map(formatFinding).includes('bad: diverged')).toBe(contents === 'diverged');
+    expect(shard.findings.map(formatFinding).some((text) => text.startsWith('bad: diverged'))).toBe(
+      contents === 'diverged',
+    );
   });
 
   test('are unknown without nodes', () => {

@@ -105,7 +105,7 @@ test.for<readonly [contents: string, difference: string, round: Round]>([
 
 test('equal positions with other digests are reported as diverged', () => {
   expect(look([leader, { ...follower, digest: 'y' }]).findings.map(formatFinding)).toContain(
-    'bad: diverged -> diff',
+    'bad: diverged on n2 -> diff',
   );
 });
 

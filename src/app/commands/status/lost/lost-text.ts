@@ -12,6 +12,7 @@ export function formatLost(
   limit: number | null,
   style: Style,
   dropped: readonly FailoverDrop[] = [],
+  otherLosses: readonly string[] = [],
 ): string {
   const { writes, unlisted, unknown } = report;
   // Without other clients, the table has the same writes.
@@ -26,7 +27,8 @@ export function formatLost(
         `${count(run.count, 'write')} from ${prefixShard(run.shard, run.first)} on: no disk has the keys and values any more`,
     ),
     ...drops.map((line, i) => (i === 0 ? `dropped: ${line}` : line)),
-    `${hasRows ? "of replab's own clients, " : ''}${formatVerdict(report, style)}`,
+    ...otherLosses.map((text) => style.bad(text)),
+    `${otherLosses.length > 0 ? 'apart from that, ' : ''}${hasRows ? "of replab's own clients, " : ''}${formatVerdict(report, style)}`,
     ...unknown.map((why) =>
       style.caution(`${hasRows ? 'that count' : 'the list'} may be incomplete: ${why}`),
     ),
