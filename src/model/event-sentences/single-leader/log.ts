@@ -25,7 +25,7 @@ export const logSentences: EventSentences<keyof typeof logFields> = {
   halted: {
     sentence: (who, { at, reason }) =>
       at === undefined ? `${who} ${reason}` : `${who} halted at ${sayEntry(at)}: ${reason}`,
-    details: ({ at, reason }) => `${sayIf(at, `at ${at}: `)}${reason?.replace(/^halted /, '')}`,
+    details: ({ at, reason }) => `${sayIf(at, `at ${at}: `)}${reason}`,
   },
   skipped: (who, { at, from, reason }) =>
     `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from ?? 'another node'}`}${sayIf(reason, `: ${reason}`)}`,
