@@ -21,6 +21,8 @@ export class MeshLosses {
   readonly #disks = new Map<NodeId, { readonly disk: DiskId; sole: number }>();
   /** The last answer of each node. */
   readonly #heard = new Map<NodeId, MeshStatus>();
+  /** The digest that all nodes last had in common. */
+  #commonDigest: string | null = null;
   /** `skipped` is the largest count of one node, because several nodes may skip the same update. */
   #known: Known = { wiped: 0, skipped: 0 };
 
@@ -30,12 +32,19 @@ export class MeshLosses {
 
   /**
    * Two nodes took concurrent writes if each lacks a write of the other. Under load that is nearly always so for a moment,
-   * so it counts only if one of them is lagging or down. Positions must count writes.
+   * so it counts only if one of them is lagging or down. Positions in bytes also grow without writes, so there the data of
+   * both must have changed since all nodes were equal.
    */
   noteConcurrentWrites(nodes: readonly SeenNode<MeshStatus>[], lagging: readonly (NodeId | null)[]): void {
     for (const { id, replicas } of nodes) if (replicas !== null) this.#heard.set(id, replicas[0]!);
+    const [digest = null, ...others] = nodes.map(({ replicas }) => replicas?.[0]!.digest ?? null);
+    if (digest !== null && others.every((other) => other === digest)) this.#commonDigest = digest;
+    const mayHaveWritten = (node: NodeId): boolean =>
+      this.#unit !== 'byte' ||
+      (this.#commonDigest !== null && this.#heard.get(node)?.digest !== this.#commonDigest);
     const lacks = (node: NodeId, origin: NodeId): boolean =>
-      (this.#heard.get(node)?.applied[origin] ?? 0) < (this.#heard.get(origin)?.written ?? 0);
+      (this.#heard.get(node)?.applied[origin] ?? 0) < (this.#heard.get(origin)?.written ?? 0) &&
+      mayHaveWritten(origin);
 
     const apart = new Set(this.#known.apart);
     for (const { id, state } of nodes) {
@@ -77,10 +86,10 @@ export class MeshLosses {
         text: `a node has skipped ${count(skipped, 'update')} of a missing row`,
         topic: 'writes-at-risk',
       });
-    const brief = `${joinWithAnd(apart)} took writes apart from each other`;
+    const brief = `${joinWithAnd(apart)} may have overwritten each other's writes`;
     if (apart.length > 0)
       notes.push({
-        text: `${brief}; this engine may have overwritten some, and does not count them`,
+        text: `${brief}: their data changed while replication was interrupted, and this engine counts no overwritten updates`,
         topic: 'writes-at-risk',
         brief,
       });
@@ -98,6 +107,7 @@ export class MeshLosses {
   forget(): void {
     this.#disks.clear();
     this.#heard.clear();
+    this.#commonDigest = null;
     this.#known = { wiped: 0, skipped: 0 };
   }
 }

@@ -50,7 +50,7 @@ export interface MeshReplicaReport extends ReplicaReport, Pick<MeshStatus, 'sour
 export type MeshReport = Pick<MeshRound, 'regions' | 'origins' | 'unit'> &
   Partial<Pick<HeldRevisions, 'database' | 'unreplicated'>>;
 
-/** Positions in bytes also grow without writes, so they cannot show that two nodes took concurrent writes. */
+/** Two updates can also cross each other within the ordinary lag, which no probe shows. */
 const uncountedOverwrites: HealthNote = {
   text: 'concurrent updates of a row overwrite each other, and replab does not count the lost ones',
   isRoutine: true,
@@ -134,7 +134,7 @@ export class MeshObserver implements Observer<MeshStatus> {
     );
     const judged = reportMesh(round, data);
     const lagging = this.#lagging.listFindings(replicas, nowMs);
-    if (conflicts.handling === 'overwrite' && unit !== 'byte' && !this.#awaitsRound)
+    if (conflicts.handling === 'overwrite' && !this.#awaitsRound)
       this.#losses.noteConcurrentWrites(
         nodes,
         lagging.map(({ node }) => node),
@@ -154,7 +154,7 @@ export class MeshObserver implements Observer<MeshStatus> {
       notes: [
         ...this.#losses.report(this.#awaitsRound ? [] : nodes, copies.soleCopies),
         ...copies.notes,
-        ...(unit === 'byte' ? [uncountedOverwrites] : []),
+        ...(conflicts.handling === 'overwrite' ? [uncountedOverwrites] : []),
         ...(unreplicated.length === 0 ? [] : [{ text }]),
         ...(siblings === 0 ? [] : [{ text: describeSiblings(siblings) }]),
       ],

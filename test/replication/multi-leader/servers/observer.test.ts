@@ -88,7 +88,7 @@ test('what only a dead server had stays known, and is lost if it returns with an
       isAudited: true,
     }));
     const { notes, shards } = observer.report(nodes, 0);
-    return [shards[0]!.soleCopies!['n1'], ...notes.map(({ text }) => text)];
+    return [shards[0]!.soleCopies!['n1'], ...notes.flatMap(({ text, isRoutine }) => (isRoutine ? [] : text))];
   };
   const ahead = describeServer('n1', [[5, 1, 1], 'b']);
   expect(look(ahead)).toEqual([3]);
@@ -103,35 +103,32 @@ test('what only a dead server had stays known, and is lost if it returns with an
   expect(look(renewed)).toEqual([0, 'a node has skipped 2 updates of a missing row']);
 });
 
+const overwritten = ["n1 and n2 may have overwritten each other's writes"];
+
 test.for([
-  [
-    'both write apart for long',
-    'transaction',
-    [2, 2, 1],
-    1000,
-    ['n1 and n2 took writes apart from each other'],
-  ],
-  ['both write within the ordinary lag', 'transaction', [2, 2, 1], 500, []],
-  ['only one writes', 'transaction', all, 1000, []],
-  ['positions are bytes', 'byte', [2, 2, 1], 1000, []],
-] as const)('the warnings after a heal if %s', ([, unit, second, apartMs, warnings]) => {
+  ['both write apart for long', 'transaction', [2, 2, 1], 'c', 1000, overwritten],
+  ['both write within the ordinary lag', 'transaction', [2, 2, 1], 'c', 500, []],
+  ['only one writes', 'transaction', all, 'a', 1000, []],
+  ['both write, and positions are bytes', 'byte', [2, 2, 1], 'c', 1000, overwritten],
+  ['the log of one grows without writes', 'byte', [2, 2, 1], 'a', 1000, []],
+] as const)('the warnings after a heal if %s', ([, unit, second, digest, apartMs, warnings]) => {
   const observer = new MeshObserver(
     { shards: 1, options: { topology: 'all-to-all' }, replaced: [] },
     { unit },
   );
-  const look = (nowMs: number, ...positions: readonly (readonly number[])[]) => {
+  const look = (nowMs: number, ...states: readonly (readonly [readonly number[], string])[]) => {
     const nodes = members.map((id, i) => ({
       id,
       disk: i + 1,
       state: 'running' as const,
-      replicas: [describeServer(id, [positions[i]!, null])],
+      replicas: [describeServer(id, states[i]!)],
       isAudited: true,
     }));
     return observer.report(nodes, nowMs).notes;
   };
-  for (const nowMs of [0, apartMs]) look(nowMs, [3, 1, 1], second, second);
-  const healed = second.with(0, 3);
+  look(-200, [all, 'a'], [all, 'a'], [all, 'a']);
+  for (const nowMs of [0, apartMs]) look(nowMs, [[3, 1, 1], 'b'], [second, digest], [second, digest]);
+  const healed = [second.with(0, 3), 'd'] as const;
   const notes = look(5000, healed, healed, healed);
   expect(notes.filter(({ isRoutine }) => !isRoutine).map(({ brief }) => brief)).toEqual(warnings);
-  expect(notes.some(({ isRoutine }) => isRoutine)).toBe(unit === 'byte');
 });

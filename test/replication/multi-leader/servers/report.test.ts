@@ -50,7 +50,10 @@ const deaf = { sources: [source('n1', { isHeard: false }), source('n3', { isHear
 
 test('healthy servers all lead, and have nothing to report', () => {
   const { summary, notes, cluster, shards } = report({}, { topology: 'circular' });
-  expect([summary, notes]).toEqual(['3 leaders; all nodes have the same data', []]);
+  expect([summary, notes.filter(({ isRoutine }) => !isRoutine)]).toEqual([
+    '3 leaders; all nodes have the same data',
+    [],
+  ]);
   expect(Object.keys(cluster)).toEqual(['regions', 'origins', 'unit']);
   expect(cluster['regions']).toContainEqual({
     name: 'n2',
