@@ -74,7 +74,7 @@ export function findingsOf(scene: Scene, detail: Detail = 'few-nodes'): readonly
 function describeLosses({ observed, whole: { health } }: Scene): readonly HealthNote[] {
   const lost = observed?.now.operations.filter(({ isLost }) => isLost).length ?? 0;
   const isCounted =
-    'lost' in health.facts || health.noteDetails?.some(({ topic }) => topic === 'lost-writes');
+    'lost' in health.facts || health.noteDetails?.some(({ lostAtLeast }) => lostAtLeast !== undefined);
   if (lost === 0 || isCounted === true) return [];
   return [
     {

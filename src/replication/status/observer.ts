@@ -200,7 +200,7 @@ export interface HealthNote {
   readonly topic?: HealthTopic;
   /** The news alone, for a narrow screen. Without it, the screen cuts `text`. */
   readonly brief?: string;
-  /** Only for a note: it tells of nothing that is wrong, so it is no warning. */
+  /** Only for a note: it tells of nothing that is wrong, or only explains another note. So it is no warning. */
   readonly isRoutine?: true;
   /** Only for the topic `lost-writes`: the lower bound in `text`, in the modes without a single leader. */
   readonly lostAtLeast?: number;

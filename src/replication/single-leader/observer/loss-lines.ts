@@ -42,7 +42,12 @@ export function listLossNotes(facts: LossFacts): readonly HealthNote[] {
   const news: readonly HealthNote[] =
     told === null ? goneText(facts).map((text) => ({ text, topic: 'writes-at-risk', brief })) : [told];
   const details = told === null ? [] : [...heldText(facts), ...(facts.lost.complete ? [] : [moreSources])];
-  return [...news, ...[...details, ...atRiskText(facts)].map((text) => ({ text }))];
+  // The details explain a loss that is already news, so they are no further warnings.
+  return [
+    ...news,
+    ...details.map((text): HealthNote => ({ text, isRoutine: true })),
+    ...atRiskText(facts).map((text) => ({ text })),
+  ];
 }
 
 export function lossLines(facts: LossFacts): readonly string[] {
