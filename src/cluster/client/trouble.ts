@@ -75,9 +75,9 @@ function linkTrouble(id: NodeId, snapshot: Snapshot, from: LinkEndpoint): Troubl
         link.from === from && link.to === id && link.state !== 'ok' ? link.faults : [],
       )
     : between(id, from, snapshot);
-  const onMachine = faultsOn(id, snapshot, ['limit', 'disk']);
+  const onMachine = faultsOn(id, snapshot, ['limit', 'disk']).map((fault) => fault.id);
   return faultTrouble(
-    snapshot.faults.filter((one) => onLink.includes(one.id) || onMachine.includes(one)),
+    snapshot.faults.filter((one) => onLink.includes(one.id) || onMachine.includes(one.id)),
     snapshot,
   );
 }
