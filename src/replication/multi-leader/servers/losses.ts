@@ -37,14 +37,20 @@ export class MeshLosses {
    */
   noteConcurrentWrites(nodes: readonly SeenNode<MeshStatus>[], lagging: readonly (NodeId | null)[]): void {
     for (const { id, replicas } of nodes) if (replicas !== null) this.#heard.set(id, replicas[0]!);
+    const isBehind = (node: NodeId, origin: NodeId): boolean =>
+      node !== origin &&
+      (this.#heard.get(node)?.applied[origin] ?? 0) < (this.#heard.get(origin)?.written ?? 0);
+
+    // Equal digests alone are not enough: both sides of a cut may have made the same update.
     const [digest = null, ...others] = nodes.map(({ replicas }) => replicas?.[0]!.digest ?? null);
-    if (digest !== null && others.every((other) => other === digest)) this.#commonDigest = digest;
+    const isCaughtUp = nodes.every(({ id }) => nodes.every((origin) => !isBehind(id, origin.id)));
+    if (isCaughtUp && digest !== null && others.every((other) => other === digest))
+      this.#commonDigest = digest;
+
     const mayHaveWritten = (node: NodeId): boolean =>
       this.#unit !== 'byte' ||
       (this.#commonDigest !== null && this.#heard.get(node)?.digest !== this.#commonDigest);
-    const lacks = (node: NodeId, origin: NodeId): boolean =>
-      (this.#heard.get(node)?.applied[origin] ?? 0) < (this.#heard.get(origin)?.written ?? 0) &&
-      mayHaveWritten(origin);
+    const lacks = (node: NodeId, origin: NodeId): boolean => isBehind(node, origin) && mayHaveWritten(origin);
 
     const apart = new Set(this.#known.apart);
     for (const { id, state } of nodes) {

@@ -110,6 +110,7 @@ test.for([
   ['both write within the ordinary lag', 'transaction', [2, 2, 1], 'c', 500, []],
   ['only one writes', 'transaction', all, 'a', 1000, []],
   ['both write, and positions are bytes', 'byte', [2, 2, 1], 'c', 1000, overwritten],
+  ['both make the same update', 'byte', [2, 2, 1], 'b', 1000, overwritten],
   ['the log of one grows without writes', 'byte', [2, 2, 1], 'a', 1000, []],
 ] as const)('the warnings after a heal if %s', ([, unit, second, digest, apartMs, warnings]) => {
   const observer = new MeshObserver(
