@@ -80,6 +80,14 @@ describe('the failover line', () => {
     expect(open({ ...snapshot, options }).lineOf('failover')).toBe(`failover ${forecast}`);
   });
 
+  test('promises nothing if the leader can acknowledge a commit before it is in the log', () => {
+    const snapshot = sample({ nodes: [node('n1'), node('n2'), node('n3')] });
+    const nodes = snapshot.nodes.map((one) => ({ ...one, losesAtKill: true }));
+    expect(open({ ...snapshot, nodes }).lineOf('failover')).toBe(
+      'failover to n2 would lose only writes in flight',
+    );
+  });
+
   test('leaves out a minority under quorum failover', () => {
     const cutOff = ['n3', 'n4', 'n5'].map((id) => node(id, { replicas: [at(6)] }));
     const cut = sample({

@@ -27,6 +27,7 @@ interface ProbeRow extends PgPointRow {
   readonly starved: string;
   readonly paused: string;
   readonly unflushed: string;
+  readonly commits: string;
 }
 
 /** Reads the status of a server from its own functions. The views of a primary about its standbys freeze in a partition. */
@@ -69,6 +70,7 @@ export class PhysicalProbe {
       copy: null,
       degraded: false,
       losesAtKill: leads && row.unflushed === 't',
+      ...(leads && { commits: row.commits }),
       stopped: null,
       digest: null,
       isPaused: row.paused === 't',
@@ -91,6 +93,7 @@ export class PhysicalProbe {
       (select 'host=' || sender_host || ' port=' || sender_port from pg_stat_wal_receiver) as sender,
       ${conninfo} as conninfo,
       ${unflushedColumn},
+      txid_snapshot_xmax(txid_current_snapshot()) as commits,
       (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
       ${selectPgPoint(facts).replace('select', '')}`);
     return row!;

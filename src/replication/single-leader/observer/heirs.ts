@@ -50,7 +50,7 @@ function hasAcknowledged(
   const lackOf = ({ lag }: ShownNode): number => lag.entries ?? lag.bytes ?? Infinity;
   // An old lag may date from before the setting, unless the writes that still wait explain it.
   const isOldLag = (node.lag.receivedMs ?? Infinity) >= ordinaryLagMs && lackOf(node) > leader.pending;
-  if (leader.degraded || isOldLag) return false;
+  if (leader.degraded || leader.losesAtKill === true || isOldLag) return false;
 
   const members = (cluster['nodes'] as readonly unknown[]).length;
   const { sync } = readSettings(cluster['options'] as ModeOptions);

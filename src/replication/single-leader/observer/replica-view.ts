@@ -32,6 +32,8 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly degraded: boolean;
   /** The GTIDs of its transactions that the leader lacks. Only a server of MySQL or MariaDB that has some has this field. */
   readonly errant?: string;
+  /** Only a server has it: a setting lets it acknowledge a commit before that is in its log, as `synchronous_commit = off` does. */
+  readonly losesAtKill?: true;
   /** Null while a leader answers, and if the replica is not known to lack anything. Older recordings lack this field. */
   readonly shortfall?: ShortfallView | null;
 }

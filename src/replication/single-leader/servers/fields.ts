@@ -64,6 +64,7 @@ export function createServerFields(
     replica: [
       ...singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
       { name: 'errant', shape: scalar('string') },
+      { name: 'losesAtKill', shape: scalar('boolean') },
     ],
     // With a logical log, no command can make a follower take over.
     recount: (snapshot) =>

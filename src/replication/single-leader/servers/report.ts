@@ -181,6 +181,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     openTransactions: 0,
     rewinding: false,
     degraded: status.degraded,
+    ...(status.losesAtKill === true && { losesAtKill: true }),
     ...(errant !== undefined && { errant }),
   };
 }
