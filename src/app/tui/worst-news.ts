@@ -2,10 +2,12 @@ import type { HealthFinding, HealthNote, HealthTopic } from '../../replication/s
 import { takeCells } from '../../lib/cells.ts';
 import { widthOf } from './line.ts';
 
-export type News = HealthNote & Pick<HealthFinding, 'level'>;
+export type News = HealthNote & Pick<HealthFinding, 'level' | 'kind'>;
 
 /** The lower the rank, the more harm. Warnings of a loss or of refused operations come before cuts and lag. */
 const levelRanks = { bad: 5, caution: 7, good: 9 } as const;
+/** A suspicion only repeats a cut or a death, so it comes after all other warnings. */
+const suspicionRank = 8;
 const topicRanks: Readonly<Record<HealthTopic, number>> = {
   'lost-writes': 0,
   'several-leaders': 1,
@@ -16,12 +18,10 @@ const topicRanks: Readonly<Record<HealthTopic, number>> = {
   refusal: 6,
   cut: levelRanks.caution,
   behind: levelRanks.caution,
-  suspected: 8,
 };
 
-function rankHarm({ level, topic }: News): number {
-  // A suspicion only repeats a cut or a death, so it is the one topic that ranks below its level.
-  if (topic === 'suspected') return topicRanks.suspected;
+function rankHarm({ level, topic, kind }: News): number {
+  if (kind === 'suspected') return suspicionRank;
   return Math.min(levelRanks[level], topic === undefined ? Infinity : topicRanks[topic]);
 }
 

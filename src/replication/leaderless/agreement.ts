@@ -124,7 +124,7 @@ export function listSuspected(answered: readonly Answer[]): readonly ReportedFin
             level: 'caution',
             node: id,
             text: `is suspected by ${someOf(by)}`,
-            topic: 'suspected',
+            kind: 'suspected',
             next: null,
           },
         ];

@@ -190,7 +190,6 @@ export const healthTopics = [
   'refusal',
   'cut',
   'behind',
-  'suspected',
 ] as const;
 
 export type HealthTopic = (typeof healthTopics)[number];

@@ -115,3 +115,9 @@ test('a finding that is too long leaves its room to later ones, but not to good 
   const findings: readonly News[] = [...texts.map((text) => asNote({ text })), { level: 'good', text: 'ok' }];
   expect(fitFindings(findings, 50, ' · ').line).toBe('2 writes are lost · n4 is killed · +1 more');
 });
+
+test('missing writes come before a suspicion', () => {
+  const suspicion = { level: 'caution', text: 'n1 is suspected by n2', kind: 'suspected' } as const;
+  const stale = { level: 'caution', text: 'n1 lacks at least 10 writes', topic: 'behind' } as const;
+  expect(sortByHarm([suspicion, stale])).toEqual([stale, suspicion]);
+});
