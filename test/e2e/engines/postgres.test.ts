@@ -98,6 +98,17 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', () => {
     expect((await keysAt(replab, 'n2')).length).toBeGreaterThanOrEqual(acknowledged);
   });
 
+  test('a standby is not called diverged while asynchronous commits are visible before their flush', async () => {
+    const replab = await postgres('--nodes', '2');
+    const app = await connectAsApp(replab, 'n1');
+    await app.query('set synchronous_commit = off');
+    for (let key = 0; key < 10; key += 1) {
+      await app.query(`insert into replab_kv values ('${key}', '')`);
+      await converge(replab);
+    }
+    expect(await replab.ok('events')).not.toContain('diverged');
+  });
+
   test('a standby gets a new copy when its WAL is gone, or when a kill has interrupted a rewind', async () => {
     const replab = await postgres('--nodes', '2', '--log-keep', '1MB');
     const { ok } = replab;

@@ -100,10 +100,13 @@ export class ServerProber {
     }
   }
 
-  /** A write that waits for followers is in the log but not yet in the data, so there is no digest then. */
+  /**
+   * There is no digest while the log and the data differ: a write that waits for followers is only in the log, and an
+   * asynchronous commit is at first only in the data.
+   */
   async #addDigest(status: ReplicaStatus, waitMs: number): Promise<ReplicaStatus> {
     const state = stateOf(status);
-    const isQuiet = state === this.#lastState && status.pending === 0;
+    const isQuiet = state === this.#lastState && status.pending === 0 && !('isAheadOfLog' in status);
     this.#lastState = state;
     if (isQuiet && !this.holdsDigests && this.#hashing === null && this.#isDigestDue(state)) {
       this.#hashing = this.#hash(state).finally(() => (this.#hashing = null));

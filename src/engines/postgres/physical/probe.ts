@@ -27,14 +27,19 @@ interface ProbeRow extends PgPointRow {
   readonly starved: string;
   readonly paused: string;
   readonly unflushed: string;
-  readonly commits: string;
+  /** The transaction snapshot, which changes with each commit. */
+  readonly snapshot: string;
 }
+
+/** PostgreSQL flushes an asynchronous commit within three times `wal_writer_delay`: 600 ms by default. This allows for load. */
+const asyncFlushMs = 3000;
 
 /** Reads the status of a server from its own functions. The views of a primary about its standbys freeze in a partition. */
 export class PhysicalProbe {
   readonly #view: ServerView;
   readonly #line: PgLine;
   #history: { readonly branch: string; readonly ancestors: readonly LogPoint[] } | null = null;
+  #lastCommit = { snapshot: '', walEnd: 0, seenMs: 0 };
 
   constructor(view: ServerView, line: PgLine) {
     this.#view = view;
@@ -70,7 +75,7 @@ export class PhysicalProbe {
       copy: null,
       degraded: false,
       losesAtKill: leads && row.unflushed === 't',
-      ...(leads && { commits: row.commits }),
+      ...(leads && this.#mayHaveUnflushedCommit(row, offset) && { isAheadOfLog: true }),
       stopped: null,
       digest: null,
       isPaused: row.paused === 't',
@@ -93,10 +98,22 @@ export class PhysicalProbe {
       (select 'host=' || sender_host || ' port=' || sender_port from pg_stat_wal_receiver) as sender,
       ${conninfo} as conninfo,
       ${unflushedColumn},
-      txid_snapshot_xmax(txid_current_snapshot()) as commits,
+      txid_current_snapshot() as snapshot,
       (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
       ${selectPgPoint(facts).replace('select', '')}`);
     return row!;
+  }
+
+  /**
+   * With `synchronous_commit = off`, a commit is visible before its flush. Its record lies before the end of the WAL at the
+   * first probe that sees it. Records without a commit can stay unflushed for much longer, so the doubt has a time limit.
+   */
+  #mayHaveUnflushedCommit({ snapshot, newest }: ProbeRow, flushed: number): boolean {
+    const nowMs = performance.now();
+    if (snapshot !== this.#lastCommit.snapshot)
+      this.#lastCommit = { snapshot, walEnd: parseLsn(newest!), seenMs: nowMs };
+    const { walEnd, seenMs } = this.#lastCommit;
+    return flushed < walEnd && nowMs - seenMs < asyncFlushMs;
   }
 
   #findSource({ conninfo, sender }: ProbeRow): NodeId | null {

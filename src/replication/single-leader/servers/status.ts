@@ -51,11 +51,8 @@ export interface ServerStatus extends ReplicaStatus {
   readonly manualFix?: string | undefined;
   /** Changes whenever the data change. An engine whose log grows without writes has it, so that its digest stays valid. */
   readonly dataVersion?: string;
-  /**
-   * Changes with each commit, on a leader whose commits can be visible before `applied` covers them. There is no digest
-   * while any field changes, so such data are not compared with those of a follower at the same position.
-   */
-  readonly commits?: string;
+  /** Its data may have a commit that `applied` does not cover yet. It then has no digest to compare with a follower's. */
+  readonly isAheadOfLog?: true;
   /** A hash of all data at `applied`; null if it is not known. The host of the server fills it in. */
   readonly digest: string | null;
 }
