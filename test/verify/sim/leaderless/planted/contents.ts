@@ -9,7 +9,7 @@ const sameDot = 'no two writes have the same dot';
 export const contents: readonly Planted[] = [
   {
     bug: 'a home overwrites what it has with what it receives',
-    edits: [[inMode('keys'), 'joinVersions(own, versions, settings.versions)', 'versions']],
+    edits: [[inMode('keys'), 'discards.join(partition, own, versions, settings)', 'versions']],
     caughtBy: [shrinks],
   },
   {
@@ -68,7 +68,7 @@ export const contents: readonly Planted[] = [
   },
   {
     bug: 'a join keeps only versions that both sides have',
-    edits: [[inMode('siblings'), 'has(b, version) || !hasSeen(b, version)', 'has(b, version)']],
+    edits: [[inMode('siblings'), 'hasVersion(b, version) || !hasSeen(b, version)', 'hasVersion(b, version)']],
     caughtBy: [leaves],
   },
   {

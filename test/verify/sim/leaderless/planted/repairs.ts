@@ -53,7 +53,13 @@ export const repairBugs: readonly Planted[] = [
   },
   {
     bug: 'a newer hint replaces an older one',
-    edits: [[inMode('hints'), 'joinVersions(parseVersions(old), versions, settings.versions)', 'versions']],
+    edits: [
+      [
+        inMode('hints'),
+        'discards.join(partitionOf(key), parseVersions(old), versions, settings)',
+        'versions',
+      ],
+    ],
     caughtBy: ['a hint stays until its home has the write, or its time is up'],
     options: standingIn,
   },
