@@ -298,7 +298,9 @@ async function awaitElection(
     killsOld && (await (old?.node ?? silentOld)?.kill({ process: false, wipe: false }))?.changed === true;
 
   // Ask for the election. After an error of the server, one poll still checks whether the leader has changed.
-  const asked = old !== null && !killsOld ? old : findBestConnected(world, first);
+  // A leader that is cut off from the majority cannot hand over, so the other side is asked.
+  const canHandOver = old !== null && !killsOld && countPeers(world, old.id) + 1 > world.nodes.length / 2;
+  const asked = canHandOver ? old : findBestConnected(world, first);
   if (asked === undefined) throw new ReplabError('no-follower', { cluster: world.spec.name });
   const failure = await finishStep(isDecided ? Promise.resolve() : asked.control.elect!(node)).then(
     () => null,
@@ -330,12 +332,15 @@ async function awaitElection(
  * promote its own stale server. A deposed leader that still leads comes last, because it cannot choose a successor.
  */
 function findBestConnected(world: ChangeWorld, { servers, leader }: RoundSnapshot): LiveServer | undefined {
-  const countPeers = (id: NodeId): number =>
-    world.nodes.filter((peer) => peer.id !== id && world.faults.linksPass(id, peer.id)).length;
   const others = servers
     .filter(({ id }) => id !== leader?.id)
-    .toSorted((a, b) => countPeers(b.id) - countPeers(a.id));
+    .toSorted((a, b) => countPeers(world, b.id) - countPeers(world, a.id));
   return others.find(({ status }) => !status.leads) ?? others[0];
+}
+
+/** The number of other nodes that no fault separates from this one. */
+function countPeers(world: ChangeWorld, id: NodeId): number {
+  return world.nodes.filter((peer) => peer.id !== id && world.faults.linksPass(id, peer.id)).length;
 }
 
 /** An order during an election would be ignored, or would start a rival one. Returns a snapshot from after the election. */
