@@ -1,7 +1,7 @@
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { CommandResult, LabAsked, LabRequest } from '../commands/command.ts';
 import type { TaskScreen } from '../lab/aid.ts';
-import { openLab } from '../lab/catalogue.ts';
+import { isLabFolder, openEach, openLab } from '../lab/catalogue.ts';
 import { requireLabOn } from '../lab/choose-engines.ts';
 import { listQuestions } from '../lab/exercises/questions.ts';
 import { blocksOf } from '../lab/lab.ts';
@@ -34,6 +34,7 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
   const printLines = async (one: LabAsked): Promise<number> =>
     await outlets.print(await runLabAction(one, context, aid));
   if (output.json || showLab === undefined || !aid.isInteractive) return await printLines(asked);
+  if (isForReader(asked) && isLabFolder(asked.dir, asked.names[0]!)) return await printLines(asked);
   if (asked.engines.length > 1)
     return await outlets.print(
       await runLabAction(asked, context, { ...aid, asksQuestions: isForReader(asked) }),
@@ -81,7 +82,8 @@ export async function followCourse({ context, asked }: LabRequest, outlets: LabO
   return exit;
 }
 
+/** False for a file with mistakes. The run reports them, together with those of the command lines. */
 function hasOnlyTasks(dir: string | null, name: string): boolean {
-  const lab = openLab(dir, name);
-  return lab.tasks.length > 0 && blocksOf(lab).length + listQuestions(lab).length === 0;
+  const [lab] = openEach([name], (one) => openLab(dir, one)).labs;
+  return lab !== undefined && lab.tasks.length > 0 && blocksOf(lab).length + listQuestions(lab).length === 0;
 }

@@ -140,6 +140,7 @@ export function printError(
   const quoted = hasErrorCode(error, 'program-broke')
     ? String(error.facts.output).split('\n').filter(Boolean)
     : [];
+  const furtherMistakes = hasErrorCode(error, 'bad-lab') ? (error.facts.also?.split('\n') ?? []) : [];
   const folded = (text: string, indent: number): string =>
     foldError(output, escapeControls(adaptCommands(text, output)), indent);
   const printed = {
@@ -153,6 +154,7 @@ export function printError(
     `${style.bad('replab:')} ${printed.what}`,
     ...(why === '' ? [] : [`  why: ${printed.why}`]),
     ...quoted.map((line) => `       ${escapeControls(line)}`),
+    ...furtherMistakes.map((line) => `  also: ${folded(line, '  also: '.length)}`),
     ...(fix === '' ? [] : [`  fix: ${printed.fix}`]),
     ...(typeof log === 'string' ? [`  log: ${escapeControls(log)}`] : []),
   ];

@@ -314,7 +314,7 @@ export interface LabAsked {
   readonly names: readonly string[];
   /** Null: the labs that come with replab. */
   readonly dir: string | null;
-  /** Empty: each lab runs as it is written. */
+  /** Values of `--engine`, such as `redis` or `postgres@18`. Empty: each lab runs as it is written. */
   readonly engines: readonly string[];
   readonly all: boolean;
   readonly coverage: boolean;
@@ -325,6 +325,8 @@ export interface LabAsked {
   /** The pause between two commands. */
   readonly paceMs: number;
   readonly keep: boolean;
+  /** Without `keep`, the events and logs of a run are kept if it does not pass. */
+  readonly keepsFailures: boolean;
   readonly withoutFix: boolean;
   /** Each command runs in its own process, as in a shell. */
   readonly asProcesses: boolean;

@@ -1,4 +1,4 @@
-import { existsSync, lstatSync } from 'node:fs';
+import { existsSync, lstatSync, statSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { explainUnreadable, readUserFile } from '../../cluster/user-files/read.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
@@ -7,12 +7,13 @@ import {
   labNames,
   labsHere,
   ownLabs,
-  isLab,
   isOwnLab,
   versionsFolder,
 } from '../commands/shared/lab-names.ts';
+import { findEngineOf } from '../commands/shared/engine-names.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { Lab } from './lab.ts';
 import { mistake } from './parse/mistake.ts';
@@ -21,27 +22,66 @@ import { courseLabs } from './course/syllabus.ts';
 
 const namePattern = /^[a-z0-9][a-z0-9-]{0,39}$/;
 
-/** Says in a sentence why a lab cannot have this name; null if it can. The name becomes part of a cluster's name. */
+/** Says in a sentence why this cannot be the name of a Markdown lab, as files of answers record it; null if it can. */
 export function labNameFault(name: string): string | null {
   return namePattern.test(name) ? null : 'The name of a lab is small letters, digits and dashes, at most 40.';
 }
 
+/** `quorum` for quorum.md. Any other file goes by its whole name, so that it is not taken for a lab of the course. */
+function nameLab(path: string): string {
+  const file = basename(path);
+  const stem = file.replace(/\.md$/i, '');
+  if (stem !== file && namePattern.test(stem)) return stem;
+  // The reader's progress is stored under the name, which must be one word.
+  const word = file.replaceAll(/[\s\p{Cc}\p{Cf}]/gu, '_');
+  return word.includes('.') ? word : `./${word}`;
+}
+
 /**
- * Opens a lab by its name in `dir`, or by the path of its file. Without `dir`, looks among the labs that come with
- * replab, then in the current folder, and then among the numbers of the course.
- * Throws `no-such-lab`, `bad-lab`.
+ * The file or folder that a word of the command line means; null if there is none. The word is the name of a lab in `dir`,
+ * or a path. Without `dir`, it is one of the labs that come with replab, then a lab of the current folder, then a number
+ * of the course.
  */
+function findLabPath(dir: string | null, asked: string): string | null {
+  if (/\.md$/i.test(asked)) return resolve(asked);
+  const folder = dir ?? ownLabs();
+  if (labNames(folder).includes(asked)) return findLabFile(folder, asked);
+  const near = resolve(findLabFile('', asked));
+  if (dir === null && existsSync(near)) return near;
+  const numbered = dir === null && /^\d+$/.test(asked) ? courseLabs[Number(asked) - 1] : undefined;
+  if (numbered !== undefined) return findLabFile(folder, numbered);
+  return asked !== '' && existsSync(asked) ? resolve(asked) : null;
+}
+
+/** Whether a word of `lab run` means a folder, and so all labs in it. */
+export function isLabFolder(dir: string | null, asked: string): boolean {
+  const path = findLabPath(dir, asked);
+  return path === resolve(asked) && tryOr(() => statSync(path).isDirectory(), false);
+}
+
+/** Opens the labs that the words of `lab run` mean. Throws `no-such-lab`, and `no-labs` for a folder without any. */
+export function openAsked(dir: string | null, words: readonly string[]): Opened {
+  const parts = words.map((word) => {
+    if (!isLabFolder(dir, word)) return openEach([word], (name) => openLab(dir, name));
+    if (labNames(word).length === 0) throw noLabsError(word);
+    return openAll(word);
+  });
+  return { labs: parts.flatMap(({ labs }) => labs), faulty: parts.flatMap(({ faulty }) => faulty) };
+}
+
+export function noLabsError(dir: string): ReplabError {
+  return new ReplabError('no-labs', { dir, detail: 'No file in it ends in .md or .replab' });
+}
+
+/** Opens a lab by its name, its number or its path. Throws `no-such-lab`, `bad-lab`. */
 export function openLab(dir: string | null, asked: string): Lab {
-  if (/\.md$/i.test(asked)) return readFrom(resolve(asked), asked);
+  const path = findLabPath(dir, asked);
+  if (path !== null) return readFrom(path, asked);
   const folder = dir ?? ownLabs();
   const names = labNames(folder);
-  if (names.includes(asked)) return readFrom(findLabFile(folder, asked), asked);
-  const near = resolve(findLabFile('', asked));
-  if (dir === null && existsSync(near)) return readFrom(near, asked);
   const isNumber = dir === null && /^\d+$/.test(asked);
-  const numbered = isNumber ? courseLabs[Number(asked) - 1] : undefined;
-  if (numbered !== undefined) return openLab(null, numbered);
-  if (isLab(asked)) throw mistake(asked, 1, "The name of a lab's file ends in .md. Rename it.");
+  const isPath = /[./]/.test(asked);
+  if (isPath) throw noSuchFileError(asked);
   throw new ReplabError('no-such-lab', {
     lab: asked,
     dir: fileText(folder),
@@ -56,10 +96,10 @@ export function openLab(dir: string | null, asked: string): Lab {
  * else the lab itself. Null if neither is for the engine. Throws `bad-lab`.
  */
 export function findLabOn(lab: Lab, engine: string, isCompared = false): Lab | null {
+  const { name } = findEngineOf(engine);
   const version = listVersions(lab).find(
     (one) =>
-      one.front.engines.includes(engine) &&
-      (isCompared || one === lab || !one.front.notAlone.includes(engine)),
+      one.front.engines.includes(name) && (isCompared || one === lab || !one.front.notAlone.includes(name)),
   );
   return version === undefined ? null : readLab(lab.name, version.file, version.source, engine);
 }
@@ -160,12 +200,13 @@ export function compareRefs(a: string, b: string): number {
 }
 
 function readFrom(path: string, asked: string): Lab {
-  const name = basename(path).replace(/\.md$/i, '');
-  const fault = labNameFault(name);
-  if (fault !== null) throw mistake(fileText(path), 1, fault);
-  if (lstatSync(path, { throwIfNoEntry: false }) === undefined)
-    throw new ReplabError('no-such-lab', { lab: asked, dir: fileText(path), meant: null });
-  return readLab(name, fileText(path), readText(path));
+  if (lstatSync(path, { throwIfNoEntry: false }) === undefined) throw noSuchFileError(asked, path);
+  return readLab(nameLab(path), fileText(path), readText(path));
+}
+
+function noSuchFileError(asked: string, path = resolve(asked)): ReplabError {
+  const dir = fileText(path);
+  return new ReplabError('no-such-lab', { lab: asked, dir, detail: `There is no file ${dir}`, meant: null });
 }
 
 /** Throws `bad-lab`, also for a pipe, because to read one would wait for its writer. */

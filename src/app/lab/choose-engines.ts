@@ -1,5 +1,5 @@
 import { usageError } from '../../cluster/control/errors/errors.ts';
-import { findEngine } from '../../engines/engines.ts';
+import { findEngineOf } from '../commands/shared/engine-names.ts';
 import { requireInstallation } from '../../cluster/installations/require-engine.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
 import { engineOfLab, type Lab } from './lab.ts';
@@ -35,8 +35,6 @@ export function spreadOverEngines(
 
 /** Throws `not-installed`, so that no lab runs before the user learns of a missing engine. */
 export async function requireLabEngines(labs: readonly Lab[]): Promise<void> {
-  for (const name of new Set(labs.map(engineOfLab))) {
-    const engine = findEngine(name);
-    if (engine !== null) await requireInstallation(engine, process.env);
-  }
+  for (const word of new Set(labs.map(engineOfLab)))
+    await requireInstallation(findEngineOf(word), process.env, word);
 }

@@ -7,7 +7,7 @@ export interface Lab {
   /** The path for messages: relative to the current folder if the file is below it. */
   readonly file: string;
   readonly source: string;
-  /** The engine that `--engine` named; null if there was none. */
+  /** The value of `--engine`, such as `redis` or `postgres@18`; null if there was none. */
   readonly engine: string | null;
   readonly front: FrontMatter;
   /** Fields of the front matter that mean nothing. The releases accept them, so they cause only a warning. */
@@ -42,8 +42,8 @@ export interface FrontMatter {
   readonly measures: readonly LabMeasure[];
   /** What the slow motion plays message by message, and not as one sentence: `elections`. */
   readonly details: readonly string[];
-  /** The time that a reader needs. */
-  readonly minutes: number;
+  /** The time that a reader needs; null if the lab does not say. */
+  readonly minutes: number | null;
 }
 
 /** A value of a run that reports show beside the values of other engines. */

@@ -16,7 +16,6 @@
 import type { CommandResult, Context, LabAsked, StreamItem } from '../commands/command.ts';
 import { ownLabs } from '../commands/shared/lab-names.ts';
 import { pushed } from '../commands/shared/streams.ts';
-import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/errors/exit-codes.ts';
 import { beginJunitFile, writeUserFile } from '../../cluster/user-files/replace.ts';
 import { unreachable } from '../../lib/assert.ts';
@@ -24,8 +23,18 @@ import { exactDuration } from '../../lib/duration.ts';
 import type { Style } from '../../lib/style.ts';
 import { listLabDirs, removeLabDir } from '../../cluster/state/lab-dirs.ts';
 import type { LabAid } from './aid.ts';
-import { findLabOn, type Opened, openAll, openEach, openLab, wordFor } from './catalogue.ts';
-import { checkEach, checkLines } from './parse/check-lines.ts';
+import {
+  findLabOn,
+  isLabFolder,
+  noLabsError,
+  type Opened,
+  openAll,
+  openAsked,
+  openEach,
+  openLab,
+  wordFor,
+} from './catalogue.ts';
+import { checkEach } from './parse/check-lines.ts';
 import { requireLabEngines, requireLabOn, spreadOverEngines } from './choose-engines.ts';
 import { compareRuns } from './output/side-by-side.ts';
 import { asProcesses } from './run/as-processes.ts';
@@ -111,7 +120,8 @@ async function checkAndRun(asked: LabAsked, context: Context, aid: LabAid): Prom
   const { all, dir, names, engines } = asked;
   if (asked.junit !== null) beginJunitFile('lab', asked.junit);
 
-  const opened = all ? openAll(dir ?? ownLabs()) : openEach(names, (name) => openLab(dir, name));
+  warn(aid, names.filter((name) => isLabFolder(dir, name)).flatMap(noteSkippedFiles));
+  const opened = all ? openAll(dir ?? ownLabs()) : openAsked(dir, names);
   // `--all` skips a lab that does not support an engine. For a lab that the user has named, that is an error.
   const perEngine = spreadOverEngines(opened, engines, all ? findLabOn : requireLabOn);
   const checked = await checkEach(perEngine, aid.lineFault);
@@ -124,15 +134,27 @@ async function checkAndRun(asked: LabAsked, context: Context, aid: LabAid): Prom
   return streamRuns(checked, report, asked, context, aid);
 }
 
+/** For `--without-fix`, where a pass is no good news. */
+function noteUndetectedProblem({ lab, verdict }: LabResult): readonly string[] {
+  return verdict === 'passed'
+    ? [`${labelOfLab(lab)} passes without a fix, so its checks detect no problem.`]
+    : [];
+}
+
 function warn(aid: LabAid, notes: readonly string[]): void {
   if (notes.length > 0) aid.warn([...new Set(notes)].join('\n'));
 }
 
 /** Opens and checks the one lab that a reader goes through. */
 async function prepareOne({ dir, names, engines }: LabAsked, context: Context, aid: LabAid): Promise<Lab> {
-  const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
+  const opened = openEach(names.slice(0, 1), (name) => openLab(dir, name));
+  const { labs, faulty } = await checkEach(
+    spreadOverEngines(opened, engines.slice(0, 1), requireLabOn),
+    aid.lineFault,
+  );
+  const [lab] = labs;
+  if (lab === undefined) throw faulty[0]!.error;
   warn(aid, noteSkippedParts(lab));
-  await checkLines(lab, aid.lineFault);
   await requireLabEngines([lab]);
   await removeAbandonedRuns(context.root);
   return lab;
@@ -141,7 +163,7 @@ async function prepareOne({ dir, names, engines }: LabAsked, context: Context, a
 /** Throws if nothing would run: there is no lab, or only one file, which is not a valid lab. */
 function requireLabs({ labs, faulty }: Opened, dir: string): void {
   if (labs.length > 0 || faulty.length > 1) return;
-  throw faulty[0]?.error ?? new ReplabError('no-labs', { dir, detail: 'There are none in it' });
+  throw faulty[0]?.error ?? noLabsError(dir);
 }
 
 /** Removes the folders of runs that were killed. Their clusters ended with them. */
@@ -254,6 +276,8 @@ function streamRuns(
       jobs: asked.jobs,
       withoutFix: asked.withoutFix,
       keep: asked.keep,
+      // Without its fix, a lab is meant to fail.
+      keepsFailures: asked.keepsFailures && !asked.withoutFix,
       ...buildRunSettings(asked, context, aid),
       formatAgain: again,
       onRecorded: report?.add,
@@ -266,6 +290,7 @@ function streamRuns(
     const wouldMislead = context.signal.aborted && exit === exitCodes.ok;
     if (asked.junit !== null && !wouldMislead)
       await writeUserFile('lab', asked.junit, junitOf(results), context.signal);
+    if (asked.withoutFix) warn(aid, runResults.flatMap(noteUndetectedProblem));
     const reportNote = (await report?.write()) ?? null;
     if (reportNote !== null && !asked.tap) push({ json: null, text: () => reportNote });
 

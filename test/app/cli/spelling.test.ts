@@ -10,6 +10,7 @@ import { findSpelling, respell, type Valued } from '../../../src/app/commands/sp
 import { readCommandLines } from '../../../src/app/lab/parse/command-lines.ts';
 import { findBrokenLimit, readAnswerLine } from '../../../src/app/lab/exercises/answer-lines.ts';
 import { defaultTaskLimits } from '../../../src/app/lab/exercises/task.ts';
+import { MistakeList } from '../../../src/app/lab/parse/mistake.ts';
 import { readFront } from '../../../src/app/lab/parse/front-matter.ts';
 import { quoteWord } from '../../../src/lib/shell-words.ts';
 import { parseLatency } from '../../../src/model/latency.ts';
@@ -149,9 +150,13 @@ test('a note names pasted quotes around a value, but not the punctuation of a se
 });
 
 test('labs and tables of latencies take any spelling', () => {
-  const [line] = readCommandLines('lab.md', 1, 'Expect-Exit 8 PUT Key --AT n1');
+  const [line] = readCommandLines(new MistakeList('lab.md'), 1, 'Expect-Exit 8 PUT Key --AT n1');
   expect(line!.words).toEqual(['expect-exit', '8', 'put', 'Key', '--at', 'n1']);
-  const { front } = readFront('lab.md', '---\ntitle: T\nminutes: 1\nengines: [PostgreSQL]\n---\n');
+  const { front } = readFront(
+    'lab',
+    '---\ntitle: T\nminutes: 1\nengines: [PostgreSQL]\n---\n',
+    new MistakeList('lab.md'),
+  );
   expect(front.engines).toEqual(['postgres']);
   expect(parseLatency('EU:US = 80 MS\n', ['eu', 'us'])).toMatchObject({ eu: { us: 40 } });
 });

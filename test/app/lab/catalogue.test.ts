@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { plain } from '../../../src/lib/style.ts';
+import { labAid } from '../../../src/app/cli/lab-aid.ts';
 import {
+  openAsked,
   compareRefs,
   findLabOn,
   listLabEngines,
@@ -12,6 +14,9 @@ import {
   openLab,
   wordFor,
 } from '../../../src/app/lab/catalogue.ts';
+import { courseLabs } from '../../../src/app/lab/course/syllabus.ts';
+import { noteSkippedFiles } from '../../../src/app/lab/output/skipped.ts';
+import { checkEach } from '../../../src/app/lab/parse/check-lines.ts';
 import { coverageOf, readNotes } from '../../../src/app/lab/course/coverage.ts';
 import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';
 import { listCoverage, listLabs } from '../../../src/app/lab/course/list.ts';
@@ -47,7 +52,7 @@ describe('the catalogue', () => {
   });
 
   test('a faulty file does not stop the others; it is told with its mistake', () => {
-    const dir = folder(['Not_A_Name.md', 'good.md']);
+    const dir = folder(['good.md']);
     writeFileSync(join(dir, 'empty.md'), '');
     mkdirSync(join(dir, 'folder.md'));
     symlinkSync('nowhere', join(dir, 'link.md'));
@@ -55,7 +60,6 @@ describe('the catalogue', () => {
     const { labs, faulty } = openAll(dir);
     expect(labs.map(({ name }) => name)).toEqual(['good']);
     expect(faulty.map(({ name, error }) => [name, error.code, error.facts['line']])).toEqual([
-      ['Not_A_Name', 'bad-lab', 1],
       ['empty', 'bad-lab', 1],
       ['folder', 'bad-lab', 1],
       ['link', 'bad-lab', 1],
@@ -63,11 +67,51 @@ describe('the catalogue', () => {
     ]);
   });
 
+  test('a script has any file name, and is not taken for the lab of the course with its stem', () => {
+    const files = ['failover.sh', 'failover test.md', 'failover.replab', 'failover'];
+    const dir = folder(files);
+    const names = files.map((file) => openLab(null, join(dir, file)).name);
+    expect(names.slice(0, 3)).toEqual(['failover.sh', 'failover_test.md', 'failover.replab']);
+    expect(courseLabs).not.toContain(names[3]);
+  });
+
+  test('a folder stands for its .md and .replab files, and an empty one is an error', () => {
+    const dir = folder(['b.replab', 'a.md', 'c.sh']);
+    const { labs } = openAsked(null, [dir, 'failover']);
+    expect(labs.map(({ name }) => name)).toEqual(['a', 'b.replab', 'failover']);
+    expect(noteSkippedFiles(dir)).toEqual([expect.stringContaining('c.sh is left out')]);
+    expect(() => openAsked(null, [folder([])])).toThrow('No file in it ends in .md or .replab');
+  });
+
+  test('all mistakes of a file are reported at once, also those of its command lines', async () => {
+    const file = join(folder([]), 'one.md');
+    const lines = [
+      '---',
+      'titel: T',
+      'minutes: few',
+      '---',
+      '```replab week',
+      'up',
+      'ls | cat',
+      'kil n1',
+      '```',
+    ];
+    writeFileSync(
+      file,
+      [...lines, '## Predict', 'Is it?', '- A <!-- a = -->', '- B', '', '{{ b. }}'].join('\n'),
+    );
+    const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
+    const { faulty } = await checkEach(openAsked(null, [file]), lineFault);
+    const { line, also } = faulty[0].error.facts;
+    expect([line, ...also.match(/(?<=^line )\d+/gm).map(Number)]).toEqual([2, 3, 5, 7, 8, 12, 13, 15]);
+  });
+
   test('a list that has only a faulty file names its mistake', () => {
-    const dir = folder(['Not_A_Name.md']);
+    const dir = folder([]);
+    writeFileSync(join(dir, 'empty.md'), '');
     expect(
       listLabs({ dir, engines: [], tour: false, all: false }, dir, { columns: null, rows: null }).text(plain),
-    ).toMatch(/^1 file cannot run as a lab:\n.*Not_A_Name\.md:1 /);
+    ).toMatch(/^1 file cannot run as a lab:\n.*empty\.md:1 /);
   });
 
   test('a new lab needs a folder that exists', () => {

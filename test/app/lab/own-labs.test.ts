@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
 import { keptNames } from '../../../src/app/lab/parse/saved-names.ts';
-import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';
+import { blocksOf, chaptersOf, listPlainExplanations } from '../../../src/app/lab/lab.ts';
 import { fieldsIn } from '../../../src/cluster/client/expectation/fields-in.ts';
 import { root } from '../../support/root.ts';
 
@@ -19,6 +19,16 @@ describe.for(labNames(ownLabs()))('%s', (name) => {
         expect(saved).toEqual(expect.arrayContaining([...fieldsIn(expression)]));
       }
     }
+  });
+
+  // The lab of a user needs none of these.
+  test('states its minutes, is an experiment, and quotes the run in each explanation', () => {
+    expect(lab.source).toMatch(/^title: /m);
+    expect(lab.front.minutes).toBeGreaterThan(0);
+    if (blocksOf(lab).length > 0) expect(blocksOf(lab).map(({ mark }) => mark)).toContain('fix');
+    const plain = listPlainExplanations(lab);
+    for (const section of lab.sections.filter((one) => one.kind === 'explain' && !plain.includes(one)))
+      expect(JSON.stringify(section.parts), `line ${section.line}`).toContain('{{');
   });
 
   test('begins in a mode whose labs a test runs', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { readCommandLines } from '../../../src/app/lab/parse/command-lines.ts';
 import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';
-import { mistake } from '../../../src/app/lab/parse/mistake.ts';
+import { mistake, MistakeList } from '../../../src/app/lab/parse/mistake.ts';
 import { errorStep, noStep } from '../../../src/app/lab/run/other-steps.ts';
 import { nameOfCommand, readPlainAnswer } from '../../../src/app/lab/player/plain-command.ts';
 import { findShownKeys, planLab } from '../../../src/app/lab/player/plan-screens.ts';
@@ -157,7 +157,9 @@ describe('marks', () => {
       '# point: d',
     ];
     const flawed: number[] = [];
-    const [command] = readCommandLines('one.md', 1, lines.join('\n'), ({ line }) => flawed.push(line));
+    const [command] = readCommandLines(new MistakeList('one.md'), 1, lines.join('\n'), ({ line }) =>
+      flawed.push(line),
+    );
     expect(flawed).toEqual([1, 3, 4, 5, 8]);
     expect(command!.marks!.keys).toEqual(['x', 'y', 'a,b']);
   });
@@ -373,7 +375,7 @@ test('a command that is longer than a line can be copied as it is shown', () => 
     expect(lines.length).toBeGreaterThan(1);
     expect(lines.filter((line) => line.length > 40)).toEqual([]);
     const wordsOf = (text: string): readonly string[] =>
-      readCommandLines('', 1, text).flatMap(({ words }) =>
+      readCommandLines(new MistakeList(''), 1, text).flatMap(({ words }) =>
         words.map((word) => word.replaceAll(/\n */g, ' ')),
       );
     expect(wordsOf(lines.join('\n'))).toEqual(wordsOf(command));
@@ -382,7 +384,7 @@ test('a command that is longer than a line can be copied as it is shown', () => 
 
 test('long SQL breaks between its words, but not in a text or a comment; a continued line leaves no gap', () => {
   const typed = `sql "DELETE FROM a; INSERT INTO b VALUES ('one two three');\n  SELECT 1" \\\n  --hold 1s`;
-  expect(shellLines(readCommandLines('', 1, typed)[0]!.text, 34)).toEqual([
+  expect(shellLines(readCommandLines(new MistakeList(''), 1, typed)[0]!.text, 34)).toEqual([
     'sql "DELETE FROM a;',
     '  INSERT INTO b VALUES',
     "  ('one two three');",

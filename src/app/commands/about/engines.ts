@@ -21,6 +21,7 @@ import packageJson from '../../../../package.json' with { type: 'json' };
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, wordFrom, type Candidate } from '../shared/completes.ts';
 import {
+  findModeMisfit,
   engineWords,
   findEngineByAlias,
   findEngineOf,
@@ -241,8 +242,7 @@ function findLacks(descriptor: ModeDescriptor) {
 /** Why the installed version cannot run the mode with its default settings; null if it can, or is not installed. */
 function findMisfit({ engine, installation }: FoundEngine, descriptor: ModeDescriptor): string | null {
   const mode = Object.values(engine.modes).find((one) => one.descriptor === descriptor);
-  const defaults = Object.fromEntries(descriptor.options.map(({ name, fallback }) => [name, fallback]));
-  return installation === null ? null : (mode?.findMisfit?.(installation, defaults) ?? null);
+  return installation === null || mode === undefined ? null : findModeMisfit(mode, installation);
 }
 
 const ownNodes = "Nodes can also run a program of your own: `replab up --program 'python3 node.py'`.";

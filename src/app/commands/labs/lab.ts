@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { defineCommand, labActions, type LabAction, type LabAsked } from '../command.ts';
+import { defineCommand, labActions, type LabAction, type LabAsked, type ValuesOf } from '../command.ts';
 import { files, fixed, labWords, listOf } from '../shared/completes.ts';
+import { parseEngineWord } from '../shared/engine-names.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { type ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames } from '../../../engines/engines.ts';
@@ -13,7 +14,6 @@ import {
   integerOr,
   notOneOf,
   optional,
-  parseWordOf,
   repeated,
   several,
   text,
@@ -33,7 +33,7 @@ const labOptions = {
   jobs: integerOr('run, grade: process this many labs or files in parallel', 1, 64, 1),
   pace: span('run: pause this long between commands; excluded from --timeout', 0),
   keep: flag('run, step: keep events, logs and results, even if the lab passes'),
-  'without-fix': flag('run: skip the fix; the lab must then fail with exit code 1'),
+  'without-fix': flag('run: skip the fix; a lab whose check detects the problem then exits with 1'),
   'as-processes': flag('run: start a process for each command, as a shell does'),
   ci: flag('run: print plain lines, even in a terminal'),
   tap: flag('run: print the result in the Test Anything Protocol'),
@@ -61,6 +61,7 @@ const labOptions = {
 };
 
 type Flag = keyof typeof labOptions;
+type LabOptions = ValuesOf<typeof labOptions>;
 
 /** The options that only some actions accept. */
 const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
@@ -91,16 +92,17 @@ const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
 
 export const labCommand = defineCommand({
   name: 'lab',
-  summary: 'learn replication through guided, hands-on labs',
+  summary: 'run a script of commands, or learn replication through guided labs',
   notes: [
-    "Start with `next --tour`: the tour teaches the main ideas, and the other labs are its reference. `next` alone opens the first unfinished one of all labs. Press Enter at the end of a lab to continue with the next. Without a terminal, or with --json, `next` only prints the lab's name. `replab lab` alone, or `status`, shows your progress.",
+    '`run FILE` runs a file of replab commands that begins with `up`, on a cluster of its own. `run FOLDER` runs each .replab and .md file in a folder, as a test suite.',
+    "To learn, start with `next --tour`: the tour teaches the main ideas, and the other labs are its reference. `next` alone opens the first unfinished one of all labs. Press Enter at the end of a lab to continue with the next. Without a terminal, or with --json, `next` only prints the lab's name. `replab lab` alone, or `status`, shows your progress.",
     '`list` lists the labs. `run NAME` guides you through a lab. `step NAME` runs one command each time you press Enter, and accepts your own commands in between. `show NAME` prints a lab to read. `new NAME` creates a lab template, with questions and a task.',
-    'A lab first shows a problem, then solves it, and then checks that the problem is gone. It runs on its own cluster, which stops at the end.',
+    'A lab of the course first shows a problem, then solves it, and then checks that the problem is gone. It runs on its own cluster, which stops at the end.',
     "In CI, `run` prints a line for each command. Exit code 0: all checks passed. 1: a check failed. 2: not decided, because a fault hit no data or a load was too small. 3: a file is not a valid lab. If several labs run, the worst result counts. If a lab fails, or with --keep, replab keeps its events, logs and results, and prints where they are. If a task's check fails, its cluster's files are in the `task` subdirectory.",
-    'With --engine, a lab runs on a real database. `run` accepts several engines, and compares their measurements; in a terminal, it first asks the questions of the lab. `list --engine NAME` lists the labs for an engine.',
+    'With --engine, a lab runs on a real database, such as `redis` or `postgres@18`. `run` accepts several engines, and compares their measurements; in a terminal, it first asks the questions of the lab. `list --engine NAME` lists the labs for an engine.',
     '`solve NAME` asks the questions of a lab and gives you its tasks, which you answer with your own commands. It writes one file to submit. Try `replab lab solve exercise-single-leader`. Exit code 10: an answer is wrong or missing. 2: not decided.',
     '`grade FILE…` reruns submitted answers, and prints a table: `replab lab grade --dir my-labs handed-in/*.json`. Exit code 1: a file marks a wrong answer as correct, or cannot be graded. Otherwise 2 or 10, as for `solve`. See `replab help exercises`.',
-    'A lab is a Markdown file. `replab help writing-labs` explains how to write one.',
+    '`replab help writing-labs` explains how to write a script, and how it grows into a lab with questions.',
   ],
   args: {
     action: withCompletion(fixed(...labActions), {
@@ -109,7 +111,7 @@ export const labCommand = defineCommand({
     }),
     names: withCompletion(
       labWords,
-      several('NAME', 'lab names, numbers or files; for grade, the submitted files', false),
+      several('NAME', 'lab names, numbers, files or folders; for grade, the submitted files', false),
     ),
   },
   options: labOptions,
@@ -142,25 +144,33 @@ export const labCommand = defineCommand({
   goesOn: 'The cluster of a lab ends with it. Finished labs stay done.',
   unwindMs: 20_000,
   run(context, { args: { action, names }, options }) {
-    const asked: LabAsked = {
-      action,
-      names,
-      ...options,
-      engines: [...new Set(options.engine?.split(','))],
-      paceMs: options.pace,
-      withoutFix: options['without-fix'],
-      asProcesses: options['as-processes'],
-    };
+    const asked = askForLabs(action, names, options);
     checkAsked(asked, options);
     return Promise.resolve({ kind: 'lab', context, asked });
   },
 });
 
+/** The values of the options if none is given. */
+export function defaultLabOptions(): LabOptions {
+  const values = Object.entries(labOptions).map(([name, option]) => [name, option.parse(undefined)]);
+  return Object.fromEntries(values) as LabOptions;
+}
+
+export function askForLabs(action: LabAction, names: readonly string[], options: LabOptions): LabAsked {
+  return {
+    action,
+    names,
+    ...options,
+    engines: [...new Set(options.engine?.split(','))],
+    paceMs: options.pace,
+    keepsFailures: true,
+    withoutFix: options['without-fix'],
+    asProcesses: options['as-processes'],
+  };
+}
+
 function parseEngines(given: string): string {
-  return given
-    .split(',')
-    .map(parseWordOf(...engineNames))
-    .join(',');
+  return given.split(',').map(parseEngineWord).join(',');
 }
 
 function actionOf(word: string): LabAction {
@@ -175,10 +185,10 @@ function actionOf(word: string): LabAction {
 
 function checkAsked(
   { action, names, all, engines, coverage, tour, dir, report, junit }: LabAsked,
-  options: Readonly<Record<Flag, unknown>>,
+  options: LabOptions,
 ): void {
-  const isGiven = (name: Flag): boolean =>
-    !isDeepStrictEqual(options[name], labOptions[name].parse(undefined));
+  const defaults = defaultLabOptions();
+  const isGiven = (name: Flag): boolean => !isDeepStrictEqual(options[name], defaults[name]);
   const given = (Object.keys(options) as Flag[]).filter((name) => isGiven(name));
   const wrong = given.find(
     (name) => Object.values(flagsOf).flat().includes(name) && !flagsOf[action].includes(name),
@@ -199,7 +209,7 @@ function checkAsked(
     throw usage('The files are missing: name the files that `lab solve` wrote.');
   if (action === 'run' && all && names.length > 0) throw usage('Name labs, or give --all, not both.');
   if (action === 'run' && !all && names.length === 0)
-    throw usage('The name of the lab is missing: add a NAME, or --all.');
+    throw usage('The name of the lab is missing: add a NAME, a FILE, or --all.');
 }
 
 function usage(message: string): ReplabError {

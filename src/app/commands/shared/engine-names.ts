@@ -1,4 +1,5 @@
 import { listDownloads } from '../../../cluster/installations/downloads.ts';
+import type { EngineMode, Installation } from '../../../cluster/servers/kind.ts';
 import { formatChoice, listProducts, readChoice } from '../../../cluster/servers/server-choice.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines } from '../../../engines/engines.ts';
@@ -24,6 +25,12 @@ export const engineWords: readonly string[] = engines.flatMap(listEngineWords);
 export function findEngineOf(word: string | null): EngineRow {
   const { product } = readChoice(word ?? defaultEngine);
   return engines.find((engine) => listEngineWords(engine).includes(product))!;
+}
+
+/** Says why this version of a server cannot run the mode with its default options; null if it can. */
+export function findModeMisfit(mode: EngineMode, installation: Installation): string | null {
+  const defaults = Object.fromEntries(mode.descriptor.options.map(({ name, fallback }) => [name, fallback]));
+  return mode.findMisfit?.(installation, defaults) ?? null;
 }
 
 /** Accepts `NAME` and `NAME@VERSION`. */

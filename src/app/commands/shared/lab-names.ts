@@ -19,13 +19,21 @@ export function isOwnLab(file: string): boolean {
   return [resolve(ownLabs()), resolve(ownLabs(), versionsFolder)].includes(dirname(resolve(file)));
 }
 
-/** Names of the labs in a folder. Throws `no-labs` when it cannot be read. */
+/** The extension of a script: a lab that has only commands. In a folder, only such files and Markdown are labs. */
+const scriptExtension = /\.replab$/i;
+
+/**
+ * Names of the labs in a folder: `quorum` for quorum.md, and `quorum.replab` for a script. Throws `no-labs` when the
+ * folder cannot be read.
+ */
 export function labNames(dir: string): readonly string[] {
   // `notes.md` lists the topics of a course, unless a lab has this name.
   const others = isLab(findLabFile(dir, 'notes')) ? ['README'] : ['README', 'notes'];
   try {
-    const names = readdirSync(dir).flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
-    return [...new Set(names)].filter((name) => !others.includes(name)).toSorted();
+    const files = readdirSync(dir);
+    const markdown = files.flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
+    const scripts = files.filter((file) => scriptExtension.test(file) && !file.startsWith('.'));
+    return [...new Set([...markdown, ...scripts])].filter((name) => !others.includes(name)).toSorted();
   } catch (error) {
     throw new ReplabError('no-labs', { dir, detail: explainReadError(error) });
   }
@@ -33,7 +41,7 @@ export function labNames(dir: string): readonly string[] {
 
 /** The path of a lab in a folder, in whichever case its extension is. The file may not exist. */
 export function findLabFile(dir: string, name: string): string {
-  return matchExtension(join(dir, `${name}.md`));
+  return scriptExtension.test(name) ? join(dir, name) : matchExtension(join(dir, `${name}.md`));
 }
 
 /**
@@ -45,7 +53,7 @@ export function labsHere(): readonly string[] {
   return labNames('.').filter((name) => !taken.includes(name) && isLab(findLabFile('.', name)));
 }
 
-/** A Markdown file is a lab if it has a `replab` block. */
+/** A file looks like a lab if it has a `replab` block, or if its first line that is no comment is an `up`. */
 export function isLab(path: string): boolean {
   try {
     const file = statSync(path);
@@ -53,7 +61,9 @@ export function isLab(path: string): boolean {
     const bytes = readFileSync(path);
     const read = decodeFile(bytes);
     // A lab in a wrong encoding counts too, so that the list can say what is wrong with it.
-    return ('text' in read ? read.text : bytes).includes('\n```replab');
+    const text = 'text' in read ? read.text : bytes.toString('latin1');
+    const firstCommand = /^[ \t]*([^#`\s].*)/m.exec(text)?.[1] ?? '';
+    return /^```replab/m.test(text) || /^(replab +)?up( +-|\s*$)/.test(firstCommand);
   } catch {
     return false;
   }

@@ -38,7 +38,8 @@ export function drawLabList(labs: readonly ListedLab[], layout: ListLayout): str
   // The user's own labs are no part of the course, and their heading counts them.
   const counted = hasParts ? labs.filter(({ part }) => part !== null) : labs;
   const left = counted.filter(({ done }) => !done);
-  const sum = `${counted.length - left.length} of ${count(counted.length, 'lab')} done, ${sumMinutes(left)} left.`;
+  const time = left.some(({ lab }) => lab.front.minutes === null) ? '' : `, ${sumMinutes(left)} left`;
+  const sum = `${counted.length - left.length} of ${count(counted.length, 'lab')} done${time}.`;
   const all = drawLabRows(labs, next, layout, fold);
   const whole = [
     all.head,
@@ -78,7 +79,7 @@ function drawLabRows(
   const cells = labs.map((one) => [
     `${one === next ? '>' : ' '}${String(one.number ?? '').padStart(3)}`,
     one.lab.name,
-    String(one.lab.front.minutes),
+    String(one.lab.front.minutes ?? '?'),
     describeDone(one),
   ]);
   const used = titles.reduce(
@@ -110,6 +111,6 @@ function describeDone({ lab, done, progress }: ListedLab): string {
 }
 
 function sumMinutes(labs: readonly ListedLab[]): string {
-  const minutes = Math.round(labs.reduce((sum, { lab }) => sum + lab.front.minutes, 0));
+  const minutes = Math.round(labs.reduce((sum, { lab }) => sum + (lab.front.minutes ?? 0), 0));
   return minutes < 120 ? count(minutes, 'minute') : `about ${Math.round(minutes / 60)} hours`;
 }

@@ -90,7 +90,8 @@ export function tellLabLeft(root: string, lab: Lab, again: string, isTour: boole
 
 function describeNextLab({ name, number }: NonNullable<CourseStanding['next']>) {
   const { title, minutes } = openLab(null, name).front;
-  return { name, number, part: findCoursePart(name), title, minutes };
+  // Each lab of the course states its minutes.
+  return { name, number, part: findCoursePart(name), title, minutes: minutes! };
 }
 
 function drawStanding({ track, done, total }: CourseStanding, style: Style): string {

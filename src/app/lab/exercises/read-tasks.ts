@@ -3,7 +3,7 @@ import { isAlias, isMap, isScalar, isSeq, visit } from 'yaml';
 import { readCommandLines } from '../parse/command-lines.ts';
 import { nameYamlKey, parseLabYaml } from '../parse/lab-syntax.ts';
 import { hintsOf, type CommandLine, type LabPart, type Section, type MarkFlaw } from '../lab.ts';
-import { mistake } from '../parse/mistake.ts';
+import { mistake, type MistakeList } from '../parse/mistake.ts';
 import { putOnEngine } from '../parse/on-engine.ts';
 import { answerBounds, limitableCommands, limitableOptions } from './answer-lines.ts';
 import { defaultTaskLimits, describeTaskLimits, type LabTask, type TaskLimits } from './task.ts';
@@ -16,11 +16,12 @@ const maxSeconds = 600;
 
 /**
  * Reads the tasks of a lab. In the sections that it returns, a task has only the text for the student, so code that shows
- * sections cannot show a goal, a hint or a solution. Throws `bad-lab`.
+ * sections cannot show a goal, a hint or a solution. A task with a mistake is left out.
  */
 export function readTasks(
-  lab: { readonly name: string; readonly file: string; readonly engine: string },
+  lab: { readonly name: string; readonly engine: string },
   all: readonly Section[],
+  mistakes: MistakeList,
   onFlaw: (flaw: MarkFlaw) => void,
 ): { readonly sections: readonly Section[]; readonly tasks: readonly LabTask[] } {
   const tasks: LabTask[] = [];
@@ -28,8 +29,9 @@ export function readTasks(
     if (section.kind === 'hints' && all[i - 1]?.kind === 'task') return [];
     if (section.kind !== 'task') return [section];
     const hints = hintsOf({ sections: all.slice(i + 1, i + 2) });
-    const task = { ...readTask(lab.file, lab.engine, section, onFlaw), hints };
-    tasks.push(task);
+    const task = mistakes.attempt(() => readTask(mistakes, lab.engine, section, onFlaw));
+    if (task === null) return [];
+    tasks.push({ ...task, hints });
     const action = task.isGraded ? 'solve' : 'run';
     const markdown = `${task.text}\n\nTo answer, run \`replab lab ${action} ${lab.name}\`.`;
     return [{ ...section, parts: [{ kind: 'text', line: section.line, markdown }] }];
@@ -49,11 +51,12 @@ interface Fence {
 const labels = ['replab', 'replab goal', 'replab solution', 'replab wrong', 'yaml limits'];
 
 function readTask(
-  file: string,
+  mistakes: MistakeList,
   engine: string,
   { heading, line, parts }: Section,
   onFlaw: (flaw: MarkFlaw) => void,
 ): Omit<LabTask, 'hints'> {
+  const { file } = mistakes;
   const texts: string[] = [];
   const fences: Fence[] = [];
   const leads: string[] = [];
@@ -65,15 +68,19 @@ function readTask(
     if (fence === null) texts.push(part.markdown);
     else if (fence.label === 'replab') texts.push(`\`\`\`\n${fence.text}\n\`\`\``);
   }
-  const read = (fence: Fence): readonly CommandLine[] => readCommandLines(file, fence.line + 1, fence.text);
+  const read = (fence: Fence): readonly CommandLine[] =>
+    readCommandLines(mistakes, fence.line + 1, fence.text);
   const labelled = (label: string): readonly Fence[] => fences.filter((fence) => fence.label === label);
   const setUp = labelled('replab').flatMap((fence) => read(fence).map((one) => putOnEngine(one, engine)));
-  if (setUp[0]?.words[0] !== 'up')
-    throw mistake(file, setUp[0]?.line ?? line, 'A task needs a ` ```replab ` block that begins with `up`.');
   const goal = labelled('replab goal').flatMap((fence) =>
-    readCommandLines(file, fence.line + 1, fence.text, onFlaw, true),
+    readCommandLines(mistakes, fence.line + 1, fence.text, onFlaw, true),
   );
-  checkGoal(file, labelled('replab goal')[0]?.line ?? line, goal);
+  // A line with a mistake is left out, so it would also be reported as missing.
+  if (!mistakes.hasAnyIn(line, (fences.at(-1)?.lastLine ?? line) + 1)) {
+    if (setUp[0]?.words[0] !== 'up')
+      mistakes.add(setUp[0]?.line ?? line, 'A task needs a ` ```replab ` block that begins with `up`.');
+    mistakes.attempt(() => checkGoal(file, labelled('replab goal')[0]?.line ?? line, goal));
+  }
   const [given, second] = labelled('yaml limits');
   if (second !== undefined) throw mistake(file, second.line, 'A task has one block of limits.');
   const { isGraded, ...limits } =

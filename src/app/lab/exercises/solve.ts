@@ -11,6 +11,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LabAid, PromptEnding, TypedLines } from '../aid.ts';
 import type { LabSettingsOf } from '../player/lab-player.ts';
+import { labNameFault } from '../catalogue.ts';
 import type { Lab } from '../lab.ts';
 import { markLabDone } from '../course/progress.ts';
 import { tellLabFinished } from '../course/standing-text.ts';
@@ -42,6 +43,10 @@ export async function solveLab(
   const graded = { ...lab, tasks: listGradedTasks(lab) };
   if (listQuestions(lab).length + graded.tasks.length === 0)
     throw usageError('lab', `${lab.name} has no questions and no tasks to grade.`);
+  // The file of answers has the name of the lab, by which `lab grade` finds it.
+  const nameFault = labNameFault(lab.name);
+  if (nameFault !== null)
+    throw usageError('lab', `To hand in answers, rename ${lab.file}, and let it end in .md. ${nameFault}`);
   const student = checkStudentName(asked.student ?? (await askStudentName(lab, asked, aid, context.signal)));
   const empty = makeEmptyAnswers(lab, student, context.rng.seed);
   const path = asked.out ?? nameAnswerFile(lab, student);

@@ -19,7 +19,8 @@ const words = {
 
 export function beginText(lab: LabHead, seed: number, nth: number, style: Style): string {
   const again = nth === 0 ? '' : `, run ${nth + 1}`;
-  return `${style.bold(labelOfLab(lab))}  ${escapeControls(lab.front.title)}${style.dim(`  seed ${seed}${again}`)}`;
+  const title = lab.front.title === lab.name ? '' : `  ${escapeControls(lab.front.title)}`;
+  return `${style.bold(labelOfLab(lab))}${title}${style.dim(`  seed ${seed}${again}`)}`;
 }
 
 export function stepText(lab: LabHead, step: LabStep, style: Style): string {

@@ -44,11 +44,14 @@ export function describeHandout(lab: Lab): DocumentResult {
 function pageOf(lab: Lab, width: number): string {
   const { front, sections } = lab;
   const { ddia, minutes } = front;
-  const book = ddia === null ? '' : `, chapter ${ddia.first} of DDIA (${ddia.second} in the second edition)`;
+  const facts = [
+    ...(minutes === null ? [] : [`${minutes} minutes`]),
+    ...(ddia === null ? [] : [`chapter ${ddia.first} of DDIA (${ddia.second} in the second edition)`]),
+  ];
   const text = sections.map((section) => sectionPage(lab, section, width)).join('\n\n');
   const hasValues = text.includes(blankOut('{{ a }}'));
   return [
-    `${minutes} minutes${book}`,
+    ...(facts.length === 0 ? [] : [facts.join(', ')]),
     ...(hasValues ? [`${blankOut('{{ a }}')} stands for a value that your own run gives.`] : []),
     text,
   ].join('\n\n');

@@ -7,14 +7,16 @@ import { findLabFile, isLab, labNames } from '../../commands/shared/lab-names.ts
 import type { LabAid, TypedLines } from '../aid.ts';
 import type { Lab } from '../lab.ts';
 
-/** Such as `quorum.md.txt`, which is how Notepad saves `quorum.md`. Throws `no-labs`. */
+/** Such as `failover.sh`, or `quorum.md.txt`, which is how Notepad saves `quorum.md`. Throws `no-labs`. */
 export function noteSkippedFiles(dir: string): readonly string[] {
   const read = new Set(labNames(dir).map((name) => findLabFile(dir, name)));
   return readdirSync(dir)
-    .filter((file) => /\.(md|markdown|mdown|mkd|mdx|txt)$/i.test(file) && !file.startsWith('README.'))
+    .filter(
+      (file) => /^[^.]+$|\.(md|markdown|mdown|mkd|mdx|txt|sh)$/i.test(file) && !file.startsWith('README'),
+    )
     .map((file) => join(dir, file))
     .filter((path) => !read.has(path) && isLab(path))
-    .map((path) => `${path} is left out: each lab needs a name of its own that ends in .md.`);
+    .map((path) => `${path} is left out: each lab needs a name of its own that ends in .md or .replab.`);
 }
 
 export function noteSkippedParts(lab: Lab): readonly string[] {

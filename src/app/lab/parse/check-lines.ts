@@ -1,44 +1,55 @@
 import { faultKinds } from '../../../faults/faults.ts';
-import { faultyLab, type Opened } from '../catalogue.ts';
+import { faultyLab, type FaultyLab, type Opened } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';
-import { mistake } from './mistake.ts';
+import { MistakeList } from './mistake.ts';
 import { findClusterName, findFirstCluster } from '../run/named-clusters.ts';
 import { isProgramCommand } from '../../commands/shared/program-commands.ts';
 
 /** Says why a command line is not valid; null if it is valid. */
 export type LineFault = (words: readonly string[]) => Promise<string | null>;
 
-/** Checks all command lines of a lab before any of them runs. Throws `bad-lab`. */
-export async function checkLines(lab: Lab, lineFault: LineFault): Promise<void> {
-  for (const { commands } of blocksOf(lab)) {
-    for (const command of commands) {
-      await checkLine(lab.file, command, lineFault);
-      checkFaultLine(lab, command);
+/**
+ * Checks all command lines before any of them runs, and moves labs with an invalid one to `faulty`. The lines of a file
+ * that is already faulty are checked too, so that its author gets all mistakes at once.
+ */
+export async function checkEach(opened: Opened, lineFault: LineFault): Promise<Opened> {
+  const labs: Lab[] = [];
+  const faulty: FaultyLab[] = [];
+  const check = async (name: string, draft: Lab | null, mistakes: MistakeList): Promise<void> => {
+    try {
+      if (draft !== null) await checkLines(draft, lineFault, mistakes);
+      mistakes.throwIfAny();
+      labs.push(draft!);
+    } catch (error) {
+      faulty.push(faultyLab(name, error));
     }
+  };
+  for (const { name, error } of opened.faulty) {
+    const mistakes = MistakeList.of(error);
+    await check(name, mistakes.draft, mistakes);
   }
-  for (const { setUp, goal, examples } of lab.tasks) {
-    const answers = examples.flatMap(({ commands }) => commands);
-    for (const command of [...setUp, ...goal, ...answers]) await checkLine(lab.file, command, lineFault);
-  }
+  for (const lab of opened.labs) await check(lab.name, lab, new MistakeList(lab.file));
+  return { labs, faulty };
 }
 
-/** Moves labs with an invalid command line to `faulty`. */
-export async function checkEach({ labs, faulty }: Opened, lineFault: LineFault): Promise<Opened> {
-  const sound: Lab[] = [];
-  const wrong = [...faulty];
-  for (const lab of labs) {
-    try {
-      await checkLines(lab, lineFault);
-      sound.push(lab);
-    } catch (error) {
-      wrong.push(faultyLab(lab.name, error));
-    }
+async function checkLines(lab: Lab, lineFault: LineFault, mistakes: MistakeList): Promise<void> {
+  const ofBlocks = new Set(blocksOf(lab).flatMap(({ commands }) => commands));
+  const ofTasks = lab.tasks.flatMap(({ setUp, goal, examples }) => [
+    ...setUp,
+    ...goal,
+    ...examples.flatMap(({ commands }) => commands),
+  ]);
+  for (const command of [...ofBlocks, ...ofTasks]) {
+    if (mistakes.isFull) return;
+    const fault =
+      (await findLineFault(command.words, lineFault)) ??
+      (ofBlocks.has(command) ? findForeignFault(lab, command) : null);
+    if (fault !== null) mistakes.add(command.line, fault);
   }
-  return { labs: sound, faulty: wrong };
 }
 
 /** Commands that a lab cannot run: it has a cluster already, and the others wait for keys or print only text. */
-const refusedCommands = ['lab', 'shell', 'watch', 'completion', 'help'];
+const refusedCommands = ['lab', 'smoke', 'shell', 'watch', 'completion', 'help'];
 
 /** Says why a lab cannot run a valid command line; null if it can. */
 export function lineRefusal(words: readonly string[]): string | null {
@@ -52,18 +63,17 @@ export function lineRefusal(words: readonly string[]): string | null {
   return refusedCommands.includes(name) ? `A lab cannot run \`${name}\`.` : null;
 }
 
-async function checkLine(file: string, { line, words }: CommandLine, lineFault: LineFault): Promise<void> {
+async function findLineFault(words: readonly string[], lineFault: LineFault): Promise<string | null> {
   const inner = words[0] === 'expect-exit' ? innerOf(words) : null;
-  const fault =
-    lineRefusal(words) ?? (await lineFault(words)) ?? (inner === null ? null : await lineFault(inner));
-  if (fault !== null) throw mistake(file, line, fault);
+  return lineRefusal(words) ?? (await lineFault(words)) ?? (inner === null ? null : await lineFault(inner));
 }
 
 /** A run reads the hits of faults only from its first cluster. */
-function checkFaultLine(lab: Lab, { line, words }: CommandLine): void {
+function findForeignFault(lab: Lab, { words }: CommandLine): string | null {
   const name = findClusterName(words);
-  if (Object.hasOwn(faultKinds, words[0] ?? '') && name !== null && name !== findFirstCluster(lab))
-    throw mistake(lab.file, line, `A lab can use \`${words[0]}\` only in its first cluster, not in ${name}.`);
+  const isForeign =
+    Object.hasOwn(faultKinds, words[0] ?? '') && name !== null && name !== findFirstCluster(lab);
+  return isForeign ? `A lab can use \`${words[0]}\` only in its first cluster, not in ${name}.` : null;
 }
 
 /** The command line inside `expect-exit`. */

@@ -1,18 +1,25 @@
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { splitWords, trimContinuation, type Word } from '../../../lib/shell-words.ts';
 import type { CommandLine, MarkFlaw } from '../lab.ts';
-import { mistake } from './mistake.ts';
+import type { MistakeList } from './mistake.ts';
 import { findMarkFlaw, readComments } from './step-marks.ts';
 import { respellNames } from '../../commands/line-names.ts';
 import { withPasted } from '../../../lib/pasted.ts';
 
+/** Lines that the author of a shell script writes out of habit, and what a lab has instead. */
+const shellHabits: readonly (readonly [line: RegExp, advice: string])[] = [
+  [/^\s*sleep\s/, 'Wait for a condition instead: `wait caught-up`, or `expect … --within 10s`.'],
+  [/^\s*set -[euxo]+(\s|$)/, 'It stops at the first command that fails, so leave this line out.'],
+  [/^\s*(export|unset) REPLAB_CLUSTER\b/, 'It has a cluster of its own, so leave this line out.'],
+];
+
 /**
  * Reads the command lines of a block. The syntax is that of sh: `#` comments, quotes over several lines, and a
  * backslash at the end of a line that continues. `first` is the number of the block's first line in the file.
- * Only the goal of a task has the mark `miss:`.
+ * Only the goal of a task has the mark `miss:`. A line with a mistake is left out.
  */
 export function readCommandLines(
-  file: string,
+  mistakes: MistakeList,
   first: number,
   text: string,
   onFlaw?: (flaw: MarkFlaw) => void,
@@ -37,12 +44,10 @@ export function readCommandLines(
         continue;
       }
     }
-    if (first + i - began >= commandLimits.lines)
-      throw mistake(
-        file,
-        began,
-        `A command has at most ${commandLimits.lines} lines. Is a quote not closed?`,
-      );
+    if (first + i - began >= commandLimits.lines) {
+      mistakes.add(began, `A command has at most ${commandLimits.lines} lines. Is a quote not closed?`);
+      break;
+    }
     // Between two words, the indent of a continued line would only be a gap in the middle of the command.
     const isBetweenWords = /[^\\] $/.test(typed) && splitWords(typed).type === 'words';
     const joined = typed + (isBetweenWords ? one.trimStart() : one);
@@ -56,19 +61,21 @@ export function readCommandLines(
       typed = `${joined}\n`;
       continue;
     }
-    if (split.type === 'open')
-      throw mistake(file, began, `A ${openText(split.waitsFor)} is not closed in this block.`);
-    if (split.type === 'operator') {
-      throw mistake(
-        file,
-        began,
-        withPasted(`${split.operator} means nothing here: quote it. A line is one command.`, joined),
-      );
+    const habit = shellHabits.find(([line]) => line.test(joined));
+    if (habit !== undefined) {
+      mistakes.add(began, `A lab is no shell script. ${habit[1]}`);
+    } else if (split.type === 'open') {
+      mistakes.add(began, `A ${openText(split.waitsFor)} is not closed in this block.`);
+    } else if (split.type === 'operator') {
+      const why = `${split.operator} means nothing here: quote it. A line is one command.`;
+      mistakes.add(began, withPasted(why, joined));
+    } else {
+      const comments = [...above, commentText(joined.slice(split.words.at(-1)?.to))];
+      const command = commandOf(mistakes, began, joined, split.words, readComments(comments, isGoal));
+      checkMarks(comments, began - above.length, command !== null);
+      if (command !== null) commands.push(command);
     }
-    const comments = [...above, commentText(joined.slice(split.words.at(-1)?.to))];
-    const command = commandOf(file, began, joined, split.words, readComments(comments, isGoal));
-    checkMarks(comments, began - above.length, command !== null);
-    if (command !== null) commands.push(command);
+    if (mistakes.isFull) break;
     above = [];
     typed = '';
   }
@@ -76,17 +83,22 @@ export function readCommandLines(
   return commands;
 }
 
+/** Null if the line has no command, or a mistake. */
 function commandOf(
-  file: string,
+  mistakes: MistakeList,
   line: number,
   typed: string,
   split: readonly Word[],
   comments: ReturnType<typeof readComments>,
 ): CommandLine | null {
-  if (split.length > commandLimits.words)
-    throw mistake(file, line, `A command has at most ${commandLimits.words} words.`);
-  const negated = split[0]?.text === '!';
-  const bare = negated ? split.slice(1) : split;
+  if (split.length > commandLimits.words) {
+    mistakes.add(line, `A command has at most ${commandLimits.words} words.`);
+    return null;
+  }
+  // A line that was copied from the manual begins with the prompt.
+  const unprompted = split[0]?.text === '$' ? split.slice(1) : split;
+  const negated = unprompted[0]?.text === '!';
+  const bare = negated ? unprompted.slice(1) : unprompted;
   const words = bare[0]?.text.toLowerCase() === 'replab' ? bare.slice(1) : bare;
   const [first, last] = [words[0], words.at(-1)];
   if (first !== undefined && last !== undefined) {
@@ -99,8 +111,8 @@ function commandOf(
       ...comments,
     };
   }
-  if (negated) throw mistake(file, line, '`!` is followed by a command.');
-  if (bare.length > 0) throw mistake(file, line, '`replab` is followed by a command.');
+  if (split.length > 0)
+    mistakes.add(line, `\`${negated ? '!' : split.at(-1)!.text}\` is followed by a command.`);
   return null;
 }
 

@@ -6,7 +6,7 @@ import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { modeNames } from '../../../replication/modes.ts';
 import { nameYamlKey, parseLabYaml } from './lab-syntax.ts';
 import type { FrontMatter, Lab, LabMeasure } from '../lab.ts';
-import { mistake } from './mistake.ts';
+import { mistake, type MistakeList } from './mistake.ts';
 import { respellAs } from '../../commands/spellings.ts';
 
 const fields = [
@@ -25,41 +25,66 @@ const fields = [
 const listWords = [...engineNames, ...modeNames];
 
 export interface Front extends Pick<Lab, 'front' | 'unreadFields'> {
+  /** False: the file has no front matter, so `front` has the defaults. */
+  readonly hasFront: boolean;
   /** The text after the front matter, and the line on which it begins. */
   readonly body: string;
   readonly bodyLine: number;
 }
 
-/** Reads the fields between the two `---` lines at the start of a lab. Throws `bad-lab`. */
-export function readFront(file: string, source: string): Front {
+/** Reads the fields between the two `---` lines at the start of a lab. A field with a mistake gets its default. */
+export function readFront(name: string, source: string, mistakes: MistakeList): Front {
   const match = /^(\s*)---[ \t]*\n(.*?\n)---[ \t]*(?:\n|$)/s.exec(source);
-  if (match === null) {
-    throw mistake(file, 1, 'Expected front matter: `---`, fields such as `title: …`, and `---` again.');
-  }
-  const [whole, above = '', inner = ''] = match;
+  if (match === null && /^\s*---/.test(source))
+    throw mistake(
+      mistakes.file,
+      1,
+      'Expected front matter: `---`, fields such as `title: …`, and `---` again.',
+    );
+  const [whole = '', above = '', inner = ''] = match ?? [];
+  const body = source.slice(whole.length);
+  const bodyLine = whole.split('\n').length;
+
+  const defaults = makeDefaultFront(findTitleLine(body) ?? name);
+  if (match === null) return { front: defaults, unreadFields: [], hasFront: false, body, bodyLine };
+
   // Empty lines above the front matter count in the numbers of its lines.
   const yaml = above.replaceAll(/[^\n]/g, '') + inner;
-  const reader = new FrontReader(file, yaml);
-  const front = reader.read();
+  const reader = mistakes.attempt(() => new FrontReader(yaml, mistakes));
+  const front = reader?.read(defaults) ?? defaults;
+  return { front, unreadFields: reader?.unreadFields ?? [], hasFront: true, body, bodyLine };
+}
+
+function makeDefaultFront(title: string): FrontMatter {
   return {
-    front,
-    unreadFields: reader.unreadFields,
-    body: source.slice(whole.length),
-    bodyLine: whole.split('\n').length,
+    title,
+    notes: [],
+    order: 1,
+    ddia: null,
+    modes: modeNames,
+    engines: engineNames,
+    notAlone: [],
+    measures: [],
+    minutes: null,
+    details: [],
   };
+}
+
+/** A first line such as `# A failover`, with an empty line below it: a heading in Markdown, and a comment in a script. */
+function findTitleLine(body: string): string | null {
+  return /^(?:#!.*\n)?\s*# +(\S.*)\n *\n/.exec(body)?.[1]?.trimEnd() ?? null;
 }
 
 class FrontReader {
   readonly unreadFields: Lab['unreadFields'][number][] = [];
-  private readonly file: string;
+  private readonly mistakes: MistakeList;
   private readonly yaml: ParsedYaml;
+  private readonly root: YAMLMap<Node>;
 
-  constructor(file: string, yaml: string) {
-    this.file = file;
-    this.yaml = parseLabYaml(file, 2, yaml, 'The front matter is no YAML');
-  }
-
-  read(): FrontMatter {
+  /** Throws `bad-lab` if no field can be read. */
+  constructor(yaml: string, mistakes: MistakeList) {
+    this.mistakes = mistakes;
+    this.yaml = parseLabYaml(mistakes.file, 2, yaml, 'The front matter is no YAML');
     const { document } = this.yaml;
     visit(document, {
       // The releases accept anything in the fields of `ddia` that they do not read.
@@ -71,24 +96,26 @@ class FrontReader {
         );
       },
     });
-    const root = document.contents;
-    if (!isMap<Node>(root))
-      throw mistake(this.file, 2, 'Expected fields such as `title: …` in the front matter.');
-    for (const { key } of root.items) this.checkName(key);
+    if (!isMap<Node>(document.contents))
+      throw mistake(mistakes.file, 2, 'Expected fields such as `title: …` in the front matter.');
+    this.root = document.contents;
+  }
+
+  read(defaults: FrontMatter): FrontMatter {
+    const { root } = this;
+    const attempt = <T>(read: () => T): T | null => this.mistakes.attempt(read);
+    for (const { key } of root.items) attempt(() => this.checkName(key));
     return {
-      title: this.title(root),
-      notes:
-        this.list(root, 'notes', (text) =>
-          /^\d+(\.\d+)*$/.test(text) ? null : 'topics of the chapter such as 1.10.1',
-        ) ?? [],
-      order: this.number(root, 'order', 2) ?? 1,
-      ddia: this.ddia(root),
-      modes: this.list(root, 'modes', oneOf(modeNames)) ?? modeNames,
-      engines: this.engines(root),
-      notAlone: this.list(root, 'not-alone', oneOf(engineNames)) ?? [],
-      measures: this.measures(root),
-      minutes: this.minutes(root),
-      details: this.list(root, 'details', oneOf(['elections'])) ?? [],
+      title: attempt(() => this.text(root, 'title')) || defaults.title,
+      notes: attempt(() => this.list(root, 'notes', checkTopic)) ?? defaults.notes,
+      order: attempt(() => this.number(root, 'order', 2)) ?? defaults.order,
+      ddia: attempt(() => this.ddia(root)),
+      modes: attempt(() => this.list(root, 'modes', oneOf(modeNames))) ?? defaults.modes,
+      engines: attempt(() => this.engines(root)) ?? defaults.engines,
+      notAlone: attempt(() => this.list(root, 'not-alone', oneOf(engineNames))) ?? defaults.notAlone,
+      measures: attempt(() => this.measures(root)) ?? defaults.measures,
+      minutes: attempt(() => this.number(root, 'minutes', 5)),
+      details: attempt(() => this.list(root, 'details', oneOf(['elections']))) ?? defaults.details,
     };
   }
 
@@ -97,13 +124,6 @@ class FrontReader {
     if (fields.some((field) => field === name)) return;
     const guess = didYouMean(closestWord(name, fields));
     throw this.wrong(key, `There is no field ${name}; expected ${fields.join(', ')}.${guess}`);
-  }
-
-  private title(root: YAMLMap): string {
-    const title = this.text(root, 'title');
-    if (title === null || title === '')
-      throw mistake(this.file, 1, 'Expected `title: …` in the front matter.');
-    return title;
   }
 
   private engines(root: YAMLMap): readonly string[] {
@@ -121,12 +141,6 @@ class FrontReader {
       if (!isScalar(key) || !isScalar(value) || value.value === null) throw this.wrong(key as Node, expected);
       return { name: String(key.value), expression: value.source!, line: this.yaml.lineOf(key) };
     });
-  }
-
-  private minutes(root: YAMLMap): number {
-    const minutes = this.number(root, 'minutes', 5);
-    if (minutes !== null) return minutes;
-    throw mistake(this.file, 1, 'Expected `minutes: N` in the front matter: what a reader needs.');
   }
 
   private number(root: YAMLMap, name: string, example: number): number | null {
@@ -179,12 +193,16 @@ class FrontReader {
   }
 
   private wrong(node: Node, expected: string): Error {
-    return mistake(this.file, this.yaml.lineOf(node), expected);
+    return mistake(this.mistakes.file, this.yaml.lineOf(node), expected);
   }
 }
 
 function nodeOf(root: YAMLMap, name: string): Node | null {
   return (root.get(name, true) as Node | undefined) ?? null;
+}
+
+function checkTopic(text: string): string | null {
+  return /^\d+(\.\d+)*$/.test(text) ? null : 'topics of the chapter such as 1.10.1';
 }
 
 function oneOf(words: readonly string[]): (text: string) => string | null {

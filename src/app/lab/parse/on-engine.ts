@@ -1,4 +1,6 @@
 import { defaultEngine } from '../../../model/spec.ts';
+import { engineWords, findEngineOf } from '../../commands/shared/engine-names.ts';
+import { respellAs } from '../../commands/spellings.ts';
 import type { CommandLine } from '../lab.ts';
 import { mistake } from './mistake.ts';
 
@@ -26,6 +28,15 @@ export function readBlockEngines(
     marks: words.filter((word) => !word.startsWith(prefix)),
     engines: named.length === 0 ? ofLab : named,
   };
+}
+
+/** The engine after `--engine` in an `up`; null if there is none, or if no engine has that name. */
+export function findNamedEngine(command: CommandLine | undefined): string | null {
+  const words = command?.words.flatMap((word) => word.split('=')) ?? [];
+  const at = words.lastIndexOf('--engine');
+  if (at < 0) return null;
+  const product = respellAs((words[at + 1] ?? '').replace(/@.*/, ''), engineWords);
+  return engineWords.includes(product) ? findEngineOf(product).name : null;
 }
 
 /** Adds `--engine` to an `up` that names none. The text gets it too, so that a reader can type the line. */

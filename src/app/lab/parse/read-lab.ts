@@ -1,35 +1,55 @@
+/**
+ * Reads the file of a lab. The smallest lab is a *script*: a file of commands.
+ *
+ *     up --sync 1
+ *     put x 1
+ *     kill leader
+ *     failover
+ *
+ * It becomes a `Lab` with one section that has one block. In Markdown, commands stand in fenced blocks, and each `##`
+ * heading begins a section: prose, a question, its explanation or a task. Front matter is optional.
+ */
 import type { Token, Tokens } from 'marked';
 import { ExpressionError, parse } from '../../../cluster/client/expectation/ast.ts';
 import { withTightHeap } from '../../../cluster/user-files/tight-heap.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
+import { findEngineOf } from '../../commands/shared/engine-names.ts';
+import { checkWhole } from './check-whole.ts';
 import { readCommandLines } from './command-lines.ts';
 import { readTasks, taskHeading } from '../exercises/read-tasks.ts';
 import { checkFenceClosed, lexMarkdown } from './lab-syntax.ts';
-import { putOnEngine, readBlockEngines } from './on-engine.ts';
-import { readFront } from './front-matter.ts';
+import { findNamedEngine, putOnEngine, readBlockEngines } from './on-engine.ts';
+import { readFront, type Front } from './front-matter.ts';
 import {
   blockMarks,
-  chaptersOf,
-  listPlainExplanations,
   type AnswerOption,
   type Block,
   type BlockMark,
+  type CommandLine,
   type Lab,
   type LabPart,
   type MarkFlaw,
   type Section,
 } from '../lab.ts';
-import { mistake } from './mistake.ts';
+import { mistake, MistakeList } from './mistake.ts';
 import { placeholdersIn } from './placeholders.ts';
 
 const language = 'replab';
+
+/** Without front matter, these blocks have commands too, so that no command of a script is silently taken for prose. */
+const shellLanguages = new Set(['', 'sh', 'bash', 'shell']);
+
+const openingFence = /^ {0,3}(`{3,}|~{3,})/;
+
+/** A text with a fence or a question is Markdown, whatever its file is called. In a script, `#` begins a comment. */
+const markdownLine = /^ {0,3}(```|~~~|(## +)?predict\b)/im;
 
 /** An answer, and the expression that makes it the right one. */
 const judgedAnswer = /^(.*\S)\s*<!--(.+?)-->\s*$/s;
 
 /**
- * Reads a lab's Markdown, with the commands for `engine`. If the lab is not for that engine, it has those for its first
- * one. Throws `bad-lab`: the file, the line, what was expected.
+ * Reads a lab, with the commands for `engine`. If the lab is not for that engine, it has those for its first one.
+ * Throws one `bad-lab` for all mistakes: the file, the lines, what was expected.
  */
 export function readLab(name: string, file: string, text: string, engine: string | null = null): Lab {
   return withTightHeap(text.length, () => parseLab(name, file, text, engine));
@@ -38,15 +58,31 @@ export function readLab(name: string, file: string, text: string, engine: string
 function parseLab(name: string, file: string, text: string, engine: string | null): Lab {
   // Some editors begin a file with a byte order mark.
   const source = text.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
-  const { front, unreadFields, body, bodyLine } = readFront(file, source);
-  const runsOn = front.engines.find((one) => one === engine) ?? front.engines[0]!;
-  const reader = new BodyReader(file, front.engines, runsOn);
-  for (const { expression, line } of front.measures) reader.checkExpression(expression, line);
-  const { sections, tasks } = readTasks({ name, file, engine: runsOn }, reader.read(body, bodyLine), (flaw) =>
-    reader.markFlaws.push(flaw),
+  const mistakes = new MistakeList(file);
+  const head = readFront(name, source, mistakes);
+  const { hasFront, unreadFields, body, bodyLine } = head;
+
+  const { engines } = head.front;
+  const runsOn = engine !== null && engines.includes(findEngineOf(engine).name) ? engine : engines[0]!;
+  const reader = new BodyReader(head, runsOn, mistakes);
+  for (const { expression, line } of head.front.measures) reader.checkExpression(expression, line);
+  const read = markdownLine.test(body)
+    ? reader.readMarkdown(body, bodyLine)
+    : reader.readScript(body, bodyLine);
+  const { markFlaws } = reader;
+  const { sections, tasks } = readTasks({ name, engine: runsOn }, read, mistakes, (flaw) =>
+    markFlaws.push(flaw),
   );
-  checkWhole(file, sections);
-  return { name, file, source, engine, front, unreadFields, markFlaws: reader.markFlaws, sections, tasks };
+  checkWhole(sections, hasFront, mistakes);
+
+  // A script runs on any engine, unless its `up` names one.
+  const namedEngine = hasFront ? null : findNamedEngine(reader.firstCommand);
+  const front = namedEngine === null ? head.front : { ...head.front, engines: [namedEngine] };
+
+  const lab = { name, file, source, engine, front, unreadFields, markFlaws, sections, tasks };
+  mistakes.draft = lab;
+  mistakes.throwIfAny();
+  return lab;
 }
 
 interface OpenSection extends Section {
@@ -55,22 +91,44 @@ interface OpenSection extends Section {
 
 class BodyReader {
   readonly markFlaws: MarkFlaw[] = [];
+  /** As the author has written it, without the `--engine` of the run. */
+  firstCommand: CommandLine | undefined;
   private readonly file: string;
-  private readonly engines: readonly string[];
+  private readonly head: Front;
   private readonly engine: string;
+  private readonly mistakes: MistakeList;
 
-  constructor(file: string, engines: readonly string[], engine: string) {
-    this.file = file;
-    this.engines = engines;
+  constructor(head: Front, engine: string, mistakes: MistakeList) {
+    this.file = mistakes.file;
+    this.head = head;
     this.engine = engine;
+    this.mistakes = mistakes;
   }
 
-  read(body: string, bodyLine: number): readonly Section[] {
+  readScript(body: string, line: number): readonly Section[] {
+    // The line `#!/bin/sh` is no comment on the first command.
+    const commands = this.commands(body.replace(/^#!.*/, ''), line);
+    if (commands.length === 0 && !this.mistakes.hasAnyIn(line))
+      this.mistakes.add(line, 'There is no command in this file. Begin with `up`.');
+    const block: Block = { mark: 'set-up', commands };
+    return [{ heading: null, kind: 'prose', line, parts: [{ kind: 'block', line, block }] }];
+  }
+
+  readMarkdown(body: string, bodyLine: number): readonly Section[] {
     const sections: OpenSection[] = [{ heading: null, kind: 'prose', line: bodyLine, parts: [] }];
+    // The lexer stops at its limits, and the text after a block that is not closed would only give false mistakes.
+    const isRead = this.mistakes.attempt(() => this.addTokens(sections, body, bodyLine)) !== null;
+    // A task that is cut short would seem to lack its other blocks.
+    if (!isRead && sections.at(-1)!.kind === 'task') sections.pop();
+    return sections;
+  }
+
+  private addTokens(sections: OpenSection[], body: string, bodyLine: number): void {
     let [line, offset] = [bodyLine, 0];
     let condition: string | null = null;
     const tokens = lexMarkdown(this.file, bodyLine, body);
     for (const [i, token] of tokens.entries()) {
+      if (this.mistakes.isFull) return;
       // The lexer drops some text, such as a second definition of a link.
       const start = Math.max(offset, body.indexOf(token.raw.split('\n', 1)[0]!, offset));
       line += body.slice(offset, start).split('\n').length - 1;
@@ -83,13 +141,12 @@ class BodyReader {
         const { text } = token as Tokens.Heading;
         sections.push({ heading: text, kind: kindOf(text), line, parts: [] });
       } else if (token.type !== 'space') {
-        const section = sections.at(-1)!;
-        this.add(section, token, line, condition);
+        if (token.type === 'code') checkFenceClosed(this.file, line, token as Tokens.Code);
+        this.mistakes.attempt(this.add.bind(this, sections.at(-1)!, token, line, condition));
         condition = null;
       }
       line += token.raw.split('\n').length - 1;
     }
-    return sections;
   }
 
   private checkCondition(
@@ -100,14 +157,13 @@ class BodyReader {
   ): void {
     this.checkExpression(condition, line);
     if (section.kind !== 'explain' || rest.find(({ type }) => type !== 'space')?.type !== 'paragraph')
-      throw mistake(this.file, line, '`<!-- if … -->` stands above a paragraph under "Explain".');
+      this.mistakes.add(line, '`<!-- if … -->` stands above a paragraph under "Explain".');
   }
 
   private add(section: OpenSection, token: Token, line: number, condition: string | null): void {
-    if (token.type === 'code') checkFenceClosed(this.file, line, token as Tokens.Code);
     // `readTasks` reads the blocks of a task.
     if (token.type === 'code' && section.kind !== 'task') {
-      const block = this.block(token as Tokens.Code, line);
+      const block = this.block(token as Tokens.Code, section, line);
       if (block !== null) {
         if (section.kind !== 'prose') {
           throw mistake(
@@ -134,28 +190,35 @@ class BodyReader {
   }
 
   /** Null: a block of another language is prose. `for-others`: the block is for other engines. */
-  private block({ lang, text, raw }: Tokens.Code, line: number): Block | 'for-others' | null {
-    const [word, ...words] = (lang ?? '').split(/\s+/).filter((one) => one !== '');
-    if (word !== language) return null;
-    if (!/^ {0,3}(`{3,}|~{3,})/.test(raw))
-      throw mistake(this.file, line, 'Expected a block between ``` and ```.');
-    const { marks, engines } = readBlockEngines(this.file, line, words, this.engines);
+  private block(
+    { lang, text, raw }: Tokens.Code,
+    section: Section,
+    line: number,
+  ): Block | 'for-others' | null {
+    const [word = '', ...words] = (lang ?? '').split(/\s+/).filter((one) => one !== '');
+    const isShell = !this.head.hasFront && section.kind === 'prose' && shellLanguages.has(word);
+    if (word !== language && !isShell) return null;
+    if (!openingFence.test(raw)) throw mistake(this.file, line, 'Expected a block between ``` and ```.');
+    const commands = this.commands(text, line + 1);
+    const { marks, engines } = readBlockEngines(this.file, line, words, this.head.front.engines);
     const [mark] = marks;
     if (marks.length > 1 || (mark !== undefined && !blockMarks.some((one) => one === mark))) {
       const guess = didYouMean(mark === undefined ? null : closestWord(mark, blockMarks));
-      throw mistake(
-        this.file,
+      this.mistakes.add(
         line,
         `A block is marked ${blockMarks.join(' or ')}, or not at all; it says ${JSON.stringify(marks.join(' '))}.${guess}`,
       );
     }
-    const commands = readCommandLines(this.file, line + 1, text, (flaw) => this.markFlaws.push(flaw));
-    if (commands.length === 0) throw mistake(this.file, line, 'There is no command in this block.');
-    if (!engines.includes(this.engine)) return 'for-others';
-    return {
-      mark: (mark as BlockMark | undefined) ?? 'set-up',
-      commands: commands.map((one) => putOnEngine(one, this.engine)),
-    };
+    if (commands.length === 0 && !this.mistakes.hasAnyIn(line))
+      this.mistakes.add(line, 'There is no command in this block.');
+    if (!engines.includes(findEngineOf(this.engine).name)) return 'for-others';
+    return { mark: (mark as BlockMark | undefined) ?? 'set-up', commands };
+  }
+
+  private commands(text: string, line: number): readonly CommandLine[] {
+    const commands = readCommandLines(this.mistakes, line, text, (flaw) => this.markFlaws.push(flaw));
+    this.firstCommand ??= commands[0];
+    return commands.map((one) => putOnEngine(one, this.engine));
   }
 
   private question(section: OpenSection, list: Tokens.List, line: number): LabPart {
@@ -173,22 +236,20 @@ class BodyReader {
       return answer;
     });
     if (answers.length < 2 || answers.length > 4) {
-      throw mistake(
-        this.file,
+      this.mistakes.add(
         answers[4]?.line ?? line,
         `A question has two to four answers; there are ${answers.length}.`,
       );
     }
     if (!isPlain) return { kind: 'question', line, question: { text, answers } };
     const [, second] = answers.filter(({ expression }) => expression === 'true');
-    if (second !== undefined) throw mistake(this.file, second.line, 'Only one answer can have `[x]`.');
+    if (second !== undefined) this.mistakes.add(second.line, 'Only one answer can have `[x]`.');
     return { kind: 'question', line, question: { text, answers, isPlain } };
   }
 
   private plainAnswer({ text, task, checked }: Tokens.ListItem, line: number): AnswerOption {
     if (!task || judgedAnswer.test(text))
-      throw mistake(
-        this.file,
+      this.mistakes.add(
         line,
         'If one answer has a box, each begins with `[ ]` or `[x]`, and none has an expression.',
       );
@@ -198,11 +259,11 @@ class BodyReader {
   private answer({ text }: Tokens.ListItem, line: number): AnswerOption {
     const match = judgedAnswer.exec(text);
     if (match === null) {
-      throw mistake(
-        this.file,
+      this.mistakes.add(
         line,
         'An answer ends with what makes it the right one, as for `expect`: `- It is refused. <!-- w.exit = 8 -->`. Or give each answer a box, and tick the right one: `- [x] Yes`, `- [ ] No`.',
       );
+      return { line, text, expression: 'false' };
     }
     const expression = match[2]!.trim();
     this.checkExpression(expression, line);
@@ -221,7 +282,7 @@ class BodyReader {
     } catch (error) {
       if (!(error instanceof ExpressionError)) throw error;
       const shown = expression.length > 200 ? `${expression.slice(0, 60)}…` : expression;
-      throw mistake(this.file, line, `\`${shown}\` is no expression: ${error.message}.`);
+      this.mistakes.add(line, `\`${shown}\` is no expression: ${error.message}.`);
     }
   }
 }
@@ -231,72 +292,4 @@ function kindOf(heading: string): Section['kind'] {
   const [word] = heading.toLowerCase().split(/[^a-z]/);
   if (word === 'predict' || word === 'explain') return word;
   return word === 'hints' || word === 'hint' ? 'hints' : 'prose';
-}
-
-/** Checks the rules that concern the lab as a whole. */
-function checkWhole(file: string, sections: readonly Section[]): void {
-  const plain = listPlainExplanations({ sections });
-  const others = sections.filter((section) => !plain.includes(section));
-  for (const { kind, heading, line, parts } of others) {
-    const texts = parts.flatMap((part) => (part.kind === 'text' ? [part.markdown] : []));
-    if (kind === 'predict' && !parts.some((part) => part.kind === 'question')) {
-      throw mistake(file, line, `"${heading}" has no list of answers.`);
-    }
-    if (kind === 'explain' && texts.every((text) => placeholdersIn(text).length === 0)) {
-      throw mistake(
-        file,
-        line,
-        `"${heading}" quotes nothing of the run: expected a placeholder such as \`{{ w.at.text }}\`.`,
-      );
-    }
-  }
-  const blocks = sections.flatMap(({ parts }) => parts.filter((part) => part.kind === 'block'));
-  const [first] = blocks;
-  if (first === undefined) return checkWithoutCommands(file, others);
-  if (first.block.commands[0]?.words[0] !== 'up') {
-    const { line } = first.block.commands[0]!;
-    throw mistake(file, line, 'The first command of a lab is `up`: it runs on a cluster of its own.');
-  }
-  checkMarks(file, blocks);
-}
-
-/** Tasks have their own clusters and plain questions need none, so a lab of these needs no other commands. */
-function checkWithoutCommands(file: string, sections: readonly Section[]): void {
-  const judged = chaptersOf({ sections }).find(
-    ({ question }) => question !== null && question.isPlain !== true,
-  );
-  const needsRun = judged?.question?.answers[0] ?? sections.find(({ kind }) => kind === 'explain');
-  if (needsRun === undefined && sections.some(({ kind }) => kind === 'task' || kind === 'predict')) return;
-  throw mistake(file, needsRun?.line ?? 1, 'There is no block of commands: ` ```replab `.');
-}
-
-function checkMarks(file: string, blocks: readonly Extract<LabPart, { kind: 'block' }>[]): void {
-  const fix = blocks.findIndex(({ block }) => block.mark === 'fix');
-  if (fix < 0)
-    throw mistake(
-      file,
-      (blocks.findLast(({ block }) => block.mark === 'weak') ?? blocks.at(-1)!).line,
-      'A block that begins with ` ```replab fix ` is missing. It holds the commands that solve the problem.',
-    );
-  if (!blocks.slice(0, fix).some(({ block }) => block.mark === 'weak')) {
-    throw mistake(
-      file,
-      blocks[fix]!.line,
-      'A block that begins with ` ```replab weak ` is missing before the fix. It holds the commands that show the problem.',
-    );
-  }
-  const after = blocks.slice(fix).filter(({ block }) => block.mark === 'set-up');
-  if (after.every(({ block }) => block.commands.every(({ words }) => !isProof(words)))) {
-    throw mistake(
-      file,
-      blocks[fix]!.line,
-      'Nothing is expected after the fix, outside the blocks that are marked: without the fix the lab must fail.',
-    );
-  }
-}
-
-function isProof([name]: readonly string[]): boolean {
-  return (
-    name === 'expect' || name === 'expect-exit' || name === 'check' || name === 'diff' || name === 'wait'
-  );
 }

@@ -31,7 +31,11 @@ const maxCommands = 6;
 /** Divides each chapter into screens. It needs no run, so the run knows where to observe the cluster. */
 export function planLab(lab: Pick<Lab, 'sections'>): readonly ChapterPlan[] {
   const chapters = chaptersOf(lab);
-  const plans = chapters.map(planChapter);
+  // Without any comment, nothing says which commands belong together, so each gets its own picture.
+  const hasComments = blocksOf(lab).some(({ commands }) =>
+    commands.some(({ comment, marks }) => comment !== null || marks),
+  );
+  const plans = chapters.map((chapter) => planChapter(chapter, hasComments ? maxCommands : 1));
   for (let i = 1; i < plans.length; i += 1) {
     const { screens } = plans[i - 1]!;
     if (explanationsOf(chapters[i - 1]!).length > 0 || !isClosingRemark(screens.at(-1)!)) continue;
@@ -55,8 +59,8 @@ export function findShownKeys(lab: Pick<Lab, 'sections'>, line: number): readonl
   return keys?.length === 0 ? undefined : keys;
 }
 
-function planChapter(chapter: Chapter): ChapterPlan {
-  const cutter = new ScreenCutter(findDecidingCommand(chapter));
+function planChapter(chapter: Chapter, commandsPerStep: number): ChapterPlan {
+  const cutter = new ScreenCutter(findDecidingCommand(chapter), commandsPerStep);
   const asked = chapter.sections.findIndex(({ kind }) => kind === 'predict');
   const explanations = explanationsOf(chapter);
   let before: readonly StepScreen[] = [];
@@ -115,6 +119,7 @@ function markAnswer(screens: readonly StepScreen[]): readonly StepScreen[] {
 /** Cuts prose and commands into screens, in the order of the file. */
 class ScreenCutter {
   readonly #deciding: CommandLine | undefined;
+  readonly #commandsPerStep: number;
   #screens: StepScreen[] = [];
   #heading: string | null = null;
   /** Set-up that waits for the next step. */
@@ -123,8 +128,9 @@ class ScreenCutter {
   #takes: 'prose' | 'commands' | 'checks' | 'nothing' = 'nothing';
   #output: readonly string[] | undefined;
 
-  constructor(deciding: CommandLine | undefined) {
+  constructor(deciding: CommandLine | undefined, commandsPerStep: number) {
     this.#deciding = deciding;
+    this.#commandsPerStep = commandsPerStep;
   }
 
   beginSection(heading: string | null): void {
@@ -210,7 +216,12 @@ class ScreenCutter {
       return false;
     const shown = items.filter((item) => item.kind === 'command' && !item.isFolded).length;
     // A reset would wipe out what the picture of this step has to show.
-    return isTold || this.#takes === 'checks' || shown >= maxCommands || nameOfCommand(command) === 'reset';
+    return (
+      isTold ||
+      this.#takes === 'checks' ||
+      shown >= this.#commandsPerStep ||
+      nameOfCommand(command) === 'reset'
+    );
   }
 
   #beginStep(): void {

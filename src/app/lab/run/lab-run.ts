@@ -93,6 +93,8 @@ export interface JudgedQuestion {
   readonly step: LabStep;
 }
 
+const negationDefied = 'The command succeeded, but `!` expects it to fail.';
+
 /** Runs one lab on its own cluster, which `close` takes down. */
 export class LabRun {
   readonly lab: Lab;
@@ -138,6 +140,8 @@ export class LabRun {
     if (detour !== null) this.#faults.recordDetour(detour, (await this.#readSnapshot())?.links ?? []);
     this.#keepSaved();
     const verdict = isThin(invoked.document) ? 'inconclusive' : verdictOfExit(invoked.exit, line.negated);
+    const hasDefiedNegation = line.negated && verdict === 'failed';
+    const output = { said: outputOf(invoked, this.runDir.dir), ...briefOutputOf(invoked, this.runDir.dir) };
     return this.#transcript.addCommand({
       kind: 'command',
       line: line.line,
@@ -148,8 +152,7 @@ export class LabRun {
       exit: invoked.exit,
       event: eventOf(invoked.document),
       ms,
-      said: outputOf(invoked, this.runDir.dir),
-      ...briefOutputOf(invoked, this.runDir.dir),
+      ...(hasDefiedNegation ? { said: `${negationDefied}\n${output.said}`.trimEnd() } : output),
       document: invoked.document,
       ...this.#busy.noteOn(verdict, listCheckedFields(line)),
     });
@@ -245,7 +248,7 @@ export class LabRun {
       line,
       text,
       verdict: 'inconclusive',
-      said: `${id} (${text}) ${text.startsWith('trap ') ? 'never fired' : 'hit nothing with data in it'}: what was seen proves nothing.`,
+      said: `${id} (${text}) ${text.startsWith('trap ') ? 'never fired' : 'hit nothing with data in it'}: what was seen proves nothing. Write while it is active.`,
     }));
   }
 

@@ -34,8 +34,13 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
     .toISOString()
     .replaceAll(/[-:]|\..*$/g, '')
     .replace('T', '-');
-  const name = `${lab.name}-${stamp}-${id}`;
-  const cluster = labClusterName(lab.name, id);
+  // A script can have any file name, and a cluster cannot.
+  const slug = lab.name
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]/g, '-')
+    .slice(0, 40);
+  const name = `${slug}-${stamp}-${id}`;
+  const cluster = labClusterName(slug, id);
   const dir = join(labRunsDir(root), name);
   const record = (where: string, runner: ProcessIdentity | null): void =>
     write(where, labRunRecord, `${JSON.stringify({ ...about, cluster, runner }, null, 2)}\n`);

@@ -5,11 +5,14 @@ import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
 import { listPictureLines } from '../player/lesson.ts';
 import { filledText, listLabFindings, playChapter } from './play.ts';
 import { errorStep, noStep } from './other-steps.ts';
+import { mistake, MistakeList } from '../parse/mistake.ts';
 import { worst, type LabVerdict } from '../verdict.ts';
 
 export interface LabRunOptions extends RunSettings {
   readonly withoutFix: boolean;
   readonly keep: boolean;
+  /** Without `keep`, the folder of a run is kept if it does not pass. */
+  readonly keepsFailures: boolean;
   readonly signal: AbortSignal;
   onStep?(step: LabStep): void;
 }
@@ -41,7 +44,9 @@ export interface LabResult {
 /** The result for a file that is not a valid lab: a mistake, so that no report is green. */
 export function faultyResult({ name, file, error }: FaultyLab, seed: number, again: string): LabResult {
   const lab = { name, file, engine: null, front: { title: 'This file is no valid lab.' } };
-  const steps = [errorStep(error)];
+  const steps = MistakeList.of(error)
+    .list()
+    .map(({ line, detail }) => errorStep(mistake(file, line, detail)));
   return {
     lab,
     verdict: 'mistake',
@@ -72,7 +77,8 @@ export async function runLab(lab: Lab, options: LabRunOptions): Promise<LabResul
     return [];
   });
   const verdict = options.signal.aborted ? 'interrupted' : worst(steps.map((step) => step.verdict));
-  const keep = options.keep || (verdict !== 'passed' && verdict !== 'interrupted' && !options.withoutFix);
+  const hasFailed = verdict !== 'passed' && verdict !== 'interrupted';
+  const keep = options.keep || (hasFailed && options.keepsFailures);
   const { measures, findings } = chapterRun;
   const result = { lab, seed: options.seed, steps, explained, measures, findings, again: options.again };
   const ms = Math.round(performance.now() - began);

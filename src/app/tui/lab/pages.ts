@@ -23,7 +23,11 @@ export function questionPage(model: LabModel): readonly Line[] {
   const shown = hints
     .slice(0, state.hints)
     .flatMap((hint) => paragraph(hint, widthOfPage(model), ascii, 'Hint: ', '      ').map(indented));
-  if (chapter.question === null) return spaced(itemLines(model, plan.lead), shown);
+  if (chapter.question === null) {
+    // A script has no text before its first command.
+    const start = indented([['dim', 'Enter runs the commands, and shows them step by step.']]);
+    return spaced(plan.lead.length === 0 ? [start] : itemLines(model, plan.lead), shown);
+  }
   return spaced(
     itemLines(model, plan.lead),
     prose(model, chapter.question.text),

@@ -5,7 +5,7 @@ const { usage, notFound, refused } = exitCodes;
 
 /** Errors of a lab before it runs. */
 export const labErrors = {
-  'bad-lab': row<'file' | 'line'>(
+  'bad-lab': row<'file' | 'line' | 'also'>(
     usage,
     (f) => `${f.file}:${f.line} is not valid.`,
     (f) => detail(f, 'replab cannot run this line of the lab.'),

@@ -161,9 +161,50 @@ describe('a lab', () => {
   });
 });
 
+describe('a file of commands is a lab:', () => {
+  const linesOf = (text, engine) =>
+    blocksOf(readLab('s', 's', text, engine)).flatMap(({ commands }) =>
+      commands.map(({ line, text: typed }) => `${line} ${typed}`),
+    );
+
+  test.for([
+    ['bare', 'up\nput x 1', ['1 up', '2 put x 1']],
+    ['as a shell script', '#!/bin/sh\r\nreplab up\r\n\r\n$ replab put x 1\r\n', ['2 up', '4 put x 1']],
+    [
+      'in blocks',
+      '```replab\nup\n```\nText\n```sh\nreplab ls\n```\n```\nheal\n```',
+      ['2 up', '6 ls', '9 heal'],
+    ],
+    ['beside output', '```sh\nup\n```\n```text\nc1 is up\n```', ['2 up']],
+    ['below front matter', '---\nengines: [redis]\n---\nup', ['4 up --engine redis']],
+    [
+      'with front matter, a block of sh is prose',
+      '---\ntitle: T\n---\n```replab\nup\n```\n```sh\nls\n```',
+      ['5 up'],
+    ],
+  ])('%s', ([, text, lines]) => {
+    expect(linesOf(text)).toEqual(lines);
+  });
+
+  test('it has its first line as the title if that stands alone, and no minutes', () => {
+    const fronts = ['# A failover\n\nup', '# Start.\nup'].map((text) => readLab('s', 's', text).front);
+    expect(fronts).toMatchObject([{ title: 'A failover', minutes: null }, { title: 's' }]);
+  });
+
+  test('it runs on each engine and version, unless its `up` names one', () => {
+    expect(linesOf('up', 'postgres@18')).toEqual(['1 up --engine postgres@18']);
+    expect(readLab('s', 's', 'up --engine=Valkey@9').front.engines).toEqual(['redis']);
+  });
+
+  test('it can get a question, whose explanation needs no placeholder', () => {
+    const text =
+      '```\nup\n```\n## Predict\n\nIs it?\n\n- A <!-- true -->\n- B <!-- false -->\n\n## Explain\n\nSo.';
+    expect(chaptersOf(readLab('s', 's', text))).toMatchObject([{ question: { text: 'Is it?' } }]);
+  });
+});
+
 describe('a mistake is told with its line and what was expected:', () => {
   test.for([
-    ['no front matter', '1: Expected front matter', wrong(body, [])],
     ['front matter without an end', '1: Expected front matter', wrong(body, front.slice(0, -1))],
     ['no YAML', '4: The front matter is no YAML', wrong(body, butFront('notes: [1.1, 1.10]', 'notes: [1.1'))],
     ['no fields', '2: Expected fields', wrong(body, ['---', 'title', '---'])],
@@ -173,8 +214,6 @@ describe('a mistake is told with its line and what was expected:', () => {
       wrong(body, butFront('title: A lab', 'titel: A lab')),
     ],
     ['a guess at it', 'Did you mean title?', wrong(body, butFront('title: A lab', 'titel: A lab'))],
-    ['no title', '1: Expected `title: …`', wrong(body, butFront('title: A lab'))],
-    ['no minutes', '1: Expected `minutes: N`', wrong(body, butFront('minutes: 5'))],
     ['minutes', '5: `minutes` is a number', wrong(body, butFront('minutes: 5', 'minutes: five'))],
     ['order', '5: `order` is a number, such as 2', wrong(body, butFront('minutes: 5', 'order: last'))],
     ['notes', '3: `notes` is a list', wrong(body, butFront('notes: [1.1, 1.10]', 'notes: 1.1'))],
@@ -211,7 +250,14 @@ describe('a mistake is told with its line and what was expected:', () => {
     ['! alone', '25: `!` is followed by a command', wrong(but('! put x 1 --at n2', '!'))],
     ['replab alone', '31: `replab` is followed by a command', wrong(but('heal', 'replab'))],
     ['no up', '10: The first command of a lab is `up`', wrong(but('up --nodes 3', 'ls'))],
-    ['no block', '1: There is no block of commands', wrong(['Prose.'])],
+    ['no block', '1: There is no block of commands', wrong(['```text', 'up', '```'])],
+    ['no command', '1: There is no command in this file', wrong(['# up'], [])],
+    [
+      'a question below bare commands',
+      '1: There is no block of commands',
+      wrong(['up', '', '## Predict', '', 'Is it?', '', '- [x] Yes', '- [ ] No'], []),
+    ],
+    ['a habit of the shell', '2: A lab is no shell script. Wait for', wrong(['up', 'sleep 2'], [])],
     [
       'no answers',
       '14: "Predict" has no list of answers',
@@ -246,11 +292,6 @@ describe('a mistake is told with its line and what was expected:', () => {
       'commands under a question',
       '16: Commands stand in a section of their own',
       wrong(but('What?', '```replab', 'heal', '```')),
-    ],
-    [
-      'an explanation of nothing',
-      '38: "Explain" quotes nothing of the run',
-      wrong(but('It was {{ w.at.text }}.', 'So.')),
     ],
     ['a placeholder', '40: `w.` is no expression', wrong(but('It was {{ w.at.text }}.', 'It was {{ w. }}.'))],
     [
