@@ -17,7 +17,7 @@ const areas: Readonly<Record<string, Area>> = {
       'app/tui/{lab,task}',
       'e2e/own-labs/*',
       'e2e/engines/labs',
-      'e2e/{lab*,course,exercises,paced-labs,playground*,site,task-screen}',
+      'e2e/{lab*,course,exercises,paced-labs,playground*,site,smoke,task-screen}',
       'releases/{interface,playground}',
     ],
   },
@@ -62,7 +62,7 @@ const areas: Readonly<Record<string, Area>> = {
 const mixedFiles: readonly string[] = [
   'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,exact-values,labs,logins,mysql,row-reset,versions}',
   'e2e/engines/mysql-clients/*',
-  'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,later-losses,package,platforms,run,sweep*}',
+  'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,later-losses,package,platforms,run,smoke,sweep*}',
   'e2e/{clients/resp-traps,diff-damage,reading-servers}',
   '**/{supervisor-env,sink/stores,releases/interface,releases/stored}',
 ];

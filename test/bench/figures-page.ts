@@ -71,7 +71,9 @@ export function fillReadme(readme: string, { setting, figures }: PageRun): strin
   const items = headlines.map(([part, name, label = name]) => {
     const figure = requireFigures(part, figures[part]).find((one) => one.name === name);
     if (figure === undefined) throw new Error(`The part ${part} has no figure "${name}" for the README.`);
-    return formatListItem({ ...figure, name: label });
+    // The README describes today's product, so a comparison with an earlier release stays on the page.
+    const beside = figure.beside!.filter((peer) => !/^replab \d/.test(peer.name));
+    return formatListItem({ ...figure, name: label, beside });
   });
   return fillBlock(readme, 'figures', [describeSetting(setting), '', ...items].join('\n'));
 }

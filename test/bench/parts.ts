@@ -19,6 +19,7 @@ import { idleRecordingCost, recordingCost } from './recording.ts';
 import { replicatedWrites } from './replicated.ts';
 import { baselineResets } from './reset.ts';
 import { resp } from './resp.ts';
+import { smokeTime } from './smoke.ts';
 import { couchdbStarts, engineStarts, memory, secondStoreCost, up } from './starts.ts';
 import { stores } from './stores.ts';
 import { drillCost, keptServerGain } from './drill.ts';
@@ -33,6 +34,7 @@ type Part = (bench: Bench, runs: number) => Promise<readonly Figure[]>;
 /** The parts of the benchmark; `npm run bench -- up resp` runs two. */
 export const parts = {
   up,
+  smoke: smokeTime,
   memory,
   commands,
   baseline: baselineResets,

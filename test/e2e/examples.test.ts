@@ -19,6 +19,7 @@ const alone = [
   'sweep',
   'down',
   'lab',
+  'smoke',
   'challenge',
   'sim',
   'modes',

@@ -123,19 +123,21 @@ function markModes(word: string): string {
   return marks.length === 0 ? '' : ` (${marks.join('; ')})`;
 }
 
-/** The three uses of replab with their main commands, and where the rest is. */
+/** The uses of replab with their main commands, and where the rest is. */
 export const overview: Readonly<Record<string, readonly Row[]>> = {
-  'Learn replication': [
-    ['lab next --tour', 'take a guided tour of about an hour'],
+  'Break a cluster': [
+    ['up, down', 'start or remove a cluster; try --mode or --engine'],
+    ['watch, status, diff', 'see leaders, replication lag and divergence'],
+    ['put, get, sql, load', 'write and read data, or generate load'],
+    ['kill, partition, lag', 'crash a node, split the network, or delay replicas'],
+    ['failover, start, heal', 'promote a follower, restart nodes, or remove faults'],
+  ],
+  'Scripts, labs and CI': [
+    ['lab run FILE', 'run a file of these commands on a cluster of its own'],
+    ['lab next --tour', 'learn replication in a guided tour of about an hour'],
     ['lab list', 'list all labs, to look up a topic'],
     ['challenge', 'write your own node, and test it under faults'],
-  ],
-  'Break a cluster': [
-    ['up, down', 'start or remove a cluster; try --engine postgres'],
-    ['put, get, sql', 'write and read data'],
-    ['kill, partition, lag', 'crash a node, split the network, or delay replicas'],
-    ['failover, heal', 'promote a follower, or remove the faults'],
-    ['status, watch, diff', 'see leaders, replication lag and divergence'],
+    ['smoke', 'run a smoke test of all three modes, for CI'],
   ],
   'Test your program': [
     ['init --example orders', 'copy a small server with a failover bug'],

@@ -9,7 +9,7 @@ import { typedAs } from './called-as.ts';
 import type { HelpLayout } from './help.ts';
 
 const introduction =
-  'replab is a replication lab for your terminal. Learn how replication works, break a cluster, or test your own program against failovers.';
+  'replab is a replication lab for your terminal. Break a cluster, learn how replication works, or test your own program against failovers.';
 
 /** A terminal has 24 rows by default, and the next prompt needs one of them. */
 const maxRows = 23;
@@ -101,8 +101,8 @@ function suggestions(
   { width, called }: HelpLayout,
 ): readonly string[] {
   const rows = [
-    courseSuggestion(standing),
     clusterSuggestion(running),
+    courseSuggestion(standing),
     ['replab init', 'test your program: set up a failover drill'] as const,
   ].map(([line, does]) => ({ line: `  ${typedAs(line, called)}`, does }));
   const column = Math.max(...rows.map(({ line }) => line.length)) + 2;

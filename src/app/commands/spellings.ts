@@ -94,7 +94,7 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
   ...each('NODE NODES NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
   ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE lab.engine events.name *.region', ownWords),
   ...each('HISTORY RUN', wordOrFile(/^(?:l\d+|manual)$/i)),
-  ...each('up.engine *.with engines.engine engines.server', engineWord),
+  ...each('up.engine smoke.engine *.with engines.engine engines.server', engineWord),
   ['NAME=VALUE', setting],
   ['[NODE:]NAME=VALUE', lowerPart(/^n\d+:/i)],
   ['FACTOR', (typed) => typed.replace(/,(?=\d{1,2}$)/, '.')],

@@ -19,8 +19,8 @@ describe('replab without arguments', () => {
     const text = welcomeText([], page);
     expect(text).toMatch(/^replab is a replication lab[^]*^No cluster is running\.$[^]*`replab help` lists/m);
     expect(text.match(/(?<=^ {2})replab.*?(?= {2})/gm)).toEqual([
-      'replab lab next --tour',
       'replab up',
+      'replab lab next --tour',
       'replab init',
     ]);
   });

@@ -1,0 +1,112 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { root } from '../support/root.ts';
+import { tempDir } from '../support/until.ts';
+import { isEngineInstalled } from './engines/installed.ts';
+import { kept } from './labs.ts';
+import { shell } from './replab.ts';
+
+const modes = ['single-leader', 'multi-leader', 'leaderless'];
+
+async function runJson(own, words, options) {
+  const { exit, stdout, stderr } = await own.run([...words, '--json'], options);
+  const { labs } = JSON.parse(stdout);
+  const failures = labs.flatMap(({ steps }) => steps.filter(({ verdict }) => verdict !== 'passed'));
+  return { exit, labs, failures, stderr };
+}
+
+async function expectNothingLeft(own) {
+  expect(kept(own)).toEqual([]);
+  expect((await own.run(['doctor', '--expect-clean'])).exit).toBe(0);
+}
+
+describe('smoke', () => {
+  test('passes in all modes, prints a line for each step, writes JUnit, and leaves nothing', async () => {
+    const own = shell();
+    const junit = join(tempDir(), 'smoke.xml');
+    const { exit, stdout } = await own.run(['smoke', '--junit', junit]);
+    expect(exit, stdout).toBe(0);
+    expect(stdout.match(/(?<=^passed {2})[\w-]+/gm)).toEqual(modes);
+    for (const step of ['kill', 'partition', 'heal', 'diff'])
+      expect(stdout.match(new RegExp(`^ {2}ok +\\d+ +${step}\\b`, 'gm')).length).toBeGreaterThanOrEqual(3);
+    const steps = stdout.match(/^ {2}ok /gm).length;
+    expect(readFileSync(junit, 'utf8')).toContain(`tests="${steps}" failures="0" errors="0"`);
+    await expectNothingLeft(own);
+  });
+
+  test.for(modes)('%s fails if the store of one node damages a write, and leaves nothing', async (mode) => {
+    const own = shell();
+    const preload = join(import.meta.dirname, 'fixtures/damaging-store.cjs');
+    const env = { NODE_OPTIONS: `--require "${preload}"`, PLANTED_NODE: 'n1' };
+    const { exit, labs, failures } = await runJson(own, ['smoke', '--mode', mode], { env });
+    expect([exit, labs.length]).toEqual([1, 1]);
+    expect(failures).toMatchObject([{ said: expect.stringMatching(/damaged|diverged/) }]);
+    await expectNothingLeft(own);
+  });
+
+  test.for([
+    ['single-leader', '--sync 1', '--sync none'],
+    ['leaderless', '--w 2 --r 2', '--w 1 --r 2'],
+  ])('%s fails if a node acknowledges a write alone', { tags: 'full' }, async ([mode, strong, weak]) => {
+    const file = join(tempDir(), 'weak.replab');
+    const script = readFileSync(join(root, `labs/smoke/${mode}.replab`), 'utf8');
+    // A slow machine must not make the write fail by its timeout.
+    writeFileSync(file, script.replace(strong, weak).replace(' --timeout 1s', ''));
+    const { exit, failures } = await runJson(shell(), ['lab', 'run', file]);
+    expect(exit).toBe(1);
+    expect(failures[0].said).toMatch(/^The command succeeded, but `!` expects it to fail/);
+  });
+
+  test.for([
+    { engine: 'postgres', count: 1 },
+    { engine: 'redis', count: 1 },
+    { engine: 'mariadb', count: 2 },
+    { engine: 'mysql', count: 1 },
+    { engine: 'etcd', count: 1 },
+    { engine: 'couchdb', count: 2 },
+  ])('passes on $engine', { tags: 'full' }, async ({ engine, count }, { skip }) => {
+    if (!(await isEngineInstalled(engine))) skip();
+    const { exit, labs, failures, stderr } = await runJson(shell(), ['smoke', '--engine', engine]);
+    expect([exit, failures]).toEqual([0, []]);
+    // PostgreSQL has several leaders only from version 16 on.
+    const hasMesh = engine === 'postgres' && !stderr.includes('The mode multi-leader is not tested');
+    expect(labs).toHaveLength(count + Number(hasMesh));
+  });
+
+  test('a run that cannot begin does not leave the JUnit file of an earlier one', async () => {
+    const junit = join(tempDir(), 'smoke.xml');
+    writeFileSync(junit, '<testsuites tests="1" failures="0" errors="0"/>');
+    const env = { REPLAB_ENGINE_PATH: tempDir() };
+    expect((await shell().run(['smoke', '--engine', 'redis', '--junit', junit], { env })).exit).toBe(7);
+    expect(readFileSync(junit, 'utf8')).toContain('errors="1"');
+  });
+});
+
+test('a folder of scripts is a test suite, with the line of each failure and mistake', async () => {
+  const cwd = tempDir();
+  mkdirSync(join(cwd, 'tests'));
+  const scripts = {
+    'Fail over.replab': 'up --sync 1\nput x 1\nkill n1\nfailover\nget x\nexpect \'last.value = "1"\'\n',
+    'negated.md': '# A read\n\n```sh\nreplab up --nodes 1\n! replab get a\n```\n',
+    'typos.replab': 'up\nkil n1\nheal --al\n',
+  };
+  for (const [name, text] of Object.entries(scripts)) writeFileSync(join(cwd, 'tests', name), text);
+  const own = shell();
+  const words = ['lab', 'run', 'tests', '--junit', 'out.xml', '--report', 'out.html'];
+  const { exit, labs, failures } = await runJson(own, words, { cwd });
+  expect(exit).toBe(3);
+  expect(Object.fromEntries(labs.map(({ file, verdict }) => [file, verdict]))).toEqual({
+    'tests/Fail over.replab': 'passed',
+    'tests/negated.md': 'failed',
+    'tests/typos.replab': 'mistake',
+  });
+  expect(failures.map(({ line, said }) => `${line} ${said.split('\n')[0]}`)).toEqual([
+    '2 There is no command "kil". Did you mean kill?',
+    expect.stringMatching(/^3 There is no option --al/),
+    '5 The command succeeded, but `!` expects it to fail.',
+  ]);
+  expect(readFileSync(join(cwd, 'out.xml'), 'utf8')).toContain('tests="10" failures="1" errors="2"');
+  expect(readFileSync(join(cwd, 'out.html'), 'utf8')).toContain('kill n1');
+  expect(await own.json('ls')).toMatchObject({ clusters: [] });
+});
