@@ -18,29 +18,31 @@ type Row = readonly [name: string, summary: string, ...formerNames: string[]];
 
 /** In the order in which a reader needs them. No page has the name of a command, because `help` prefers the command. */
 const manual: Readonly<Record<string, readonly Row[]>> = {
-  Learn: [
+  Start: [
     ['install', 'installation and requirements'],
-    ['troubleshooting', 'common errors, with their causes and fixes'],
-    ['in-a-browser', 'the playground: break a simulated cluster by clicks, and share it as a link'],
     ['by-hand', 'a first cluster: a stale read, split brain and a lost write'],
-    ['watching', 'the live view and its keys'],
+    ['watching', 'the live view (TUI) and its keys'],
+    ['writing-labs', 'write a script of commands, or a lab of your own', 'labs'],
+    ['ci', 'smoke tests and JUnit reports in continuous integration'],
+    ['testing', 'test your own program: from a failing test to its fix'],
+    ['in-a-browser', 'the playground: break a simulated cluster by clicks, and share it as a link'],
+  ],
+  Learn: [
     ['fault-kinds', 'fault injection and chaos testing: network, processes, disks and clocks'],
     ['lost-writes', 'find the writes and rows that a failover lost'],
     ['workloads', 'generate load, and check the history for consistency'],
     ['sessions', 'session guarantees: read-your-writes and monotonic reads'],
-    ['regions', 'multi-region clusters and network latency'],
-    ['shards', 'partition keys across several leaders'],
     ['log-kinds', 'four kinds of replication log, and change data capture'],
+    ['regions', 'multi-region clusters and network latency'],
     ['multi-leader', 'a leader in each region, write conflicts and CRDTs'],
     ['leaderless', 'quorums, siblings, read repair and hinted handoff', 'quorums'],
+    ['shards', 'partition keys across several leaders'],
     ['reports', 'HTML reports, slides and replays', 'pages'],
+    ['exercises', 'solve, write and grade tasks'],
     ['challenges', 'write your own node, and test it under faults'],
     ['own-nodes', 'run your own program as a node: the message protocol'],
-    ['exercises', 'solve, write and grade tasks'],
-    ['writing-labs', 'write a lab of your own', 'labs'],
   ],
   'Test your program': [
-    ['testing', 'start here: from a failing test to its fix'],
     ['drills', 'check that your server and its connection pool survive a failover'],
     ['drill-upstream', 'drill the connections to a database that you run, such as SQL Server or MongoDB'],
     ['drill-recipes', 'settings and code with which common libraries and PgBouncer pass a drill'],
@@ -69,6 +71,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['attaching', 'watch and test a database cluster that runs elsewhere'],
   ],
   Reference: [
+    ['troubleshooting', 'common errors, with their causes and fixes'],
     ['commands', 'all commands, with one line for each'],
     ['terms', 'glossary of terms and symbols'],
     ['drills-reference', 'the scenarios, rules and limits of drill'],
@@ -105,7 +108,7 @@ export function readAllTopics(): readonly Topic[] {
     return { name, group, summary, formerNames: [], text: readPage(`${name.toUpperCase()}.md`) };
   };
   return [
-    readFile('readme', 'Learn', 'what replab does, its limits, and a comparison with other tools'),
+    readFile('readme', 'Start', 'what replab does, its limits, and a comparison with other tools'),
     ...readTopics(),
     readFile('changelog', 'Reference', 'release notes: new features and upgrade steps'),
   ];
