@@ -4,7 +4,7 @@ import { labAid } from '../../src/app/cli/lab-aid.ts';
 import { labNames, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
 import { splitWords } from '../../src/lib/shell-words.ts';
 import { root } from '../support/root.ts';
-import { brokenLinks, listFencedBlocks } from './markdown.ts';
+import { brokenLinks, listFencedBlocks, listLinkedFiles } from './markdown.ts';
 import { findSample, listSamples } from './samples.ts';
 import { read, sourcesIn } from './sources.ts';
 import { missingLines } from './transcripts.ts';
@@ -101,6 +101,14 @@ describe('Markdown files', () => {
   test('have no relative link that leads nowhere, or out of the package', () => {
     expect(files.length).toBeGreaterThan(100);
     expect(files.flatMap((path) => brokenLinks(path, read(path)).map((to) => `${path}: ${to}`))).toEqual([]);
+  });
+
+  test('link each page of the manual from a page other than the index', () => {
+    const index = 'docs/README.md';
+    const pages = files.filter((path) => /^docs\/(?!site\/)/.test(path) && path !== index);
+    const linked = new Set(['README.md', ...pages].flatMap(listLinkedFiles));
+    expect(pages).toContain('docs/challenges/one-node.md');
+    expect(pages.filter((page) => !linked.has(page))).toEqual([]);
   });
 
   test('the check of links finds a missing file, picture or heading, and ignores code and other sites', () => {

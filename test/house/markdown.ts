@@ -32,18 +32,27 @@ function isPacked(path: string): boolean {
  * For a file of the package, only the package exists, because its reader may have no clone.
  */
 export function brokenLinks(path: string, text: string): string[] {
-  const targets: string[] = [];
-  void marked.walkTokens(marked.lexer(text), (token) => {
-    if (token.type === 'link' || token.type === 'image') targets.push(token.href as string);
-  });
-  return targets.filter((target) => {
-    if (/^[a-z]+:/.test(target)) return false;
+  return listRelativeLinks(text).filter((target) => {
     const [file = '', anchor] = target.split('#');
     const linked = file === '' ? path : join(dirname(path), file);
     if (isPacked(path) && !isPacked(linked)) return true;
     if (!existsSync(join(root, linked))) return true;
     return anchor !== undefined && !anchorsOf(read(linked)).includes(anchor);
   });
+}
+
+/** The other files that a Markdown file links to, by their paths from the root of the repository. */
+export function listLinkedFiles(path: string): string[] {
+  const files = listRelativeLinks(read(path)).map((target) => target.split('#')[0]!);
+  return files.map((file) => join(dirname(path), file)).filter((linked) => linked !== path);
+}
+
+function listRelativeLinks(text: string): string[] {
+  const targets: string[] = [];
+  void marked.walkTokens(marked.lexer(text), (token) => {
+    if (token.type === 'link' || token.type === 'image') targets.push(token.href as string);
+  });
+  return targets.filter((target) => !/^[a-z]+:/.test(target));
 }
 
 /** As GitHub makes them from headings. */

@@ -19,7 +19,8 @@ function listHints(name: string): readonly number[] {
 test.for(courseChallenges)('$name has a page, a lab, and faults that end in time', async (challenge) => {
   const { name, summary, lab, nodes, forMs } = challenge;
   expect(labNames(ownLabs())).toContain(lab);
-  expect(read('docs/challenges.md')).toContain(`| \`${name}\` | ${summary} | ${lab} |`);
+  const row = `| [\`${name}\`](challenges/${name}.md) | ${summary} | [${lab}](../labs/${lab}.md) |`;
+  expect(read('docs/challenges.md')).toContain(row);
   const page = await shell().ok('challenge', name);
   expect(page).toMatch(new RegExp(`^Messages$[^]*^Faults$[^]*^Demands$[^]*^Hints$[^]*lab run ${lab}\``, 'm'));
   for (let seed = 0; seed < 100; seed += 1) {
