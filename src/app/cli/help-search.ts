@@ -34,6 +34,19 @@ const minPrefixLength = 3;
 const stopWords = new Set(
   'a an and are can do does for how i in is it my of on the to what why with'.split(' '),
 );
+/** Most searches want a command or a page. A lab is an exercise on the subject, so it scores less. */
+const labWeight = 0.7;
+/**
+ * Terms of the summaries, with the words that a reader may use instead. Only summaries are indexed under these, because
+ * nearly every page mentions a follower somewhere.
+ */
+const synonyms: Readonly<Record<string, string>> = {
+  follower: 'replica standby',
+  lag: 'behind',
+  partition: 'split',
+  divergence: 'difference',
+  dashboard: 'tui',
+};
 
 /** Throws `usage` if nothing matches. */
 export async function searchHelp(query: string, { style, width, called }: HelpLayout): Promise<string> {
@@ -64,33 +77,57 @@ function rankDocuments(
   query: string,
   matchesPrefixes: boolean,
 ): readonly HelpDocument[] {
-  const index = new MiniSearch<HelpDocument>({
-    fields: ['name', 'summary', 'headings', 'body'],
-    tokenize: listIndexTerms,
-    searchOptions: { tokenize: listTerms, boost: { summary: 3, headings: 2 } },
-  });
-  index.addAll(documents);
-
-  // The documents that have all words rank above those that have them only as prefixes. If there is none, any word will do.
-  const prefix = matchesPrefixes && isPrefix;
-  const withWords = index.search(query, { combineWith: 'AND' });
-  const withPrefixes = index.search(query, { combineWith: 'AND', prefix });
-  const hits = withPrefixes.length > 0 ? [...withWords, ...withPrefixes] : index.search(query, { prefix });
+  const matches = findMatches(documents, query, matchesPrefixes);
 
   // `other data` is a verdict of the sweep, but both words are common. So the documents that have the phrase come first.
   const terms = listTerms(query);
-  const matches = hits.map(({ id }) => documents.find((document) => document.id === id)!);
   const withPhrase = matches.filter(({ summary, headings, body }) =>
     hasPhrase(`${summary}\n${headings}\n${body}`, terms),
   );
 
   // A query that is a command line, such as `lab run`, or the synonym of one, means that command first.
   const line = findSynonym(query) ?? query;
-  const command = documents.find(
+  const ofLine = documents.find(
     ({ name, body }) => isCommandName(name) && name === line.split(' ')[0] && body.includes(`replab ${line}`),
   );
-  const ids = new Set([line, command?.id, ...[...withPhrase, ...matches].map(({ id }) => id)]);
+
+  // So does a query with the name of a command among its words, such as `network partition`.
+  const words = listWords(query);
+  const named = matches.find(({ name }) => isCommandName(name) && words.includes(name));
+
+  const ids = new Set([line, ofLine?.id, named?.id, ...[...withPhrase, ...matches].map(({ id }) => id)]);
   return [...ids].flatMap((id) => documents.filter((document) => document.id === id));
+}
+
+/**
+ * The documents that have any word of the query, by their BM25 score. They need not have all words, because only long
+ * pages have every word of a question such as `data differs between nodes`.
+ */
+function findMatches(
+  documents: readonly HelpDocument[],
+  query: string,
+  matchesPrefixes: boolean,
+): readonly HelpDocument[] {
+  const index = new MiniSearch<HelpDocument>({
+    fields: ['name', 'summary', 'headings', 'body'],
+    tokenize: (text, field) => listIndexTerms(field === 'summary' ? addSynonyms(text) : text),
+    searchOptions: {
+      tokenize: listTerms,
+      boost: { summary: 3, headings: 2 },
+      boostDocument: (id: string) => (id.startsWith('lab run ') ? labWeight : 1),
+    },
+  });
+  index.addAll(documents);
+
+  const hits = index.search(query, { prefix: matchesPrefixes && isPrefix });
+  return hits.map(({ id }) => documents.find((document) => document.id === id)!);
+}
+
+/** `add lag to followers` becomes `add lag to followers replica standby behind`. */
+function addSynonyms(summary: string): string {
+  const terms = listTerms(summary);
+  const used = Object.entries(synonyms).filter(([term]) => terms.includes(stem(term)));
+  return [summary, ...used.map(([, others]) => others)].join(' ');
 }
 
 /** The terms of a query: the stems of its words. */

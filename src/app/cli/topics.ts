@@ -20,7 +20,7 @@ type Row = readonly [name: string, summary: string, ...formerNames: string[]];
 const manual: Readonly<Record<string, readonly Row[]>> = {
   Start: [
     ['install', 'installation and requirements'],
-    ['by-hand', 'a first cluster: a stale read, split brain and a lost write'],
+    ['by-hand', 'getting started with a first cluster: a stale read, split brain and a lost write'],
     ['watching', 'the live view (TUI) and its keys'],
     ['writing-labs', 'write a script of commands, or a lab of your own', 'labs'],
     ['ci', 'smoke tests and JUnit reports in continuous integration'],
@@ -60,7 +60,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
   ],
   Engines: [
     ['databases', 'what all real databases share, and what diff compares', 'comparing'],
-    ['postgres', 'PostgreSQL: versions, settings and limits'],
+    ['postgres', 'PostgreSQL: psql, standbys, versions, settings and limits'],
     ['redis', 'Redis or Valkey: versions, settings and limits', 'redis-server'],
     ['mysql', 'MySQL: versions, settings, errant transactions and limits'],
     ['mariadb', 'MariaDB: versions, settings and limits'],
@@ -71,7 +71,7 @@ const manual: Readonly<Record<string, readonly Row[]>> = {
     ['attaching', 'watch and test a database cluster that runs elsewhere'],
   ],
   Reference: [
-    ['troubleshooting', 'common errors, with their causes and fixes'],
+    ['troubleshooting', 'common errors, their causes and fixes, and where the log files are'],
     ['commands', 'all commands, with one line for each'],
     ['terms', 'glossary of terms and symbols'],
     ['drills-reference', 'the scenarios, rules and limits of drill'],

@@ -5,7 +5,6 @@ import { plain } from '../../../src/lib/style.ts';
 const search = (query: string) => searchHelp(query, { style: plain, width: 80, called: 'replab' });
 
 test.for([
-  ['replica lag', 'help stale-reads', /replica lag/],
   ['idempotency', 'help sweeps', /idempoten/],
   ['Connection Pools', 'help drills', /connection pool/],
   ['fault injection', 'help fault-kinds', /inject/],
@@ -19,7 +18,7 @@ test.for([
   ['flaky', 'help failovers', /flaky tests/],
   ['jest', 'help testing', /Jest/],
   ['RDS', 'help drill-recipes', /imitates a failover of RDS/],
-  ['aurora failover', 'help drill-recipes', /Aurora/],
+  ['aurora', 'help drill-recipes', /Aurora/],
   ['patroni', 'help drill-recipes', /Patroni/],
   ['testcontainers', 'help readme', /Testcontainers/],
   ['mongodb', 'help drill-upstream', /does not run .*MongoDB/],
@@ -38,8 +37,34 @@ test.for([
   expect(lines.filter(({ length }) => length > 80)).toEqual([]);
 });
 
-test('a first word that is also a command does not decide', async () => {
-  expect(await search('log shipping')).toMatch(/^replab (lab run log-wal|help log-kinds)\n/);
+/** The first three results, without `replab`. */
+async function listBest(query: string): Promise<string[]> {
+  const lines = (await search(query)).match(/(?<=^replab ).+/gm) ?? [];
+  return lines.slice(0, 3);
+}
+
+test.for([
+  ['network partition', 'help partition', 'help fault-kinds'],
+  ['replica lag', 'help lag', 'help stale-reads'],
+  ['aurora failover', 'help failover', 'help drill-recipes'],
+  ['log shipping', 'help log', 'help log-kinds'],
+] as const)('%s finds the command that it names first, and also the page', async ([query, command, page]) => {
+  const [first, ...others] = await listBest(query);
+  expect(first).toBe(command);
+  expect(others).toContain(page);
+});
+
+test.for([
+  ['network split', 'help partition'],
+  ['choose replication mode', 'help modes'],
+  ['data differs between nodes', 'help diff'],
+  ['connect with psql', 'help postgres'],
+  ['replica is behind', 'help lag'],
+  ['tui', 'help watch'],
+  ['continuous integration', 'help ci'],
+  ['where are the log files', 'help troubleshooting'],
+] as const)('%s finds %s among the first three', async ([query, line]) => {
+  expect(await listBest(query)).toContain(line);
 });
 
 test('a rare word does not hide the words that begin with it', async () => {

@@ -10,7 +10,7 @@ import { hasFaultBesidesTraps } from '../../../faults/trap.ts';
 
 export const diffCommand = defineCommand({
   name: 'diff',
-  summary: 'compare keys and tables across nodes to find divergence',
+  summary: 'compare data across nodes to find divergence in keys and tables',
   notes: [
     'replab compares each node with the leader, including all writes from before the command. If there is no leader, it compares with the node that has the newest log. Faults do not affect this. SQL servers compute checksums, and send only the parts that differ. The exit code is 0 for equal, 1 for diverged, and 2 for behind or unknown.',
     '`behind`: the node has exactly the data that the leader had at this position, and gets the rest when it catches up. `diverged`: the node has data that the log of the leader does not explain.',
