@@ -38,6 +38,7 @@ export const inputLimits = {
   script: { what: 'A shell script', bytes: 64 * mib },
   handler: { what: 'A conflict handler', bytes: mib },
   rule: { what: 'A sink rule file', bytes: 16 * mib },
+  caption: { what: 'A caption file', bytes: mib },
   recording: { what: 'A recording file', bytes: 511 * mib, depth: 200 },
 } as const satisfies Record<string, InputLimit | NestingLimit>;
 

@@ -47,6 +47,19 @@ describe('watch, in a terminal', () => {
     expect(await own.ok('get', 'x')).toBe('one two\n');
   });
 
+  test('l starts a load and stops it, and x shows a failure on the dashboard', async () => {
+    const own = await cluster('--nodes', '3');
+    const { terminal } = watch(own);
+    await terminal.shows('Press l to start a load');
+    terminal.type('l');
+    await terminal.shows('what it costs');
+    terminal.type('xy');
+    await terminal.shows(/n1 +✕ killed +.*last answered/);
+    terminal.type('l');
+    await terminal.shows('l1: register, 10 clients');
+    expect(await own.json('load', 'ls')).toMatchObject({ loads: [{ id: 'l1', state: 'ended' }] });
+  });
+
   test('a write plays in slow motion, waits at a cut, and the screen comes to rest', async () => {
     const own = await cluster('--nodes', '3', '--election-timeout', '1h');
     await own.ok('put', 'city', 'Bern');

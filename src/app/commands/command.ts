@@ -278,6 +278,8 @@ export interface ScreenResult {
   readonly options: ScreenOptions;
   /** Runs the command line of a key. */
   readonly invoke: Context['invoke'];
+  /** The screen shows the last line of this file; null if there is none. */
+  readonly captionFile: string | null;
   stream(): StreamResult;
 }
 

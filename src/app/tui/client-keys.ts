@@ -80,3 +80,20 @@ export function runAtNode(state: ViewState, words: readonly string[], node: Node
     effect: { kind: 'run', words: words.toSpliced(end, 0, ...listClientOptions(words.slice(0, end), node)) },
   };
 }
+
+/**
+ * The command of the key `l`. It stops the newest of the `running` loads. If none runs, it starts one whose reads can be
+ * stale.
+ */
+export function chooseLoadCommand(scene: Scene, running: readonly string[]): readonly string[] {
+  const newest = running.at(-1);
+  if (newest !== undefined) return ['load', 'stop', newest];
+  return ['load', 'register', ...listStaleReadOptions(scene), '--background'];
+}
+
+/** Reads at a single leader or at a quorum are fresh. With several leaders, the default reads can be stale already. */
+function listStaleReadOptions({ kind, snapshot }: Scene): readonly string[] {
+  if (kind.descriptor.accepted.parts.includes('level')) return ['--r', '1'];
+  const hasFollower = kind.rules.leader !== null && snapshot.nodes.some(({ role }) => role === 'follower');
+  return hasFollower ? ['--read', 'follower'] : [];
+}

@@ -49,7 +49,9 @@ export function frameOf(scene: Scene, size: Size): ScreenFrame {
   const top = [headline(scene, columns), ...(small ? [] : [about(scene, columns)])];
   const bottom = [
     ...(replay === undefined ? [] : drawPlayback(scene, replay, columns)),
-    ...(small ? [smallFoot(scene, columns)] : [...saidLines(scene, size), footer(scene, columns)]),
+    ...(small ? [] : saidLines(scene, size)),
+    ...captionLines(scene, columns),
+    small ? smallFoot(scene, columns) : footer(scene, columns),
   ];
   const room: Size = { columns, rows: rows - top.length - bottom.length - (small ? 0 : 1) };
   const { lines, scrollMax, note, buckets } = room.rows > 0 ? viewOf(scene)(scene, room) : body([]);
@@ -188,6 +190,7 @@ function saidLines(scene: Scene, { columns, rows }: Size): readonly Line[] {
   // Advice would be about a cluster of the past.
   if (scene.replay !== undefined) return [state.said === null ? describeSkip(scene.replay) : said];
   const advice = adviceOf(scene);
+  if (state.said === null && advice.length === 0) return [suggestLoad(scene)];
   const whole: Line = [...said, ...advice];
   if (state.said === null || (!state.said.text.includes('\n') && widthOfLine(whole) <= columns))
     return [whole];
@@ -204,6 +207,23 @@ function saidLines(scene: Scene, { columns, rows }: Size): readonly Line[] {
     ...(lines.length > max ? [...lines.slice(0, max - 1), cut] : lines),
     ...(advice.length === 0 ? [] : [advice]),
   ];
+}
+
+/** Tells a new user how to get from the map of an idle cluster to the dashboard. A caption already guides the user. */
+function suggestLoad(scene: Scene): Line {
+  const { view, zoomed, input, caption } = scene.state;
+  const showsMap = view === 'map' && !zoomed && input.kind === 'keys';
+  if (!showsMap || caption !== '' || hasSteadyWrites(scene)) return [];
+  return [
+    ['dim', ' Press '],
+    ['bold', 'l'],
+    ['dim', ' to start a load, and see the replication lag on a dashboard.'],
+  ];
+}
+
+function captionLines({ state, ascii, glyphs }: Scene, columns: number): readonly Line[] {
+  if (state.caption === '') return [];
+  return wrapLine([['point', ` ${safe(state.caption, ascii)}`]], columns, 2, glyphs.more);
 }
 
 /** The command, and the first line of its answer. */

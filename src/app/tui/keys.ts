@@ -125,6 +125,23 @@ export const keyBindings: readonly Key[] = [
     press: seen(offerRead),
   },
   {
+    keys: ['l'],
+    group: 'client',
+    does: 'start a load whose reads can be stale, or stop the load that runs',
+    footer: 'load',
+    press: ({ state }) => ({ state, effect: { kind: 'toggle-load' } }),
+  },
+  {
+    keys: ['x'],
+    group: 'node',
+    does: 'kill it (SIGKILL): its messages in flight are lost; asks first',
+    footer: 'kill',
+    press: seen(({ state }) =>
+      ask(state, `kill ${state.selected}, as if its machine failed?`, ['kill', state.selected]),
+    ),
+  },
+  { keys: ['s'], group: 'node', does: 'start it', footer: 'start', press: onNode('start') },
+  {
     keys: ['i'],
     group: 'network',
     does: 'isolate: cut the selected node off from the others',
@@ -157,16 +174,6 @@ export const keyBindings: readonly Key[] = [
       return prompt(state, `promote ${state.selected} --shard ${shard}`);
     }),
   },
-  {
-    keys: ['x'],
-    group: 'node',
-    does: 'kill it (SIGKILL): its messages in flight are lost; asks first',
-    footer: 'kill',
-    press: seen(({ state }) =>
-      ask(state, `kill ${state.selected}, as if its machine failed?`, ['kill', state.selected]),
-    ),
-  },
-  { keys: ['s'], group: 'node', does: 'start it', footer: 'start', press: onNode('start') },
   {
     keys: ['p'],
     group: 'network',

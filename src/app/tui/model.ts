@@ -137,6 +137,10 @@ export class ScreenModel {
     this.#seen = { ...this.#seen, diff };
   }
 
+  setCaption(caption: string): void {
+    this.#state = { ...this.#state, caption };
+  }
+
   /** Moves the time forward without a new snapshot. */
   tick(nowMs: number): void {
     const clusterMs = Math.max(this.#seen.nowMs, nowMs - this.#skewMs);

@@ -3,6 +3,8 @@ import type { ViewName } from '../commands/status/watch.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { LiveObserver } from '../observe/live-observer.ts';
 import { isUnchanged } from '../observe/motion/compare-snapshots.ts';
+import { followCaption } from './caption.ts';
+import { chooseLoadCommand } from './client-keys.ts';
 import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';
@@ -50,6 +52,8 @@ class Screen {
   readonly #observer: LiveObserver;
   /** The newest snapshot of all shards. */
   #whole: Snapshot;
+  /** Presses of `l` wait for each other, so that the second one stops the load that the first one starts. */
+  #loadToggles: Promise<void> = Promise.resolve();
 
   constructor(screen: ScreenResult, io: ScreenIo, model: ScreenModel, whole: Snapshot) {
     this.#whole = whole;
@@ -75,16 +79,26 @@ class Screen {
   }
 
   async show(): Promise<string> {
+    const { captionFile } = this.#screen;
+    const captions =
+      captionFile === null ? undefined : followCaption(captionFile, (text) => this.#showCaption(text));
     try {
       return await this.#terminal.show(() => {
         void this.#follow();
         this.#lookCloser();
       });
     } finally {
+      clearInterval(captions);
       this.#stage.stop();
       this.#diffs.stop();
       this.#observer.stop();
     }
+  }
+
+  #showCaption(caption: string): void {
+    if (caption === this.#model.state.caption) return;
+    this.#model.setCaption(caption);
+    this.#stage.changed(true);
   }
 
   async #follow(): Promise<void> {
@@ -121,6 +135,9 @@ class Screen {
         return;
       case 'run':
         return void this.#run(effect.words);
+      case 'toggle-load':
+        this.#loadToggles = this.#loadToggles.then(() => this.#toggleLoad());
+        return;
       case 'leave': {
         // Without the name, `down` would end the user's own cluster instead of that of a lab.
         const { name } = this.#screen.cluster;
@@ -142,6 +159,15 @@ class Screen {
     this.#stage.changed(true);
     this.#model.ended(run, await invoked(this.#screen, words));
     this.#stage.changed(true);
+  }
+
+  /** Asks the supervisor which loads run, because the screen has only the newest events, and a snapshot lists no loads. */
+  async #toggleLoad(): Promise<void> {
+    // If the supervisor is gone, the feed reports that.
+    const answer = await this.#screen.cluster.request('loads', {}).catch(() => null);
+    if (answer === null) return;
+    const running = answer.loads.map(({ id }) => id);
+    await this.#run(chooseLoadCommand(this.#model.scene(), running));
   }
 
   /** Reads the contents of the nodes while a view shows them, or when they have diverged. */

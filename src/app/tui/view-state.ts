@@ -17,6 +17,8 @@ export interface ViewState {
   /** The view is held; the cluster still runs. */
   readonly paused: boolean;
   readonly said: Said | null;
+  /** The line that `--caption` shows above the keys; empty if there is none. */
+  readonly caption: string;
   /** The last key of a command on this screen, and all values that were written. */
   readonly used: { readonly key: string | null; readonly values: readonly string[] };
 }
@@ -41,6 +43,7 @@ export interface Said {
 /** An action of a key that changes more than the state of the screen. */
 export type KeyEffect =
   | { readonly kind: 'run'; readonly words: readonly string[] }
+  | { readonly kind: 'toggle-load' }
   | { readonly kind: 'move'; readonly move: PlaybackMove }
   | { readonly kind: 'leave' }
   | { readonly kind: 'interrupt' }
@@ -63,6 +66,7 @@ export function initialState(view: ViewName, selected: NodeId): ViewState {
     input: { kind: 'keys' },
     paused: false,
     said: null,
+    caption: '',
     used: { key: null, values: [] },
   };
 }

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { chooseLoadCommand } from '../../../src/app/tui/client-keys.ts';
+import { kindOf } from '../../support/kinds.ts';
 import { healthy, told } from './story.ts';
 
 /** The words of the last command that these keys run. A string is typed, and a list names special keys. */
@@ -24,9 +26,22 @@ test.for([
   expect(runKeys(...keys)).toBe(line);
 });
 
+test.for([
+  ['single-leader', 3, [], 'load register --read follower --background'],
+  ['single-leader', 1, [], 'load register --background'],
+  ['multi-leader', 3, [], 'load register --background'],
+  ['leaderless', 3, [], 'load register --r 1 --background'],
+  ['single-leader', 3, ['l1', 'l3'], 'load stop l3'],
+] as const)('%s, %i nodes, loads %j: l runs `%s`', ([mode, nodes, running, line]) => {
+  const scene = { ...told([healthy(nodes, 10, 0)]).scene(), kind: kindOf({ mode }) };
+  expect(chooseLoadCommand(scene, running).join(' ')).toBe(line);
+});
+
 test('at 80×24, the footer and the first page of help have the keys of an experiment', () => {
   const model = told([healthy(3, 10, 0)]);
-  expect(model.frame().at(-1)).toMatch(/w write +v read +i cut off +h heal +: command .*\? help +q leave$/);
+  expect(model.frame().at(-1)).toMatch(
+    /w write +v read +l load +x kill +s start +i cut off +h heal +\? help +q leave$/,
+  );
   model.press('?');
   expect(model.frame().map((line) => line.slice(2, 4))).toEqual(
     expect.arrayContaining(['w ', 'v ', 'i ', 'h ', ': ', 'm ']),

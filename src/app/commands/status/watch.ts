@@ -4,6 +4,7 @@ import { parseDuration } from '../../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from '../command.ts';
 import { withCompletion, span, flag, oneOf, text, UsageError, parsedOption } from '../params.ts';
 import { runSummary, runWords } from './find-run.ts';
+import { files } from '../shared/completes.ts';
 import { pushed } from '../shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
 import { openReplay } from './watch-replay.ts';
@@ -29,7 +30,7 @@ export const watchCommand = defineCommand({
   name: 'watch',
   summary: 'monitor the cluster and inject faults in a live terminal dashboard',
   notes: [
-    '`?` lists the key bindings, and `q` quits, leaving the cluster running. A key that changes something also shows the equivalent command. `w` writes and `v` reads on the selected node: see `replab help watching`.',
+    '`?` lists the key bindings, and `q` quits, leaving the cluster running. A key that changes something also shows the equivalent command. `l` starts a load, `x` kills the selected node, and `w` and `v` write and read on it: see `replab help watching`.',
     'If there is no terminal, or with `--plain`, the command prints lines: each event, and the state of the cluster when it changes. With `--json` it prints a snapshot per line when something changes.',
     '`--replay` plays a recorded run in the same views, and changes no cluster. Space pauses, `b` reverses, `-` and `+` set the speed, and `n` goes to the next event. Long idle periods are skipped. Node data is not recorded, so the `keys` view lists client operations.',
     'In plain or JSON output, a replay prints its lines or snapshots without waiting. With `--once` it shows the time of `--at`, or else the end.',
@@ -43,6 +44,10 @@ export const watchCommand = defineCommand({
     ascii: flag('use only ASCII characters'),
     replay: withCompletion(runWords, text('RUN', `play a recorded run: ${runSummary}`)),
     at: atOption,
+    caption: withCompletion(
+      files,
+      text('FILE', 'on the live screen, show the last line of this file, to which a script adds its steps'),
+    ),
   },
   examples: [
     { run: 'replab watch', does: 'open the dashboard; `q` quits' },
@@ -53,7 +58,7 @@ export const watchCommand = defineCommand({
   ],
   endless: ({ options }) => !options.once,
   unwindMs: 1000,
-  async run(context, { options: { every, replay, at, ...options } }) {
+  async run(context, { options: { every, replay, at, caption, ...options } }) {
     if (replay !== null) return openReplay(context, replay, at, { everyMs: every, ...options });
     if (at !== null)
       throw usageError('watch', '--at names a time of a recorded run, so it needs --replay RUN.');
@@ -62,6 +67,7 @@ export const watchCommand = defineCommand({
       kind: 'screen',
       cluster,
       invoke: context.invoke,
+      captionFile: caption,
       options: { everyMs: every, named: context.cluster !== null, ...options },
       stream: () => (options.once ? onceStream(cluster) : stream(cluster, every)),
     };

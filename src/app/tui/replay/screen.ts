@@ -43,7 +43,7 @@ export async function showReplay(replay: ReplayResult, io: ScreenIo): Promise<vo
     }
     keepPlaying();
     if (effect?.kind === 'leave') terminal.end();
-    else if (effect !== null && effect.kind !== 'move' && effect.kind !== 'run')
+    else if (effect?.kind === 'interrupt' || effect?.kind === 'suspend' || effect?.kind === 'redraw')
       terminal.carryOut(effect.kind);
   }
 
