@@ -34,7 +34,7 @@ const before: Readonly<Record<string, readonly string[]>> = {
   'replab heal': ['isolate', 'n3'],
   'replab heal f1': ['isolate', 'n3'],
   'replab start n3': ['kill', 'n3'],
-  'replab start all': ['stop', 'n2'],
+  'replab start': ['stop', 'n2'],
   'replab resume all': ['pause', 'n2'],
   'replab cas lock mine --delete': ['put', 'lock', 'mine'],
   'replab check l1': ['load', 'register', '--ops', '100', '--rate', 'max'],

@@ -245,7 +245,9 @@ function contextIn(root: string): Context {
 test('a mistake is what, why and fix, with a guess at what was meant', async () => {
   const { say } = await cluster('--nodes', '2');
   for (const [line, says] of [
-    ['kill leader', 'Did you mean @leader?'],
+    ['kill 2', '"2" is neither a node nor a selector. Did you mean n2?'],
+    ['lag', 'DURATION is missing'],
+    ['lag 0', 'A lag must be longer than 0.'],
     ['kill @folowers', 'Did you mean @followers?'],
     ['isolate 2', 'Did you mean n2?'],
     ['limit n2 10', 'Did you mean 10/s?'],
@@ -262,6 +264,19 @@ test('a mistake is what, why and fix, with a guess at what was meant', async () 
     expect({ line, exit }).toEqual({ line, exit: line.startsWith('heal') ? 4 : 3 });
     expect(stderr).toContain(says);
   }
+});
+
+test('commands have defaults for their arguments, and selectors need no @', async () => {
+  const { ok, json } = await cluster('--nodes', '3');
+  expect(await json('load', '--ops', '20', '--rate', 'max')).toMatchObject({ workload: 'register' });
+  expect(await ok('lag', '2s')).toContain('lag @followers 2s');
+  expect(await ok('lag', 'followers', '1s')).toContain('lag @followers 1s');
+  expect(await ok('partition', 'leader/followers')).toContain('partition n1/n2,n3');
+  await ok('heal');
+
+  expect(await ok('start')).toContain('No node is down.');
+  expect(await ok('kill', 'leader', 'follower.1')).toMatch(/^n1 killed.*\nn3 killed/);
+  expect(await ok('start')).toMatch(/^n1 started\nn3 started\n/);
 });
 
 test('colour is for terminals, or where it is forced', async () => {

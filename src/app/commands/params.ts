@@ -184,6 +184,15 @@ export function requiredChoice<T extends string>(
   return withCompletion(fixed(...words), required(placeholder, summary, parseWordOf(...words)));
 }
 
+/** The same argument, which users may leave out. */
+export function withDefault<T>(arg: Arg<T>, value: T): Arg<T> {
+  return {
+    ...arg,
+    required: false,
+    parse: (words) => (words.length === 0 ? value : arg.parse(words)),
+  };
+}
+
 export const nodeArg = withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one'));
 
 export function nodeOption(summary: string): Option<string | null> {

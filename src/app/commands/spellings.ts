@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { matchExtension } from '../../cluster/user-files/read.ts';
 import { findSpelled, lowerAscii, respellWords } from '../../lib/spelling.ts';
+import { modeNames } from '../../replication/modes.ts';
 import type { Arg, Option } from './command.ts';
 import { wordsOfPlaceholder } from './shared/completes.ts';
 import { isProgramCommand } from './shared/program-commands.ts';
@@ -55,6 +56,16 @@ const ownWords: Spelling = (typed, { of }) => {
 /** Only the name before the version has other spellings. */
 const engineWord: Spelling = (typed, slot) => typed.replace(/^[^@]+/, (name) => ownWords(name, slot));
 
+/**
+ * Completes a unique prefix of a mode: `multi` is multi-leader. `leader` is not unique, although only leaderless begins
+ * with it: the other two modes have it after their hyphen, and a user would mean one of those.
+ */
+const modeWord: Spelling = (typed, slot) => {
+  const word = ownWords(typed, slot);
+  const matches = modeNames.filter((name) => name.startsWith(word) || name.includes(`-${word}`));
+  return matches.length === 1 ? matches[0]! : word;
+};
+
 /** A file keeps its name, also if that looks like a word of replab. */
 function wordOrFile(words: RegExp): Spelling {
   return (typed) => (words.test(typed) && !existsSync(typed) ? respellWords(typed) : typed);
@@ -95,6 +106,7 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
   ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE lab.engine events.name *.region', ownWords),
   ...each('HISTORY RUN', wordOrFile(/^(?:l\d+|manual)$/i)),
   ...each('up.engine smoke.engine *.with engines.engine engines.server', engineWord),
+  ['*.mode', modeWord],
   ['NAME=VALUE', setting],
   ['[NODE:]NAME=VALUE', lowerPart(/^n\d+:/i)],
   ['FACTOR', (typed) => typed.replace(/,(?=\d{1,2}$)/, '.')],
@@ -146,5 +158,6 @@ export function respell(command: string, name: string, typed: string, slot: Slot
 export function hasOnlyOwnWords(command: string, name: string, typed: string, { of, before }: Slot): boolean {
   const spelling = findSpelling(command, name, of);
   if (spelling === setting) return !/^(?:homes|publish|conflict)=/i.test(typed);
-  return spelling === ownWords || spelling === engineWord || (command === 'disk' && before[1] === 'slow');
+  const isOwn = spelling === ownWords || spelling === engineWord || spelling === modeWord;
+  return isOwn || (command === 'disk' && before[1] === 'slow');
 }

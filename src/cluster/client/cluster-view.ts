@@ -3,7 +3,7 @@ import { regionNames } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { NodeId } from '../../replication/node-id.ts';
+import { isNodeId, type NodeId } from '../../replication/node-id.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { snapshotToSelect, namesShard } from './selectors.ts';
 
@@ -39,7 +39,7 @@ export function endpointIn(
 
 /** A snapshot that is good enough for a selector: roles change, but a node keeps its name. */
 export function snapshotFor(selector: string, cluster: ClusterConnection): Promise<Snapshot> {
-  return selector.startsWith('@') ? snapshotToSelect([selector], cluster) : cluster.recentSnapshot();
+  return isNodeId(selector) ? cluster.recentSnapshot() : snapshotToSelect([selector], cluster);
 }
 
 /** In a command on keys, a selector means the roles in the key's shard, unless it names another shard. */

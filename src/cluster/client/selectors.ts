@@ -1,3 +1,4 @@
+import { regionNames } from '../../model/regions.ts';
 import { ofShard, shardCount } from '../../model/shard-view.ts';
 import { listSilent, listSilentWriters, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
@@ -20,7 +21,7 @@ type Pick = (snapshot: Snapshot, options: SelectOptions) => readonly NodeId[];
 
 /** Selectors that mean the same in every mode. */
 const selectors: Readonly<Record<string, { readonly means: string; readonly pick: Pick }>> = {
-  '@all': { means: 'every node; `all` is the same', pick: ({ nodes }) => nodes.map(({ id }) => id) },
+  '@all': { means: 'every node', pick: ({ nodes }) => nodes.map(({ id }) => id) },
   '@random': {
     means: 'one random node that runs; the answer shows which one',
     pick: ({ nodes }, { rng, among = isRunning }) =>
@@ -64,12 +65,27 @@ export const selectorNames: readonly string[] = [
   ...Object.keys(selectors),
 ];
 
+/** A whole word in a list of nodes, such as `leader` and `eu` in `leader/eu,n3`. */
+const bareWords = /(?<![^,/:]|@region:)(?!bridge:)[a-z][a-z0-9.-]*(?![^,/:])/g;
+
+/**
+ * Adds the `@` that users may leave out: `leader/eu,n3` becomes `@leader/@region:eu,n3`. The name of a region comes
+ * first, so `leader` means the region in a cluster that has one of this name.
+ */
+export function markSelectors(text: string, regions: readonly string[]): string {
+  return text.replaceAll(bareWords, (word) => {
+    if (regions.includes(word)) return `@region:${word}`;
+    return pickOf(`@${word}`) === undefined ? word : `@${word}`;
+  });
+}
+
 /** A fresh snapshot for the selectors in these words. It waits for the silent nodes that they may match. */
 export async function snapshotToSelect(
   words: readonly (string | null)[],
   cluster: ClusterConnection,
 ): Promise<Snapshot> {
-  const names = words.join().match(/@[a-z]+(?:\.[a-z0-9]+)?/g) ?? [];
+  const marked = markSelectors(words.join(), regionNames(cluster.spec.regions));
+  const names = marked.match(/@[a-z]+(?:\.[a-z0-9]+)?/g) ?? [];
   const beganMs = performance.now();
   const snapshot = await waitForSilentNodes(cluster, (seen) =>
     names.flatMap((name) => listAwaited(name, seen, performance.now() - beganMs)),
@@ -161,28 +177,30 @@ function selectOne(word: string, snapshot: Snapshot, options: SelectOptions): re
   if (isNodeId(word)) {
     throw new ReplabError('no-such-node', { node: word, nodes: ids.join(', '), cluster: snapshot.cluster });
   }
-  if (regionsOf(snapshot).includes(word)) return selectOne(`@region:${word}`, snapshot, options);
-  const { name, shard } = splitShard(word);
+  const selector = markSelectors(word, regionsOf(snapshot));
+  const { name, shard } = splitShard(selector);
   const found = pickOf(name)?.(ofShard(snapshot, checkedShard(shard, snapshot)), options);
-  if (found === undefined) {
-    const parts = word.trim().split(/\s+/);
-    const meant = parts.every((part) => ids.includes(part))
-      ? parts.join(',')
-      : (closestWord(word, [...ids, ...selectorNames]) ?? closestWord(`@${word}`, selectorNames));
-    const guess = didYouMean(meant);
-    throw new ReplabError('usage', {
-      message: `${JSON.stringify(word)} is neither a node (${ids.join(', ')}) nor a selector (${[...selectorNames, '@region:NAME'].join(', ')}).${guess}`,
-    });
-  }
+  if (found === undefined) throw new ReplabError('usage', { message: describeUnknown(word, ids) });
   if (found.length === 0) {
     refuseForeignRole(name, snapshot);
     throw new ReplabError('selector-empty', {
-      selector: word,
+      selector,
       roles: observedRoles(snapshot),
       cluster: snapshot.cluster,
     });
   }
   return found;
+}
+
+/** Suggests what the user meant. Only without a guess does it list all nodes and selectors. */
+function describeUnknown(word: string, ids: readonly NodeId[]): string {
+  const parts = word.trim().split(/\s+/);
+  const meant = parts.every((part) => ids.includes(part))
+    ? parts.join(',')
+    : (closestWord(word, [...ids, ...selectorNames]) ?? closestWord(`@${word}`, selectorNames));
+  const quoted = JSON.stringify(word);
+  if (meant !== null) return `${quoted} is neither a node nor a selector.${didYouMean(meant)}`;
+  return `${quoted} is neither a node (${ids.join(', ')}) nor a selector (${[...selectorNames, '@region:NAME'].join(', ')}).`;
 }
 
 /** Throws for a role of another mode, because such a selector will never match. */
@@ -208,7 +226,7 @@ export function namesShard(selector: string): boolean {
   return ofShardPattern.test(selector);
 }
 
-const ofShardPattern = /^(@[a-z.0-9]+):(\d{1,4})$/;
+const ofShardPattern = /^(@?[a-z.0-9]+):(\d{1,4})$/;
 
 /** `@leader:1` is `@leader` in shard 1. */
 function splitShard(word: string): { readonly name: string; readonly shard: number } {
@@ -217,7 +235,6 @@ function splitShard(word: string): { readonly name: string; readonly shard: numb
 }
 
 function pickOf(word: string): Pick | undefined {
-  if (word === 'all') return selectors['@all']!.pick;
   const [, region] = ofRegion.exec(word) ?? [];
   if (region !== undefined) return (snapshot) => standingIn(region, snapshot);
   if (Object.hasOwn(selectors, word)) return selectors[word]!.pick;

@@ -106,6 +106,6 @@ test('options alone are no command', async () => {
 });
 
 test('a missing argument gets its choices or the usage, but not both', async () => {
-  expect((await say('load', '--for', '2s')).err).toMatch(/^replab: WHAT is missing: .*register.*\n$/);
+  expect((await say('wait')).err).toMatch(/^replab: [A-Z]+ is missing: .*caught-up.*\n$/);
   expect((await say('put')).err).toContain('The usage is');
 });

@@ -93,8 +93,14 @@ test.each([
   ['edit Cart ADD Milk', 'edit Cart add Milk'],
   ['lab RUN Split_Brain Mine.md', 'lab run split-brain Mine.md'],
   ['Help Log-Kinds', 'topic'],
+  ['up --mode Multi', 'up --mode multi-leader'],
+  ['sim --mode=single', 'sim --mode=single-leader'],
 ])('%s means %s', async (typed, meant) => {
   expect(await canonical(typed)).toBe(meant);
+});
+
+test('`--mode leader` does not start a leaderless cluster', async () => {
+  await expect(canonical('up --mode leader')).rejects.toThrow('expected one of single-leader');
 });
 
 test.each([

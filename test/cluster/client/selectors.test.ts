@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   expandSelectors,
+  markSelectors,
   selectNode,
   selectNodes,
   selectorForms,
@@ -33,6 +34,8 @@ test.for([
   [['@all'], ['n1', 'n2', 'n3']],
   [['@leader'], ['n1']],
   [['@followers'], ['n2', 'n3']],
+  [['leader,follower.1'], ['n1', 'n3']],
+  [['leader:0'], ['n1']],
   [['@follower.1'], ['n3']],
   [['@minority'], ['n1']],
   [['@majority'], ['n2', 'n3']],
@@ -105,7 +108,7 @@ describe('nobody', () => {
     expect(facts['message']).toContain('Did you mean n1,n2?');
   });
 
-  test.for(['', 'leader', '@boss', 'n1,', 'n0', '@follower[0]'])('%j is usage', (selector) => {
+  test.for(['', 'boss', '@boss', 'n1,', 'n0', '@follower[0]'])('%j is usage', (selector) => {
     expect(errorOf(() => selectNodes([selector], sample(), seeded())).code).toBe('usage');
   });
 });
@@ -113,6 +116,15 @@ describe('nobody', () => {
 test('one node where one is needed', () => {
   expect(selectNode('@leader', sample(), seeded())).toBe('n1');
   expect(errorOf(() => selectNode('@followers', sample(), seeded())).code).toBe('usage');
+});
+
+test.for([
+  ['leader/eu,n3', ['eu'], '@leader/@region:eu,n3'],
+  ['leader:followers', ['leader'], '@region:leader:@followers'],
+  ['@region:leader,client@leader', ['leader'], '@region:leader,client@leader'],
+  ['bridge:leader.old', ['bridge'], 'bridge:@leader.old'],
+] as const)('%s with the regions %s means %s', ([typed, regions, meant]) => {
+  expect(markSelectors(typed, regions)).toBe(meant);
 });
 
 test('selectors inside a fault’s grammar', () => {

@@ -8,7 +8,7 @@ import { historyWords } from '../shared/histories.ts';
 import { listLoads, loadInBackground, stopLoad } from './load-actions.ts';
 import { loadedMessages, loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
-import { withCompletion, flag, optional, requiredChoice } from '../params.ts';
+import { withCompletion, flag, optional, requiredChoice, withDefault } from '../params.ts';
 
 const whats = [...workloadNames, ...loadedMessages.map(({ name }) => name), 'stop', 'ls'];
 
@@ -24,7 +24,14 @@ export const loadCommand = defineCommand({
     'Anomalies are counted by the rules of `check`. Latencies are those of acknowledged operations. In `--json`, `windows` has per-second statistics, so that you can compare before, during and after a fault.',
   ],
   args: {
-    what: requiredChoice('WHAT', `a workload (${workloadNames.join(', ')}), stop or ls`, whats),
+    what: withDefault(
+      requiredChoice(
+        'WHAT',
+        `a workload (${workloadNames.join(', ')}; the default is register), stop or ls`,
+        whats,
+      ),
+      'register',
+    ),
     id: withCompletion(historyWords, optional('ID', 'the load to stop; optional if only one is running')),
   },
   options: {
@@ -34,7 +41,7 @@ export const loadCommand = defineCommand({
   effectCheck: () => ['load', 'ls'],
   mainOptions: ['for', 'rate', 'clients', 'read', 'keys', 'background'],
   examples: [
-    { run: 'replab load register --for 2s', does: 'run ten clients at 200 operations per second' },
+    { run: 'replab load --for 2s', does: 'run `register` with ten clients, at 200 operations per second' },
     {
       run: 'replab load session --for 2s --read any',
       does: 'count read-your-writes violations',

@@ -6,7 +6,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { Context } from '../command.ts';
 import { text, UsageError } from '../params.ts';
-import { describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
+import { defaultLagTarget, describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
 import type { Lagging } from '../../../cluster/servers/lagging.ts';
 
 export const lagOption = text(
@@ -27,7 +27,7 @@ export function addLag(spec: ClusterSpec, given: string): ClusterSpec {
   return { ...spec, lagMs: Math.ceil(readLagMs(given)!) };
 }
 
-/** Returns a snapshot with the lag; null if none is asked for. Without a single leader, every node is late. */
+/** Returns a snapshot with the lag; null if none is asked for. */
 export async function startLag(
   { signal, progress, announce }: Context,
   client: ControlClient,
@@ -38,7 +38,7 @@ export async function startLag(
   progress('beginning the lag');
   const fault = {
     kind: 'lag',
-    target: 'leader' in descriptor.roles ? '@followers' : '@all',
+    target: defaultLagTarget(descriptor),
     delayMs,
   } as const;
   await client.request('fault', { fault, isStanding: true }, { signal });

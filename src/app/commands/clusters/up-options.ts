@@ -43,7 +43,11 @@ function orAsKept<T>(option: Option<T | null>, fallback: T): Option<T | null> {
 export const startOptions = {
   nodes: orAsKept(integer('N', 'the number of nodes', 1, maxNodes), startDefaults.nodes),
   mode: orAsKept(
-    choice('MODE', 'the replication protocol; CouchDB defaults to leaderless', modeNames),
+    choice(
+      'MODE',
+      `the replication mode: ${modeNames.join(', ')}; CouchDB defaults to leaderless`,
+      modeNames,
+    ),
     modeNames[0]!,
   ),
   engine: offerEngines(engineNames),

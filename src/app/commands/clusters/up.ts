@@ -45,6 +45,7 @@ export const upCommand = defineCommand({
   mainOptions: ['engine', 'nodes', 'mode', 'init', 'setup', 'lag', 'sync'],
   examples: [
     { run: 'replab up', does: 'start three nodes with asynchronous replication' },
+    { run: 'replab up -c t7 --mode leaderless', does: 'start three nodes with quorum reads and writes' },
     { run: 'replab up -c p1 --engine postgres --sync 1', does: 'start three real PostgreSQL servers' },
     {
       run: 'replab up -c t1 --nodes 5 --sync 1',
@@ -86,6 +87,7 @@ export const upCommand = defineCommand({
       json: jsonOf(launched),
       text: (style) => upText(launched, style),
       next: [
+        advise('watch', name),
         advise('put', name, ['x', '1']),
         advise(
           'get',

@@ -1,5 +1,10 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { snapshotToSelect, expandSelectors, selectorNames } from '../../../cluster/client/selectors.ts';
+import {
+  snapshotToSelect,
+  expandSelectors,
+  markSelectors,
+  selectorNames,
+} from '../../../cluster/client/selectors.ts';
 import { isClientEndpoint, type LinkEndpoint } from '../../../model/link-endpoint.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
@@ -67,7 +72,9 @@ export function faultCommand(spec: FaultCommand): Command {
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {
         const given = options as Readonly<Record<string, unknown>>;
-        const meant = markSelectors(args.target, regionNames(cluster.spec.regions));
+        // `ring` is the shape of a partition, even if a region has this name.
+        const meant =
+          args.target === 'ring' ? 'ring' : markSelectors(args.target, regionNames(cluster.spec.regions));
         const target = meant.includes('@')
           ? expandSelectors(meant, await snapshotToSelect([meant], cluster), context)
           : args.target;
@@ -111,15 +118,6 @@ export async function injectFault(cluster: ClusterConnection, asked: AskedFault)
       ].join('\n'),
     next: [advise('status', cluster.name), advise('heal', cluster.name, [answer.id])],
   };
-}
-
-/** Writes `all` and the names of regions as selectors. The shapes of a partition keep their meaning. */
-function markSelectors(target: string, regions: readonly string[]): string {
-  if (target === 'ring') return target;
-  return target.replaceAll(/(?<![^,/:]|@region:)(?!bridge:)[a-z][a-z0-9-]*(?![^,/:])/g, (word) => {
-    if (word === 'all') return '@all';
-    return regions.includes(word) ? `@region:${word}` : word;
-  });
 }
 
 /** Writes the options in the grammar of the fault: `--delay 50ms --both`. */

@@ -1,15 +1,16 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { snapshotToSelect, selectNodes } from '../../../cluster/client/selectors.ts';
+import { markSelectors, snapshotToSelect, selectNodes } from '../../../cluster/client/selectors.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { inAnyMode, nameEngines } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
 import { longestLagMs } from '../../../faults/lag.ts';
 import { parseDuration } from '../../../lib/duration.ts';
+import { regionNames } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type Context } from '../command.ts';
-import { flag, optional, required, withCompletion } from '../params.ts';
+import { flag, optional, withCompletion } from '../params.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
+import { defaultLagTarget, describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { forOption, injectFault, understandFault } from './fault-command.ts';
 
@@ -24,26 +25,35 @@ export const lagCommand = defineCommand({
     'A follower that restarts, or gets a new leader, first catches up and then lags again. `heal` removes the lag. `replab help fault-kinds` has the details.',
   ],
   args: {
-    nodes: withCompletion(nodeWords, required('NODES', '@followers, all, or nodes such as n2,n3')),
+    nodes: withCompletion(
+      nodeWords,
+      optional(
+        'NODES',
+        '@followers, all, or nodes such as n2,n3; the default is @followers, or all without a single leader',
+      ),
+    ),
     time: optional('DURATION', 'the replication lag, at most 1h'),
   },
   options: { pause: flag('apply no writes until the fault is healed'), ...forOption },
   effectCheck: () => ['faults'],
   // On etcd the delay has to grow first.
-  waitMs: ({ args }) => Math.min(parseDuration(args.time ?? '') ?? 0, longestLagMs),
+  waitMs: ({ args }) => Math.min(parseDuration(readArgs(args).time ?? '') ?? 0, longestLagMs),
   examples: [
-    { run: 'replab lag @followers 2s', does: 'make every follower lag by 2 s' },
+    { run: 'replab lag 2s', does: 'make every follower lag by 2 s' },
     { run: 'replab lag n2 --pause', does: 'pause replication on n2, which keeps serving stale reads' },
     { run: 'replab lag n3 500ms --for 10s', does: 'make n3 lag by 500 ms for ten seconds' },
   ],
-  run(context, { args: { nodes, time }, options }) {
-    if (parseDuration(nodes) !== null && time === null)
-      throw usageError('lag', `Name the nodes before the time, as in \`replab lag @followers ${nodes}\`.`);
+  run(context, { args, options }) {
+    const { nodes: named, time } = readArgs(args);
+    if (named === null && time === null && !options.pause)
+      throw usageError('lag', 'DURATION is missing, as in `replab lag 2s`.');
     if (time === '0' || parseDuration(time ?? '') === 0)
       throw usageError('lag', 'A lag must be longer than 0. To end a lag, run `replab heal`.');
     return withCluster(context, async (cluster) => {
-      const snapshot = await snapshotToSelect(followsRole(nodes, cluster) ? [] : [nodes], cluster);
-      const target = chooseTarget(nodes, cluster, snapshot, context);
+      const nodes = named ?? defaultLagTarget(cluster.kind.descriptor);
+      const selector = markSelectors(nodes, regionNames(cluster.spec.regions));
+      const snapshot = await snapshotToSelect(followsRole(selector, cluster) ? [] : [selector], cluster);
+      const target = chooseTarget(selector, cluster, snapshot, context);
       const words = [target, ...(time === null ? [] : [time]), ...(options.pause ? ['--pause'] : [])];
       const fault = understandFault('lag', words, nodes, cluster);
       const lagging = cluster.kind.lagging(cluster.spec.options);
@@ -59,6 +69,17 @@ export const lagCommand = defineCommand({
   },
 });
 
+interface LagArgs {
+  readonly nodes: string | null;
+  readonly time: string | null;
+}
+
+/** The parser takes the only word of `lag 2s` for the nodes. It is the time, because no name reads as a duration. */
+function readArgs({ nodes, time }: LagArgs): LagArgs {
+  const isTime = time === null && (nodes === '0' || parseDuration(nodes ?? '') !== null);
+  return isTime ? { nodes: null, time: nodes } : { nodes, time };
+}
+
 const followerWords = ['@followers', '@follower'];
 
 /** With one leader, such a lag needs no nodes: it applies to the role, which may be empty for now. */
@@ -72,7 +93,7 @@ function chooseTarget(
   snapshot: Snapshot,
   context: Context,
 ): string {
-  if (word === 'all' || word === '@all') return '@all';
+  if (word === '@all') return '@all';
   if (followsRole(word, cluster)) return '@followers';
   const nodes = selectNodes([word], snapshot, context);
   return followerWords.includes(word) ? '@followers' : nodes.join();

@@ -17,7 +17,7 @@ export const killCommand = nodeActionCommand({
   params: (given) => ({ process: given['process'] === true, wipe: given['wipe'] === true }),
   examples: [
     { run: 'replab kill n2', does: 'kill one node' },
-    { run: 'replab kill @leader', does: 'kill the leader' },
+    { run: 'replab kill leader', does: 'kill the leader' },
     { run: 'replab kill n3 --process', does: 'kill only the process: no messages or data are lost' },
     { run: 'replab kill n3 --wipe', does: 'kill the node and erase its disk' },
   ],

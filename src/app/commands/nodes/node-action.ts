@@ -4,7 +4,7 @@ import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { snapshotToSelect, selectNodes, selectorForms } from '../../../cluster/client/selectors.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import type { NodeState } from '../../../replication/status/observer.ts';
-import type { Snapshot } from '../../../model/snapshot.ts';
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { Methods, NodeAction } from '../../../cluster/control/message.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { count } from '../../../lib/text.ts';
@@ -40,12 +40,14 @@ interface ActionCommand {
   readonly besides?: string;
   /** The states of the nodes from which `@random` chooses. If absent, it chooses from the nodes that run. */
   readonly randomOf?: readonly NodeState[];
+  /** Makes NODE optional: the default is all nodes in the states of `randomOf`. `none` is the text if there is none. */
+  readonly byDefault?: { readonly none: string };
   /** The cluster may refuse writes after the action. The result then suggests commands that solve this. */
   readonly mayStopWrites?: true;
   next?(cluster: ClusterConnection, nodes: readonly NodeId[], remedies: readonly Advice[]): readonly Advice[];
 }
 
-const selectorsNote = `You can name nodes by:\n${selectorForms.map(([form, means]) => `  ${form.padEnd(18)}${means}`).join('\n')}`;
+const selectorsNote = `You can name nodes by:\n${selectorForms.map(([form, means]) => `  ${form.padEnd(18)}${means}`).join('\n')}\nThe @ is optional, unless a region has the same name.`;
 
 type ActionOptions = Pick<Methods['node']['params'], 'process' | 'wipe' | 'forMs'>;
 type Answer = Methods['node']['result'];
@@ -59,7 +61,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     args: {
       nodes: severalNodes(
         `nodes or selectors, such as n1, n1,n2, @leader, @followers, all${spec.besides ?? ''}`,
-        true,
+        spec.byDefault === undefined,
       ),
     },
     options: spec.options ?? {},
@@ -116,7 +118,10 @@ function meant(
   { rng }: Context,
 ): readonly NodeId[] {
   const { randomOf = ['running'] } = spec;
-  const chosen = selectNodes(words, snapshot, { rng, among: ({ state }) => randomOf.includes(state) });
+  const among = ({ state }: NodeView): boolean => randomOf.includes(state);
+  if (words.length === 0) return snapshot.nodes.filter(among).map(({ id }) => id);
+
+  const chosen = selectNodes(words, snapshot, { rng, among });
   if (spec.ofRunning !== true) return chosen;
   const named = words.flatMap((word) => word.split(','));
   const down = (id: NodeId): boolean =>
@@ -135,9 +140,8 @@ function actionText(
     const lost = lostInFlight > 0 ? style.caution(`; ${count(lostInFlight, 'message')} in flight lost`) : '';
     return `${id} ${doneText(spec, disk, options)}${lost}${unsyncedText(lostUnsynced, disk, style)}`;
   });
-  return [...(lines.length === 0 ? ['No node had to change.'] : lines), formatEventNumber(event, style)].join(
-    '\n',
-  );
+  const none = spec.byDefault?.none ?? 'No node had to change.';
+  return [...(lines.length === 0 ? [none] : lines), formatEventNumber(event, style)].join('\n');
 }
 
 function doneText(spec: ActionCommand, disk: string, { process, wipe, forMs }: ActionOptions): string {

@@ -9,11 +9,13 @@ export const startCommand = nodeActionCommand({
   ],
   examples: [
     { run: 'replab start n3', does: 'start one node' },
-    { run: 'replab start all', does: 'start every node that is down' },
+    { run: 'replab start', does: 'start every node that is down' },
   ],
   done: 'started',
   already: 'was already running',
   returns: true,
   randomOf: ['killed', 'stopped'],
+  byDefault: { none: 'No node is down.' },
+  besides: '; the default is all that are down',
   next: (cluster, _nodes, remedies) => [...remedies, adviseAfterReturn(cluster)],
 });

@@ -1,3 +1,4 @@
+import type { ModeDescriptor } from '../../../replication/mode.ts';
 import type { Lagging } from '../../../cluster/servers/lagging.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -27,4 +28,9 @@ export function listLagCaveats(
     ...(caveat === undefined || isPause ? [] : [caveat]),
     ...(waits ? [`With ${rule}, a write that needs a late node waits for it.`] : []),
   ];
+}
+
+/** The nodes that lag if the user names none: the followers of a single leader, and in the other modes every node. */
+export function defaultLagTarget({ roles }: ModeDescriptor): '@followers' | '@all' {
+  return 'leader' in roles ? '@followers' : '@all';
 }

@@ -1,5 +1,5 @@
 import { regionOfNode, type RegionsSnapshot } from '../../../modes/multi-leader/client/view.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
+import { markSelectors, selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { isNodeId, nodeList } from '../../../replication/node-id.ts';
@@ -15,10 +15,10 @@ export const regionOrNodeWords: Completes = wordFrom((known, before) =>
 /** The region that a word names: by its name, by one of its nodes, or by a selector. */
 export function selectRegion(word: string, snapshot: RegionsSnapshot, context: Context): RegionView {
   const { cluster, regions } = snapshot;
-  if (isNodeId(word) || word.startsWith('@'))
-    return regionOfNode(snapshot, selectNode(word, snapshot, context));
   const found = regions.find(({ name }) => name === word);
   if (found !== undefined) return found;
+  if (isNodeId(word) || markSelectors(word, []).startsWith('@'))
+    return regionOfNode(snapshot, selectNode(word, snapshot, context));
   throw new ReplabError('no-such-region', {
     cluster,
     region: word,
