@@ -1,26 +1,13 @@
-import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { codeBlocksOf } from '../house/markdown.ts';
 import { findSample } from '../house/samples.ts';
 import { missingLines, splitTranscript } from '../house/transcripts.ts';
-import { root } from '../support/root.ts';
-import { tempDir } from '../support/until.ts';
+import { installedClone } from './installed-clone.ts';
 import { shell } from './replab.ts';
 
 /** A reader needs longer for a line than the election timeout of 1.5 s, and the results must not depend on that. */
 const typing = 'sleep 2';
-
-/** A clone that is installed already. Its setup.sh is empty, so that no test replaces the files that the others run. */
-function installedClone(): string {
-  const clone = tempDir();
-  mkdirSync(join(clone, '.config'));
-  for (const file of ['package.json', '.config/demo.sh']) copyFileSync(join(root, file), join(clone, file));
-  writeFileSync(join(clone, '.config/setup.sh'), '');
-  symlinkSync(join(root, 'bin'), join(clone, 'bin'));
-  return clone;
-}
 
 test('the commands of the README work from top to bottom, at human speed', async () => {
   // The tour runs in course.test.ts, and the drill in package.test.ts.
@@ -41,7 +28,9 @@ test('the commands of the README work from top to bottom, at human speed', async
 
   const outputOf = (start: string): string | undefined =>
     stdout.split(/^>>> /m).find((part) => part.startsWith(start));
-  expect(outputOf('npm run demo')).toMatch(/^hello$[^]*^ {2}replab lab next --tour$/m);
+  expect(outputOf('npm run demo')).toMatch(
+    /^n1 killed[^]*^n2 leads epoch 2@n2$[^]*^ {2}replab lab next --tour$/m,
+  );
   for (const { line, shown } of byHand) expect(missingLines(shown, outputOf(line)!), stdout).toEqual([]);
   expect(await json('ls')).toMatchObject({ clusters: [] });
 });
