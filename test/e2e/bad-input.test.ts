@@ -43,7 +43,7 @@ const onCluster: readonly Case[] = [
     exit: 4,
     says: /@leader\.old matches no node now\.[^]*n1 leader, n2 follower/,
   },
-  { args: ['kill', 'leader'], exit: 3, says: /neither a node/ },
+  { args: ['kill', 'boss'], exit: 3, says: /neither a node/ },
   { args: ['isolate', 'n9'], exit: 4, says: /no node called n9/ },
   { args: ['isolate', 'n1,n2'], exit: 3, says: /is not a valid isolate/ },
   { args: ['partition', 'n1,n2'], exit: 3, says: /separates nothing/ },
