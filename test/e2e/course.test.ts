@@ -55,8 +55,8 @@ test('the tour passes over the other labs, and a reader who leaves `lab step` se
   expect(stdout).toContain(`You left ${courseLabs[1]} (lab 2 of ${courseLabs.length}).`);
 });
 
-test('the tour shows the picture of the README', { tags: 'commit' }, async () => {
-  const { shown } = splitTranscript(findSample('README.md', 'lab next --tour'))[0]!;
+test('the tour shows the picture of labs/README.md', { tags: 'commit' }, async () => {
+  const { shown } = splitTranscript(findSample('labs/README.md', 'lab next --tour'))[0]!;
   const watching = inTerminal(shell(), 'lab next --tour', { env: { CI: '' }, columns: 78, rows: 30 });
   const { terminal } = watching;
   await terminal.shows('Enter starts the cluster');

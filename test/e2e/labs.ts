@@ -37,7 +37,7 @@ export function kept(own: Shell): readonly string[] {
   return readdirSync(labsDir(own)).toSorted();
 }
 
-interface RunDocument {
+export interface RunDocument {
   readonly verdict: string;
   readonly exit: number;
   readonly labs: readonly {

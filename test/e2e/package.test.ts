@@ -1,8 +1,9 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { codeBlocksOf } from '../house/markdown.ts';
 import { expectSample, findSample } from '../house/samples.ts';
 import { splitTranscript } from '../house/transcripts.ts';
 import { installTools } from '../install/node-tools.ts';
@@ -90,6 +91,23 @@ describe.runIf(hasRegistry)('the installed package', () => {
     expect((await type(user, 'npm ls --global --all')).stdout).toMatch(/ mysql2@[^]* pg@/);
   });
 
+  test('runs the smoke test of the workflow in the README, without a database', async () => {
+    const [steps, ofGuide] = ['README.md', 'docs/ci.md'].map((page) =>
+      codeBlocksOf(page, 'yaml')[0]!.match(/(?<=- run: ).*?(?= *(?:#|$))/gm),
+    );
+    expect(ofGuide).toEqual(steps);
+    const [cwd, prefix] = [tempDir(), tempDir()];
+    cpSync(installed.tarball, join(cwd, 'vendor', basename(installed.tarball)));
+    const own = {
+      PATH: `${prefix}/bin:${PATH}`,
+      npm_config_prefix: prefix,
+      npm_config_prefer_offline: 'true',
+    };
+    const env = { ...shell().env, ...own, REPLAB_ENGINE_PATH: tempDir() };
+    for (const step of steps) await execa(step, { cwd, env, extendEnv: false, shell: true });
+    expect(readFileSync(join(cwd, 'smoke.xml'), 'utf8')).toMatch(/<testsuites .* failures="0" errors="0"/);
+  });
+
   test('is a library: the example project runs its own tests with it, and they are typed', async () => {
     const env = { ...shell().env, PATH };
     const { stdout } = await execa('npm', ['test'], { cwd: home, env, extendEnv: false });
@@ -99,7 +117,7 @@ describe.runIf(hasRegistry)('the installed package', () => {
     await execa(process.execPath, [tsc, '-p', home, ...typeRoots]);
   });
 
-  test('runs the first line of the README, whose drill on PostgreSQL fails as shown and passes with the fix', async ({
+  test('runs the example of the README, whose drill on PostgreSQL fails as shown and passes with the fix', async ({
     skip,
   }) => {
     if (!(await isEngineInstalled('postgres')) || !hasClients()) skip();
@@ -111,8 +129,7 @@ describe.runIf(hasRegistry)('the installed package', () => {
     expect(broken.exitCode, broken.all).toBe(1);
     // How soon the server recovers, and how many probes fail before, depends on the machine.
     const timing = [/(?<=recovered ).+; \d+ probes?(?= failed)/g];
-    expectSample('README.md', 'init --example', broken.stdout);
-    expectSample('README.md', '1 failure', broken.stdout, timing);
+    expectSample('README.md', 'init --example', broken.stdout, timing);
     expectSample('docs/drills.md', 'never recovered', broken.stdout, timing);
 
     const fixed = await inShell('cd orders && git apply fix.patch && replab drill --only stale-dns');

@@ -1,5 +1,6 @@
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { quoteWord } from '../../src/lib/shell-words.ts';
 import { codeBlocksOf } from '../house/markdown.ts';
 import { findSample } from '../house/samples.ts';
 import { missingLines, splitTranscript } from '../house/transcripts.ts';
@@ -10,11 +11,14 @@ import { shell } from './replab.ts';
 const typing = 'sleep 2';
 
 test('the commands of the README work from top to bottom, at human speed', async () => {
-  // The tour runs in course.test.ts, and the drill in package.test.ts.
-  const byHand = splitTranscript(findSample('README.md', '$ replab isolate n1'));
+  // The script runs in smoke.test.ts, and the workflow and the drill in package.test.ts.
+  const byHand = splitTranscript(findSample('README.md', '$ replab up --mode'));
   const install = codeBlocksOf('README.md', 'sh').join('').trimEnd().split('\n');
-  const lines = [...install, ...byHand.map(({ line }) => line)];
-  const script = lines.map((line) => `echo '>>> ${line}'\n${line}`).join(`\n${typing}\n`);
+  const lines = [...install, ...byHand.map(({ line }) => line), 'replab down'];
+  // Without a terminal, `watch` would print lines for ever.
+  const type = (line: string) =>
+    `echo ${quoteWord(`>>> ${line}`)}\n${line.replace('replab watch', '$& --once')}`;
+  const script = lines.map(type).join(`\n${typing}\n`);
   const { env, json } = shell();
   const { exitCode, stdout } = await execa('bash', ['-ec', `exec 2>&1\n${script}`], {
     cwd: installedClone(),
@@ -32,5 +36,6 @@ test('the commands of the README work from top to bottom, at human speed', async
     /^n1 killed[^]*^n2 leads epoch 2@n2$[^]*^ {2}replab lab next --tour$/m,
   );
   for (const { line, shown } of byHand) expect(missingLines(shown, outputOf(line)!), stdout).toEqual([]);
+  expect(outputOf('replab watch')).toMatch(/1 .*write.* lost/);
   expect(await json('ls')).toMatchObject({ clusters: [] });
 });

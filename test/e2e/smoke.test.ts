@@ -1,22 +1,24 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { codeBlocksOf } from '../house/markdown.ts';
+import { expectSample } from '../house/samples.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
-import { kept } from './labs.ts';
-import { shell } from './replab.ts';
+import { kept, type RunDocument } from './labs.ts';
+import { shell, type RunOptions, type Shell } from './replab.ts';
 
 const modes = ['single-leader', 'multi-leader', 'leaderless'];
 
-async function runJson(own, words, options) {
+async function runJson(own: Shell, words: readonly string[], options?: RunOptions) {
   const { exit, stdout, stderr } = await own.run([...words, '--json'], options);
-  const { labs } = JSON.parse(stdout);
+  const { labs } = JSON.parse(stdout) as RunDocument;
   const failures = labs.flatMap(({ steps }) => steps.filter(({ verdict }) => verdict !== 'passed'));
   return { exit, labs, failures, stderr };
 }
 
-async function expectNothingLeft(own) {
+async function expectNothingLeft(own: Shell) {
   expect(kept(own)).toEqual([]);
   expect((await own.run(['doctor', '--expect-clean'])).exit).toBe(0);
 }
@@ -25,8 +27,10 @@ describe('smoke', () => {
   test('passes in all modes, prints a line for each step, writes JUnit, and leaves nothing', async () => {
     const own = shell();
     const junit = join(tempDir(), 'smoke.xml');
-    const { exit, stdout } = await own.run(['smoke', '--junit', junit]);
+    const { exit, stdout } = await own.run(['smoke', '--junit', junit, '--seed', '7']);
     expect(exit, stdout).toBe(0);
+    // A step of less than 10 ms has no duration.
+    expectSample('docs/ci.md', 'replab smoke', stdout, [/ +\d+ms$/gm]);
     expect(stdout.match(/(?<=^passed {2})[\w-]+/gm)).toEqual(modes);
     for (const step of ['kill', 'partition', 'heal', 'diff'])
       expect(stdout.match(new RegExp(`^ {2}ok +\\d+ +${step}\\b`, 'gm')).length).toBeGreaterThanOrEqual(3);
@@ -81,6 +85,16 @@ describe('smoke', () => {
     expect((await shell().run(['smoke', '--engine', 'redis', '--junit', junit], { env })).exit).toBe(7);
     expect(readFileSync(junit, 'utf8')).toContain('errors="1"');
   });
+});
+
+test('the script of the README and the manual passes as shown', async () => {
+  const cwd = tempDir();
+  const [script] = codeBlocksOf('README.md', 'plain');
+  expect(codeBlocksOf('docs/writing-labs.md', 'plain')[0]).toBe(script);
+  writeFileSync(join(cwd, 'crash.replab'), script);
+  const { exit, stdout } = await shell().run(['lab', 'run', 'crash.replab', '--ci', '--seed', '7'], { cwd });
+  expect(exit, stdout).toBe(0);
+  expectSample('docs/writing-labs.md', 'crash.replab', stdout, [/ +\d+ms$/gm]);
 });
 
 test('a folder of scripts is a test suite, with the line of each failure and mistake', async () => {

@@ -20,15 +20,15 @@ describe('the README', () => {
     expect(lines.length).toBeLessThanOrEqual(125);
   });
 
-  test('shows a picture, and how to install, test, learn and drill, in its first 24 lines', () => {
-    const screen = lines.slice(0, 24).join('\n');
+  test('shows how to install, a picture, and how to break a cluster, in its first 26 lines', () => {
+    const screen = lines.slice(0, 26).join('\n');
     const parts = [
       '](docs/dashboard.svg)',
       'npm run demo',
-      'npm test',
-      'lab next',
-      'replab init',
-      'replab drill',
+      'replab up --mode',
+      'replab partition',
+      'replab kill',
+      'replab watch',
     ];
     for (const part of parts) expect(screen).toContain(part);
   });

@@ -48,7 +48,7 @@ describe('route', () => {
     ['Server_Settings', /^#+ The settings that replab changes$/m],
     ['comparing', /^## What `diff` compares$/m],
     ['pages', /^# HTML reports/],
-    ['labs', /^# Write a lab /],
+    ['labs', /^# Write a script or a lab/],
     ['redis-server', /^# Redis or Valkey as the engine$/m],
   ] as const)('help %s has the content that a release had there', ([name, content]) => {
     expect(route(['help', name])).toMatchObject({ topic: { text: expect.stringMatching(content) } });

@@ -162,7 +162,7 @@ describe('a lab', () => {
 });
 
 describe('a file of commands is a lab:', () => {
-  const linesOf = (text, engine) =>
+  const linesOf = (text: string, engine?: string) =>
     blocksOf(readLab('s', 's', text, engine)).flatMap(({ commands }) =>
       commands.map(({ line, text: typed }) => `${line} ${typed}`),
     );
