@@ -40,7 +40,7 @@ const steps: readonly (readonly [line: string, condition?: string])[] = [
 const warmUpFrames = 52;
 /** The commands of the dashboard's animation, each with the number of frames after it. */
 const busySteps: readonly (readonly [line: string, frames: number])[] = [
-  ['load register --read follower --background', warmUpFrames + 4],
+  ['load --read follower --background', warmUpFrames + 4],
   ['isolate n3', 8],
   ['heal', 3],
   ['kill n1', 3],
@@ -56,6 +56,9 @@ try {
   await replab('up --election-timeout 1h');
   const target = { cluster: null, root: join(stateHome, 'replab') };
   drawBoxes(await withCluster(target, playSteps));
+  // A new cluster begins with epoch 1, as that of a new user does.
+  await replab('down');
+  await replab('up --election-timeout 1h');
   drawDashboard(await withCluster(target, playBusySteps));
   await drawPlayground();
   await replab('lab run split-brain --ci --report docs/scene.svg');
@@ -135,7 +138,6 @@ async function playSteps(cluster: ClusterConnection): Promise<readonly TimedScre
  * isolated follower stops. With a later snapshot, that follower may be "not compared" until the fault ends.
  */
 async function playBusySteps(cluster: ClusterConnection): Promise<readonly TimedScreen[]> {
-  await replab('reset');
   const model = await openScreen(cluster);
   const from = model.seen.whole;
   const followed = follow(cluster, from, frameMs, {
