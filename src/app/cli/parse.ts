@@ -184,6 +184,8 @@ function describeMistake(
       const takes = Object.values(command.args).map(({ placeholder }) => placeholder);
       const words = given.join(', ');
       if (takes[0] === 'STATEMENTS') return `Put all of the SQL in one pair of quotes; you gave: ${words}.`;
+      if (takes[0] === 'EXPRESSION')
+        return `Put the whole expression in single quotes, as in \`expect 'last.value = "1"'\`; you gave: ${words}.`;
       const what = takes.length === 0 ? 'no arguments' : `only ${takes.join(' and ')}`;
       return `${command.name} takes ${what}; you gave: ${words}.${didYouMean(meantByExtra(command, given))}`;
     }

@@ -44,11 +44,18 @@ export function parse(text: string): Node {
   } catch (error) {
     // JSONata's parser has no limit of its own, and overflows the stack.
     if (!(error instanceof RangeError))
-      throw new ExpressionError(describeJsonataError(error), { cause: error });
+      throw new ExpressionError(explainSyntaxError(text, error), { cause: error });
   }
   throw new ExpressionError(
     `it is nested too deeply. ${describeDepth(limit)}, and each operator in a chain is one`,
   );
+}
+
+/** For the operators of other languages, JSONata's own message names only the character at which it has stopped. */
+function explainSyntaxError(text: string, error: unknown): string {
+  const [foreign] = /===?|&&|\|\|/.exec(text.replaceAll(/"[^"]*"|'[^']*'/g, '')) ?? [];
+  if (foreign === undefined) return describeJsonataError(error).replace(/\.$/, '');
+  return `there is no operator ${foreign}; the operators are =, !=, <, >, and, or`;
 }
 
 function listChildren(node: object): readonly object[] {

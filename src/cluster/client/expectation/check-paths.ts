@@ -109,9 +109,12 @@ function fieldOf(shape: ValueShape, name: string): ValueShape {
     case 'object': {
       const field = Object.hasOwn(shape.fields, name) ? shape.fields[name] : undefined;
       if (field !== undefined) return field;
-      throw new ExpressionError(
-        `there is no field "${name}" here; the fields are ${Object.keys(shape.fields).join(', ')}`,
-      );
+      const last = shape.fields['last'];
+      const isOfLast = last?.kind === 'object' && Object.hasOwn(last.fields, name);
+      const advice = isOfLast
+        ? `for the result of the previous command, write last.${name}`
+        : `the fields are ${Object.keys(shape.fields).join(', ')}`;
+      throw new ExpressionError(`there is no field "${name}" here; ${advice}`);
     }
     case 'scalar':
       throw new ExpressionError(`"${name}" is not a field, because the value before it is a ${shape.type}`);
@@ -122,11 +125,20 @@ function fieldOf(shape: ValueShape, name: string): ValueShape {
 
 function inferBinary(node: Node, scope: Scope): ValueShape {
   const left = infer(node.lhs as Node, scope);
+  if (left.kind === 'scalar' && left.type === 'string') checkQuoted(node.rhs!, scope);
   const right = infer(node.rhs!, scope);
   const operator = String(node.value);
   checkComparison(operator, left, node.lhs as Node, right, node.rhs!);
   if (operator === '&') return scalar('string');
   return scalar('+-*/%..'.includes(operator) ? 'number' : 'boolean');
+}
+
+/** Throws for the right side of `role = leader`: JSONata takes a bare word for a field. */
+function checkQuoted({ steps = [] }: Node, { context }: Scope): void {
+  if (steps.length !== 1 || steps[0]!.type !== 'name' || context.kind !== 'object') return;
+  const word = String(steps[0]!.value);
+  if (!Object.hasOwn(context.fields, word))
+    throw new ExpressionError(`there is no field ${word} here; if it is a string, write "${word}"`);
 }
 
 function inferUnary(node: Node, scope: Scope): ValueShape {
@@ -306,8 +318,10 @@ function checkComparison(
   if (left.kind !== 'scalar' || right.kind !== 'scalar') return;
   const types = [left.type, right.type];
   if (!types.includes('any') && !types.includes('null') && left.type !== right.type) {
+    const advice =
+      rightNode.type === 'number' && left.type === 'string' ? `: write "${String(rightNode.value)}"` : '';
     throw new ExpressionError(
-      `"${operator}" compares a ${left.type} with a ${right.type}, which is never true`,
+      `"${operator}" compares a ${left.type} with a ${right.type}, which is never true${advice}`,
     );
   }
   checkMember(left.values, rightNode);

@@ -30,6 +30,9 @@ interface Part {
  * true nor false. (JSONata alone would say that null differs from everything.) `and`, `or` and `$not` combine the
  * values by Kleene's tables, so the known parts can still decide the result. Only a comparison with a literal `null` is
  * true or false in this case too, because it asks for a missing value.
+ *
+ * A read that has found no key also has the value null, but that is known: after a lost write, `last.value = "1"` is
+ * false. `last.value != "old"` stays unknown, so that a lost key does not pass for a fresh read.
  */
 export async function judgeExpression(
   root: Node,
@@ -102,6 +105,7 @@ async function judgeComparison(part: Part, source: string, input: unknown): Prom
   const operator = String(part.node.value);
   const sides = sidesOf(part);
   const operands: Operand[] = [];
+  let hasMissingKey = false;
   for (const [i, side] of sides.entries()) {
     if (isLiteral(side.node)) continue;
     const text = source.slice(side.from, side.to).trim();
@@ -109,9 +113,12 @@ async function judgeComparison(part: Part, source: string, input: unknown): Prom
     if (!evaluated.ok) return { truth: null, operands, unknown: `${text}: ${evaluated.reason}` };
     operands.push({ text, value: evaluated.value ?? null });
     const emptyList = operator === 'in' && i === 1 && evaluated.value === undefined;
-    if (isMissing(evaluated.value) && !emptyList && !asksForNull(sides[1 - i]!.node)) {
-      return { truth: null, operands, unknown: `${text} is not known` };
-    }
+    if (!isMissing(evaluated.value) || emptyList || asksForNull(sides[1 - i]!.node)) continue;
+
+    // A missing key differs from each value. Two missing keys have no values to compare.
+    const isDecidable = operator === '=' && !hasMissingKey && (await isValueOfMissingKey(side, input));
+    if (!isDecidable) return { truth: null, operands, unknown: `${text} is not known` };
+    hasMissingKey = true;
   }
   const listed = operands.find((one) => Array.isArray(one.value));
   if (listed !== undefined && operator !== 'in' && !(operands.length === 2 || sides.some(isListLiteral))) {
@@ -125,6 +132,17 @@ async function judgeComparison(part: Part, source: string, input: unknown): Prom
   const evaluated = await evaluate(withBefore(part), input);
   if (!evaluated.ok) return { truth: null, operands, unknown: evaluated.reason };
   return { truth: evaluated.value === true, operands, unknown: null };
+}
+
+/** Whether the part is `READ.value`, where READ is the result of a `get` that has found no key. */
+async function isValueOfMissingKey(part: Part, input: unknown): Promise<boolean> {
+  const { steps = [] } = part.node;
+  if (steps.length < 2 || steps.at(-1)!.value !== 'value') return false;
+  const read = await evaluate(
+    withBefore({ ...part, node: { ...part.node, steps: steps.slice(0, -1) } }),
+    input,
+  );
+  return read.ok && (read.value as { readonly found?: unknown } | null | undefined)?.found === false;
 }
 
 async function judgeLeaf(part: Part, source: string, input: unknown): Promise<ExpectationVerdict> {
