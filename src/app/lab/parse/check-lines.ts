@@ -3,7 +3,7 @@ import { faultyLab, type FaultyLab, type Opened } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';
 import { MistakeList } from './mistake.ts';
 import { findClusterName, findFirstCluster } from '../run/named-clusters.ts';
-import { isProgramCommand } from '../../commands/shared/program-commands.ts';
+import { innerOf, lineRefusal } from './line-refusal.ts';
 
 /** Says why a command line is not valid; null if it is valid. */
 export type LineFault = (words: readonly string[]) => Promise<string | null>;
@@ -41,42 +41,22 @@ async function checkLines(lab: Lab, lineFault: LineFault, mistakes: MistakeList)
   ]);
   for (const command of [...ofBlocks, ...ofTasks]) {
     if (mistakes.isFull) return;
-    const fault =
-      (await findLineFault(command.words, lineFault)) ??
-      (ofBlocks.has(command) ? findForeignFault(lab, command) : null);
-    if (fault !== null) mistakes.add(command.line, fault);
+    const detail =
+      (await findLineMistake(command.words, lineFault)) ??
+      (ofBlocks.has(command) ? findFaultInOtherCluster(lab, command) : null);
+    if (detail !== null) mistakes.add(command.line, detail);
   }
 }
 
-/** Commands that a lab cannot run: it has a cluster already, and the others wait for keys or print only text. */
-const refusedCommands = ['lab', 'smoke', 'shell', 'watch', 'completion', 'help'];
-
-/** Says why a lab cannot run a valid command line; null if it can. */
-export function lineRefusal(words: readonly string[]): string | null {
-  const [name = ''] = words;
-  if (name === 'expect-exit') return lineRefusal(innerOf(words));
-  if (name === 'up' && words.includes('--foreground'))
-    return '`up --foreground` never ends; `up` alone ends with the lab.';
-  if (isProgramCommand(name) || (name === 'up' && words.some((word) => /^--setup(?:=|$)/.test(word))))
-    return `A lab cannot use \`${name === 'up' ? '--setup' : name}\`, because it starts a program.`;
-  if (words.includes('--follow')) return '`--follow` never ends.';
-  return refusedCommands.includes(name) ? `A lab cannot run \`${name}\`.` : null;
-}
-
-async function findLineFault(words: readonly string[], lineFault: LineFault): Promise<string | null> {
+async function findLineMistake(words: readonly string[], lineFault: LineFault): Promise<string | null> {
   const inner = words[0] === 'expect-exit' ? innerOf(words) : null;
   return lineRefusal(words) ?? (await lineFault(words)) ?? (inner === null ? null : await lineFault(inner));
 }
 
 /** A run reads the hits of faults only from its first cluster. */
-function findForeignFault(lab: Lab, { words }: CommandLine): string | null {
+function findFaultInOtherCluster(lab: Lab, { words }: CommandLine): string | null {
   const name = findClusterName(words);
   const isForeign =
     Object.hasOwn(faultKinds, words[0] ?? '') && name !== null && name !== findFirstCluster(lab);
   return isForeign ? `A lab can use \`${words[0]}\` only in its first cluster, not in ${name}.` : null;
-}
-
-/** The command line inside `expect-exit`. */
-function innerOf(words: readonly string[]): readonly string[] {
-  return words.slice(words[2] === '--' ? 3 : 2);
 }

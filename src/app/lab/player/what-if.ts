@@ -1,5 +1,5 @@
 import type { Observation } from '../../observe/observation.ts';
-import { lineRefusal } from '../parse/check-lines.ts';
+import { lineRefusal } from '../parse/line-refusal.ts';
 import { onlyLooks, type AnswerLine } from '../exercises/answer-lines.ts';
 import type { LabPlayerSettings } from './lab-player.ts';
 import { readTypedLine } from '../run/lab-run.ts';

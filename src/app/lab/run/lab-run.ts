@@ -38,7 +38,7 @@ import type { ModeFields } from '../../../replication/status/observer.ts';
 import { findKind } from '../../../engines/engines.ts';
 import { resolveOptionPath } from '../../commands/shared/mode-options.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
-import { lineRefusal } from '../parse/check-lines.ts';
+import { lineRefusal } from '../parse/line-refusal.ts';
 import { respellNames } from '../../commands/line-names.ts';
 import { withPasted } from '../../../lib/pasted.ts';
 import { readEvent, type StoredEvent } from '../../../model/event.ts';
