@@ -3,6 +3,8 @@ import { faultyLab, type FaultyLab, type Opened } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';
 import { MistakeList } from './mistake.ts';
 import { findClusterName, findFirstCluster } from '../run/named-clusters.ts';
+import { findExpressionMistake } from './lab-syntax.ts';
+import { listExpressionWords } from './saved-names.ts';
 import { innerOf, lineRefusal } from './line-refusal.ts';
 
 /** Says why a command line is not valid; null if it is valid. */
@@ -43,7 +45,7 @@ async function checkLines(lab: Lab, lineFault: LineFault, mistakes: MistakeList)
     if (mistakes.isFull) return;
     const detail =
       (await findLineMistake(command.words, lineFault)) ??
-      (ofBlocks.has(command) ? findFaultInOtherCluster(lab, command) : null);
+      (ofBlocks.has(command) ? (findFaultInOtherCluster(lab, command) ?? findBadExpectation(command)) : null);
     if (detail !== null) mistakes.add(command.line, detail);
   }
 }
@@ -51,6 +53,11 @@ async function checkLines(lab: Lab, lineFault: LineFault, mistakes: MistakeList)
 async function findLineMistake(words: readonly string[], lineFault: LineFault): Promise<string | null> {
   const inner = words[0] === 'expect-exit' ? innerOf(words) : null;
   return lineRefusal(words) ?? (await lineFault(words)) ?? (inner === null ? null : await lineFault(inner));
+}
+
+function findBadExpectation(command: CommandLine): string | null {
+  const words = listExpressionWords(command);
+  return words.length === 1 ? findExpressionMistake(words[0]!) : null;
 }
 
 /** A run reads the hits of faults only from its first cluster. */

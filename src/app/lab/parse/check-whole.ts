@@ -3,6 +3,7 @@
  * belongs could be read, so a rule keeps quiet if they have a mistake.
  */
 import { chaptersOf, listPlainExplanations, type LabPart, type Section } from '../lab.ts';
+import { commandInTextAdvice, findCommandsInText } from './commands-in-text.ts';
 import type { MistakeList } from './mistake.ts';
 
 type BlockPart = Extract<LabPart, { kind: 'block' }>;
@@ -26,9 +27,14 @@ export function checkWhole(sections: readonly Section[], hasFront: boolean, mist
   if (first !== undefined && first.words[0] !== 'up' && !mistakes.hasAnyIn(bodyLine, first.line))
     mistakes.add(first.line, 'The first command of a lab is `up`: it runs on a cluster of its own.');
 
+  // The releases run labs with marks, whose text may show any command.
+  const hasMarks = blocks.some(({ block }) => block.mark !== 'set-up');
+  if (first !== undefined && !hasMarks)
+    for (const line of findCommandsInText(sections)) mistakes.add(line, commandInTextAdvice);
+
   if (!isAllRead) return;
   if (first === undefined) checkWithoutCommands(sections, hasFront, mistakes);
-  else if (blocks.some(({ block }) => block.mark !== 'set-up')) checkMarks(blocks, mistakes);
+  else if (hasMarks) checkMarks(blocks, mistakes);
 }
 
 /**
@@ -46,7 +52,7 @@ function checkWithoutCommands(all: readonly Section[], hasFront: boolean, mistak
   if (hasFront && asksReader && needsRun === undefined) return;
   mistakes.add(
     needsRun?.line ?? 1,
-    'There is no block of commands. Put them between a line ` ```replab ` and a line ` ``` `.',
+    'There is no block of commands. Put them between a line ` ```replab ` and a line ` ``` `, outside lists and quotations.',
   );
 }
 

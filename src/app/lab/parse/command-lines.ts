@@ -8,7 +8,7 @@ import { withPasted } from '../../../lib/pasted.ts';
 
 /** Lines that the author of a shell script writes out of habit, and what a lab has instead. */
 const shellHabits: readonly (readonly [line: RegExp, advice: string])[] = [
-  [/^\s*sleep\s/, 'Wait for a condition instead: `wait caught-up`, or `expect … --within 10s`.'],
+  [/^\s*(sleep\s|wait\s+\d)/, 'It does not sleep, but waits for a condition, such as `wait caught-up`.'],
   [/^\s*set -[euxo]+(\s|$)/, 'It stops at the first command that fails, so leave this line out.'],
   [/^\s*(export|unset) REPLAB_CLUSTER\b/, 'It has a cluster of its own, so leave this line out.'],
 ];
@@ -51,19 +51,20 @@ export function readCommandLines(
     // Between two words, the indent of a continued line would only be a gap in the middle of the command.
     const isBetweenWords = /[^\\] $/.test(typed) && splitWords(typed).type === 'words';
     const joined = typed + (isBetweenWords ? one.trimStart() : one);
-    const goesOn = /(?:^|[^\\])(?:\\\\)*\\$/.test(joined);
+    const split = splitWords(joined);
+    // A backslash at the end of a comment continues nothing.
+    const goesOn = split.type !== 'words' && /(?:^|[^\\])(?:\\\\)*\\$/.test(joined);
     if (goesOn && i + 1 < lines.length) {
       typed = joined.slice(0, -1);
       continue;
     }
-    const split = splitWords(joined);
     if (split.type === 'open' && i + 1 < lines.length) {
       typed = `${joined}\n`;
       continue;
     }
     const habit = shellHabits.find(([line]) => line.test(joined));
     if (habit !== undefined) {
-      mistakes.add(began, `A lab is no shell script. ${habit[1]}`);
+      mistakes.add(began, `A lab is not a shell script. ${habit[1]}`);
     } else if (split.type === 'open') {
       mistakes.add(began, `A ${openText(split.waitsFor)} is not closed in this block.`);
     } else if (split.type === 'operator') {

@@ -1,6 +1,7 @@
-/** Reads the Markdown and YAML of a lab within the limit of nesting, because their parsers recurse. */
+/** Reads the Markdown, YAML and expressions of a lab within the limit of nesting, because their parsers recurse. */
 import { Lexer, type Token, type Tokens, type TokensList } from 'marked';
 import { isScalar } from 'yaml';
+import { ExpressionError, parse } from '../../../cluster/client/expectation/ast.ts';
 import { computeWithin } from '../../../cluster/os/time-limit.ts';
 import { parseYaml, type ParsedYaml } from '../../../cluster/user-files/parse-yaml.ts';
 import { describeDepth, inputLimits, maxComputeMs } from '../../../lib/input-limits.ts';
@@ -72,6 +73,18 @@ export function checkFenceClosed(file: string, line: number, { lang = '', raw, t
   const hasNextSection = !raw.trimEnd().endsWith(fence) && /\n\n## .*\n\n/.test(text);
   if (hasNextBlock || hasNextSection)
     throw mistake(file, line, `This block is not closed. Add a line with ${fence} at its end.`);
+}
+
+/** Says why the syntax of an expression is not valid; null if it is. Only the run can check its fields. */
+export function findExpressionMistake(expression: string): string | null {
+  try {
+    parse(expression);
+    return null;
+  } catch (error) {
+    if (!(error instanceof ExpressionError)) throw error;
+    const shown = expression.length > 200 ? `${expression.slice(0, 60)}…` : expression;
+    return `\`${shown}\` is no expression: ${error.message}.`;
+  }
 }
 
 /** Removes the title of the lab from the start of a text, for a screen or a page that shows it elsewhere. */

@@ -4,6 +4,8 @@
  *     replab: failover.replab:2 is not valid.
  *       why: > means nothing here: quote it. A line is one command.
  *       also: line 5: There is no command "helth". Did you mean heal?
+ *
+ * The error has its `MistakeList` as the cause. So `checkEach`, which checks the command lines later, can add to the list.
  */
 import { hasErrorCode, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Lab } from '../lab.ts';

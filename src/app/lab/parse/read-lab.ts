@@ -10,14 +10,13 @@
  * heading begins a section: prose, a question, its explanation or a task. Front matter is optional.
  */
 import type { Token, Tokens } from 'marked';
-import { ExpressionError, parse } from '../../../cluster/client/expectation/ast.ts';
 import { withTightHeap } from '../../../cluster/user-files/tight-heap.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { findEngineOf } from '../../commands/shared/engine-names.ts';
 import { checkWhole } from './check-whole.ts';
 import { readCommandLines } from './command-lines.ts';
 import { readTasks, taskHeading } from '../exercises/read-tasks.ts';
-import { checkFenceClosed, lexMarkdown } from './lab-syntax.ts';
+import { checkFenceClosed, findExpressionMistake, lexMarkdown } from './lab-syntax.ts';
 import { findNamedEngine, putOnEngine, readBlockEngines } from './on-engine.ts';
 import { readFront, type Front } from './front-matter.ts';
 import {
@@ -36,12 +35,15 @@ import { placeholdersIn } from './placeholders.ts';
 
 const language = 'replab';
 
-/** Without front matter, these blocks have commands too, so that no command of a script is silently taken for prose. */
+/** Without front matter, these blocks have commands too. With it they are text, as in the releases. */
 const shellLanguages = new Set(['', 'sh', 'bash', 'shell']);
 
 const openingFence = /^ {0,3}(`{3,}|~{3,})/;
 
-/** A text with a fence or a question is Markdown, whatever its file is called. In a script, `#` begins a comment. */
+/**
+ * A text with a fence or a question is Markdown, whatever its file is called. Other headings prove nothing, because `#`
+ * begins a comment in a script. `Predict` may also be a heading that is underlined, and so has no `##`.
+ */
 const markdownLine = /^ {0,3}(```|~~~|(## +)?predict\b)/im;
 
 /** An answer, and the expression that makes it the right one. */
@@ -142,7 +144,7 @@ class BodyReader {
         sections.push({ heading: text, kind: kindOf(text), line, parts: [] });
       } else if (token.type !== 'space') {
         if (token.type === 'code') checkFenceClosed(this.file, line, token as Tokens.Code);
-        this.mistakes.attempt(this.add.bind(this, sections.at(-1)!, token, line, condition));
+        this.add(sections.at(-1)!, token, line, condition);
         condition = null;
       }
       line += token.raw.split('\n').length - 1;
@@ -160,7 +162,12 @@ class BodyReader {
       this.mistakes.add(line, '`<!-- if … -->` stands above a paragraph under "Explain".');
   }
 
+  /** A mistake in one token does not stop the others. */
   private add(section: OpenSection, token: Token, line: number, condition: string | null): void {
+    this.mistakes.attempt(() => this.addOrThrow(section, token, line, condition));
+  }
+
+  private addOrThrow(section: OpenSection, token: Token, line: number, condition: string | null): void {
     // `readTasks` reads the blocks of a task.
     if (token.type === 'code' && section.kind !== 'task') {
       const block = this.block(token as Tokens.Code, section, line);
@@ -169,7 +176,7 @@ class BodyReader {
           throw mistake(
             this.file,
             line,
-            `Commands stand in a section of their own, not under "${section.heading}".`,
+            `Commands stand in a section of their own, not under "${section.heading}". Add a heading such as \`## Try it\` above this block.`,
           );
         }
         if (block !== 'for-others') section.parts.push({ kind: 'block', line, block });
@@ -277,13 +284,8 @@ class BodyReader {
   }
 
   checkExpression(expression: string, line: number): void {
-    try {
-      parse(expression);
-    } catch (error) {
-      if (!(error instanceof ExpressionError)) throw error;
-      const shown = expression.length > 200 ? `${expression.slice(0, 60)}…` : expression;
-      this.mistakes.add(line, `\`${shown}\` is no expression: ${error.message}.`);
-    }
+    const detail = findExpressionMistake(expression);
+    if (detail !== null) this.mistakes.add(line, detail);
   }
 }
 

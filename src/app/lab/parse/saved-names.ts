@@ -12,12 +12,17 @@ export function keptNames({ words }: CommandLine): readonly string[] {
 
 const optionsWithValue = new Set(['-c', '--cluster', '--within', '--from', '--timeout', '--seed', '--save']);
 
-/** The saved results and the fields of the cluster that an `expect` command reads; none for other commands. */
-export function listCheckedFields({ words }: CommandLine): readonly string[] {
+/** The words of an `expect` command that are not options; none for other commands. */
+export function listExpressionWords({ words }: CommandLine): readonly string[] {
   if (words[0] !== 'expect') return [];
-  return words
-    .filter((word, i) => i > 0 && !/^--?[a-z][\w-]*(=|$)/.test(word) && !optionsWithValue.has(words[i - 1]!))
-    .flatMap(fieldsInWord);
+  return words.filter(
+    (word, i) => i > 0 && !/^--?[a-z][\w-]*(=|$)/.test(word) && !optionsWithValue.has(words[i - 1]!),
+  );
+}
+
+/** The saved results and the fields of the cluster that an `expect` command reads; none for other commands. */
+export function listCheckedFields(command: CommandLine): readonly string[] {
+  return listExpressionWords(command).flatMap(fieldsInWord);
 }
 
 /** An expression that is not valid reads nothing. */

@@ -93,7 +93,7 @@ export interface JudgedQuestion {
   readonly step: LabStep;
 }
 
-const negationDefied = 'The command succeeded, but `!` expects it to fail.';
+const unexpectedSuccess = 'The command succeeded, but `!` expects it to fail.';
 
 /** Runs one lab on its own cluster, which `close` takes down. */
 export class LabRun {
@@ -140,7 +140,7 @@ export class LabRun {
     if (detour !== null) this.#faults.recordDetour(detour, (await this.#readSnapshot())?.links ?? []);
     this.#keepSaved();
     const verdict = isThin(invoked.document) ? 'inconclusive' : verdictOfExit(invoked.exit, line.negated);
-    const hasDefiedNegation = line.negated && verdict === 'failed';
+    const succeededUnexpectedly = line.negated && verdict === 'failed';
     const output = { said: outputOf(invoked, this.runDir.dir), ...briefOutputOf(invoked, this.runDir.dir) };
     return this.#transcript.addCommand({
       kind: 'command',
@@ -152,7 +152,7 @@ export class LabRun {
       exit: invoked.exit,
       event: eventOf(invoked.document),
       ms,
-      ...(hasDefiedNegation ? { said: `${negationDefied}\n${output.said}`.trimEnd() } : output),
+      ...(succeededUnexpectedly ? { said: `${unexpectedSuccess}\n${output.said}`.trimEnd() } : output),
       document: invoked.document,
       ...this.#busy.noteOn(verdict, listCheckedFields(line)),
     });
@@ -303,7 +303,8 @@ export class LabRun {
     const named = ['-c', cluster, '--seed', String(seed), ...own];
     if (isOfLab && own[0] === 'down' && !own.includes('--keep'))
       this.runDir.collectFormer(named[named.lastIndexOf('-c') + 1]!);
-    return invoke(named, { root, last: this.#last, bound: true });
+    // With `promptCluster`, the advice of an error has no `-c`, so it can be copied into the lab.
+    return invoke(named, { root, last: this.#last, bound: true, promptCluster: cluster });
   }
 
   /** Keeps saved results in memory, because a lab may take its cluster down and use them afterwards. */

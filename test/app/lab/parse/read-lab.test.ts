@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
 import { blocksOf, chaptersOf, type Lab } from '../../../../src/app/lab/lab.ts';
+import { noteSkippedParts } from '../../../../src/app/lab/output/skipped.ts';
+import { planLab } from '../../../../src/app/lab/player/plan-screens.ts';
 import { readLab } from '../../../../src/app/lab/parse/read-lab.ts';
 
 const front = [
@@ -177,13 +179,39 @@ describe('a file of commands is a lab:', () => {
     ],
     ['beside output', '```sh\nup\n```\n```text\nc1 is up\n```', ['2 up']],
     ['below front matter', '---\nengines: [redis]\n---\nup', ['4 up --engine redis']],
+    ['with a backslash in a comment', 'up # a \\\nheal', ['1 up', '2 heal']],
     [
-      'with front matter, a block of sh is prose',
-      '---\ntitle: T\n---\n```replab\nup\n```\n```sh\nls\n```',
-      ['5 up'],
+      'beside text that only looks like commands',
+      '```sh\nup\n```\nkill is next.\n\n- kill n1\n\n```redis\nget x\n```\n```console\n$ replab lab run s\n```',
+      ['2 up'],
     ],
   ])('%s', ([, text, lines]) => {
     expect(linesOf(text)).toEqual(lines);
+  });
+
+  test.for([
+    ['a list', '1. Check:\n   ```sh\n   diff\n   ```'],
+    ['a quotation', '> Check:\n> ```replab\n> ! diff\n> ```'],
+    ['a transcript', '\n```console\n$ replab diff\n```'],
+    ['a misspelled block', '\n```repalb\ndiff\n```'],
+    ['a block of Bash', '\n```Bash\ndiff\n```'],
+    ['an explanation', '## Explain\n```sh\ndiff\n```'],
+    ['HTML', '<details>\n```sh\ndiff\n```'],
+    ['a paragraph', '\n\ndiff\nheal'],
+  ])('a command in %s would not run, so it is a mistake', ([, text]) => {
+    expect(() => linesOf(`\`\`\`replab\nup\n\`\`\`\n${text}`)).toThrow(/s:6 .*only text/);
+  });
+
+  test('a title does not silently turn its blocks of sh into text', () => {
+    const titled = '---\ntitle: T\n---\n```sh\nup\n```\n';
+    expect(() => linesOf(`${titled}\`\`\`replab\nup\n\`\`\``)).toThrow(/s:5 .*only text/);
+    const quiz = readLab('s', 's', `${titled}## Predict\n\nIs it?\n\n- [x] Yes\n- [ ] No`);
+    expect(noteSkippedParts(quiz)).toEqual([expect.stringMatching(/^s:5: .*only text/)]);
+  });
+
+  test('without comments, each command is a step with its own picture', () => {
+    const [{ screens }] = planLab(readLab('s', 's', 'up\nput x 1\nkill leader\nfailover'));
+    expect(screens).toHaveLength(4);
   });
 
   test('it has its first line as the title if that stands alone, and no minutes', () => {
@@ -257,7 +285,11 @@ describe('a mistake is told with its line and what was expected:', () => {
       '1: There is no block of commands',
       wrong(['up', '', '## Predict', '', 'Is it?', '', '- [x] Yes', '- [ ] No'], []),
     ],
-    ['a habit of the shell', '2: A lab is no shell script. Wait for', wrong(['up', 'sleep 2'], [])],
+    [
+      'a habit of the shell',
+      '2: A lab is not a shell script. It does not sleep',
+      wrong(['up', 'sleep 2'], []),
+    ],
     [
       'no answers',
       '14: "Predict" has no list of answers',
