@@ -195,7 +195,7 @@ describe('input that is left out is named', () => {
     const dir = dirname(save('one.md', `${skeleton}\n> \`\`\`replab\n> heal\n> \`\`\`\n`));
     save('two.md.txt', skeleton, dir);
     save('notes.txt', 'no lab', dir);
-    expect(noteSkippedFiles(dir)).toEqual([expect.stringContaining('two.md.txt is left out')]);
+    expect(noteSkippedFiles(dir, ['one'])).toEqual([expect.stringContaining('two.md.txt is left out')]);
     expect(noteSkippedParts(openLab(dir, 'one'))).toEqual([
       expect.stringContaining(`one.md:${skeleton.split('\n').length + 1}:`),
     ]);

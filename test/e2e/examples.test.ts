@@ -134,6 +134,7 @@ async function restore(healthy: ClusterConnection): Promise<void> {
 function enterNewFolder(): void {
   // `check` is shown with them.
   cpSync(join(root, 'test/verify/checkers/histories'), enterTempDir(), { recursive: true });
+  writeFileSync('crash.replab', 'up --nodes 1\nkill n1\n');
 }
 
 /** They name the first fault and the first load of a cluster, so they come first. */

@@ -37,15 +37,17 @@ describe('lab run, ended from outside', () => {
     expect(kept(own)).toEqual([]);
   });
 
-  test('SIGINT in a pause of --pace: 130 at once, and nothing is left', async () => {
+  test('SIGINT in a pause of --pace: 130 at once, no green report, and nothing is left', async () => {
     const own = shell();
     const dir = folderOf({ one: waiting });
-    const { child, ended, seen } = own.start(['lab', 'run', 'one', '--dir', dir, '--ci', '--pace', '1h']);
+    const junit = join(dir, 'out.xml');
+    const { child, ended, seen } = own.start(['lab', 'run', dir, '--pace', '1h', '--junit', junit]);
     await until('its cluster', () => /up --nodes 2/.test(seen.stdout), { show: () => seen });
     child.kill('SIGINT');
     const { exit, stdout } = await ended;
     expect(exit).toBe(130);
     expect(stdout).not.toContain('put x 1');
+    expect(readFileSync(junit, 'utf8')).toContain('did not finish');
     expect(kept(own)).toEqual([]);
   });
 

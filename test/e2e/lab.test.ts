@@ -168,7 +168,7 @@ describe('lab run', () => {
 
   test('several, several at a time, several times; a file that is no valid lab stops none, and fails', async () => {
     const own = shell();
-    const dir = folderOf({ bad: 'No lab.', one: labOf({ weak: bitten }), two: labOf({ weak: 'put x 2' }) });
+    const dir = folderOf({ bad: 'status', one: labOf({ weak: bitten }), two: labOf({ weak: 'put x 2' }) });
     const junit = join(tempDir(), 'out.xml');
     const words = [
       'lab',
@@ -191,13 +191,13 @@ describe('lab run', () => {
     const xml = readFileSync(junit, 'utf8');
     expect(xml.match(/<testsuite /g)).toHaveLength(5);
     expect(xml).toContain('failures="0" errors="1"');
-    expect(xml).toContain('Expected front matter');
+    expect(xml).toContain('The first command of a lab is `up`');
     expect(kept(own)).toEqual([]);
   });
 
   test('a report that cannot be written: 3, before anything runs', async () => {
     const own = shell();
-    const junit = join(tempDir(), 'none', 'out.xml');
+    const junit = join(import.meta.filename, 'out.xml');
     const ran = await own.say(['lab', 'run', 'leader-follower', '--junit', junit]);
     expect(ran).toMatchObject({
       exit: 3,

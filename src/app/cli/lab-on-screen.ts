@@ -105,8 +105,10 @@ function describeLeaving(
     return [`You finished the questions of ${lab.name}.${score}`, 'Its tasks come next.'];
   if (chapter >= chapters.length)
     return [`You finished the lab ${lab.name}.${score}`, ...describeCoursePosition(position, called)];
+  const hasQuestion = chapters[chapter]!.question !== null;
+  const place = hasQuestion ? ` at question ${chapter + 1} of ${chapters.length}` : '';
   return [
-    `You left the lab ${lab.name} at question ${chapter + 1} of ${chapters.length}.${score}`,
+    `You left the lab ${lab.name}${place}.${score}`,
     'To continue:',
     `  ${called} lab ${position?.track === 'tour' ? 'next --tour' : `run ${wordFor(lab)}`}`,
   ];

@@ -8,6 +8,7 @@ import {
   labsHere,
   ownLabs,
   isOwnLab,
+  suiteNames,
   versionsFolder,
 } from '../commands/shared/lab-names.ts';
 import { findEngineOf } from '../commands/shared/engine-names.ts';
@@ -32,7 +33,7 @@ function nameLab(path: string): string {
   const file = basename(path);
   const stem = file.replace(/\.md$/i, '');
   if (stem !== file && namePattern.test(stem)) return stem;
-  // The reader's progress is stored under the name, which must be one word.
+  // The reader's progress is stored under the name, which must be one word. No lab of the course has a dot in its name.
   const word = file.replaceAll(/[\s\p{Cc}\p{Cf}]/gu, '_');
   return word.includes('.') ? word : `./${word}`;
 }
@@ -63,14 +64,15 @@ export function isLabFolder(dir: string | null, asked: string): boolean {
 export function openAsked(dir: string | null, words: readonly string[]): Opened {
   const parts = words.map((word) => {
     if (!isLabFolder(dir, word)) return openEach([word], (name) => openLab(dir, name));
-    if (labNames(word).length === 0) throw noLabsError(word);
-    return openAll(word);
+    const names = suiteNames(word);
+    if (names.length === 0) throw noLabsError(word, '.md or .replab');
+    return openAll(word, names);
   });
   return { labs: parts.flatMap(({ labs }) => labs), faulty: parts.flatMap(({ faulty }) => faulty) };
 }
 
-export function noLabsError(dir: string): ReplabError {
-  return new ReplabError('no-labs', { dir, detail: 'No file in it ends in .md or .replab' });
+export function noLabsError(dir: string, extensions: string): ReplabError {
+  return new ReplabError('no-labs', { dir, detail: `No file in it ends in ${extensions}` });
 }
 
 /** Opens a lab by its name, its number or its path. Throws `no-such-lab`, `bad-lab`. */
@@ -136,8 +138,8 @@ export interface Opened {
  * Opens all labs of a folder, in the order of the chapter. Labs that show the same topic are sorted by `order`, and labs
  * that show none come last. The labs that come with replab have the order of the course.
  */
-export function openAll(dir: string): Opened {
-  const { labs, faulty } = openEach(labNames(dir), (name) => readFrom(findLabFile(dir, name), name));
+export function openAll(dir: string, names = labNames(dir)): Opened {
+  const { labs, faulty } = openEach(names, (name) => readFrom(findLabFile(dir, name), name));
   const inOrder = labs.toSorted(
     (a, b) =>
       (findLabNumber(a) ?? 0) - (findLabNumber(b) ?? 0) ||

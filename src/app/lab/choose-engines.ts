@@ -1,5 +1,6 @@
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { findEngineOf } from '../commands/shared/engine-names.ts';
+import { isOwnLab } from '../commands/shared/lab-names.ts';
 import { requireInstallation } from '../../cluster/installations/require-engine.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
 import { engineOfLab, type Lab } from './lab.ts';
@@ -8,9 +9,10 @@ import { engineOfLab, type Lab } from './lab.ts';
 export function requireLabOn(lab: Lab, engine: string | undefined, isCompared = false): Lab {
   const found = engine === undefined ? lab : findLabOn(lab, engine, isCompared);
   if (found !== null) return found;
-  const message =
-    `The lab ${lab.name} runs on ${listLabEngines(lab).join(', ')}, but not on ${engine}. ` +
-    `\`replab lab list --engine ${engine}\` lists the labs that do.`;
+  const advice = isOwnLab(lab.file)
+    ? `\`replab lab list --engine ${engine}\` lists the labs that do.`
+    : `To allow that, add ${findEngineOf(engine!).name} to \`engines: [ … ]\` in its front matter, and leave --engine out of its \`up\`.`;
+  const message = `The lab ${lab.name} runs on ${listLabEngines(lab).join(', ')}, but not on ${engine}. ${advice}`;
   throw usageError('lab', message);
 }
 

@@ -1,6 +1,7 @@
 /**
- * The command `replab lab`. A lab is a lesson in a Markdown file: its commands reproduce a replication anomaly on a local
- * cluster, fix it, and check the fix. A reader goes through it with questions and tasks, or it runs as a test:
+ * The commands `replab lab` and `replab smoke`. A lab is a file of commands that run on a cluster of their own: a plain
+ * script, or a lesson in Markdown that reproduces a replication anomaly, fixes it, and checks the fix. A reader goes through
+ * it with pictures, questions and tasks, or it runs as a test:
  *
  *     $ replab lab run read-your-writes --ci
  *       ok    46 weak  cut n1:n3  30ms                 one step: a command, with its line in the file
@@ -14,8 +15,9 @@
  * and `aid` the terminal. `again` is the command line that repeats a run.
  */
 import type { CommandResult, Context, LabAsked, StreamItem } from '../commands/command.ts';
-import { ownLabs } from '../commands/shared/lab-names.ts';
+import { isLab, labNames, ownLabs, suiteNames } from '../commands/shared/lab-names.ts';
 import { pushed } from '../commands/shared/streams.ts';
+import { usageError } from '../../cluster/control/errors/errors.ts';
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/errors/exit-codes.ts';
 import { beginJunitFile, writeUserFile } from '../../cluster/user-files/replace.ts';
 import { unreachable } from '../../lib/assert.ts';
@@ -50,7 +52,7 @@ import type { Invoke, LabStep } from './run/lab-run.ts';
 import { type LabResult, faultyResult, runLab, type LabRunOptions } from './run/run-lab.ts';
 import { describeHandout, describeLab } from './output/show.ts';
 import { newLab } from './skeleton.ts';
-import { noteSkippedParts, noteSkippedFiles } from './output/skipped.ts';
+import { noteHiddenFolder, noteSkippedParts, noteSkippedFiles } from './output/skipped.ts';
 import { markLabDone } from './course/progress.ts';
 import { reportStanding, tellLabFinished, tellLabLeft } from './course/standing-text.ts';
 import { askAndCompare } from './player/ask-and-compare.ts';
@@ -81,7 +83,7 @@ interface RunsOptions extends Omit<LabRunOptions, 'again' | 'onStep'> {
 /** Runs `replab lab` with its parsed arguments. Throws ReplabError. */
 export async function runLabAction(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
   const { action, dir, names, engines } = asked;
-  if (dir !== null && (action === 'list' || asked.all)) warn(aid, noteSkippedFiles(dir));
+  if (dir !== null && (action === 'list' || asked.all)) warn(aid, noteSkippedFiles(dir, labNames(dir)));
   switch (action) {
     case 'status':
     case 'next':
@@ -118,9 +120,16 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
 /** `lab run`. All files, command lines and database servers are checked before the first lab starts. */
 async function checkAndRun(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
   const { all, dir, names, engines } = asked;
+  // In `--junit *.replab`, the shell makes the first script the file for the report.
+  if (asked.junit !== null && !/\.xml$/i.test(asked.junit) && isLab(asked.junit))
+    throw usageError(
+      'lab',
+      `--junit would overwrite the lab ${asked.junit}. Name a file for the report, such as replab.xml.`,
+    );
   if (asked.junit !== null) beginJunitFile('lab', asked.junit);
 
-  warn(aid, names.filter((name) => isLabFolder(dir, name)).flatMap(noteSkippedFiles));
+  for (const name of names)
+    warn(aid, isLabFolder(dir, name) ? noteSkippedFiles(name, suiteNames(name)) : noteHiddenFolder(name));
   const opened = all ? openAll(dir ?? ownLabs()) : openAsked(dir, names);
   // `--all` skips a lab that does not support an engine. For a lab that the user has named, that is an error.
   const perEngine = spreadOverEngines(opened, engines, all ? findLabOn : requireLabOn);
@@ -163,7 +172,7 @@ async function prepareOne({ dir, names, engines }: LabAsked, context: Context, a
 /** Throws if nothing would run: there is no lab, or only one file, which is not a valid lab. */
 function requireLabs({ labs, faulty }: Opened, dir: string): void {
   if (labs.length > 0 || faulty.length > 1) return;
-  throw faulty[0]?.error ?? noLabsError(dir);
+  throw faulty[0]?.error ?? noLabsError(dir, '.md');
 }
 
 /** Removes the folders of runs that were killed. Their clusters ended with them. */
@@ -286,8 +295,9 @@ function streamRuns(
     const results = [...faultyResults, ...runResults];
     exit = exitOf[worst(results.map(({ verdict }) => verdict))];
 
-    // If all labs have passed up to an interruption, their JUnit file would look like that of a whole, successful run.
-    const wouldMislead = context.signal.aborted && exit === exitCodes.ok;
+    // If all steps have passed up to an interruption, their JUnit file would look like that of a whole, successful run.
+    const allSteps = results.flatMap(({ steps }) => steps);
+    const wouldMislead = context.signal.aborted && allSteps.every(({ verdict }) => verdict === 'passed');
     if (asked.junit !== null && !wouldMislead)
       await writeUserFile('lab', asked.junit, junitOf(results), context.signal);
     if (asked.withoutFix) warn(aid, runResults.flatMap(noteUndetectedProblem));

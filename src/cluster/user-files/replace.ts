@@ -20,6 +20,8 @@ export function requireWritable(command: string, file: string): void {
 
 /** Replaces an earlier result, which a CI server would show if this run ends without one. */
 export function beginJunitFile(command: string, file: string): void {
+  // A fresh checkout has no folder for reports yet. If it cannot be made, the next line says why.
+  tryOr(() => fs.mkdirSync(dirname(file), { recursive: true }), undefined);
   requireWritable(command, file);
   const target = findTarget(command, file);
   if (target === null) return;

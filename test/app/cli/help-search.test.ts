@@ -60,6 +60,7 @@ test.for([
   ['data differs between nodes', 'help diff'],
   ['connect with psql', 'help postgres'],
   ['replica is behind', 'help lag'],
+  ['junit report', 'help ci'],
   ['tui', 'help watch'],
   ['continuous integration', 'help ci'],
   ['where are the log files', 'help troubleshooting'],

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
+import { labNames, ownLabs, suiteNames } from '../../../src/app/commands/shared/lab-names.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { labAid } from '../../../src/app/cli/lab-aid.ts';
 import {
@@ -79,8 +79,18 @@ describe('the catalogue', () => {
     const dir = folder(['b.replab', 'a.md', 'c.sh']);
     const { labs } = openAsked(null, [dir, 'failover']);
     expect(labs.map(({ name }) => name)).toEqual(['a', 'b.replab', 'failover']);
-    expect(noteSkippedFiles(dir)).toEqual([expect.stringContaining('c.sh is left out')]);
     expect(() => openAsked(null, [folder([])])).toThrow('No file in it ends in .md or .replab');
+  });
+
+  test('each lab that a folder leaves out is named, and --dir takes no scripts', () => {
+    const dir = folder(['a.md', 'a.md~', 'b.replab', 'c.relab']);
+    writeFileSync(join(dir, 'readme.md'), 'These are the tests.');
+    cpSync(folder(['d.replab']), join(dir, 'deep'), { recursive: true });
+    const listLeftOut = (names: readonly string[]) =>
+      noteSkippedFiles(dir, names).map((note) => /([^/]+) is left out/.exec(note)[1]);
+    expect(listLeftOut(suiteNames(dir))).toEqual(['c.relab', 'deep']);
+    expect(listLeftOut(labNames(dir))).toEqual(['b.replab', 'c.relab', 'deep']);
+    expect(labNames(dir)).toEqual(['a']);
   });
 
   test('all mistakes of a file are reported at once, also those of its command lines', async () => {
@@ -94,6 +104,7 @@ describe('the catalogue', () => {
       'up',
       'ls | cat',
       'kil n1',
+      "expect 'x == 1'",
       '```',
     ];
     writeFileSync(
@@ -103,7 +114,7 @@ describe('the catalogue', () => {
     const { lineFault } = labAid(new AbortController().signal, { err() {}, quiet: true });
     const { faulty } = await checkEach(openAsked(null, [file]), lineFault);
     const { line, also } = faulty[0].error.facts;
-    expect([line, ...also.match(/(?<=^line )\d+/gm).map(Number)]).toEqual([2, 3, 5, 7, 8, 12, 13, 15]);
+    expect([line, ...also.match(/(?<=^line )\d+/gm).map(Number)]).toEqual([2, 3, 5, 7, 8, 9, 13, 14, 16]);
   });
 
   test('a list that has only a faulty file names its mistake', () => {

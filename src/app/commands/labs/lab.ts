@@ -24,7 +24,11 @@ const labOptions = {
   dir: withCompletion(files, text('DIR', 'use the labs in this directory')),
   engine: withCompletion(
     listOf(...engineNames),
-    text('NAMES', `${engineNames.join(', ')}; \`run\` accepts a comma-separated list`, parseEngines),
+    text(
+      'NAMES',
+      `${engineNames.join(', ')}, or NAME@VERSION; \`run\` accepts a comma-separated list`,
+      parseEngines,
+    ),
   ),
   coverage: flag("list: map the replication chapter's topics to labs"),
   tour: flag('status, next, list: only the tour, which takes about an hour'),
@@ -120,6 +124,7 @@ export const labCommand = defineCommand({
     { run: 'replab lab next --tour', does: 'start or continue the tour' },
     { run: 'replab lab list', does: 'list the labs, with their numbers' },
     { run: 'replab lab run leader-follower --ci', does: 'run a lab, with a line for each command' },
+    { run: 'replab lab run crash.replab', does: 'run a script of your own, or a folder of scripts' },
     { run: 'replab lab next', does: 'take all labs in order' },
     { run: 'replab lab show leader-follower', does: 'print a lab to read' },
     {

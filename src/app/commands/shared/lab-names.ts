@@ -19,29 +19,37 @@ export function isOwnLab(file: string): boolean {
   return [resolve(ownLabs()), resolve(ownLabs(), versionsFolder)].includes(dirname(resolve(file)));
 }
 
-/** The extension of a script: a lab that has only commands. In a folder, only such files and Markdown are labs. */
-const scriptExtension = /\.replab$/i;
+/** Whether a file has the extension of a script: a lab that has only commands. */
+export function isScriptName(file: string): boolean {
+  return /\.replab$/i.test(file);
+}
 
-/**
- * Names of the labs in a folder: `quorum` for quorum.md, and `quorum.replab` for a script. Throws `no-labs` when the
- * folder cannot be read.
- */
+/** Names of the Markdown labs in a folder: `quorum` for quorum.md. Throws `no-labs` when the folder cannot be read. */
 export function labNames(dir: string): readonly string[] {
   // `notes.md` lists the topics of a course, unless a lab has this name.
-  const others = isLab(findLabFile(dir, 'notes')) ? ['README'] : ['README', 'notes'];
+  const isCompanion = (name: string): boolean =>
+    name === 'README' || (/^(notes|[Rr]eadme)$/.test(name) && !isLab(findLabFile(dir, name)));
   try {
-    const files = readdirSync(dir);
-    const markdown = files.flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
-    const scripts = files.filter((file) => scriptExtension.test(file) && !file.startsWith('.'));
-    return [...new Set([...markdown, ...scripts])].filter((name) => !others.includes(name)).toSorted();
+    const names = readdirSync(dir).flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
+    return [...new Set(names)].filter((name) => !isCompanion(name)).toSorted();
   } catch (error) {
     throw new ReplabError('no-labs', { dir, detail: explainReadError(error) });
   }
 }
 
+/**
+ * What `lab run FOLDER` runs: the Markdown labs, and scripts such as `quorum.replab`. `--dir` takes no scripts, as in the
+ * releases. Throws `no-labs`.
+ */
+export function suiteNames(dir: string): readonly string[] {
+  const markdown = labNames(dir);
+  const scripts = readdirSync(dir).filter((file) => isScriptName(file) && !file.startsWith('.'));
+  return [...markdown, ...scripts].toSorted();
+}
+
 /** The path of a lab in a folder, in whichever case its extension is. The file may not exist. */
 export function findLabFile(dir: string, name: string): string {
-  return scriptExtension.test(name) ? join(dir, name) : matchExtension(join(dir, `${name}.md`));
+  return isScriptName(name) ? join(dir, name) : matchExtension(join(dir, `${name}.md`));
 }
 
 /**

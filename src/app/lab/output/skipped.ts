@@ -3,20 +3,48 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { within } from '../../../cluster/os/poll.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import { findLabFile, isLab, labNames } from '../../commands/shared/lab-names.ts';
+import { tryOr } from '../../../lib/try-or.ts';
+import {
+  findLabFile,
+  isLab,
+  isScriptName,
+  suiteNames,
+  versionsFolder,
+} from '../../commands/shared/lab-names.ts';
 import type { LabAid, TypedLines } from '../aid.ts';
-import type { Lab } from '../lab.ts';
+import { blocksOf, type Lab } from '../lab.ts';
+import { commandInTextAdvice, findCommandsInText } from '../parse/commands-in-text.ts';
 
-/** Such as `failover.sh`, or `quorum.md.txt`, which is how Notepad saves `quorum.md`. Throws `no-labs`. */
-export function noteSkippedFiles(dir: string): readonly string[] {
-  const read = new Set(labNames(dir).map((name) => findLabFile(dir, name)));
-  return readdirSync(dir)
-    .filter(
-      (file) => /^[^.]+$|\.(md|markdown|mdown|mkd|mdx|txt|sh)$/i.test(file) && !file.startsWith('README'),
-    )
-    .map((file) => join(dir, file))
-    .filter((path) => !read.has(path) && isLab(path))
-    .map((path) => `${path} is left out: each lab needs a name of its own that ends in .md or .replab.`);
+/**
+ * Notes the labs of a folder that are not among `names`: `failover.sh`, `quorum.md.txt`, which is how Notepad saves
+ * `quorum.md`, and subfolders with labs.
+ */
+export function noteSkippedFiles(dir: string, names: readonly string[]): readonly string[] {
+  const read = new Set(names.map((name) => findLabFile(dir, name)));
+  const notes: string[] = [];
+  for (const file of readdirSync(dir)) {
+    const path = join(dir, file);
+    if (read.has(path) || file === versionsFolder || backupOrReadme.test(file)) continue;
+    if (hasLabs(path)) notes.push(`The subfolder ${path} is left out. To run it, name it too.`);
+    else if (isLab(path) && isScriptName(file))
+      notes.push(
+        `${path} is left out: --dir takes only .md files. \`replab lab run FOLDER\` runs scripts too.`,
+      );
+    else if (isLab(path))
+      notes.push(`${path} is left out: each lab needs a name of its own that ends in .md or .replab.`);
+  }
+  return notes;
+}
+
+const backupOrReadme = /^\.|^README|~$|\.(bak|orig)$/;
+
+function hasLabs(dir: string): boolean {
+  return tryOr(() => suiteNames(dir), []).some((name) => isLab(findLabFile(dir, name)));
+}
+
+/** The releases take `failover` for the built-in lab, also if the current folder has a folder of that name. */
+export function noteHiddenFolder(word: string): readonly string[] {
+  return hasLabs(word) ? [`${word} means the lab of that name. For your folder, write ${word}/`] : [];
 }
 
 export function noteSkippedParts(lab: Lab): readonly string[] {
@@ -24,7 +52,10 @@ export function noteSkippedParts(lab: Lab): readonly string[] {
     ({ name, line }) => `${lab.file}:${line}: replab does not read the field ${escapeControls(name)}.`,
   );
   const marks = lab.markFlaws.map(({ line, why }) => `${lab.file}:${line}: ${why}`);
-  return [...fields, ...marks, ...noteSkippedBlocks(lab)];
+  // A script with such a command is refused. A lab of only questions is not, because the releases run it.
+  const inText = blocksOf(lab).length + lab.tasks.length === 0 ? findCommandsInText(lab.sections) : [];
+  const commands = inText.map((line) => `${lab.file}:${line}: ${commandInTextAdvice}`);
+  return [...fields, ...marks, ...commands, ...noteSkippedBlocks(lab)];
 }
 
 function noteSkippedBlocks({ file, sections }: Lab): readonly string[] {

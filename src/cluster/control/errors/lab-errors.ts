@@ -22,13 +22,16 @@ export const labErrors = {
           : f.isOwn !== true
             ? `No lab of that name is in ${f.dir}.`
             : `No such lab comes with replab, and this folder has no file ${f.lab}.md.`,
-    '`replab lab list` lists them.',
+    (f) =>
+      /[./]/.test(f.lab ?? '')
+        ? 'Check the path. `replab lab list` lists the labs that come with replab.'
+        : '`replab lab list` lists them.',
   ),
   'no-labs': row<'dir'>(
     notFound,
-    (f) => `The labs in ${f.dir} cannot be read.`,
+    (f) => `No labs can be read in ${f.dir}.`,
     (f) => detail(f, 'There is no such folder.'),
-    'Name the folder that contains the labs with --dir.',
+    'Name the folder that contains the labs.',
   ),
   'lab-exists': row<'path'>(
     refused,

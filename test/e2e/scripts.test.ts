@@ -1,0 +1,57 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { listFencedBlocks } from '../house/markdown.ts';
+import { enterTempDir } from '../support/until.ts';
+import { runJson } from './labs.ts';
+import { shell } from './replab.ts';
+
+function save(scripts: Readonly<Record<string, readonly string[]>>): void {
+  enterTempDir();
+  for (const [name, lines] of Object.entries(scripts)) writeFileSync(name, lines.join('\n'));
+}
+
+test('a lost write fails the script, and the report gets its folder', async () => {
+  const lines = ['up', 'partition n1/n2,n3', 'put x 1', 'kill leader', 'failover', 'get x'];
+  save({ 'lost.replab': [...lines, `expect 'last.value = "1"'`] });
+  const { verdict } = await runJson(shell(), 'lost.replab', '--junit', 'reports/lost.xml');
+  expect(verdict).toBe('failed');
+  expect(readFileSync('reports/lost.xml', 'utf8')).toContain('tests="7" failures="1" errors="0"');
+});
+
+test('the script with a question of the manual runs, and the run answers it', async () => {
+  const { text } = listFencedBlocks('docs/writing-labs.md').find(({ language }) => language === 'markdown');
+  save({ 'crash.md': [text] });
+  const { labs } = await runJson(shell(), 'crash.md');
+  expect(labs[0].steps.at(-1)).toMatchObject({ kind: 'question', verdict: 'passed', said: 'Yes.' });
+});
+
+test('the advice of a failed command can be copied into the script', async () => {
+  save({ 'dead.replab': ['up --nodes 1', 'kill n1', 'put x 1'] });
+  const { labs } = await runJson(shell(), 'dead.replab');
+  expect(labs[0].steps[2].said).toContain('`replab start n1`');
+});
+
+test('an invalid script lists all its mistakes', async () => {
+  save({ 'slips.replab': ['up', 'sleep 1', 'expect last.value = 1'] });
+  const { exit, stderr } = await shell().say(['lab', 'run', 'slips.replab']);
+  expect(exit).toBe(3);
+  expect(stderr).toMatch(
+    /slips\.replab:2 is not valid.*also: line 3: Put the whole expression in single quotes/s,
+  );
+});
+
+test('`--junit *.replab` overwrites no script', async () => {
+  save({ 'a.replab': ['up'], 'b.replab': ['up'] });
+  expect((await shell().say(['lab', 'run', '--junit', 'a.replab', 'b.replab'])).exit).toBe(3);
+  expect(readFileSync('a.replab', 'utf8')).toBe('up');
+});
+
+test('it warns if a lab has the name of a folder of scripts, and if it passes without a fix', async () => {
+  save({ 'suite.md': ['```sh', 'up --nodes 1', '```'] });
+  mkdirSync('suite');
+  writeFileSync(join('suite', 'a.replab'), 'up');
+  const { stderr } = await shell().say(['lab', 'run', 'suite', '--without-fix']);
+  expect(stderr).toContain('For your folder, write suite/');
+  expect(stderr).toContain('suite passes without a fix');
+});
