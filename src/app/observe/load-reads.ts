@@ -11,15 +11,7 @@ export function markLoadReads(
   operations: readonly SeenOperation[],
   single: readonly SeenOperation[],
 ): readonly SeenOperation[] {
-  const clients = [...Map.groupBy(operations, ({ client }) => client).values()];
-  // With unknown outcomes or with `--pipeline`, an earlier write can still take effect.
-  const isSequential = clients.every((own) =>
-    own.every(
-      ({ answer }, i) =>
-        answer?.outcome !== 'info' && (answer?.endMs ?? Infinity) <= (own[i + 1]?.startMs ?? Infinity),
-    ),
-  );
-  const wholeFromMs = isSequential ? Math.max(...clients.map(([first]) => first!.startMs)) : Infinity;
+  const wholeFromMs = findWholeFromMs(operations);
   const byKey = Map.groupBy([...single, ...operations], ({ key }) => key);
   return operations.map((read) => {
     if (read.f !== 'read' || read.answer?.outcome !== 'ok') return read;
@@ -37,15 +29,32 @@ export function markLoadReads(
   });
 }
 
-/** Undefined if there is no read that could be judged. That needs plain reads and writes, as in the workload `register`. */
+/** The time by which all writes before this part of the history had ended; infinite if that is not known. */
+function findWholeFromMs(operations: readonly SeenOperation[]): number {
+  const clients = [...Map.groupBy(operations, ({ client }) => client).values()];
+  // With unknown outcomes or with `--pipeline`, an earlier write can still take effect.
+  const isSequential = clients.every((own) =>
+    own.every(
+      ({ answer }, i) =>
+        answer?.outcome !== 'info' && (answer?.endMs ?? Infinity) <= (own[i + 1]?.startMs ?? Infinity),
+    ),
+  );
+  return isSequential ? Math.max(...clients.map(([first]) => first!.startMs)) : Infinity;
+}
+
+/** Undefined if the load's reads cannot be judged. That needs plain writes, as in the workload `register`. */
 export function countLoadReads(marked: readonly SeenOperation[]): LoadReads | undefined {
+  if (!marked.some(({ f }) => f === 'write')) return undefined;
   const reads = marked.filter(({ f, answer }) => f === 'read' && answer?.outcome === 'ok');
-  if (reads.length === 0 || !marked.some(({ f }) => f === 'write')) return undefined;
+  const wholeFromMs = findWholeFromMs(marked);
   return {
-    load: reads[0]!.load!,
+    load: marked[0]!.load!,
     total: reads.length,
     stale: reads.filter(({ stale }) => stale !== undefined).length,
+    canFindStale: marked.some(
+      ({ f, answer, startMs }) => f === 'write' && answer?.outcome === 'ok' && startMs >= wholeFromMs,
+    ),
     siblings: reads.filter(({ answer }) => listTexts(answer!.value).length > 1).length,
-    lastMs: reads.at(-1)!.startMs,
+    lastMs: reads.at(-1)?.startMs ?? -Infinity,
   };
 }

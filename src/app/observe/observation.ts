@@ -57,9 +57,11 @@ export interface LoadReads {
   readonly total: number;
   /** A lower bound, because the end of a history does not prove every stale read. */
   readonly stale: number;
+  /** False if no acknowledged write among these operations could prove an old value stale, as while writes are refused. */
+  readonly canFindStale: boolean;
   /** The reads that got several concurrent values. */
   readonly siblings: number;
-  /** When the newest began. */
+  /** When the newest began; -Infinity if none was answered. */
   readonly lastMs: number;
 }
 

@@ -56,8 +56,18 @@ test.for([
   ['a write x 9, b read x old', 0],
   ['b write y 1 n1 info, a write x 9, b read x old', 0],
   ['a write x 1, a write x 2 n1 slow, b read x 1', 0],
+  ['a write x 1, b read x - n3 fail', 0],
   ['b read x old', undefined],
 ] as const)('the end of a load, %s, proves %s reads stale', ([lines, stale]) => {
   const operations = operationsOf(...lines.split(', ')).map((one) => ({ ...one, load: 'l1' }));
   expect(countLoadReads(markLoadReads(operations, []))?.stale).toBe(stale);
+});
+
+test.for([
+  ['b read x old, a write x 9, b read x 9', true],
+  ['b read x old, a write x 9 n1 fail, b read x old', false],
+  ['b write y 1 n1 info, a write x 9, b read x old', false],
+] as const)('the end of a load, %s, can show that a read is stale: %s', ([lines, canFindStale]) => {
+  const operations = operationsOf(...lines.split(', ')).map((one) => ({ ...one, load: 'l1' }));
+  expect(countLoadReads(markLoadReads(operations, []))).toMatchObject({ stale: 0, canFindStale });
 });

@@ -9,6 +9,8 @@ import { at, node, sample, silent } from '../../cluster/client/sample.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
 import { plainPainter } from '../../../src/app/tui/line.ts';
 import { readEvent, type StoredEvent } from '../../../src/model/event.ts';
+import { countLoadReads } from '../../../src/app/observe/load-reads.ts';
+import { observationOf, operationsOf } from '../observe/seen.ts';
 import { behind, fault, halved, healthy, noLeader, told, twoLeaders } from './story.ts';
 
 const size = { columns: 100, rows: 24 };
@@ -335,4 +337,41 @@ test('a diverged cluster names `diff`, on the dashboard and beside the boxes', (
   model.press('d');
   expect(isDashboard(model)).toBe(true);
   expect(textOf(model)).toContain('next: npx replab diff');
+});
+
+describe('reads of a load, of which none was found stale', () => {
+  function watchReads(snapshots: readonly Snapshot[], canFindStale: boolean): ScreenModel {
+    const model = watch(snapshots);
+    const last = snapshots.at(-1)!;
+    const loadReads = { load: 'l1', total: 92, stale: 0, siblings: 0, lastMs: last.tMs, canFindStale };
+    model.observed({ ...observationOf(last, [], {}), loadReads }, last.tMs);
+    return model;
+  }
+
+  test.for([
+    [0, true, 'reads none of the last 92 was found stale'],
+    [0, false, 'reads cannot tell if the last 92 were stale'],
+    [2000, true, 'reads at n3 they can be ~2.0s old · none of the last 92 was found stale'],
+    [2000, false, 'reads at n3 they can be ~2.0s old · cannot tell if the last 92 were stale'],
+  ] as const)('with a lag of %i ms, and a write to judge by: %s', ([lagMs, canFindStale, line]) => {
+    expect(rowOf(watchReads(load(6000, lagMs), canFindStale), 'reads')?.trim()).toBe(line);
+  });
+
+  test('a load whose reads are all refused is not taken for another workload', () => {
+    const snapshots = load(6000);
+    const model = watch(snapshots);
+    const refused = operationsOf('a write x 1', 'b read x - n3 fail').map((one) => ({ ...one, load: 'l1' }));
+    model.observed({ ...observationOf(snapshots.at(-1)!, [], {}), loadReads: countLoadReads(refused) }, 6000);
+    expect(rowOf(model, 'reads')).toContain('no read of a load was answered lately');
+  });
+
+  test('a node that is rewinding says what it waits for, and gives no old answers', () => {
+    const snapshots = load(6000, 2000).map((one) => ({
+      ...one,
+      nodes: one.nodes.with(2, { ...one.nodes[2]!, troubles: ['rewinding'] }),
+    }));
+    const model = watchReads(snapshots, true);
+    expect(rowOf(model, 'n3')).toMatch(/~ rewinding .* waits to compare logs/);
+    expect(rowOf(model, 'reads')).not.toContain('n3');
+  });
 });

@@ -8,7 +8,7 @@ import { writesPerSecond } from '../write-history.ts';
 import { describeFailover } from './failover-cost.ts';
 import { formatLagTime, measureLag, sketchOf } from './lag.ts';
 import { describeConflicts, describeSoleCopies } from './multi-leader-costs.ts';
-import { describeLastEqual, measureEqualAge } from './node-cells.ts';
+import { describeLastEqual, isRewinding, measureEqualAge } from './node-cells.ts';
 
 /** The reads of a load that has ended are no news after this time. */
 const readsLastMs = 5000;
@@ -30,30 +30,40 @@ export function listCosts(scene: Scene): readonly Line[] {
   return lines;
 }
 
-/** Only replab's own clients record their reads. For other clients, the lag says how old an answer can be. */
+/**
+ * Only replab's own clients record their reads, and not every stale read can be proved. So unless one is found, the lag
+ * says how old an answer can be.
+ */
 function describeReads(scene: Scene): readonly Span[] {
   const { observed, glyphs, snapshot, nowMs } = scene;
-  const [worst] = snapshot.nodes
-    .filter(({ role }) => role !== null)
+  const [lagging] = snapshot.nodes
+    .filter((node) => node.role !== null && !isRewinding(node))
     .map((node) => ({ id: node.id, ...measureLag(node, scene) }))
-    .filter(({ amount }) => (amount ?? 0) > 0)
+    .filter(({ amount, ms }) => (amount ?? 0) > 0 && ms >= ordinaryLagMs)
     .toSorted((a, b) => b.ms - a.ms);
+  const age: readonly Span[] =
+    lagging === undefined ? [] : [['caution', `at ${lagging.id} they can be ${formatLagTime(lagging)} old`]];
+
   const reads = observed?.now.loadReads;
-  if (reads !== undefined && nowMs - reads.lastMs < readsLastMs) {
-    const { stale, siblings, total } = reads;
-    // Followers of a healthy cluster give some stale reads too, and that is no warning.
-    const isFaulty = snapshot.faults.length > 0 || (worst?.ms ?? 0) >= ordinaryLagMs;
-    const text =
-      stale === 0
-        ? `none of the last ${total} was found stale`
-        : `at least ${stale} of the last ${total} ${stale === 1 ? 'was' : 'were'} stale`;
-    const found: Span = stale > 0 && isFaulty ? ['caution', `! ${text}`] : text;
-    return siblings === 0 ? [found] : [found, `${glyphs.conflict} ${siblings} showed a conflict`];
+  if (reads === undefined || nowMs - reads.lastMs >= readsLastMs) {
+    const reason =
+      reads === undefined ? 'that needs `load register`' : 'no read of a load was answered lately';
+    return lagging === undefined ? [['dim', `none to check: ${reason}`]] : age;
   }
-  const reason = reads === undefined ? 'that needs `load register`' : 'no read of a load was answered lately';
-  const unchecked: Span = ['dim', `none to check: ${reason}`];
-  if (worst === undefined || worst.ms < ordinaryLagMs) return [unchecked];
-  return [['caution', `at ${worst.id} they can be ${formatLagTime(worst)} old`]];
+
+  const { stale, siblings, total, canFindStale } = reads;
+  const conflicts = siblings === 0 ? [] : [`${glyphs.conflict} ${siblings} showed a conflict`];
+  if (stale === 0) {
+    const text = canFindStale
+      ? `none of the last ${total} was found stale`
+      : `cannot tell if the last ${total} were stale`;
+    return [...age, text, ...conflicts];
+  }
+
+  // Followers of a healthy cluster give some stale reads too, and that is no warning.
+  const isFaulty = snapshot.faults.length > 0 || lagging !== undefined;
+  const text = `at least ${stale} of the last ${total} ${stale === 1 ? 'was' : 'were'} stale`;
+  return [isFaulty ? ['caution', `! ${text}`] : text, ...conflicts];
 }
 
 function describeRepairs(scene: Scene): readonly Span[] {

@@ -61,6 +61,11 @@ function describeForkOrDivergence(node: NodeView, scene: Scene): string | null {
   return sketchOf(node, scene)?.log?.isForked === true ? `${glyphs.forked} FORKED` : null;
 }
 
+/** The node knows of a new leader, and serves no reads until they have compared logs. It may have nothing to discard. */
+export function isRewinding({ troubles }: NodeView): boolean {
+  return troubles?.includes('rewinding') === true;
+}
+
 /** What is known about the data of a node, the most important first. There is always at least one fact. */
 export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
   const mismatch = describeForkOrDivergence(node, scene);
@@ -69,6 +74,7 @@ export function listDataFacts(node: NodeView, scene: Scene): readonly Span[] {
   const excess = toDiscard > 0 ? `, ${formatAmount(toDiscard, scene)} to discard` : '';
   if (mismatch !== null) return [['bad', mismatch + excess], ...notes];
   if (node.role === null) return notes;
+  if (isRewinding(node)) return [['caution', 'waits to compare logs'], 'serves no reads', ...notes];
   if (node.id === findLeader(scene)) return [`log ends at ${formatLogPosition(logEnd, scene)}`, ...notes];
   if (lag?.isLowerBound === true) {
     const lack = lag.amount === 0 ? 'may lack writes' : `lacks at least ${formatAmount(lag.amount, scene)}`;
