@@ -50,6 +50,12 @@ const seen =
 const onNode = (name: string): ((scene: Scene) => Pressed) =>
   seen(({ state }) => run(state, name, state.selected));
 
+const startNodes = (scene: Scene): Pressed => {
+  const { state } = scene;
+  const isDown = ['killed', 'stopped'].includes(selectedView(scene)?.state ?? '');
+  return isDown ? run(state, 'start', state.selected) : run(state, 'start');
+};
+
 const ask = (state: ViewState, question: string, words: readonly string[]): Pressed => ({
   state: { ...state, input: { kind: 'ask', question, words } },
 });
@@ -140,7 +146,13 @@ export const keyBindings: readonly Key[] = [
       ask(state, `kill ${state.selected}, as if its machine failed?`, ['kill', state.selected]),
     ),
   },
-  { keys: ['s'], group: 'node', does: 'start it', footer: 'start', press: onNode('start') },
+  {
+    keys: ['s'],
+    group: 'node',
+    does: 'start it; if it runs, start all nodes that are down',
+    footer: 'start',
+    press: seen(startNodes),
+  },
   {
     keys: ['i'],
     group: 'network',

@@ -52,6 +52,13 @@ describe('the table of keys', () => {
   });
 });
 
+test('s starts the selected node if it is down, and otherwise all nodes that are', () => {
+  const model = told([noLeader(3, 10, 1000)]);
+  expect(model.press('s')).toEqual({ kind: 'run', words: ['start', 'n1'] });
+  model.press('right');
+  expect(model.press('s')).toEqual({ kind: 'run', words: ['start'] });
+});
+
 describe('a question', () => {
   test.for(['n', 'esc', 'q'])('%s is no', (key) => {
     const model = told([healthy(3, 10, 1000)]);
