@@ -267,15 +267,19 @@ test('a mistake is what, why and fix, with a guess at what was meant', async () 
 });
 
 test('commands have defaults for their arguments, and selectors need no @', async () => {
-  const { ok, json } = await cluster('--nodes', '3');
+  const { ok, json, run } = await cluster('--nodes', '3');
   expect(await json('load', '--ops', '20', '--rate', 'max')).toMatchObject({ workload: 'register' });
   expect(await ok('lag', '2s')).toContain('lag @followers 2s');
+  expect((await run(['lag', '500'])).stderr).toContain('"500" is not a duration. It needs a unit');
   expect(await ok('lag', 'followers', '1s')).toContain('lag @followers 1s');
   expect(await ok('partition', 'leader/followers')).toContain('partition n1/n2,n3');
   await ok('heal');
 
   expect(await ok('start')).toContain('No node is down.');
   expect(await ok('kill', 'leader', 'follower.1')).toMatch(/^n1 killed.*\nn3 killed/);
+  await ok('pause', 'n2');
+  expect(await ok('heal')).toMatch(/still down, until `replab start`: n1.*n3\nstill paused, .*resume`: n2/);
+  await ok('resume', 'n2');
   expect(await ok('start')).toMatch(/^n1 started\nn3 started\n/);
 });
 

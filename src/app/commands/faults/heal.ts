@@ -3,6 +3,7 @@ import { findLosses, adviseAfterReturn } from '../../../cluster/client/mode-rule
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { fold } from '../../../lib/fold.ts';
 import { someOf } from '../../../lib/text.ts';
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand } from '../command.ts';
 import { faultWords } from '../shared/completes.ts';
 import { effectText } from '../shared/fault-text.ts';
@@ -15,7 +16,7 @@ export const healCommand = defineCommand({
   summary: 'remove one or all faults, and deliver the messages they held',
   notes: [
     'After `heal`, followers still need time to catch up: `replab wait caught-up` waits for that.',
-    'It also removes traps, and breaks any connection stalled by `trap hang`.',
+    'It also removes traps, and breaks any connection stalled by `trap hang`. It does not start or resume nodes.',
   ],
   args: {
     faults: withCompletion(
@@ -35,9 +36,6 @@ export const healCommand = defineCommand({
       const before = await cluster.freshSnapshot();
       const answer = await cluster.request('heal', { ids: isAll ? null : args.faults });
       const losses = await findLosses(cluster, before);
-      const offline = before.nodes
-        .filter(({ troubles }) => troubles?.includes('offline') === true)
-        .map(({ id }) => id);
       const remedies = listRemedies(await cluster.recentSnapshot(), needsSetting);
       return {
         kind: 'document',
@@ -50,9 +48,7 @@ export const healCommand = defineCommand({
               );
           return [
             ...(answer.healed.length === 0 ? ['There were no faults to heal.'] : lines),
-            ...(offline.length === 0
-              ? []
-              : [style.caution(`still offline, until \`replab online\`: ${someOf(offline)}`)]),
+            ...describeUnhealed(before).map((line) => style.caution(line)),
             ...losses.lines.map((line) => style.caution(line)),
             formatEventNumber(answer.event, style),
           ].join('\n');
@@ -61,3 +57,16 @@ export const healCommand = defineCommand({
       };
     }),
 });
+
+/** The states of nodes that look like faults, but that another command ends: "still down, until `replab start`: n1". */
+function describeUnhealed({ nodes }: Snapshot): readonly string[] {
+  const describe = (word: string, command: string, isSo: (node: NodeView) => boolean): readonly string[] => {
+    const ids = nodes.filter(isSo).map(({ id }) => id);
+    return ids.length === 0 ? [] : [`still ${word}, until \`replab ${command}\`: ${someOf(ids)}`];
+  };
+  return [
+    ...describe('down', 'start', ({ state }) => state === 'killed' || state === 'stopped'),
+    ...describe('paused', 'resume', ({ state }) => state === 'paused'),
+    ...describe('offline', 'online', ({ troubles }) => troubles?.includes('offline') === true),
+  ];
+}

@@ -49,6 +49,11 @@ export const lagCommand = defineCommand({
       throw usageError('lag', 'DURATION is missing, as in `replab lag 2s`.');
     if (time === '0' || parseDuration(time ?? '') === 0)
       throw usageError('lag', 'A lag must be longer than 0. To end a lag, run `replab heal`.');
+    if (named === null && time !== null && parseDuration(time) === null)
+      throw usageError(
+        'lag',
+        `${JSON.stringify(time)} is not a duration. It needs a unit, as in 500ms or 2s.`,
+      );
     return withCluster(context, async (cluster) => {
       const nodes = named ?? defaultLagTarget(cluster.kind.descriptor);
       const selector = markSelectors(nodes, regionNames(cluster.spec.regions));
@@ -74,9 +79,9 @@ interface LagArgs {
   readonly time: string | null;
 }
 
-/** The parser takes the only word of `lag 2s` for the nodes. It is the time, because no name reads as a duration. */
+/** The parser takes the only word of `lag 2s` for the nodes. It is the time, because no name begins with a digit. */
 function readArgs({ nodes, time }: LagArgs): LagArgs {
-  const isTime = time === null && (nodes === '0' || parseDuration(nodes ?? '') !== null);
+  const isTime = time === null && /^\.?\d/.test(nodes ?? '');
   return isTime ? { nodes: null, time: nodes } : { nodes, time };
 }
 
