@@ -40,8 +40,10 @@ interface ActionCommand {
   readonly besides?: string;
   /** The states of the nodes from which `@random` chooses. If absent, it chooses from the nodes that run. */
   readonly randomOf?: readonly NodeState[];
-  /** Makes NODE optional: the default is all nodes in the states of `randomOf`. `none` is the text if there is none. */
-  readonly byDefault?: { readonly none: string };
+  /** NODE is optional, and the default is all nodes in the states of `randomOf`. */
+  readonly defaultsToAll?: true;
+  /** The text if there is no node to act on. */
+  readonly noneText?: string;
   /** The cluster may refuse writes after the action. The result then suggests commands that solve this. */
   readonly mayStopWrites?: true;
   next?(cluster: ClusterConnection, nodes: readonly NodeId[], remedies: readonly Advice[]): readonly Advice[];
@@ -61,7 +63,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     args: {
       nodes: severalNodes(
         `nodes or selectors, such as n1, n1,n2, @leader, @followers, all${spec.besides ?? ''}`,
-        spec.byDefault === undefined,
+        spec.defaultsToAll !== true,
       ),
     },
     options: spec.options ?? {},
@@ -140,7 +142,7 @@ function actionText(
     const lost = lostInFlight > 0 ? style.caution(`; ${count(lostInFlight, 'message')} in flight lost`) : '';
     return `${id} ${doneText(spec, disk, options)}${lost}${unsyncedText(lostUnsynced, disk, style)}`;
   });
-  const none = spec.byDefault?.none ?? 'No node had to change.';
+  const none = spec.noneText ?? 'No node had to change.';
   return [...(lines.length === 0 ? [none] : lines), formatEventNumber(event, style)].join('\n');
 }
 

@@ -15,7 +15,8 @@ export const startCommand = nodeActionCommand({
   already: 'was already running',
   returns: true,
   randomOf: ['killed', 'stopped'],
-  byDefault: { none: 'No node is down.' },
+  defaultsToAll: true,
+  noneText: 'No node is down.',
   besides: '; the default is all that are down',
   next: (cluster, _nodes, remedies) => [...remedies, adviseAfterReturn(cluster)],
 });
