@@ -65,7 +65,12 @@ export const selectorNames: readonly string[] = [
   ...Object.keys(selectors),
 ];
 
-/** A whole word in a list of nodes, such as `leader` and `eu` in `leader/eu,n3`. */
+/**
+ * A whole word in a list of nodes, such as `leader` and `eu` in `leader/eu,n3`. The lookarounds, in their order:
+ * - the word begins the text or follows a separator (`,` `/` `:`), but is not the name in `@region:eu`;
+ * - it is not the keyword of the partition `bridge:n2`, even if a region has this name;
+ * - it ends the text or precedes a separator, so `client` in `client@eu` is no match.
+ */
 const bareWords = /(?<![^,/:]|@region:)(?!bridge:)[a-z][a-z0-9.-]*(?![^,/:])/g;
 
 /**
