@@ -7,7 +7,13 @@ sh .config/setup.sh
 PATH=$PWD/bin:$PATH
 
 story() {
-  step 7 'n3 falls behind, its reads get stale' partition n1,n2/n3
+  run put city Oslo
+  run wait caught-up
+  step 6 'n3 falls behind, its reads get stale' partition n1,n2/n3
+  run put city Lima
+  # From here on n2 is ahead of n3, so the failover chooses n2.
+  run wait caught-up n2
+  run get city --at n3
   run status
   step 5 'the leader crashes, and writes are refused' kill leader
   step 5 'the most up-to-date follower takes over' failover
@@ -38,7 +44,7 @@ run() {
     wait $! || echo "    (exited with $?)" >>"$dir/commands"
   else
     printf '\n$ replab %s\n' "$*"
-    replab "$@" --quiet
+    replab "$@" --quiet 2>>"$dir/errors"
   fi
 }
 
@@ -54,12 +60,12 @@ show_on_screen() {
   caption 'Demo: clients write to the leader n1, and read from its followers.'
   (
     trap 'kill $! 2>/dev/null || true; wait; exit' TERM HUP
-    pause 5
+    pause 4
     story
-    caption 'The demo is over, and the keys are yours: try x or i. q removes the cluster.'
+    caption 'The demo is over, and the keys are yours: x, then y, kills a node. q quits.'
   ) &
   # Without the detour over descriptor 3, a background command would read from /dev/null.
-  { replab watch --quiet --caption "$dir/captions" <&3 & } 3<&0
+  { replab watch --quiet --caption "$dir/captions" <&3 2>>"$dir/errors" & } 3<&0
   wait $!
 }
 
@@ -75,6 +81,8 @@ finish() {
   wait
   replab down >/dev/null 2>&1 && echo '  replab down' >>"$dir/commands"
   commands=$(cat "$dir/commands")
+  # After a signal, the message would only say that a command was interrupted.
+  [ "$status" -gt 128 ] || cat "$dir/errors" >&2
   rm -r "$dir"
 
   # After an error, as opposed to a signal, its message stays the last thing on the screen.
@@ -82,7 +90,7 @@ finish() {
   printf '\nThe demo ran these commands:\n\n%s\n' "$commands"
   cat <<'END'
 
-Now do it yourself. In `watch`, l starts a load, and x kills a node:
+Now do it yourself. In `watch`, l starts a load, and x, then y, kills a node:
 
   export PATH="$PWD/bin:$PATH"
   replab up

@@ -29,12 +29,17 @@ test('the demo tells its story in `watch`, and q removes the cluster', async () 
   const own = shell();
   const terminal = openDemo(own, 'exit');
   await terminal.shows('The demo is over, and the keys are yours');
-  await terminal.shows('n2 leads epoch 2@n2');
+  await terminal.shows(/n2 +★ leader/);
   terminal.type('q');
   await terminal.shows('exit 0');
 
   const story = [
+    'put city Oslo',
+    'wait caught-up',
     'partition n1,n2/n3',
+    'put city Lima',
+    'wait caught-up n2',
+    'get city --at n3',
     'status',
     'kill leader',
     'failover',
@@ -54,6 +59,7 @@ test('Ctrl-C during a pause ends the story, and lists only the commands that ran
   terminal.type('\u0003');
   await terminal.shows('exit 130');
 
+  expect(terminal.lines().join('\n')).not.toMatch(/interrupted/i);
   expect(listCommands(terminal)).toEqual([...setUp, 'down']);
   expect(await own.json('ls')).toMatchObject({ clusters: [] });
 });

@@ -33,7 +33,7 @@ test('the commands of the README work from top to bottom, at human speed', async
   const outputOf = (start: string): string | undefined =>
     stdout.split(/^>>> /m).find((part) => part.startsWith(start));
   expect(outputOf('npm run demo')).toMatch(
-    /^n1 killed[^]*^n2 leads epoch 2@n2$[^]*^ {2}replab lab next --tour$/m,
+    /get city --at n3\nOslo$[^]*^n1 killed[^]*^n2 leads epoch 2@n2$[^]*^ {2}replab lab next --tour$/m,
   );
   for (const { line, shown } of byHand) expect(missingLines(shown, outputOf(line)!), stdout).toEqual([]);
   expect(outputOf('replab watch')).toMatch(/1 .*write.* lost/);
