@@ -1,3 +1,4 @@
+import { defaultEngine } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { findLastCommand } from '../observe/observation.ts';
 import type { Scene } from './scene.ts';
@@ -88,7 +89,17 @@ export function runAtNode(state: ViewState, words: readonly string[], node: Node
 export function chooseLoadCommand(scene: Scene, running: readonly string[]): readonly string[] {
   const newest = running.at(-1);
   if (newest !== undefined) return ['load', 'stop', newest];
+  if (haltsOnConflict(scene)) return ['load', 'session', '--read', 'any', '--background'];
   return ['load', 'register', ...listStaleReadOptions(scene), '--background'];
+}
+
+/**
+ * Multi-leader PostgreSQL and MariaDB stop replicating when two leaders insert the same key. In the workload `session`,
+ * each key has only one writer.
+ */
+function haltsOnConflict({ kind }: Scene): boolean {
+  const isSqlServer = kind.engine.name !== defaultEngine && kind.rules.keepsRevisions !== true;
+  return isSqlServer && kind.rules.regional !== undefined;
 }
 
 /** Reads at a single leader or at a quorum are fresh. With several leaders, the default reads can be stale already. */

@@ -37,6 +37,16 @@ test.for([
   expect(chooseLoadCommand(scene, running).join(' ')).toBe(line);
 });
 
+test.for([
+  ['mariadb', 'multi-leader', 'session'],
+  ['postgres', 'multi-leader', 'session'],
+  ['postgres', 'single-leader', 'register'],
+  ['couchdb', 'multi-leader', 'register'],
+] as const)('%s, %s: l runs %s, which halts no replication', ([engine, mode, workload]) => {
+  const scene = { ...told([healthy(3, 10, 0)]).scene(), kind: kindOf({ engine, mode }) };
+  expect(chooseLoadCommand(scene, [])[1]).toBe(workload);
+});
+
 test('at 80×24, the footer and the first page of help have the keys of an experiment', () => {
   const model = told([healthy(3, 10, 0)]);
   expect(model.frame().at(-1)).toMatch(
