@@ -31,11 +31,12 @@ const maxCommands = 6;
 /** Divides each chapter into screens. It needs no run, so the run knows where to observe the cluster. */
 export function planLab(lab: Pick<Lab, 'sections'>): readonly ChapterPlan[] {
   const chapters = chaptersOf(lab);
-  // Without any comment, nothing says which commands belong together, so each gets its own picture.
-  const hasComments = blocksOf(lab).some(({ commands }) =>
-    commands.some(({ comment, marks }) => comment !== null || marks),
+  // Without comments, `weak` or `fix`, nothing says which commands belong together, so each gets its own picture.
+  const hasGroups = blocksOf(lab).some(
+    ({ mark, commands }) =>
+      mark !== 'set-up' || commands.some(({ comment, marks }) => comment !== null || marks),
   );
-  const plans = chapters.map((chapter) => planChapter(chapter, hasComments ? maxCommands : 1));
+  const plans = chapters.map((chapter) => planChapter(chapter, hasGroups ? maxCommands : 1));
   for (let i = 1; i < plans.length; i += 1) {
     const { screens } = plans[i - 1]!;
     if (explanationsOf(chapters[i - 1]!).length > 0 || !isClosingRemark(screens.at(-1)!)) continue;
