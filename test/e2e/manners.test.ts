@@ -78,6 +78,8 @@ const asking = {
 const others: readonly CommandName[] = [
   'init',
   'lab',
+  'smoke',
+  'playground',
   'pbs',
   'up',
   'run',
