@@ -32,20 +32,25 @@ describe('smoke', () => {
     // A step of less than 10 ms has no duration.
     expectSample('docs/ci.md', 'replab smoke', stdout, [/ +\d+ms$/gm]);
     expect(stdout.match(/(?<=^passed {2})[\w-]+/gm)).toEqual(modes);
-    for (const step of ['kill', 'partition', 'heal', 'diff'])
-      expect(stdout.match(new RegExp(`^ {2}ok +\\d+ +${step}\\b`, 'gm')).length).toBeGreaterThanOrEqual(3);
+    for (const run of stdout.split(/^passed .*/m).slice(0, modes.length)) {
+      const commands = run.match(/(?<=^ {2}ok +\d+ +)[a-z]+/gm);
+      expect(commands, run).toEqual(expect.arrayContaining(['kill', 'partition', 'heal', 'diff']));
+    }
     const steps = stdout.match(/^ {2}ok /gm).length;
     expect(readFileSync(junit, 'utf8')).toContain(`tests="${steps}" failures="0" errors="0"`);
     await expectNothingLeft(own);
   });
 
-  test.for(modes)('%s fails if the store of one node damages a write, and leaves nothing', async (mode) => {
+  // The nodes still agree, so only the checks of the acknowledged writes can find this fault.
+  test.for(modes)('%s fails if all nodes damage the same write, and leaves nothing', async (mode) => {
     const own = shell();
-    const preload = join(import.meta.dirname, 'fixtures/damaging-store.cjs');
-    const env = { NODE_OPTIONS: `--require "${preload}"`, PLANTED_NODE: 'n1' };
+    const preload = join(import.meta.dirname, 'fixtures/damaging-node.cjs');
+    const env = { NODE_OPTIONS: `--require "${preload}"` };
     const { exit, labs, failures } = await runJson(own, ['smoke', '--mode', mode], { env });
     expect([exit, labs.length]).toEqual([1, 1]);
-    expect(failures).toMatchObject([{ said: expect.stringMatching(/damaged|diverged/) }]);
+    expect(failures).toMatchObject([
+      { text: `expect 'last.value = "before-crash"'`, said: expect.stringContaining('BEFORE-CRASH') },
+    ]);
     await expectNothingLeft(own);
   });
 
@@ -78,6 +83,12 @@ describe('smoke', () => {
     expect(labs).toHaveLength(count + Number(hasMesh));
   });
 
+  test('refuses a mode that the engine lacks', async () => {
+    const { exit, stderr } = await shell().run(['smoke', '--engine', 'redis', '--mode', 'leaderless']);
+    expect(exit).toBe(3);
+    expect(stderr).toContain('The engine redis has no mode leaderless. It has single-leader.');
+  });
+
   test('a run that cannot begin does not leave the JUnit file of an earlier one', async () => {
     const junit = join(tempDir(), 'smoke.xml');
     writeFileSync(junit, '<testsuites tests="1" failures="0" errors="0"/>');
@@ -94,7 +105,9 @@ test('the script of the README and the manual passes as shown', async () => {
   writeFileSync(join(cwd, 'crash.replab'), script);
   const { exit, stdout } = await shell().run(['lab', 'run', 'crash.replab', '--ci', '--seed', '7'], { cwd });
   expect(exit, stdout).toBe(0);
-  expectSample('docs/writing-labs.md', 'crash.replab', stdout, [/ +\d+ms$/gm]);
+  // A step of less than 10 ms has no duration, in the sample or in this run.
+  const durations = / +[\d.]+m?s$/gm;
+  expectSample('docs/writing-labs.md', 'crash.replab', stdout.replaceAll(durations, ''), [durations]);
 });
 
 test('a folder of scripts is a test suite, with the line of each failure and mistake', async () => {
