@@ -1,6 +1,7 @@
 /**
  * `replab smoke` is `replab lab run --ci` for the scripts in labs/smoke/, one for each mode. So the steps and their checks
- * are in those files, and this command only chooses the modes that the engine can run.
+ * are in those files, and this command only chooses the modes that the engine can run. On etcd, the lab runner
+ * replaces single-leader.replab with its variant, labs/smoke/engines/single-leader.replab.
  */
 import { join } from 'node:path';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
