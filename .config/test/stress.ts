@@ -28,7 +28,8 @@ export function listChangedFiles(root: string, revision: string): readonly strin
 
 /** The test files among `paths`, and the tests of the labs among them. Each of those has the lab in its name. */
 export function selectTouched(paths: readonly string[], testFiles: readonly string[]): readonly Selection[] {
-  const files = testFiles.filter((file) => paths.includes(file));
+  const touched = paths.map((path) => (path.startsWith('labs/smoke/') ? 'test/e2e/smoke.test.ts' : path));
+  const files = testFiles.filter((file) => touched.includes(file));
   const labs = paths.filter((path) => /^labs\/.*\.md$/.test(path) && !path.endsWith('README.md'));
   if (labs.length === 0) return [{ files }];
 
