@@ -23,6 +23,8 @@ interface Part {
   readonly from: number;
   readonly to: number;
   readonly before: readonly Node[];
+  /** It stands inside a `$not`. */
+  readonly isNegated?: true;
 }
 
 /**
@@ -32,7 +34,7 @@ interface Part {
  * true or false in this case too, because it asks for a missing value.
  *
  * A read that has found no key also has the value null, but that is known: after a lost write, `last.value = "1"` is
- * false. `last.value != "old"` stays unknown, so that a lost key does not pass for a fresh read.
+ * false. `last.value != "old"` and `$not(…)` stay unknown, so that a lost key does not pass for a fresh read.
  */
 export async function judgeExpression(
   root: Node,
@@ -54,7 +56,8 @@ async function judgePart(part: Part, source: string, input: unknown): Promise<Ex
   if (comparisons.has(operator)) return judgeComparison(part, source, input);
   if (isNot(node)) {
     const [argument] = node.arguments!;
-    const verdict = await judgePart({ ...part, ...inside(part, source), node: argument! }, source, input);
+    const negated: Part = { ...part, ...inside(part, source), node: argument!, isNegated: true };
+    const verdict = await judgePart(negated, source, input);
     return { ...verdict, truth: verdict.truth === null ? null : !verdict.truth };
   }
   const inner = node.type === 'block' && node.predicate === undefined ? openBlock(part, source) : null;
@@ -65,11 +68,12 @@ function isNot(node: Node): boolean {
   return node.type === 'function' && node.procedure?.value === 'not' && node.arguments?.length === 1;
 }
 
-function sidesOf({ node, from, to, before }: Part): readonly [Part, Part] {
+function sidesOf(part: Part): readonly [Part, Part] {
+  const { node } = part;
   const end = node.position!;
   return [
-    { node: node.lhs as Node, from, to: end - String(node.value).length, before },
-    { node: node.rhs!, from: end, to, before },
+    { ...part, node: node.lhs as Node, to: end - String(node.value).length },
+    { ...part, node: node.rhs!, from: end },
   ];
 }
 
@@ -86,7 +90,13 @@ function openBlock(part: Part, source: string): Part | null {
   if (last === undefined || binds.some((one) => one.type !== 'bind')) return null;
   const range = inside(part, source);
   const separator = binds.length === 0 ? -1 : source.slice(range.from, range.to).lastIndexOf(';');
-  return { node: last, from: range.from + separator + 1, to: range.to, before: [...part.before, ...binds] };
+  return {
+    ...part,
+    node: last,
+    from: range.from + separator + 1,
+    to: range.to,
+    before: [...part.before, ...binds],
+  };
 }
 
 function combine(
@@ -115,9 +125,15 @@ async function judgeComparison(part: Part, source: string, input: unknown): Prom
     const emptyList = operator === 'in' && i === 1 && evaluated.value === undefined;
     if (!isMissing(evaluated.value) || emptyList || asksForNull(sides[1 - i]!.node)) continue;
 
-    // A missing key differs from each value. Two missing keys have no values to compare.
-    const isDecidable = operator === '=' && !hasMissingKey && (await isValueOfMissingKey(side, input));
-    if (!isDecidable) return { truth: null, operands, unknown: `${text} is not known` };
+    if (!(await isValueOfMissingKey(side, input)))
+      return { truth: null, operands, unknown: `${text} is not known` };
+
+    // A missing key equals no value. Two missing keys have no values to compare.
+    const asksForEqual = (operator === '=' || (operator === 'in' && i === 0)) && part.isNegated !== true;
+    if (!asksForEqual || hasMissingKey) {
+      const unknown = `the key does not exist; to check for that, write ${text.replace(/value$/, 'found')} = false`;
+      return { truth: null, operands, unknown };
+    }
     hasMissingKey = true;
   }
   const listed = operands.find((one) => Array.isArray(one.value));
