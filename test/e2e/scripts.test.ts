@@ -32,6 +32,13 @@ test('the advice of a failed command can be copied into the script', async () =>
   expect(labs[0].steps[2].said).toContain('`replab start n1`');
 });
 
+test('`kill follower` kills one node, and `start follower` does not pass for its return', async () => {
+  save({ 'one.replab': ['up', 'kill follower', 'start follower'] });
+  const [, kill, start] = (await runJson(shell(), 'one.replab')).labs[0].steps;
+  expect(kill.document).toMatchObject({ nodes: [{ id: 'n2' }] });
+  expect(start).toMatchObject({ verdict: 'mistake', said: expect.stringContaining('`replab start all`') });
+});
+
 test('an invalid script lists all its mistakes', async () => {
   save({ 'slips.replab': ['up', 'sleep 1', 'expect last.value = 1'] });
   const { exit, stderr } = await shell().say(['lab', 'run', 'slips.replab']);

@@ -80,8 +80,6 @@ const bareWords = /(?<![^,/:]|@region:)(?!bridge:)[a-z][a-z0-9.-]*(?![^,/:])/g;
 export function markSelectors(text: string, regions: readonly string[]): string {
   return text.replaceAll(bareWords, (word) => {
     if (regions.includes(word)) return `@region:${word}`;
-    // `@follower` means all followers, as in the releases. But who types `kill follower` means one.
-    if (word === 'follower') return '@follower.0';
     return pickOf(`@${word}`) === undefined ? word : `@${word}`;
   });
 }

@@ -37,7 +37,6 @@ test.for([
   [['leader,follower.1'], ['n1', 'n3']],
   [['leader:0'], ['n1']],
   [['@follower.1'], ['n3']],
-  [['follower'], ['n2']],
   [['@minority'], ['n1']],
   [['@majority'], ['n2', 'n3']],
   [

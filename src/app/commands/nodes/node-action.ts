@@ -8,6 +8,8 @@ import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { Methods, NodeAction } from '../../../cluster/control/message.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { count } from '../../../lib/text.ts';
+import { regionNames } from '../../../model/regions.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type Command, type Context, type Example, type Option } from '../command.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { severalNodes } from '../params.ts';
@@ -72,7 +74,8 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {
         const snapshot = await snapshotToSelect(args.nodes, cluster);
-        const nodes = meant(spec, args.nodes, snapshot, context);
+        const words = args.nodes.map((word) => narrowFollower(spec, word, cluster));
+        const nodes = meant(spec, words, snapshot, context);
         const params = spec.params?.(options) ?? {};
         const answer = await cluster.request(
           'node',
@@ -107,6 +110,20 @@ async function findRemedies(spec: ActionCommand, cluster: ClusterConnection): Pr
   if (spec.mayStopWrites === true)
     return listRemedies(await cluster.freshSnapshot(), (one) => one.level === 'bad' || needsSetting(one));
   return spec.returns === true ? listRemedies(await cluster.recentSnapshot(), needsSetting) : [];
+}
+
+/** The selector `@follower` matches all followers. But who types `kill follower` means one, and not the majority. */
+function narrowFollower(
+  { action, returns }: ActionCommand,
+  word: string,
+  { spec }: ClusterConnection,
+): string {
+  if (word !== 'follower' || regionNames(spec.regions).includes(word)) return word;
+  if (returns !== true) return '@follower.0';
+  throw usageError(
+    action,
+    `A node that is down or paused has no role. Name it, or run \`replab ${action} all\`.`,
+  );
 }
 
 /**
