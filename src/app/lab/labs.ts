@@ -15,7 +15,7 @@
  * and `aid` the terminal. `again` is the command line that repeats a run.
  */
 import type { CommandResult, Context, LabAsked, StreamItem } from '../commands/command.ts';
-import { isLab, labNames, ownLabs, suiteNames } from '../commands/shared/lab-names.ts';
+import { labNames, mayBeLab, ownLabs, suiteNames } from '../commands/shared/lab-names.ts';
 import { pushed } from '../commands/shared/streams.ts';
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/errors/exit-codes.ts';
@@ -121,7 +121,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
 async function checkAndRun(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
   const { all, dir, names, engines } = asked;
   // In `--junit *.replab`, the shell makes the first script the file for the report.
-  if (asked.junit !== null && !/\.xml$/i.test(asked.junit) && isLab(asked.junit))
+  if (asked.junit !== null && !/\.xml$/i.test(asked.junit) && mayBeLab(asked.junit))
     throw usageError(
       'lab',
       `--junit would overwrite the lab ${asked.junit}. Name a file for the report, such as replab.xml.`,

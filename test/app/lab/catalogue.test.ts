@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { labNames, ownLabs, suiteNames } from '../../../src/app/commands/shared/lab-names.ts';
@@ -85,7 +85,8 @@ describe('the catalogue', () => {
   test('each lab that a folder leaves out is named, and --dir takes no scripts', () => {
     const dir = folder(['a.md', 'a.md~', 'b.replab', 'c.relab']);
     writeFileSync(join(dir, 'readme.md'), 'These are the tests.');
-    cpSync(folder(['d.replab']), join(dir, 'deep'), { recursive: true });
+    mkdirSync(join(dir, 'deep'));
+    writeFileSync(join(dir, 'deep/d.md'), 'Start it:\n\n```sh\nreplab up\n```');
     const listLeftOut = (names: readonly string[]) =>
       noteSkippedFiles(dir, names).map((note) => /([^/]+) is left out/.exec(note)[1]);
     expect(listLeftOut(suiteNames(dir))).toEqual(['c.relab', 'deep']);

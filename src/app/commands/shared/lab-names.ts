@@ -63,16 +63,28 @@ export function labsHere(): readonly string[] {
 
 /** A file looks like a lab if it has a `replab` block, or if its first line that is no comment is an `up`. */
 export function isLab(path: string): boolean {
+  const text = peekText(path);
+  const firstCommand = /^[ \t]*([^#`\s].*)/m.exec(text)?.[1] ?? '';
+  return /^```replab/m.test(text) || upLine.test(firstCommand);
+}
+
+/** Also true for a file with an `up` on any line, such as a guide. For warnings, where a missed lab is the worse error. */
+export function mayBeLab(path: string): boolean {
+  return isLab(path) || upLine.test(peekText(path));
+}
+
+const upLine = /^(\$ +)?(replab +)?up( +[-#]|\s*$)/m;
+
+/** Empty for a file that cannot be a lab. */
+function peekText(path: string): string {
   try {
     const file = statSync(path);
-    if (!file.isFile() || file.size > inputLimits.lab.bytes) return false;
+    if (!file.isFile() || file.size > inputLimits.lab.bytes) return '';
     const bytes = readFileSync(path);
     const read = decodeFile(bytes);
     // A lab in a wrong encoding counts too, so that the list can say what is wrong with it.
-    const text = 'text' in read ? read.text : bytes.toString('latin1');
-    const firstCommand = /^[ \t]*([^#`\s].*)/m.exec(text)?.[1] ?? '';
-    return /^```replab/m.test(text) || /^(replab +)?up( +-|\s*$)/.test(firstCommand);
+    return 'text' in read ? read.text : bytes.toString('latin1');
   } catch {
-    return false;
+    return '';
   }
 }

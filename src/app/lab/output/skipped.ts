@@ -6,8 +6,8 @@ import { escapeControls } from '../../../lib/controls.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import {
   findLabFile,
-  isLab,
   isScriptName,
+  mayBeLab,
   suiteNames,
   versionsFolder,
 } from '../../commands/shared/lab-names.ts';
@@ -26,11 +26,11 @@ export function noteSkippedFiles(dir: string, names: readonly string[]): readonl
     const path = join(dir, file);
     if (read.has(path) || file === versionsFolder || backupOrReadme.test(file)) continue;
     if (hasLabs(path)) notes.push(`The subfolder ${path} is left out. To run it, name it too.`);
-    else if (isLab(path) && isScriptName(file))
+    else if (mayBeLab(path) && isScriptName(file))
       notes.push(
         `${path} is left out: --dir takes only .md files. \`replab lab run FOLDER\` runs scripts too.`,
       );
-    else if (isLab(path))
+    else if (mayBeLab(path))
       notes.push(`${path} is left out: each lab needs a name of its own that ends in .md or .replab.`);
   }
   return notes;
@@ -39,7 +39,7 @@ export function noteSkippedFiles(dir: string, names: readonly string[]): readonl
 const backupOrReadme = /^\.|^README|~$|\.(bak|orig)$/;
 
 function hasLabs(dir: string): boolean {
-  return tryOr(() => suiteNames(dir), []).some((name) => isLab(findLabFile(dir, name)));
+  return tryOr(() => suiteNames(dir), []).some((name) => mayBeLab(findLabFile(dir, name)));
 }
 
 /** The releases take `failover` for the built-in lab, also if the current folder has a folder of that name. */

@@ -1,4 +1,5 @@
 import { faultKinds } from '../../../faults/faults.ts';
+import { commandNames } from '../../commands/commands.ts';
 import { faultyLab, type FaultyLab, type Opened } from '../catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from '../lab.ts';
 import { MistakeList } from './mistake.ts';
@@ -46,8 +47,15 @@ async function checkLines(lab: Lab, lineFault: LineFault, mistakes: MistakeList)
     const detail =
       (await findLineMistake(command.words, lineFault)) ??
       (ofBlocks.has(command) ? (findFaultInOtherCluster(lab, command) ?? findBadExpectation(command)) : null);
-    if (detail !== null) mistakes.add(command.line, detail);
+    if (detail !== null) mistakes.add(command.line, detail + adviseOnOutput(lab, command));
   }
+}
+
+/** A block without a language counts as commands, but may be a sample of output. */
+function adviseOnOutput({ source }: Lab, { line, words }: CommandLine): string {
+  const lineAbove = source.split('\n')[line - 2] ?? '';
+  const isOutput = lineAbove.trim() === '```' && !commandNames.some((name) => name === words[0]);
+  return isOutput ? ' If this block only shows output, begin it with ` ```text `.' : '';
 }
 
 async function findLineMistake(words: readonly string[], lineFault: LineFault): Promise<string | null> {

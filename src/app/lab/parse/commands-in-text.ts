@@ -14,8 +14,13 @@ import { lineRefusal } from './line-refusal.ts';
 export const commandInTextAdvice =
   'This command is only text, and does not run. Put it in a ` ```replab ` block of a section of its own, outside lists and quotations. To only show it, use a ` ```text ` block.';
 
-/** A block of any other language, such as `sql` or `redis`, has commands with the same names. */
+/** In a block of any other language, such as `sql` or `redis`, a word such as `set` is no command of replab. */
 const commandLanguages = ['', 'sh', 'bash', 'shell', 'zsh', 'console', 'plain', 'replab'];
+
+/** These blocks only show their text. */
+const shownLanguages = ['text', 'txt', 'markdown', 'md'];
+
+const namesReplab = /^(\$ +)?(! +)?replab /;
 
 /** The line of the first command in each paragraph, list or block that has one. */
 export function findCommandsInText(sections: readonly Section[]): readonly number[] {
@@ -31,26 +36,35 @@ export function findCommandsInText(sections: readonly Section[]): readonly numbe
   return lines;
 }
 
-/** Counts lines from 0. Outside a fenced block, only the first line counts, because a sentence may wrap before any word. */
+/** Counts lines from 0. */
 function findCommandOffset(markdown: string): number | null {
-  let block: { readonly fence: string; readonly hasCommands: boolean } | null = null;
+  let block: { readonly fence: string; readonly language: string } | null = null;
   for (const [offset, indented] of markdown.split('\n').entries()) {
     const line = indented.replace(/^[\s>]*/, '');
     const [, fence, language = ''] = /^(?:[-*+] +|\d+[.)] +)?(`{3,}|~{3,}) *([^\s`]*)[^`]*$/.exec(line) ?? [];
     if (block === null) {
-      if (fence !== undefined) block = { fence, hasCommands: isCommandLanguage(language.toLowerCase()) };
-      else if (offset === 0 && isCommand(line) && !/[.:?!]$/.test(markdown)) return offset;
+      if (fence !== undefined) block = { fence, language: language.toLowerCase() };
+      else if (isCommandInProse(line, offset === 0)) return offset;
     } else if (fence?.startsWith(block.fence) === true) {
       block = null;
-    } else if (block.hasCommands && isCommand(line)) {
+    } else if (isCommandInBlock(line, block.language)) {
       return offset;
     }
   }
   return null;
 }
 
-function isCommandLanguage(language: string): boolean {
-  return commandLanguages.includes(language) || closestWord(language, ['replab']) !== null;
+/** A sentence may wrap before any word, so after its first line only a line that begins with `replab` counts. */
+function isCommandInProse(line: string, isFirst: boolean): boolean {
+  const unquoted = line.replaceAll(/'[^']*'|"[^"]*"| #.*/g, '');
+  const isSentence = /[,.:;?!]( |$)|[*`([]/.test(unquoted.replace(/^(\$ +)?! /, ''));
+  return (isFirst || namesReplab.test(line)) && !isSentence && isCommand(line);
+}
+
+function isCommandInBlock(line: string, language: string): boolean {
+  if (shownLanguages.includes(language)) return false;
+  const hasCommands = commandLanguages.includes(language) || closestWord(language, ['replab']) !== null;
+  return (hasCommands || namesReplab.test(line)) && isCommand(line);
 }
 
 /** A command that no lab can run, such as `replab lab run FILE`, is meant for the reader. */

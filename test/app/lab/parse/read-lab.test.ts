@@ -182,7 +182,7 @@ describe('a file of commands is a lab:', () => {
     ['with a backslash in a comment', 'up # a \\\nheal', ['1 up', '2 heal']],
     [
       'beside text that only looks like commands',
-      '```sh\nup\n```\nkill is next.\n\n- kill n1\n\n```redis\nget x\n```\n```console\n$ replab lab run s\n```',
+      '```sh\nup\n```\nkill is next.\n\nlag grows. **Why?**\n\n- kill n1\n\n```redis\nget x\n```\n```console\n$ replab lab run s\n```',
       ['2 up'],
     ],
   ])('%s', ([, text, lines]) => {
@@ -197,6 +197,8 @@ describe('a file of commands is a lab:', () => {
     ['a block of Bash', '\n```Bash\ndiff\n```'],
     ['an explanation', '## Explain\n```sh\ndiff\n```'],
     ['HTML', '<details>\n```sh\ndiff\n```'],
+    ['a block of an unknown language', '\n```terminal\n$ replab diff\n```'],
+    ['an indented block of a list', '1. Check:\n\n       replab diff'],
     ['a paragraph', '\n\ndiff\nheal'],
   ])('a command in %s would not run, so it is a mistake', ([, text]) => {
     expect(() => linesOf(`\`\`\`replab\nup\n\`\`\`\n${text}`)).toThrow(/s:6 .*only text/);
