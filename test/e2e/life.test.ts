@@ -27,7 +27,7 @@ describe('up and down', () => {
       exit: 0,
       stdout: expect.stringMatching(/^c1: n1 leads epoch 1@n1, all followers are up to date\n/),
     });
-    expect(up.stderr.match(/^ {2}replab /gm)).toHaveLength(3);
+    expect(up.stderr.match(/(?<=^ {2}replab )\w+/gm)).toEqual(['watch', 'put', 'get', 'isolate']);
     expect(await json('ls')).toMatchObject({
       clusters: [{ name: 'c1', state: 'up', spec: { mode: 'single-leader', nodes: ['n1', 'n2'] } }],
     });
