@@ -67,7 +67,7 @@ function describeEffect(fault: FaultParams): string {
     case 'disk':
       return `the disk of ${fault.node} ${fault.trouble === 'lose-unsynced' ? 'loses unsynced data in a crash' : `is ${fault.trouble}`}`;
     case 'trap':
-      return trapEffects[fault.effect];
+      return fault.delay === undefined ? trapEffects[fault.effect] : 'a commit will be delayed';
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Lane, MessageClass } from '../replication/messages/message-class.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { TrapEffect, TrapManner } from './commit.ts';
+import type { TrapDelay, TrapEffect, TrapManner } from './commit.ts';
 import type { LinkEndpoint } from './link-endpoint.ts';
 import type { MeasuredName } from './measured-latency.ts';
 
@@ -73,6 +73,7 @@ export interface TrapParams extends TrapManner {
   readonly nth: number;
   /** A pattern for `matchCommit`. Null: every commit matches. */
   readonly match: string | null;
+  readonly delay?: TrapDelay;
 }
 
 export type FaultParams = FlowFaultParams | NodeFaultParams | TrapParams;

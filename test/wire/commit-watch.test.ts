@@ -16,7 +16,14 @@ function watchWith(...rules: readonly Partial<TrapRule>[]) {
   arm(...rules);
   const begin = (statement: string, ...more: readonly string[]) =>
     watch.begin(
-      { node: 'n1', hang() {}, breakOff() {}, mutePipeline() {}, hold: () => () => {} },
+      {
+        node: 'n1',
+        hang() {},
+        breakOff() {},
+        mutePipeline() {},
+        hold: () => () => {},
+        delay: () => expect.unreachable(),
+      },
       { statement, pattern: statement, statements: [statement, ...more], tables: [] },
     );
   return { watch, notices, arm, begin };
@@ -85,7 +92,9 @@ test('a trace comes in pages that fit into an answer of the supervisor, and coun
 
 test('a traced commit says when its connection went on, although another has waited since', async () => {
   const tracer = new Tracer(watchWith().watch);
-  const [first, second] = [1, 2].map(() => ({ hold: () => () => {} }) as never);
+  const [first, second] = [1, 2].map(
+    () => ({ hold: () => () => {}, delay: () => expect.unreachable() }) as never,
+  );
   const sent = { type: 'sent', statement: traceSql('truncate t') } as const;
   for (const connection of [first!, second!]) {
     tracer.noteStep(sent, connection);

@@ -7,7 +7,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { RepairCounts } from '../../replication/status/repair-counts.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 import type { GateRule, GateView } from '../../model/query-gate.ts';
-import type { TracePage } from '../../model/trace.ts';
+import type { TracePage, TraceProgress } from '../../model/trace.ts';
 import type { ReadReport } from '../../model/read-report.ts';
 
 /**
@@ -308,6 +308,7 @@ export interface Methods {
   /** Begins or ends a trace of users' programs. The caller must read it up to its last page, because connections wait for that. */
   trace: { params: { readonly isOn: boolean }; result: Record<string, never>; item: never };
   'trace-next': { params: Record<string, never>; result: TracePage; item: never };
+  'trace-view': { params: Record<string, never>; result: TraceProgress; item: never };
   /** Begins the check for stale reads. Statements that match a pattern of `allow` may be stale. */
   'reads-start': {
     params: { readonly allow: readonly string[] };

@@ -89,6 +89,7 @@ const shapes: { readonly [M in Method]: FieldSchemas<Methods[M]['params']> } = {
   'gate-view': {},
   trace: { isOn: v.boolean() },
   'trace-next': {},
+  'trace-view': {},
   'reads-start': { allow: v.array(v.string()) },
   'reads-stop': {},
   loads: {},

@@ -4,7 +4,7 @@ import { unreachable } from '../../lib/assert.ts';
 import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { GateRule, GateView } from '../../model/query-gate.ts';
-import type { TracePage } from '../../model/trace.ts';
+import type { TracePage, TraceProgress } from '../../model/trace.ts';
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type {
   EntranceRoute,
@@ -71,6 +71,7 @@ export interface Proxy {
   viewGate(): Promise<GateView>;
   switchTrace(isOn: boolean): Promise<void>;
   readTrace(): Promise<TracePage>;
+  viewTrace(): Promise<TraceProgress>;
   readonly reads: ProxyReads;
   /** A notice comes before the answer to any request that shows its effect. */
   onNotice(listener: (notice: CommitNotice) => void): void;
@@ -140,6 +141,7 @@ export async function startProxy({
     viewGate: () => ask('viewGate', null),
     switchTrace: async (isOn) => void (await ask('switchTrace', isOn)),
     readTrace: () => ask('readTrace', null),
+    viewTrace: () => ask('viewTrace', null),
     reads: createProxyReads(worker, ask),
     onNotice(listener) {
       worker.on('message', (message: FromProxy) => message.type === 'notice' && listener(message.notice));

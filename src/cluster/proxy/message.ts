@@ -6,7 +6,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { AddressBehaviour, AddressConnections } from '../../model/address.ts';
 import type { TrapView } from '../../model/commit.ts';
 import type { GateRule, GateView } from '../../model/query-gate.ts';
-import type { TracePage } from '../../model/trace.ts';
+import type { TracePage, TraceProgress } from '../../model/trace.ts';
 import type { CommitNotice } from '../../wire/commit-watch.ts';
 import type { WireProtocol } from '../../wire/conversation.ts';
 import type { ReadReport } from '../../model/read-report.ts';
@@ -137,6 +137,7 @@ export interface ProxyMethods {
   viewGate: { params: null; result: GateView };
   switchTrace: { params: boolean; result: null };
   readTrace: { params: null; result: TracePage };
+  viewTrace: { params: null; result: TraceProgress };
   startReads: { params: readonly string[]; result: null };
   stopReads: { params: null; result: ReadReport };
   forgetWrites: { params: null; result: null };

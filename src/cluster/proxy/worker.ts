@@ -1,6 +1,7 @@
 import { parentPort } from 'node:worker_threads';
 import { assert } from '../../lib/assert.ts';
 import { CommitWatch } from '../../wire/commit-watch.ts';
+import { pollUntil } from '../os/poll.ts';
 import { Blackhole } from './blackhole.ts';
 import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
@@ -20,6 +21,9 @@ const reads = new ReadChecker(commits, send);
 const blackhole = new Blackhole();
 const gate = new QueryGate(blackhole);
 const links = createLinks(commits, gate, blackhole);
+
+/** The longest wait for a delayed request to commit. It may wait for the lock of a client that never ends its transaction. */
+const lateRequestMs = 5000;
 
 type Handlers = {
   readonly [M in ProxyMethod]: (
@@ -57,7 +61,12 @@ const handlers: Handlers = {
     return null;
   },
   viewGate: () => gate.view(),
-  switchTrace(isOn) {
+  async switchTrace(isOn) {
+    // After a trace, its reader looks at the data. So a delayed request has to commit before that, or never.
+    if (!isOn) {
+      commits.cancelDelays();
+      await pollUntil(() => !commits.hasLateRequest, { pauseMs: 5, withinMs: lateRequestMs });
+    }
     tracer?.stop();
     if (isOn) tracer = new Tracer(commits);
     return null;
@@ -65,6 +74,10 @@ const handlers: Handlers = {
   readTrace() {
     assert(tracer !== null, 'a trace is read only after it has begun');
     return tracer.next();
+  },
+  viewTrace() {
+    assert(tracer !== null, 'a trace is viewed only after it has begun');
+    return tracer.progress;
   },
   startReads: (allow) => reads.start(allow),
   stopReads: () => reads.stop(),

@@ -111,7 +111,7 @@ export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): H
 function createTrafficHandlers(
   cluster: RunningCluster,
   whileUp: () => Promise<void>,
-): Pick<Handlers, 'gate' | 'gate-view' | 'trace' | 'trace-next'> {
+): Pick<Handlers, 'gate' | 'gate-view' | 'trace' | 'trace-next' | 'trace-view'> {
   return {
     async gate({ rule }) {
       await whileUp();
@@ -125,6 +125,7 @@ function createTrafficHandlers(
       await cluster.proxy.switchTrace(isOn);
       return {};
     },
+    'trace-view': () => whileUp().then(() => cluster.proxy.viewTrace()),
     // The read can wait until `down` ends the proxy. The second check then gives that as the error.
     'trace-next': () =>
       whileUp()

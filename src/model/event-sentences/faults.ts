@@ -97,20 +97,32 @@ function sayEnd(verb: string): EventWords<EventFields['healed']>['sentence'] {
   };
 }
 
-const trapWords: Readonly<Record<TrapEffect, { readonly loss: string; did(node: string): string }>> = {
+interface TrapWords {
+  readonly loss: string;
+  did(node: string): string;
+}
+
+const trapWords: Readonly<Record<TrapEffect, TrapWords>> = {
   'lose-request': { loss: 'request lost', did: (node) => `kept ${node} from committing` },
   'lose-reply': { loss: 'reply lost', did: (node) => `dropped ${node}'s reply to` },
   hang: { loss: 'no reply', did: (node) => `withheld ${node}'s reply to` },
 };
+
+function chooseTrapWords({ effect, isDelay }: EventFields['trap-fired']): TrapWords {
+  if (isDelay !== true) return trapWords[effect];
+  return effect === 'lose-request'
+    ? { loss: 'request delayed', did: (node) => `delayed ${node}'s commit of` }
+    : { loss: 'reply delayed', did: (node) => `delayed ${node}'s reply to` };
+}
 
 export const faultSentences: EventSentences<keyof typeof faultFields> = {
   ...(Object.fromEntries(
     Object.entries(faultWords).map(([name, words]) => [name, sayStart(words)]),
   ) as Record<FaultStartName, EventWords<EventFields[FaultStartName]>>),
   'trap-fired': {
-    sentence: (who, { id, effect, statement }) =>
-      `The trap ${id} ${trapWords[effect].did(who)} ${shortenStatement(statement)}`,
-    loss: ({ effect, statement }) => `${trapWords[effect].loss}: ${shortenStatement(statement)}`,
+    sentence: (who, fired) =>
+      `The trap ${fired.id} ${chooseTrapWords(fired).did(who)} ${shortenStatement(fired.statement)}`,
+    loss: (fired) => `${chooseTrapWords(fired).loss}: ${shortenStatement(fired.statement)}`,
   },
   'unread-traffic': (_, { reason }) => `Commits may pass unseen, because ${reason}`,
   healed: { sentence: sayEnd('ended'), label: () => 'heal' },

@@ -43,6 +43,7 @@ export const faultFields = {
     effect: 'lose-request|lose-reply|hang',
     statement: 'string',
     tables: 'string?',
+    isDelay: 'boolean?',
   },
   'unread-traffic': { reason: 'string', isBug: 'boolean?' },
 } as const;

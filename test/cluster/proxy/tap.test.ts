@@ -123,6 +123,35 @@ test.each([
   await forgotten();
 });
 
+test.each(['lose-request', 'lose-reply'])(
+  '%s with --delay loses nothing, and keeps the order',
+  async (effect) => {
+    const { client, server, links } = await startTapped(`trap ${effect} --nth 2 --delay 50ms`);
+    answerAll(server);
+    client.socket.write('ABC');
+    await gets(client, 'abc');
+    expect(Object.values(links.counters().traps)).toMatchObject([{ delayEndedBy: 'time' }]);
+  },
+);
+
+test.each([
+  ['lose-request', 'A'],
+  ['lose-reply', 'AB'],
+])(
+  'the end of %s with --delay drops the delayed bytes, and the server has got only %s',
+  async (effect, sent) => {
+    const { client, server, notices, faults } = await startTapped(`trap ${effect} --nth 2 --delay 1h`);
+    answerAll(server);
+    client.socket.write('A');
+    await gets(client, 'a');
+    client.socket.write('B');
+    await until('the trap', () => notices.length > 0);
+    faults();
+    await until('the break', () => client.ended && (server.closed || server.ended));
+    expect([textOf(client), textOf(server)]).toEqual(['a', sent]);
+  },
+);
+
 test.each([
   ['close', undefined],
   ['reset', 'ECONNRESET'],

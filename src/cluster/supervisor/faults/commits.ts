@@ -21,7 +21,13 @@ export function logCommitNotice(events: EventLog, notice: CommitNotice): void {
       ...(notice.isBug && { isBug: true }),
     });
   else {
-    const { node, id, effect, statement, tables } = notice;
-    events.append(node, 'trap-fired', { id, effect, statement, tables: tables.join(', ') });
+    const { node, id, effect, statement, tables, isDelay } = notice;
+    events.append(node, 'trap-fired', {
+      id,
+      effect,
+      statement,
+      tables: tables.join(', '),
+      ...(isDelay && { isDelay }),
+    });
   }
 }

@@ -70,6 +70,7 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
     'gate-view': handlers['gate-view'],
     trace: () => refuseTraps(cluster),
     'trace-next': () => refuseTraps(cluster),
+    'trace-view': () => refuseTraps(cluster),
     'reads-start': refuse('check the reads of its clients'),
     'reads-stop': refuse('check the reads of its clients'),
     node: refuse('end, pause or start its servers'),
