@@ -60,7 +60,8 @@ describe.skipIf(!hasClients())('--serve', () => {
       doubts: [],
       runs: [{ verdict: 'twice' }, { verdict: 'passed' }],
     });
-    expect(readLines('starts')).toHaveLength(flags.length === 0 ? count : 1);
+    // One more start measures the startup.
+    expect(readLines('starts')).toHaveLength(flags.length === 0 ? count + 1 : 1);
   });
 
   test('a sweep starts a kept server again after a crash, and takes back the writes of that start', async () => {

@@ -3,7 +3,7 @@ import { nameProgram } from '../../../src/app/programs/again-line.ts';
 import { runCaptured } from '../../../src/app/programs/captured-run.ts';
 import { chooseNodeCount } from '../../../src/app/commands/testing/series-options.ts';
 import type { StartValues } from '../../../src/app/commands/clusters/up-options.ts';
-import { planSweep } from '../../../src/app/programs/sweep/plan.ts';
+import { deferStartup, planSweep } from '../../../src/app/programs/sweep/plan.ts';
 import { listUsualFixes } from '../../../src/app/programs/sweep/advice.ts';
 import { describeFailures } from '../../../src/app/programs/sweep/failures-text.ts';
 import { excerptOutput } from '../../../src/app/programs/output.ts';
@@ -11,6 +11,11 @@ import { labelRun, weighRun, type TrappedRun } from '../../../src/app/programs/s
 import { gradeSplit, listOpenSplits } from '../../../src/app/programs/sweep/split-check.ts';
 import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
 import { describeLocations } from '../../../src/app/programs/sweep/sweep-text.ts';
+import {
+  describeUntriedTimeouts,
+  TimeoutSurvey,
+  type UntriedTimeout,
+} from '../../../src/app/programs/sweep/timeouts.ts';
 import { traceSql } from '../../statements/trace.ts';
 import { tempDir } from '../../support/until.ts';
 
@@ -202,4 +207,36 @@ test.for([
   [['./publish', '-c', 'conf.yml', '--db-password', 'x'], './publish -c conf.yml'],
 ] as const)('a heading names %j as: %s', ([command, name]) => {
   expect(nameProgram(command)).toBe(name);
+});
+
+test('the traps at a startup come last, and --skip-startup keeps only those that --only names', () => {
+  const commits = commitsOf('SET a 1', 'SET b 1', 'INCR c');
+  const order = (skips: boolean, ...named: number[]) => {
+    const only = [...wishes.only, ...named.map((commit) => ({ store: null, commit, effect: null }))];
+    const plan = planSweep(commits, commits, wishes, 1);
+    return deferStartup(plan, [2], { only, 'skip-startup': skips }).targets.map(({ number }) => number);
+  };
+  expect([order(false), order(true), order(true, 2)]).toEqual([[3, 1, 2], [3], [3, 2]]);
+});
+
+test('slow traps stop after three statements without a timeout, unless the store has shown one', () => {
+  const commits = commitsOf('SET a 1', 'SET a 2', 'SET b 1', 'SET c 1', 'SET d 1');
+  const { targets } = planSweep(
+    commits,
+    commits,
+    { ...wishes, only: [{ commit: null, effect: 'slow-reply' }] },
+    1,
+  );
+  const untried: UntriedTimeout[] = [];
+  const survey = new TimeoutSurvey(untried);
+  for (const target of targets)
+    survey.noteUntried(target, survey.isWorthTrying(target) ? 'no-timeout' : 'skipped');
+  expect(describeUntriedTimeouts(untried, 6000)).toMatch(
+    /^5 slow traps: .* within 6s at commit 1, commit 3 and commit 4, so replab skipped the later commits/,
+  );
+
+  const last = targets.at(-1)!;
+  expect(survey.isWorthTrying({ ...last, storeIndex: 1 })).toBe(true);
+  survey.noteTimeout(last);
+  expect(targets.filter((target) => survey.isWorthTrying(target))).toEqual([last]);
 });

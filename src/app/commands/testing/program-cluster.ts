@@ -176,7 +176,12 @@ async function startForProgram(
   const stoppable = { ...context, signal: AbortSignal.any([context.signal, stop]) };
   const started = await startInTime(stoppable, name, {
     ...options,
-    ...(prepare && { prepare: async (cluster) => prepare(cluster, await buildEnv(cluster)) }),
+    ...(prepare && {
+      prepare: (main) =>
+        withClusters(stoppable, names.slice(1), async (others) =>
+          prepare([main, ...others], await buildEnv(main)),
+        ),
+    }),
   }).catch((error: unknown) => {
     reservation.abort();
     throw error;

@@ -58,9 +58,9 @@ const template: readonly TemplateEntry[] = [
   {
     key: 'check',
     comment:
-      'wrong-database refuses a program that may use your own database. split-values fails a sweep if a retry splits a token or id in two.',
+      'wrong-database refuses a program that may use your own database. split-values fails a sweep if a retry splits a token or id in two. timeouts makes a sweep also test the retries after a timeout.',
     sample: '[wrong-database, split-values]',
-    fallback: 'check: [wrong-database, split-values]\n',
+    fallback: 'check:\n  - wrong-database\n  - split-values\n  # - timeouts\n',
   },
   {
     key: 'init',

@@ -1,0 +1,125 @@
+// @module-tag full
+/** `--check timeouts`, with real drivers whose timeouts differ in what they do to the connection. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { expectSample } from '../support/samples.ts';
+import { enterTempDir, tempDir } from '../support/until.ts';
+import { isEngineInstalled } from './engines/installed.ts';
+import { shell } from './replab.ts';
+import { hasClients, redisCli, sendRequest, serveLine } from './served.ts';
+
+const own = shell();
+const fixture = join(import.meta.dirname, 'fixtures/timed-charge.ts');
+const slowTraps = ['--only', 'slow-reply', '--only', 'slow-request'];
+const hasPostgres = await isEngineInstalled('postgres');
+const hasMariadb = await isEngineInstalled('mariadb');
+
+function sweep(engine: string, client: string, kind: string, ...flags: string[]) {
+  const init = join(tempDir(), 'schema.sql');
+  writeFileSync(init, 'create table charges (id varchar(40) unique, amount int);');
+  const cluster = ['--nodes', '1', ...(engine === 'replab' ? [] : ['--engine', engine, '--init', init])];
+  return own.say(['sweep', '--strict', ...cluster, ...flags, '--', process.execPath, fixture, client, kind]);
+}
+
+const verdicts = (...all: string[]) => ({ runs: all.map((verdict) => ({ verdict })), doubts: [] });
+
+describe.runIf(hasPostgres)('on postgres', () => {
+  test(
+    'a read before the retry survives a slow reply, but not a slow request',
+    { tags: 'commit' },
+    async () => {
+      const { exit, document, stdout } = await sweep('postgres', 'pg-pool', 'looking', '--check', 'timeouts');
+      expect(document).toMatchObject(verdicts('failed', 'failed', 'passed', 'twice'));
+      expectSample('docs/sweeps.md', 'slow-request', stdout);
+      expect(exit).toBe(1);
+    },
+  );
+
+  test.for([
+    ['pg-pool', 'keyed', 'passed'],
+    ['pg-client', 'blind', 'twice'],
+    ['pg-client', 'keyed', 'passed'],
+  ] as const)('%s, %s: %s', async ([client, kind, verdict]) => {
+    const { document } = await sweep('postgres', client, kind, ...slowTraps);
+    expect(document).toMatchObject(verdicts(verdict, verdict));
+  });
+});
+
+test.runIf(hasMariadb).for([
+  ['blind', 'twice'],
+  ['keyed', 'passed'],
+] as const)('on mariadb, %s: %s', async ([kind, verdict]) => {
+  expect((await sweep('mariadb', 'mysql2', kind, ...slowTraps)).document).toMatchObject(
+    verdicts(verdict, verdict),
+  );
+});
+
+test('a program without a timeout is not tried, and costs one run', { tags: 'commit' }, async () => {
+  const { exit, document, stdout } = await sweep(
+    'replab',
+    'ioredis',
+    'patient',
+    '--check',
+    'timeouts',
+    '--hold',
+    '200ms',
+  );
+  expect(document).toMatchObject({
+    ...verdicts('failed', 'failed'),
+    programRuns: { count: 2 + 4 + 1 },
+    counts: { notTried: 2 },
+    timeouts: { checked: true, holdMs: 200, notTried: [{ reason: 'no-timeout' }, { reason: 'skipped' }] },
+  });
+  expect(stdout).toMatch(/^not tried +2 slow traps: the program did not time out within 200ms at commit 1;/m);
+  expect(exit).toBe(0);
+});
+
+test('a sweep of only slow traps is not decided if the program never times out', async () => {
+  const { exit, stdout } = await sweep(
+    'replab',
+    'ioredis',
+    'patient',
+    '--only',
+    '1:slow-reply',
+    '--hold',
+    '200ms',
+  );
+  expect(stdout).toContain('never timed out');
+  expect(exit).toBe(2);
+});
+
+test('jobs, --verify and the page have slow traps, and their accepted results outlast a sweep without them', async () => {
+  enterTempDir();
+  const verify = ['--verify', '[ "$(replab get charges)" = 1 ]'];
+  const flags = ['--check', 'timeouts', '--jobs', '2', '--report', 'sweep.html', '--accept', ...verify];
+  expect(await sweep('replab', 'ioredis', 'blind', ...flags)).toMatchObject({
+    exit: 0,
+    document: verdicts('failed', 'failed', 'rejected', 'rejected'),
+  });
+  expect(readFileSync('sweep.html', 'utf8')).toMatch(/>slow-reply<.*>slow-request</s);
+
+  const { stdout } = await sweep('replab', 'ioredis', 'blind', '--accept', ...verify);
+  expect(stdout).toMatch(/^not tried +retries after a timeout; --check timeouts tries them$/m);
+  expect(readFileSync('replab.accepted.yaml', 'utf8')).toMatch(/slow-reply.*slow-request/s);
+});
+
+test.runIf(hasClients()).for([[], ['--keep-server']])(
+  'a client that repeats its HTTP request after a timeout writes twice (%#)',
+  async (flags) => {
+    const server = ['--serve', serveLine(`${redisCli} incr n`), ...flags];
+    const client = `${sendRequest} --max-time 2 || ${sendRequest}`;
+    const { document } = await own.say([
+      'sweep',
+      '--nodes',
+      '1',
+      ...server,
+      ...slowTraps,
+      '--',
+      'sh',
+      '-c',
+      client,
+    ]);
+    expect(document).toMatchObject(verdicts('twice', 'twice'));
+  },
+);
