@@ -74,8 +74,8 @@ describe.runIf(hasClients())('a server that commits at its startup', () => {
     expect(results).toEqual(['3:lose-request halfway']);
   });
 
-  test('fails honestly if its request has undone its write', async () => {
-    const handler = `${redisCli} set draft 1 && { ${oneWrite} || { ${redisCli} del draft; false; }; }`;
+  test('fails honestly if its request has only written what was there', async () => {
+    const handler = `${register} && ${oneWrite}`;
     expect((await sweep(`${register} &&`, handler, '--only', '3:lose-request')).results).toEqual([
       '3:lose-request failed',
     ]);
@@ -85,7 +85,7 @@ describe.runIf(hasClients())('a server that commits at its startup', () => {
     enterTempDir();
     writeFileSync(
       'migrate.sh',
-      `[ "$(${redisCli} get version)" = 1 ] || { [ "$(${redisCli} setnx table 1)" = 1 ] && ${redisCli} set version 1; }`,
+      `[ "$(${redisCli} get version)" = 1 ] || { [ "$(${redisCli} incr table)" = 1 ] && ${redisCli} set version 1; }`,
     );
     const { results, stdout } = await sweep('sh migrate.sh &&', oneWrite, '--accept');
     expect(results).toContain('2:lose-request stuck at startup');

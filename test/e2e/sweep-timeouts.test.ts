@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { expectSample } from '../support/samples.ts';
+import { expectSample } from '../house/samples.ts';
 import { enterTempDir, tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
