@@ -97,6 +97,16 @@ describe.runIf(hasClients())('a server that commits at its startup', () => {
     expect(readFileSync('replab.accepted.yaml', 'utf8')).toContain('does not recover');
   });
 
+  test('has stopped halfway if it may be a worker, and a rerun does not finish its job', async () => {
+    const claim = `${redisCli} incr claims &&`;
+    const verdictWith = async (...flags: string[]) =>
+      (await sweep(claim, oneWrite, '--only', '2:lose-request', ...flags)).results;
+    expect(await verdictWith()).toEqual(['2:lose-request failed']);
+    expect(
+      await verdictWith('--ready', 'curl -s -m 0.1 telnet://127.0.0.1:$PORT </dev/null; [ $? != 7 ]'),
+    ).toEqual(['2:lose-request halfway']);
+  });
+
   test('is not waited for again if its commits never stop', async () => {
     const { stdout } = await sweep(
       `${redisCli} -r -1 -i 0.5 set beat 1 &`,

@@ -30,7 +30,7 @@ describe.runIf(hasPostgres)('on postgres', () => {
     { tags: 'commit' },
     async () => {
       const { exit, document, stdout } = await sweep('postgres', 'pg-pool', 'looking', '--check', 'timeouts');
-      expect(document).toMatchObject(verdicts('failed', 'failed', 'passed', 'twice'));
+      expect(document).toMatchObject(verdicts('failed', 'failed', 'twice', 'passed'));
       expectSample('docs/sweeps.md', 'slow-request', stdout);
       expect(exit).toBe(1);
     },
@@ -71,7 +71,9 @@ test('a program without a timeout is not tried, and costs one run', { tags: 'com
     counts: { notTried: 2 },
     timeouts: { checked: true, holdMs: 200, notTried: [{ reason: 'no-timeout' }, { reason: 'skipped' }] },
   });
-  expect(stdout).toMatch(/^not tried +2 slow traps: the program did not time out within 200ms at commit 1;/m);
+  expect(stdout).toMatch(
+    /^not tried +2 slow traps: the program did not time out and retry within 200ms at commit 1;/m,
+  );
   expect(exit).toBe(0);
 });
 
@@ -97,11 +99,13 @@ test('jobs, --verify and the page have slow traps, and their accepted results ou
     exit: 0,
     document: verdicts('failed', 'failed', 'rejected', 'rejected'),
   });
-  expect(readFileSync('sweep.html', 'utf8')).toMatch(/>slow-reply<.*>slow-request</s);
+  expect(readFileSync('sweep.html', 'utf8')).toMatch(/>slow-request<.*>slow-reply</s);
 
   const { stdout } = await sweep('replab', 'ioredis', 'blind', '--accept', ...verify);
   expect(stdout).toMatch(/^not tried +retries after a timeout; --check timeouts tries them$/m);
-  expect(readFileSync('replab.accepted.yaml', 'utf8')).toMatch(/slow-reply.*slow-request/s);
+  expect(readFileSync('replab.accepted.yaml', 'utf8')).toMatch(
+    /slow-request.*slow-reply|slow-reply.*slow-request/s,
+  );
 });
 
 test.runIf(hasClients()).for([[], ['--keep-server']])(
@@ -123,3 +127,37 @@ test.runIf(hasClients()).for([[], ['--keep-server']])(
     expect(document).toMatchObject(verdicts('twice', 'twice'));
   },
 );
+
+describe.runIf(hasClients())('a write that the command does not wait for', () => {
+  const incr = `${redisCli} incr n`;
+  const sweepServer = (background: string) =>
+    own.say([
+      'sweep',
+      '--nodes',
+      '1',
+      '--serve',
+      serveLine(`(${background}) >/dev/null 2>&1 & sleep 0.7`),
+      ...slowTraps,
+      '--hold',
+      '3s',
+      '--',
+      'sh',
+      '-c',
+      sendRequest,
+    ]);
+
+  test('is written twice by a retry after the command', async () => {
+    expect((await sweepServer(`timeout 1.5 ${incr} || ${incr}`)).document).toMatchObject(
+      verdicts('twice', 'twice'),
+    );
+  });
+
+  test('is neither absent nor passed without a timeout', async () => {
+    expect((await sweepServer(incr)).document).toMatchObject({ runs: [], counts: { notTried: 4 } });
+  });
+});
+
+test.runIf(hasMariadb)('on mariadb, a slow request skips a write that finds no row', async () => {
+  const { document } = await sweep('mariadb', 'mysql2', 'polling', '--only', 'slow-request');
+  expect(document).toMatchObject(verdicts('twice'));
+});

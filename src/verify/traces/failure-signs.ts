@@ -32,6 +32,14 @@ export function hasFollowedUp({ trapped, clean }: TrapSite): boolean {
   );
 }
 
+/** The run has sent the writes of the trapped commit more often than the clean runs. */
+export function hasResent({ trapped, clean }: TrapSite): boolean {
+  const writes = new Set(trapped.commit.writes?.map(({ pattern }) => pattern));
+  const count = ({ run }: RunPosition): number =>
+    listSent(run).filter(({ pattern }) => writes.has(pattern)).length;
+  return findSurplus(count(trapped), clean.map(count)) > 0;
+}
+
 /** It has sent the statement once more, and not because a read has found the rows, as a fixture would. */
 export function hasRetried({ trapped, clean }: TrapSite): boolean {
   const isSame = ({ pattern }: TracedStatement): boolean => trapped.commit.writes?.[0]?.pattern === pattern;

@@ -11,11 +11,7 @@ import { labelRun, weighRun, type TrappedRun } from '../../../src/app/programs/s
 import { gradeSplit, listOpenSplits } from '../../../src/app/programs/sweep/split-check.ts';
 import { describeTables } from '../../../src/app/programs/sweep/run-text.ts';
 import { describeLocations } from '../../../src/app/programs/sweep/sweep-text.ts';
-import {
-  describeUntriedTimeouts,
-  TimeoutSurvey,
-  type UntriedTimeout,
-} from '../../../src/app/programs/sweep/timeouts.ts';
+import { describeUntriedTimeouts, TimeoutSurvey } from '../../../src/app/programs/sweep/timeouts.ts';
 import { traceSql } from '../../statements/trace.ts';
 import { tempDir } from '../../support/until.ts';
 
@@ -227,11 +223,10 @@ test('slow traps stop after three statements without a timeout, unless the store
     { ...wishes, only: [{ commit: null, effect: 'slow-reply' }] },
     1,
   );
-  const untried: UntriedTimeout[] = [];
-  const survey = new TimeoutSurvey(untried);
+  const survey = new TimeoutSurvey();
   for (const target of targets)
     survey.noteUntried(target, survey.isWorthTrying(target) ? 'no-timeout' : 'skipped');
-  expect(describeUntriedTimeouts(untried, 6000)).toMatch(
+  expect(describeUntriedTimeouts(survey.untried, 6000)).toMatch(
     /^5 slow traps: .* within 6s at commit 1, commit 3 and commit 4, so replab skipped the later commits/,
   );
 

@@ -137,7 +137,9 @@ async function checkProgram(
   options: ProgramValues,
 ): Promise<void> {
   refuseProgramInLab(context, command, `\`${command}\``);
-  const needless = ['ready', 'keep-server'].find((name) => context.typed?.options[name]?.length);
+  const needless = ['ready', 'keep-server', 'skip-startup'].find(
+    (name) => context.typed?.options[name]?.length,
+  );
   if (options.serve === null && needless !== undefined)
     throw usageError(command, `--${needless} needs a server. Add \`--serve 'COMMAND'\`.`);
   if (options.serve !== null && options.env.some(({ name }) => name === 'PORT'))

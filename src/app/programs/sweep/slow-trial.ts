@@ -1,0 +1,77 @@
+/**
+ * Tries one slow trap. The proxy cannot see a timeout, only what the program sends after it, and drivers differ in that.
+ * With a timeout of 1 s and three attempts:
+ *
+ *     a pool            sends its retry after 1 s, which ends the delay             one run
+ *     one connection    queues its retries, which time out unsent; fails after 3 s    a second run delays for only 1.8 s
+ *     no timeout        waits for the whole `--hold`, and ends as usual              no result
+ */
+import type { TrapDelay } from '../../../model/commit.ts';
+import { hasFollowedUp, hasResent } from '../../../verify/traces/failure-signs.ts';
+import type { SprungTrap } from './job.ts';
+import type { Target } from './plan.ts';
+import { groupRun, isFinding, type TrappedRun } from './result.ts';
+import type { TimeoutSurvey } from './timeouts.ts';
+
+/** With two attempts or more, this share of the time until a program gives up lies between its first timeout and its last. */
+const betweenTimeouts = 0.6;
+/** A test suite goes on after it has given up, so the first shorter delay may still be too long. */
+const maxShorterRuns = 3;
+
+export interface SlowTrialSteps {
+  spring(delay: TrapDelay): Promise<SprungTrap>;
+  judge(sprung: SprungTrap): Promise<TrappedRun>;
+}
+
+/** `delay` repeats the run. */
+export interface SlowResult {
+  readonly run: TrappedRun;
+  readonly delay: TrapDelay;
+}
+
+/** Null if the program did not time out. */
+export async function trySlowTrap(
+  target: Target,
+  holdMs: number,
+  survey: TimeoutSurvey,
+  steps: SlowTrialSteps,
+): Promise<SlowResult | null> {
+  let delay: TrapDelay = { maxMs: holdMs };
+  let sprung = await steps.spring(delay);
+  // The statement that ended the delay was not an extra one, so it came from a concurrent request.
+  if (sprung.trap?.delayEndedBy === 'retry' && sprung.site !== null && !hasResent(sprung.site)) {
+    delay = { ...delay, ignoresRetry: true };
+    sprung = await steps.spring(delay);
+  }
+  const first = { run: await steps.judge(sprung), delay };
+
+  if (hasTimedOut(sprung, survey.hasTimeoutAt(target))) survey.noteTimeout(target);
+  else if (first.run.verdict === 'passed') return null;
+
+  const mayHideRetry = first.run.program.exit !== 0 && sprung.trap?.delayEndedBy !== 'retry';
+  if (!mayHideRetry || sprung.site === null || isFinding(first.run)) return first;
+  const second = await tryShorter({ ...delay, maxMs: Math.min(sprung.run.msAfterTrap, holdMs) }, steps);
+  // Both outcomes can happen, so a safe retry does not excuse a first run that has stopped halfway.
+  return second !== null && (isFinding(second.run) || groupRun(first.run) === 'passed') ? second : first;
+}
+
+/** `isKnown`: the statement has timed out in another run. */
+function hasTimedOut({ run, trap, site }: SprungTrap, isKnown: boolean): boolean {
+  if (site === null) return false;
+  if (trap?.delayEndedBy === 'cancel' || run.program.exit !== 0 || hasResent(site)) return true;
+  // An extra read may look the write up after a timeout. But a program that polls also reads more while it waits.
+  return isKnown && hasFollowedUp(site);
+}
+
+/** Looks for a delay that ends between the program's first timeout and its last. Null if it never follows the commit up. */
+async function tryShorter(tooLong: TrapDelay, steps: SlowTrialSteps): Promise<SlowResult | null> {
+  let delay = tooLong;
+  for (let runs = 0; runs < maxShorterRuns; runs += 1) {
+    delay = { ...delay, maxMs: Math.max(1, Math.round(betweenTimeouts * delay.maxMs)) };
+    const sprung = await steps.spring(delay);
+    if (sprung.site !== null && hasFollowedUp(sprung.site)) return { run: await steps.judge(sprung), delay };
+    // The delay has ended before the first timeout.
+    if (sprung.run.program.exit === 0) return null;
+  }
+  return null;
+}

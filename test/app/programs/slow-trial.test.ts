@@ -1,0 +1,96 @@
+/** The runs of one slow trap, for programs that are only a function from the delay to their behaviour. */
+import { expect, test } from 'vitest';
+import type { SprungTrap } from '../../../src/app/programs/sweep/job.ts';
+import type { Target } from '../../../src/app/programs/sweep/plan.ts';
+import type { TrappedRun } from '../../../src/app/programs/sweep/result.ts';
+import { trySlowTrap } from '../../../src/app/programs/sweep/slow-trial.ts';
+import { TimeoutSurvey } from '../../../src/app/programs/sweep/timeouts.ts';
+import type { DelayEnd, TrapDelay } from '../../../src/model/commit.ts';
+import { traceSql } from '../../statements/trace.ts';
+
+interface Behaviour {
+  readonly endedBy: DelayEnd;
+  /** What the program sends after the trap. */
+  readonly sends?: readonly string[];
+  readonly exit?: number;
+  readonly msAfterTrap?: number;
+  readonly verdict?: TrappedRun['verdict'];
+  readonly halfway?: boolean;
+}
+
+const insert = 'insert into charges values (1)';
+const select = 'select 1 from charges';
+const target = { storeIndex: 0, group: 'insert' } as Target;
+
+function locate(later: readonly string[]) {
+  const write = traceSql(insert);
+  const steps = [write, ...later.map((sql) => traceSql(sql))].map((statement) => ({
+    type: 'sent',
+    statement,
+  }));
+  return { run: { steps }, at: 1, commit: { pattern: write.pattern, tables: ['charges'], writes: [write] } };
+}
+
+async function tryProgram(behave: (delay: TrapDelay) => Behaviour, survey = new TimeoutSurvey()) {
+  const delays: TrapDelay[] = [];
+  const result = await trySlowTrap(target, 6000, survey, {
+    spring(delay) {
+      delays.push(delay);
+      const { endedBy, sends = [], exit = 0, msAfterTrap = 0, verdict, halfway } = behave(delay);
+      const run = {
+        program: { exit },
+        msAfterTrap,
+        verdict: verdict ?? (exit === 0 ? 'passed' : 'failed'),
+        halfway,
+      };
+      const site = { trapped: locate(sends), clean: [locate([]), locate([])] };
+      return Promise.resolve({ run, trap: { delayEndedBy: endedBy }, site } as unknown as SprungTrap);
+    },
+    judge: ({ run }) => Promise.resolve(run as unknown as TrappedRun),
+  });
+  return { verdict: result?.run.verdict ?? 'not tried', delays: delays.map(({ maxMs }) => maxMs), result };
+}
+
+/** Two attempts of 1 s on one connection. The program ends `endsAfterMs` after the trap. */
+const queueing =
+  (endsAfterMs: number, verdict: TrappedRun['verdict'], halfway = false) =>
+  ({ maxMs }: TrapDelay): Behaviour => {
+    if (maxMs >= 2000) return { endedBy: 'cancel', exit: 1, msAfterTrap: endsAfterMs, halfway };
+    return { endedBy: 'time', ...(maxMs > 1000 && { sends: [insert], verdict }) };
+  };
+
+test('a queued retry is found by a shorter delay, also if the program goes on after it has given up', async () => {
+  expect(await tryProgram(queueing(2000, 'twice'))).toMatchObject({ verdict: 'twice', delays: [6000, 1200] });
+  expect(await tryProgram(queueing(4000, 'twice'))).toMatchObject({
+    verdict: 'twice',
+    delays: [6000, 2400, 1440],
+  });
+});
+
+test('a safe retry replaces an honest failure, but not a run that has stopped halfway', async () => {
+  expect((await tryProgram(queueing(2000, 'passed'))).verdict).toBe('passed');
+  expect((await tryProgram(queueing(2000, 'passed', true))).result?.run.halfway).toBe(true);
+});
+
+test('a program that fails at its timeout gets one shorter run', async () => {
+  const failing = ({ maxMs }: TrapDelay): Behaviour =>
+    maxMs > 1000 ? { endedBy: 'cancel', exit: 1, msAfterTrap: 1000 } : { endedBy: 'time' };
+  expect(await tryProgram(failing)).toMatchObject({ verdict: 'failed', delays: [6000, 600] });
+});
+
+test('a concurrent request that has ended the delay is ignored in a second run', async () => {
+  const busy = ({ ignoresRetry }: TrapDelay): Behaviour =>
+    ignoresRetry ? { endedBy: 'time', sends: [insert], verdict: 'twice' } : { endedBy: 'retry' };
+  expect(await tryProgram(busy)).toMatchObject({
+    verdict: 'twice',
+    result: { delay: { ignoresRetry: true } },
+  });
+});
+
+test('extra reads show a timeout only at a statement that has timed out before', async () => {
+  const reading = (): Behaviour => ({ endedBy: 'time', sends: [select] });
+  const survey = new TimeoutSurvey();
+  expect((await tryProgram(reading, survey)).verdict).toBe('not tried');
+  survey.noteTimeout(target);
+  expect((await tryProgram(reading, survey)).verdict).toBe('passed');
+});
