@@ -33,6 +33,9 @@ test.for([
   ['trap hang --match', 'a part of a statement'],
   ["trap hang --match ' '", 'a part of a statement'],
   ['trap hang --match a --match b', 'given twice'],
+  ['trap hang --delay 1s', 'does not go with hang'],
+  ['trap lose-reply --delay 0s', 'must be a duration'],
+  ['trap lose-reply --ignore-retry', 'needs --delay'],
 ] as const)('`%s` is not valid', ([text, reason]) => {
   expect(decodeFault(text, ['n1'])).toContain(reason);
 });
