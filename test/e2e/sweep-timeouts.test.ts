@@ -71,9 +71,7 @@ test('a program without a timeout is not tried, and costs one run', { tags: 'com
     counts: { notTried: 2 },
     timeouts: { checked: true, holdMs: 200, notTried: [{ reason: 'no-timeout' }, { reason: 'skipped' }] },
   });
-  expect(stdout).toMatch(
-    /^not tried +2 slow traps: the program did not time out and retry within 200ms at commit 1;/m,
-  );
+  expect(stdout).toMatch(/^not tried +2 slow traps: the program did not time out within 200ms at commit 1,/m);
   expect(exit).toBe(0);
 });
 
@@ -83,11 +81,11 @@ test('a sweep of only slow traps is not decided if the program never times out',
     'ioredis',
     'patient',
     '--only',
-    '1:slow-reply',
+    '1:slow-request',
     '--hold',
     '200ms',
   );
-  expect(stdout).toContain('never timed out');
+  expect(stdout).toContain('never saw the program time out');
   expect(exit).toBe(2);
 });
 

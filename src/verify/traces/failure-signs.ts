@@ -40,6 +40,13 @@ export function hasResent({ trapped, clean }: TrapSite): boolean {
   return findSurplus(count(trapped), clean.map(count)) > 0;
 }
 
+/** After the trap, it has read the commit's data more often than the clean runs. */
+export function hasExtraRead({ trapped, clean }: TrapSite): boolean {
+  const count = (position: RunPosition): number =>
+    listRelated(position).filter(({ kind }) => kind === 'read').length;
+  return findSurplus(count(trapped), clean.map(count)) > 0;
+}
+
 /** It has sent the statement once more, and not because a read has found the rows, as a fixture would. */
 export function hasRetried({ trapped, clean }: TrapSite): boolean {
   const isSame = ({ pattern }: TracedStatement): boolean => trapped.commit.writes?.[0]?.pattern === pattern;

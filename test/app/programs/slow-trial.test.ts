@@ -20,7 +20,7 @@ interface Behaviour {
 
 const insert = 'insert into charges values (1)';
 const select = 'select 1 from charges';
-const target = { storeIndex: 0, group: 'insert' } as Target;
+const target = { storeIndex: 0, number: 1, group: 'insert' } as Target;
 
 function locate(later: readonly string[]) {
   const write = traceSql(insert);
@@ -72,10 +72,12 @@ test('a safe retry replaces an honest failure, but not a run that has stopped ha
   expect((await tryProgram(queueing(2000, 'passed', true))).result?.run.halfway).toBe(true);
 });
 
-test('a program that fails at its timeout gets one shorter run', async () => {
+test('a program that fails at its timeout gets one shorter run, and a warning', async () => {
   const failing = ({ maxMs }: TrapDelay): Behaviour =>
-    maxMs > 1000 ? { endedBy: 'cancel', exit: 1, msAfterTrap: 1000 } : { endedBy: 'time' };
-  expect(await tryProgram(failing)).toMatchObject({ verdict: 'failed', delays: [6000, 600] });
+    maxMs > 1000 ? { endedBy: 'cancel', exit: 1, msAfterTrap: 1000 } : { endedBy: 'time', sends: [select] };
+  const survey = new TimeoutSurvey();
+  expect(await tryProgram(failing, survey)).toMatchObject({ verdict: 'failed', delays: [6000, 600] });
+  expect(survey.listWarnings()).toEqual([expect.stringContaining('1s into the delay of commit 1')]);
 });
 
 test('a concurrent request that has ended the delay is ignored in a second run', async () => {

@@ -7,7 +7,7 @@
  *     no timeout        waits for the whole `--hold`, and ends as usual              no result
  */
 import type { TrapDelay } from '../../../model/commit.ts';
-import { hasFollowedUp, hasResent } from '../../../verify/traces/failure-signs.ts';
+import { hasExtraRead, hasResent } from '../../../verify/traces/failure-signs.ts';
 import type { SprungTrap } from './job.ts';
 import type { Target } from './plan.ts';
 import { groupRun, isFinding, type TrappedRun } from './result.ts';
@@ -50,7 +50,9 @@ export async function trySlowTrap(
 
   const mayHideRetry = first.run.program.exit !== 0 && sprung.trap?.delayEndedBy !== 'retry';
   if (!mayHideRetry || sprung.site === null || isFinding(first.run)) return first;
-  const second = await tryShorter({ ...delay, maxMs: Math.min(sprung.run.msAfterTrap, holdMs) }, steps);
+  const { msAfterTrap } = sprung.run;
+  const second = await tryShorter({ ...delay, maxMs: Math.min(msAfterTrap, holdMs) }, steps);
+  if (second === null && !hasResent(sprung.site)) survey.noteNoRetry(target, msAfterTrap);
   // Both outcomes can happen, so a safe retry does not excuse a first run that has stopped halfway.
   return second !== null && (isFinding(second.run) || groupRun(first.run) === 'passed') ? second : first;
 }
@@ -60,16 +62,21 @@ function hasTimedOut({ run, trap, site }: SprungTrap, isKnown: boolean): boolean
   if (site === null) return false;
   if (trap?.delayEndedBy === 'cancel' || run.program.exit !== 0 || hasResent(site)) return true;
   // An extra read may look the write up after a timeout. But a program that polls also reads more while it waits.
-  return isKnown && hasFollowedUp(site);
+  return isKnown && hasExtraRead(site);
 }
 
-/** Looks for a delay that ends between the program's first timeout and its last. Null if it never follows the commit up. */
+/** Looks for a delay that ends between the program's first timeout and its last. Null if no run shows a retry or a finding. */
 async function tryShorter(tooLong: TrapDelay, steps: SlowTrialSteps): Promise<SlowResult | null> {
   let delay = tooLong;
   for (let runs = 0; runs < maxShorterRuns; runs += 1) {
     delay = { ...delay, maxMs: Math.max(1, Math.round(betweenTimeouts * delay.maxMs)) };
     const sprung = await steps.spring(delay);
-    if (sprung.site !== null && hasFollowedUp(sprung.site)) return { run: await steps.judge(sprung), delay };
+    const { site } = sprung;
+    if (site !== null && (hasResent(site) || hasExtraRead(site))) {
+      const run = await steps.judge(sprung);
+      // The reads may be polls, so without a retry only a finding says something.
+      if (hasResent(site) || isFinding(run)) return { run, delay };
+    }
     // The delay has ended before the first timeout.
     if (sprung.run.program.exit === 0) return null;
   }
