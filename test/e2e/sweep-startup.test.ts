@@ -107,6 +107,20 @@ describe.runIf(hasClients())('a server that commits at its startup', () => {
     ).toEqual(['2:lose-request halfway']);
   });
 
+  test('gets the time of a slow trap on top of --timeout', async () => {
+    const { document } = await sweep(
+      `${register} &&`,
+      oneWrite,
+      '--only',
+      '1:slow-reply',
+      '--timeout',
+      '10s',
+      '--hold',
+      '11s',
+    );
+    expect(document).toMatchObject({ runs: [], timeouts: { notTried: [{ reason: 'no-timeout' }] } });
+  });
+
   test('is not waited for again if its commits never stop', async () => {
     const { stdout } = await sweep(
       `${redisCli} -r -1 -i 0.5 set beat 1 &`,

@@ -63,7 +63,7 @@ export class UserServer implements RunServer {
   }
 
   /** Does nothing if the server was started and not stopped. */
-  async start(late?: AbortSignal): Promise<string | null> {
+  async start(late?: AbortSignal, extraMs = 0): Promise<string | null> {
     if (this.isStarted) return null;
     const { variables } = this.#setting;
     if (await this.#listens()) return `found port ${variables['PORT']} in use, perhaps by an earlier copy`;
@@ -75,7 +75,7 @@ export class UserServer implements RunServer {
     };
     [this.#program, this.exit] = [program, null];
     program.exit.then(noteExit, () => noteExit(notFoundExit));
-    const limitMs = this.#options.timeout ?? usualStartMs;
+    const limitMs = (this.#options.timeout ?? usualStartMs) + extraMs;
     const limit = AbortSignal.timeout(waitable(limitMs));
     const beganMs = performance.now();
     const missing = await this.#awaitReady(

@@ -77,7 +77,7 @@ test('a program that fails at its timeout gets one shorter run, and a warning', 
     maxMs > 1000 ? { endedBy: 'cancel', exit: 1, msAfterTrap: 1000 } : { endedBy: 'time', sends: [select] };
   const survey = new TimeoutSurvey();
   expect(await tryProgram(failing, survey)).toMatchObject({ verdict: 'failed', delays: [6000, 600] });
-  expect(survey.listWarnings()).toEqual([expect.stringContaining('1s into the delay of commit 1')]);
+  expect(survey.listWarnings()).toEqual([expect.stringContaining('1.0s into the delay of commit 1')]);
 });
 
 test('a concurrent request that has ended the delay is ignored in a second run', async () => {

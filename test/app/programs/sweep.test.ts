@@ -227,7 +227,7 @@ test('slow traps stop after three statements without a timeout, unless the store
   for (const target of targets)
     survey.noteUntried(target, survey.isWorthTrying(target) ? 'no-timeout' : 'skipped');
   expect(describeUntriedTimeouts(survey.untried, 6000)).toMatch(
-    /^5 slow traps: .* within 6s at commit 1, commit 3 and commit 4, or ignored that; replab skipped the later commits/,
+    /^5 slow traps: .* within 6s at commit 1, commit 3 and commit 4, or swallowed the error; replab skipped the later commits/,
   );
 
   const last = targets.at(-1)!;
