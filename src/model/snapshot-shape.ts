@@ -94,6 +94,11 @@ const faultParams: Readonly<Record<string, ValueShape>> = {
   ...optionalFields('number', 'delayMs jitterMs bytesPerSecond loss duplicate reorder perS slowMs nth'),
   ...optionalFields('number', 'offsetMs driftPercent monotonicDriftPercent'),
   ...optionalFields('boolean', 'reset both pipeline'),
+  delay: {
+    kind: 'object',
+    fields: { maxMs: number, ...optionalFields('boolean', 'ignoresRetry') },
+    isOptional: true,
+  },
   latency: { kind: 'object', fields: { name: text, scale: number }, isOptional: true },
   links: { kind: 'object', fields: { from: text, to: text, delayMs: number, only: text }, isOptional: true },
 };
@@ -117,6 +122,7 @@ const fault: Fields<FaultView> = {
     kind: 'object',
     fields: {
       passed: number,
+      ...optionalFields('string', 'delayEndedBy'),
       fired: objectShape({ statement: text, tables: text, node: text }),
       unread: objectShape({
         reason: text,

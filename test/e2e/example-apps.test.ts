@@ -86,7 +86,7 @@ test('PostgreSQL: a sweep, a trap and the check of reads report the checkout as 
   // An `again:` line also repeats the timeout of this test.
   const findings = (await outputOf(sweep, 1)).replaceAll(` --timeout ${longLimit}`, '');
   // The program reads its total from a replica, which can lag on a busy machine.
-  expectSample('docs/sweeps.md', 'written twice', findings, [uuid, /(?<=paid )\d+/g]);
+  expectSample('docs/sweeps.md', 'write absent', findings, [uuid, /(?<=paid )\d+/g]);
   expectSample('docs/stale-reads.md', '1 stale of 2', await outputOf(check, 1), [uuid]);
   expectSample('docs/traps.md', 'AssertionError', await outputOf('run -- python3 -m pytest -q', 1), [uuid]);
 

@@ -153,6 +153,7 @@ describe.skipIf(!installed(['redis-cli'], 'apt install redis-tools'))('with a sh
 });
 
 test.each([
+  [['--hold', '0s'], 'more than 0'],
   [['--verify', ' '], 'expected a shell command'],
   [['--engine', 'etcd'], 'does not work with --engine etcd'],
   [['--only', '3:lose-replay'], 'Did you mean 3:lose-reply?'],

@@ -141,7 +141,7 @@ test.for([
     };
     const host = { stores, typed: { options: { with: typed } } };
     const { gone } = new SweepAcceptor(file as never, String).review(
-      { runs, plan } as never,
+      { runs, plan, untriedTimeouts: [], skippedAtStartup: 0 } as never,
       options as never,
       host as never,
     );

@@ -67,9 +67,8 @@ function hasTimedOut({ run, trap, site }: SprungTrap, isKnown: boolean): boolean
 
 /** Looks for a delay that ends between the program's first timeout and its last. Null if no run shows a retry or a finding. */
 async function tryShorter(tooLong: TrapDelay, steps: SlowTrialSteps): Promise<SlowResult | null> {
-  let delay = tooLong;
-  for (let runs = 0; runs < maxShorterRuns; runs += 1) {
-    delay = { ...delay, maxMs: Math.max(1, Math.round(betweenTimeouts * delay.maxMs)) };
+  for (let nth = 1; nth <= maxShorterRuns; nth += 1) {
+    const delay = { ...tooLong, maxMs: Math.max(1, Math.round(betweenTimeouts ** nth * tooLong.maxMs)) };
     const sprung = await steps.spring(delay);
     const { site } = sprung;
     if (site !== null && (hasResent(site) || hasExtraRead(site))) {
