@@ -6,6 +6,8 @@
  *     busy loop                  1   600 600 600 600 …       stands still
  *     backlog                    0   40 40 40 0 0            grows in each busy second
  *
+ * The log of an idle leader may grow too, as by the pings of Redis, so its growth is compared with that before the fault.
+ *
  * Without `--check busy-loop`, a short sample has to do, because each drill pays for it.
  */
 import { wholeUnits } from '../../../lib/duration.ts';
@@ -28,10 +30,18 @@ interface Second {
   readonly rate: number;
   /** Of the leader's log, in the unit of its positions; null if it is unknown. */
   readonly growth: number | null;
+  /** The position of the leader's log at the end of this second. */
+  readonly endIndex: number | undefined;
 }
 
 const shortSampleMs = 150;
-const baselineSeconds = 3;
+const longSampleMs = 1000;
+const baselineSeconds = 5;
+/**
+ * The growth of the log is compared over spans of these many seconds. The longer one is the period of Sentinel's hello messages:
+ * they add 410, 14, 410, 14 … bytes per second to an idle log, but 424 bytes in any two seconds.
+ */
+const spanSeconds = [1, 2];
 /** A second is busy above this many requests, and above this multiple of the rate before the fault. */
 const busy = { requests: 10, factor: 10 };
 const quietSecondsInRow = 2;
@@ -41,8 +51,8 @@ export class RequestRate {
   readonly #parts: HolderParts;
   readonly #isChecked: boolean;
   #before = 0;
-  /** How much the log of an idle leader grows in a second, as by the pings of Redis. */
-  #idleGrowth = 0;
+  /** The seconds before the fault; only with the check. */
+  #baseline: readonly Second[] = [];
 
   constructor(parts: HolderParts, isChecked: boolean) {
     this.#parts = parts;
@@ -51,41 +61,44 @@ export class RequestRate {
 
   async measureBaseline(shared: IdleRate): Promise<void> {
     if (!this.#isChecked) {
-      shared.sampled ??= await this.#measure(shortSampleMs);
+      // As long as both samples of `findSurge` together, so a poller that shows in both of them also shows in this one.
+      shared.sampled ??= await this.#measure(shortSampleMs + longSampleMs);
       this.#before = shared.sampled;
       return;
     }
 
     const seconds: Second[] = [];
-    while (seconds.length < baselineSeconds) seconds.push(await this.#measureSecond());
+    while (seconds.length < baselineSeconds) seconds.push(await this.#measureSecond(seconds.at(-1)));
     this.#before = seconds.reduce((sum, { rate }) => sum + rate, 0) / baselineSeconds;
-    // The median ignores a single checkpoint, and a single missed ping.
-    this.#idleGrowth = seconds.map(({ growth }) => growth ?? 0).toSorted((a, b) => a - b)[1]!;
+    this.#baseline = seconds;
   }
 
   /** Null if the server is as quiet as before the fault, or becomes so. */
   async findSurge(): Promise<RequestSurge | null> {
     if (this.#isChecked) return await this.#watchUntilQuiet();
     if (!this.#isBusy(await this.#measure(shortSampleMs))) return null;
-    const after = await this.#measure(1000);
+    const after = await this.#measure(longSampleMs);
     return this.#isBusy(after) ? { before: this.#before, after, log: 'not-watched' } : null;
   }
 
   async #watchUntilQuiet(): Promise<RequestSurge | null> {
     const { prober, withinMs, progress } = this.#parts;
     const beganMs = prober.nowMs;
+    const seconds: Second[] = [];
     let [quietSeconds, busySeconds, stillSeconds] = [0, 0, 0];
 
     while (quietSeconds < quietSecondsInRow) {
       progress(
         `waiting for the server to become idle: ${wholeUnits(prober.nowMs - beganMs)} of ${wholeUnits(withinMs)}`,
       );
-      const { rate: after, growth } = await this.#measureSecond();
+      const second = await this.#measureSecond(seconds.at(-1));
+      const { rate: after, growth } = second;
+      seconds.push(second);
       quietSeconds = this.#isBusy(after) ? 0 : quietSeconds + 1;
       if (quietSeconds > 0) continue;
 
       busySeconds += 1;
-      if ((growth ?? 0) <= 2 * this.#idleGrowth) stillSeconds += 1;
+      if (this.#isLogStill(seconds)) stillSeconds += 1;
       if (prober.nowMs - beganMs <= withinMs) continue;
       const log = stillSeconds > busySeconds / 2 ? 'still' : 'grows';
       return { before: this.#before, after, log: growth === null ? 'unknown' : log };
@@ -97,12 +110,20 @@ export class RequestRate {
     return rate > busy.requests && rate > busy.factor * this.#before;
   }
 
-  async #measureSecond(): Promise<Second> {
+  /** Whether, over one of the spans that end with the last of `seconds`, the log has grown at most twice as much as an idle one. */
+  #isLogStill(seconds: readonly Second[]): boolean {
+    return spanSeconds.some(
+      (span) => sumGrowth(seconds.slice(-span)) <= 2 * estimateIdleGrowth(this.#baseline, span),
+    );
+  }
+
+  /** Continues at the position where `previous` has ended, so that no growth falls between two seconds. */
+  async #measureSecond(previous: Second | undefined): Promise<Second> {
     const { database } = this.#parts;
-    const from = await database.readPosition();
+    const from = previous?.endIndex ?? (await database.readPosition())?.index;
     const rate = await this.#measure(1000);
-    const to = await database.readPosition();
-    return { rate, growth: from === null || to === null ? null : to.index - from.index };
+    const to = (await database.readPosition())?.index;
+    return { rate, growth: from === undefined || to === undefined ? null : to - from, endIndex: to };
   }
 
   async #measure(forMs: number): Promise<number> {
@@ -113,4 +134,16 @@ export class RequestRate {
     const added = (await database.viewGate()).requests - requests;
     return (added * 1000) / (prober.nowMs - fromMs);
   }
+}
+
+/** The usual growth of the idle log in `span` seconds. The second lowest sample ignores a single checkpoint, and a single late ping. */
+function estimateIdleGrowth(baseline: readonly Second[], span: number): number {
+  const samples: number[] = [];
+  for (let end = span; end <= baseline.length; end += 1)
+    samples.push(sumGrowth(baseline.slice(end - span, end)));
+  return samples.toSorted((a, b) => a - b)[1]!;
+}
+
+function sumGrowth(seconds: readonly Second[]): number {
+  return seconds.reduce((sum, { growth }) => sum + (growth ?? 0), 0);
 }

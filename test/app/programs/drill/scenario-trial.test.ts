@@ -504,6 +504,38 @@ describe('a busy loop', () => {
   ])('%s', async ([, options, expected]) => {
     expect(await judge(options)).toMatchObject(expected);
   });
+
+  // These offsets put the bursts at each phase of the samples.
+  const offsets = [0, 250, 500, 750, 1000, 1250, 1500, 1750];
+
+  test.for([
+    ['a loop that only reads', false, 'busy-loop'],
+    ['a backlog', true, 'recovered'],
+  ] as const)("Sentinel's bursts in the log do not change the verdict on %s", async ([, writes, verdict]) => {
+    for (const aheadMs of offsets) {
+      const probe: Probe = (stage, { number }) => {
+        const { position } = stage.cluster;
+        if (number === 1) void repeat(stage, aheadMs, 2000, () => (position.index += 120));
+        return request(stage);
+      };
+      expect(await judge({ checks, probe, atFault: spins(Infinity, writes) })).toMatchObject({ verdict });
+    }
+  });
+
+  test('a server that polls in bursts all the time gets no note', async () => {
+    for (const aheadMs of offsets) {
+      const probe: Probe = (stage, { number }) => {
+        if (number === 1) void repeat(stage, aheadMs % 300, 300, () => (stage.cluster.gate.requests += 12));
+        return request(stage);
+      };
+      expect(await judge({ probe })).toMatchObject({ verdict: 'recovered', notes: [] });
+    }
+  });
+
+  /** Runs `work` once in each period while the server is up. The first period is shorter by `aheadMs`. */
+  async function repeat({ server }: Stage, aheadMs: number, periodMs: number, work: () => unknown) {
+    for (await elapse(periodMs - aheadMs); server.isUp; await elapse(periodMs)) work();
+  }
 });
 
 describe('--check failed-reads', () => {
