@@ -28,7 +28,9 @@ import { countSyncFollowers } from '../../replication/single-leader/servers/opti
 
 type Effect = OrRefused<{ readonly result: Result }>;
 
-const errors = { duplicateKey: 1062, deadlock: 1213, readOnly: 1290, duringCommit: 1180 };
+const errors = { duplicateKey: 1062, deadlock: 1213, duringCommit: 1180 };
+/** 1290 says that some option prevents the statement, so only its message tells that the server is read-only. */
+const readOnlyErrors: ReadonlySet<number> = new Set([1290, 1836]);
 const maxAttempts = 20;
 const noData = { type: 'refused', code: 'copying' } as const;
 
@@ -38,7 +40,7 @@ function refuse({ code, detail }: Refused): DriverOutcome {
 
 function toRefusal(error: unknown): Refused {
   if (!(error instanceof MysqlError)) throw error;
-  const isReadOnly = error.errno === errors.readOnly && /read.only/.test(error.message);
+  const isReadOnly = readOnlyErrors.has(error.errno) && /read.only/.test(error.message);
   return isReadOnly
     ? { ok: false, code: 'not-leader' }
     : { ok: false, code: 'sql-error', detail: error.message };

@@ -21,7 +21,7 @@ import {
 
 const emptyQueryError = 1065;
 /** After these errors, nothing of a statement has run: no such routine, no right to call it, or a read-only server. */
-const refusals: ReadonlySet<number | null> = new Set([mysqlSyntaxError, 1243, 1290, 1305, 1318, 1370]);
+const refusals: ReadonlySet<number | null> = new Set([mysqlSyntaxError, 1243, 1290, 1305, 1318, 1370, 1836]);
 
 type StartSteps = (exchange: MysqlExchange, probe: MysqlReadProbe, payload: Uint8Array) => MysqlSteps;
 
