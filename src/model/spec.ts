@@ -30,6 +30,8 @@ export interface ClusterSpec {
   readonly config?: ServerConfig;
   /** The last `--lag` that a start was given. */
   readonly lagMs?: number;
+  /** The node that this `--lag` has named. If it is absent, all followers lag. */
+  readonly lagNode?: NodeId | undefined;
   /** The user's program, if the nodes run one. */
   readonly program?: NodeProgram;
 }

@@ -73,11 +73,28 @@ describe('the baseline', () => {
     }
   });
 
+  test('--lag names a follower, until it leaves or a start names none', { tags: 'commit' }, async () => {
+    const { ok, json } = await cluster('--lag', 'n3:1m');
+    for (const [lines, lagging] of [
+      [['reset'], ['n3']],
+      [['down --keep', 'up'], ['n3']],
+      [['node rm n3', 'reset'], []],
+      [['down --keep', 'up'], []],
+      [['down --keep', 'up --lag 1m'], ['n2']],
+    ] as const) {
+      for (const line of lines) await ok(...line.split(' '));
+      const faults = lagging.map((node) => ({ lag: { nodes: [node] } }));
+      expect(await json('status'), lines.join(', ')).toMatchObject({ faults });
+    }
+  });
+
   test('a start that fails leaves no cluster', { tags: 'commit' }, async () => {
     const { run, json } = shell();
     for (const [flag, value, cause] of [
       ['--init', 'missing.sql', 'missing.sql'],
       ['--database', 'shop', 'no named databases'],
+      ['--lag', 'n9:1s', 'there is no node n9'],
+      ['--lag', 'n1:1s', 'n1 is the leader'],
       ['--setup', 'exit 42', 'exit 42'],
     ] as const) {
       expect((await run(['up', '--nodes', '1', flag, value])).stderr).toContain(cause);

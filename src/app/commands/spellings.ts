@@ -101,7 +101,10 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
     'KEY VALUE WORD NAME NAME[=WHICH] FILE PATH DIR URL JSON STATEMENTS EXPRESSION PATTERN TABLE[.COLUMN] COMMAND PROBE cas.words',
     asTyped,
   ),
-  ...each('N K K,… BY DURATION TIME SECONDS MS N|Kn N|NAMES SIZE RATE PERCENT SHARE', ownWords),
+  ...each(
+    'N K K,… BY DURATION [NODE:]DURATION TIME SECONDS MS N|Kn N|NAMES SIZE RATE PERCENT SHARE',
+    ownWords,
+  ),
   ...each('NODE NODES NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
   ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE events.name *.region', ownWords),
   ...each('HISTORY RUN', wordOrFile(/^(?:l\d+|manual)$/i)),

@@ -102,7 +102,7 @@ interface ClusterFields {
   /** The regions: `eu,us,ap`, or `eu:n1,n2/us:n3`. `latency`: a preset, `150ms`, `eu:us=80ms,…`, or a file. */
   readonly regions?: string;
   readonly latency?: string;
-  /** The followers apply each write this late. It begins after the set-up, and again after each `reset`. */
+  /** The followers apply each write this late: `5s`, or `n3:5s` for one follower. It begins after the set-up, and again after each `reset`. */
   readonly lag?: Duration;
   /** The kind of the replication log: the leader sends rows, statements, pages of its file, or a change table. */
   readonly log?: 'logical' | 'statement' | 'wal' | 'trigger';

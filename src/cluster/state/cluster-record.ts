@@ -265,6 +265,7 @@ const storedSpec = v.object({
   options: jsonObject,
   config: v.optional(jsonRecord(v.string())),
   lagMs: v.optional(jsonCount),
+  lagNode: v.optional(v.string()),
   program: v.optional(v.object({ command: v.string(), dir: v.string() })),
   regions: v.optional(v.object({ of: jsonRecord(v.string()), latencyMs: jsonRecord(jsonRecord(latency)) })),
 });

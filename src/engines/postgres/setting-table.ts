@@ -188,7 +188,11 @@ export const pgSettingTable: SettingTable = {
     { names: /^(?:logging_collector|log_destination|log_directory|log_filename)$/, ...sharedReserves.log },
     { names: /^include/, why: 'replab must see each setting', instead: 'a list in replab.yaml' },
     { names: /^hot_standby$/, why: 'replab asks each standby for its position' },
-    { names: /^recovery_min_apply_delay$/, why: 'a lag is a fault that `heal` ends', instead: '--lag' },
+    {
+      names: /^recovery_min_apply_delay$/,
+      why: 'a lag is a fault that `heal` ends',
+      instead: '--lag, as in `--lag 5s`, or `--lag n2:5s` for one follower',
+    },
     {
       names: /^(?:recovery_target|promote_trigger_file)/,
       why: 'replab decides when a standby leads',

@@ -31,7 +31,7 @@ import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';
 import type { InitReport } from './make-baseline.ts';
-import { addLag, startLag } from './start-lag.ts';
+import { addLag, refuseLaggingLeader, startLag } from './start-lag.ts';
 import { chooseProgram } from './choose-program.ts';
 
 /**
@@ -84,6 +84,7 @@ export async function startCluster(
   const configs = options.config.length === 0 ? null : await import('./check-config.ts');
   const spec =
     (await configs?.addServerConfig(context, kind.engine, base, kept, options.config, installation)) ?? plain;
+  const withLag = options.lag === null ? spec : addLag(spec ?? base, options.lag);
   const baseline =
     asksForBaseline(options) || options.isResetOften === true
       ? await (
@@ -93,7 +94,7 @@ export async function startCluster(
   const launched = await launchCluster({
     root: context.root,
     name,
-    spec: options.lag === null ? spec : addLag(spec ?? kept!.spec, options.lag),
+    spec: withLag,
     installation,
     bound: true,
     address: pickAddressOptions(options),
@@ -108,6 +109,7 @@ export async function startCluster(
   try {
     const serverChange = await describeServerChange(kind.engine, kept, installation);
     const set = await withSettings(context, launched, given);
+    if (options.lag !== null) refuseLaggingLeader(options.lag, set);
     const snapshot = (await baseline?.make(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
     const lagged = await startLag(context, launched.client, kind, launched.spec);

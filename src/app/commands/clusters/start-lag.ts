@@ -1,30 +1,66 @@
+/** `--lag`: the lag with which a cluster starts. `--lag 5s` is `replab lag 5s`, and `--lag n3:5s` is `replab lag n3 5s`. */
 import type { ControlClient } from '../../../cluster/control/client.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { longestLagMs } from '../../../faults/lag.ts';
 import { exactDuration, parseDuration } from '../../../lib/duration.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
-import { text, UsageError } from '../params.ts';
+import { parsedOption, UsageError, withCompletion } from '../params.ts';
+import { wordFrom } from '../shared/completes.ts';
 import { defaultLagTarget, describeLagEffect, listLagCaveats } from '../shared/lag-text.ts';
 import type { Lagging } from '../../../cluster/servers/lagging.ts';
 
-export const lagOption = text(
-  'DURATION',
-  'add this much replica lag, after setup and each `reset`; see `replab lag`',
-  (given) => {
-    if ((readLagMs(given) ?? Infinity) <= longestLagMs) return given;
-    throw new UsageError(`a duration of at most ${exactDuration(longestLagMs)}, such as 1s`);
-  },
-);
-
-/** `--lag 0` turns off the lag of replab.yaml or of kept data. */
-export function readLagMs(given: string | null): number | null {
-  return given === null || given === '0' || given === 'none' ? 0 : parseDuration(given);
+/** A value of `--lag`. */
+export interface GivenLag {
+  /** Null: all followers. */
+  readonly node: NodeId | null;
+  /** 0 turns off the lag of replab.yaml or of kept data. */
+  readonly delayMs: number;
 }
 
-export function addLag(spec: ClusterSpec, given: string): ClusterSpec {
-  return { ...spec, lagMs: Math.ceil(readLagMs(given)!) };
+export const lagOption = withCompletion(
+  wordFrom(() => [
+    { word: '1s', means: 'all followers' },
+    { word: 'n2:1s', means: 'only n2' },
+  ]),
+  parsedOption(
+    '[NODE:]DURATION',
+    'add this much replica lag to all followers or one, after setup and each `reset`; see `replab lag`',
+    parseLag,
+  ),
+);
+
+function parseLag(given: string): GivenLag {
+  const [, node = null, time = given] = /^(n\d+):(.*)$/.exec(given) ?? [];
+  const delayMs = time === '0' || time === 'none' ? 0 : parseDuration(time);
+  if (delayMs !== null && delayMs <= longestLagMs) return { node, delayMs: Math.ceil(delayMs) };
+  throw new UsageError(
+    `a duration of at most ${exactDuration(longestLagMs)}, such as 1s, or n2:1s for one follower`,
+  );
+}
+
+/** Throws `usage` if the cluster lacks the node. */
+export function addLag(spec: ClusterSpec, { node, delayMs }: GivenLag): ClusterSpec {
+  if (node !== null && !spec.nodes.includes(node))
+    throw usageError(
+      'up',
+      `--lag ${node}: there is no node ${node}; the nodes are ${spec.nodes.join(', ')}.`,
+    );
+  return { ...spec, lagMs: delayMs, lagNode: node ?? undefined };
+}
+
+/** A leader does not lag, so a test would pass without any lag. Only the running cluster shows who leads. */
+export function refuseLaggingLeader({ node, delayMs }: GivenLag, { health }: Snapshot): void {
+  if (node === null || delayMs === 0) return;
+  // A node that leads only some shards lags in the others.
+  if (!health.shards.every(({ roles }) => roles['leader']?.includes(node))) return;
+  throw usageError(
+    'up',
+    `--lag ${node}: ${node} is the leader, and a leader does not lag. Name a follower, or give only the duration for all followers.`,
+  );
 }
 
 /** Returns a snapshot with the lag; null if none is asked for. */
@@ -32,13 +68,19 @@ export async function startLag(
   { signal, progress, announce }: Context,
   client: ControlClient,
   { descriptor }: ClusterKind,
-  { lagMs: delayMs = 0 }: ClusterSpec,
+  { lagMs: delayMs = 0, lagNode, nodes }: ClusterSpec,
 ): Promise<Snapshot | null> {
   if (delayMs === 0) return null;
+  // Kept data remember their `--lag`, also after `node rm`.
+  if (lagNode !== undefined && !nodes.includes(lagNode)) {
+    announce(`warning: --lag has no effect, because ${lagNode} has left the cluster.`);
+    return null;
+  }
+
   progress('beginning the lag');
   const fault = {
     kind: 'lag',
-    target: defaultLagTarget(descriptor),
+    target: lagNode === undefined ? defaultLagTarget(descriptor) : [lagNode],
     delayMs,
   } as const;
   await client.request('fault', { fault, isStanding: true }, { signal });

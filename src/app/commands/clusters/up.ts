@@ -14,7 +14,7 @@ import { describeVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
 import { startOptions } from './up-options.ts';
 import { asksForBaseline, endStarted, startCluster, type StartedCluster } from './start-cluster.ts';
-import { describeStartLag, readLagMs } from './start-lag.ts';
+import { describeStartLag } from './start-lag.ts';
 
 /** The name of the cluster if the user gives none. */
 const defaultName = 'c1';
@@ -69,7 +69,7 @@ export const upCommand = defineCommand({
   endless: ({ options }) => options.foreground,
   // With the default `--timeout`, this allows one minute in total, because fifty nodes start slowly on a busy machine.
   // A file or a command of the user takes as long as it needs.
-  waitMs: ({ options }) => (asksForBaseline(options) ? Infinity : 30_000 + (readLagMs(options.lag) ?? 0)),
+  waitMs: ({ options }) => (asksForBaseline(options) ? Infinity : 30_000 + (options.lag?.delayMs ?? 0)),
   unwindMs: 5000,
   async run(context, { options }): Promise<CommandResult> {
     const cluster = context.cluster ?? defaultName;

@@ -8,7 +8,7 @@ import { readCheckOptions, requireCheckable } from './stale-read-options.ts';
 
 const runOptions = {
   ...serveOptions,
-  'leave-up': flag('if the command fails, keep the cluster running for inspection'),
+  'leave-up': flag('leave the cluster running if the command fails'),
   report: repeated(withCompletion(files, text('FILE', 'write an HTML report, as `replab report` does'))),
   timeout: lasting(
     'timeout for the setup, for the startup of --serve, and for the command (default: 60s for the startup, else none)',

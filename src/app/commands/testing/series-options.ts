@@ -16,13 +16,13 @@ export const seriesOptions = {
 
 export const seriesNodesOption = {
   ...startOptions.nodes,
-  fallback: `${fewNodes}, or ${startDefaults.nodes} with options of replication`,
+  fallback: `${fewNodes}, or ${startDefaults.nodes} with an option that names a node, or with a replication option such as --sync`,
 };
 
 /** Null stands for the default of `up`, because options from a shared replab.yaml may count on a third node. */
 export function chooseNodeCount(options: StartValues): number | null {
-  const { nodes, mode, preset, shards, regions, env, config } = options;
-  const named = [...env, ...config].map(({ node }) => node);
+  const { nodes, mode, preset, shards, regions, env, config, lag } = options;
+  const named = [...env, ...config, lag].map((given) => given?.node ?? null);
   const shaping = [mode, preset, shards, regions, ...named, ...Object.values(pickModeOptions(options))];
   return nodes ?? (shaping.every((value) => value === null) ? fewNodes : null);
 }

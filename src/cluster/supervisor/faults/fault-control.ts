@@ -103,7 +103,9 @@ export class FaultControl {
   fitToNodes(beside: NodeId | null): Promise<readonly EndedFault[]> {
     return this.#turns.run(async () => {
       const { record, regions } = this.#world;
-      const fit = ({ params }: ActiveFault) => fitFaultToNodes(params, { nodes: this.#ids, regions }, beside);
+      const fit = ({ params }: Pick<ActiveFault, 'params'>) =>
+        fitFaultToNodes(params, { nodes: this.#ids, regions }, beside);
+      this.#standing &&= fit({ params: this.#standing });
       const over = record.now.faults.filter((fault) => fit(fault) === null).map(({ id }) => id);
       const { healed } = await this.#end(over, 'healed');
       const { faults } = record.now;

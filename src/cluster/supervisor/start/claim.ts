@@ -195,7 +195,7 @@ function takenOver(
             options: renewKeptOptions(kind.descriptor, kept.options, spec.options),
             ...(spec.config && { config: spec.config }),
             ...(spec.program && { program: spec.program }),
-            ...(spec.lagMs !== undefined && { lagMs: spec.lagMs }),
+            ...(spec.lagMs !== undefined && { lagMs: spec.lagMs, lagNode: spec.lagNode }),
           },
     formats: lineFormats,
     mark: newMark(),
