@@ -1,13 +1,14 @@
 /** Chooses the "usual fix" of a failure. Each rule needs evidence. Without any, the advice is empty. */
 import { isSilencing, type AddressConnections } from '../../../model/address.ts';
 import type { WaitingRequest } from '../../../model/query-gate.ts';
+import type { DatabaseWords } from './drilled-database.ts';
 import type { DrillScenario } from './scenarios.ts';
 import { isReadOnlyError } from './verdicts.ts';
 
 export interface Evidence {
   readonly scenario: Pick<DrillScenario, 'addresses'>;
   readonly withinMs: number;
-  readonly isUpstream: boolean;
+  readonly words: DatabaseWords;
   /** The line of the server, or else of a probe, that explains the failure best. */
   readonly error: string | null;
   /** The part of the server's output in which `error` was searched. */
@@ -25,8 +26,6 @@ const fixes = {
   reconnect: 'drop a broken connection, and keep trying to open a new one',
   idle: 'detect a dead connection also while it only listens, with TCP keepalive or a heartbeat',
   timeout: 'give each query a client-side timeout that closes its connection',
-  // The clients of message brokers often have no timeout that closes a connection.
-  heartbeat: 'use a heartbeat that closes a dead connection',
   errorEvent: "listen for the 'error' event of the pool and of each connection",
 };
 
@@ -42,17 +41,17 @@ export function adviseOnCrash({ error, output }: Evidence): string {
 
 /** For a server that still runs. */
 export function adviseOnFailure(evidence: Evidence, hangs: boolean): string {
-  const { connections, waiting, withinMs, isUpstream } = evidence;
+  const { connections, waiting, withinMs, words } = evidence;
   const error = findOwnError(evidence);
   if (isReadOnlyError(error)) return fixes.readOnly;
-  if (hangs && waiting.length > 0) return adviseOnWaits(waiting, isUpstream);
+  if (hangs && waiting.length > 0) return adviseOnWaits(waiting, words);
   const isSilent = isSilentScenario(evidence);
   if (!isSilent && brokenConnection.test(error)) return fixes.reconnect;
   if (isSilent && killedWorker.test(error))
     return `${fixes.timeout}; the worker was probably killed because its query hung`;
   if (hasOtherCause(evidence)) return adviseOnRedisError(error);
   const overdue = waiting.filter(({ forMs }) => forMs > withinMs);
-  if (overdue.length > 0) return adviseOnWaits(overdue, isUpstream);
+  if (overdue.length > 0) return adviseOnWaits(overdue, words);
   if (evidence.hasStoppedConnecting && connections.atOldLeader === 0) return fixes.reconnect;
   if (connections.atOldLeader === 0 || waiting.length > 0) return '';
   return isSilent ? fixes.idle : hangs ? '' : fixes.readOnly;
@@ -80,7 +79,7 @@ function adviseOnRedisError(error: string): string {
 }
 
 /** Only keepalive ends the wait for an acknowledged request, and only the user timeout that for an unacknowledged one. */
-function adviseOnWaits(waiting: readonly WaitingRequest[], isUpstream: boolean): string {
+function adviseOnWaits(waiting: readonly WaitingRequest[], { hangFixes }: DatabaseWords): string {
   const queries = waiting.filter(({ isLogin }) => !isLogin);
   const acknowledged = queries.flatMap(({ loss }) => (loss?.isAcknowledged === true ? loss : []));
   const isKeepaliveOn = acknowledged.every(({ keepaliveMs }) => keepaliveMs !== null);
@@ -90,7 +89,7 @@ function adviseOnWaits(waiting: readonly WaitingRequest[], isUpstream: boolean):
   ];
   const forQueries = [
     fixes.timeout,
-    ...(isUpstream ? [fixes.heartbeat] : []),
+    ...hangFixes,
     ...(settings.length === 0 ? [] : [`set ${settings.join(' and ')}`]),
   ].join(', or ');
   return [

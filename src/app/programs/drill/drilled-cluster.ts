@@ -18,7 +18,8 @@ import { awaitSentinels } from '../../../modes/single-leader/client/sentinels.ts
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ProgramCluster } from '../host.ts';
-import type { AddressPlan, DatabaseUse, DrilledDatabase } from './drilled-database.ts';
+import type { AddressPlan, DatabaseUse, DatabaseWords, DrilledDatabase } from './drilled-database.ts';
+import { probeFixes } from './probe-advice.ts';
 import { ScenarioStop } from './verdicts.ts';
 import { waitForSilentNodes } from '../../../cluster/client/await-answers.ts';
 
@@ -27,6 +28,14 @@ const settleMs = 60_000;
 
 export const clusterFix =
   'choose --nodes, --sync and --failover so that the cluster takes writes without one node';
+
+export const clusterWords: DatabaseWords = {
+  outage: 'the leader was down',
+  oldConnections: { noun: 'connection', where: 'at the old leader' },
+  tablesFix: 'the database has tables only after --init or --setup',
+  falsePassFix: probeFixes.write,
+  hangFixes: [],
+};
 
 /** The dropped writes, by whether the settings of the cluster say that they were acknowledged. `unknown`: why there may be more. */
 export type DropCounts = Readonly<Record<FailoverDrop['acknowledged'], number>> &
@@ -41,7 +50,8 @@ interface ClusterPlan extends Pick<ProgramCluster, 'findDrops'> {
 
 /** Breaks the real nodes of one of replab's clusters, through its supervisor. */
 export class DrilledCluster implements DrilledDatabase {
-  readonly isUpstream = false;
+  readonly words = clusterWords;
+  readonly allowsHungHeartbeats = false;
   readonly leader: NodeId;
   readonly followers: readonly NodeId[];
   readonly elects: boolean;

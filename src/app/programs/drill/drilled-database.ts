@@ -25,11 +25,29 @@ export interface DatabaseUse {
   readonly connections: number;
 }
 
+/** The parts of the results that depend on the kind of database. */
+export interface DatabaseWords {
+  /** Completes "the probe passed while …" for a leader that was killed. */
+  readonly outage: string;
+  /** The event from which each recovery counts. Without it, the scenario names its own. */
+  readonly since?: string;
+  /** For the connections that a fault has left behind: "2 `noun`s stay `where`". */
+  readonly oldConnections: { readonly noun: string; readonly where: string };
+  /** The usual fix of a probe that finds no tables. */
+  readonly tablesFix: string;
+  /** The usual fix of a probe that passes while no write is possible. */
+  readonly falsePassFix: string;
+  /** The usual fixes of a query that hangs, apart from a query timeout and the settings of TCP. */
+  readonly hangFixes: readonly string[];
+}
+
 /** The database's side of one scenario: its faults, and the facts that the proxy has about the program. */
 export interface DrilledDatabase {
-  /** replab does not run the database, and knows neither its engine nor its log. */
-  readonly isUpstream: boolean;
+  readonly words: DatabaseWords;
+  /** Null if replab does not run the database. */
   readonly engine: Engine | null;
+  /** Its drivers may leave a heartbeat unanswered for ever and still recover, as MongoDB's does. */
+  readonly allowsHungHeartbeats: boolean;
   /** The roles from before the fault. */
   readonly leader: NodeId;
   readonly followers: readonly NodeId[];

@@ -22,7 +22,8 @@ import { isSilencing, type AddressBehaviour, type AddressConnections } from '../
 import { clientEndpoint } from '../../../model/link-endpoint.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { AddressPlan, DatabaseUse, DrilledDatabase } from './drilled-database.ts';
+import type { AddressPlan, DatabaseUse, DatabaseWords, DrilledDatabase } from './drilled-database.ts';
+import { probeFixes } from './probe-advice.ts';
 import { OutsideCause } from './verdicts.ts';
 
 export interface UpstreamServer {
@@ -36,9 +37,20 @@ const connectMs = 5000;
 /** The port of a container accepts a connection even if nothing listens behind it, and then closes it at once. */
 const earlyCloseMs = 200;
 
+export const upstreamWords: DatabaseWords = {
+  outage: 'the proxy refused connections',
+  since: 'the outage',
+  oldConnections: { noun: 'dead connection', where: 'open' },
+  tablesFix: 'create the tables in your database first',
+  falsePassFix: `${probeFixes.write}; or else ${probeFixes.proxy}`,
+  // The clients of message brokers often have no timeout that closes a connection.
+  hangFixes: ['use a heartbeat that closes a dead connection'],
+};
+
 /** Each scenario has a proxy of its own. The caller has to `close` it. */
 export class DrilledUpstream implements DrilledDatabase {
-  readonly isUpstream = true;
+  readonly words = upstreamWords;
+  readonly allowsHungHeartbeats = true;
   readonly engine = null;
   readonly leader = links[0]!;
   readonly followers = links.slice(1);

@@ -103,12 +103,14 @@ export class QueryHolder {
   }
 
   /**
-   * Whether its connection has only ever repeated one request, which no probe causes. A driver may abandon such a heartbeat, as
-   * MongoDB's does. A polling loop looks the same, and the drivers of replab's own engines need no excuse. Call `takeSamples` first.
+   * Whether its connection has only ever repeated one request, which no probe causes. A polling loop looks the same as such a
+   * heartbeat, so this is false for a database whose drivers need no excuse. Call `takeSamples` first.
    */
   isHeartbeat({ heartbeatBytes }: WaitingRequest): boolean {
     return (
-      this.#parts.database.isUpstream && heartbeatBytes !== null && !this.#probeSizes.has(heartbeatBytes)
+      this.#parts.database.allowsHungHeartbeats &&
+      heartbeatBytes !== null &&
+      !this.#probeSizes.has(heartbeatBytes)
     );
   }
 

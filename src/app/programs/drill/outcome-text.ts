@@ -82,9 +82,8 @@ function describeRecovery({ afterMs, slowMs }: Recovered, facts: ScenarioFacts):
   };
 }
 
-function nameReturn({ scenario, isUpstream, isSecondStore }: ScenarioFacts): string {
-  if (isUpstream) return 'the outage';
-  return scenario.since ?? (isSecondStore ? 'its return' : 'the database');
+function nameReturn({ scenario, words, isSecondStore }: ScenarioFacts): string {
+  return words.since ?? scenario.since ?? (isSecondStore ? 'its return' : 'the database');
 }
 
 function describeFailure(
@@ -186,12 +185,11 @@ function describeWaits({ scenario, waiting, dropsPackets }: ScenarioFacts): read
   return parts.length === 0 ? [] : [`waiting connections: ${parts.join(', ')}`];
 }
 
-function listStays({ connections, isUpstream }: ScenarioFacts): readonly string[] {
+function listStays({ connections, words }: ScenarioFacts): readonly string[] {
   const { atOldLeader, readersAtLeader = 0 } = connections;
-  if (isUpstream)
-    return atOldLeader > 0 ? [`${countWithVerb(atOldLeader, 'dead connection', 'stay')} open`] : [];
+  const { noun, where } = words.oldConnections;
   return [
-    ...(atOldLeader > 0 ? [`${countWithVerb(atOldLeader, 'connection', 'stay')} at the old leader`] : []),
+    ...(atOldLeader > 0 ? [`${countWithVerb(atOldLeader, noun, 'stay')} ${where}`] : []),
     ...(readersAtLeader > 0
       ? [`${countWithVerb(readersAtLeader, 'reading connection', 'stay')} at the new leader`]
       : []),

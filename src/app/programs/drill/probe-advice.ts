@@ -14,8 +14,6 @@ export interface ProbeErrors {
 }
 
 export const probeFixes = {
-  tables: 'the database has tables only after --init or --setup',
-  ownTables: 'create the tables in your database first',
   request: '$PORT needs `sh -c` and single quotes; a slow server needs --ready',
   write:
     'let each probe make the server write something new, such as $REPLAB_PROBE, and fail if that write fails (curl needs -f)',
@@ -43,18 +41,17 @@ export function findServerError(output: string): string | null {
   return lines.findLast((line) => /\b(?:invalid|denied|not allowed)\b/i.test(line))?.trim() ?? last;
 }
 
-export function adviseOnProbe(errors: ProbeErrors, moment: ProbeMoment, isUpstream: boolean): string {
+export function adviseOnProbe(errors: ProbeErrors, moment: ProbeMoment, tablesFix: string): string {
   const [ofServer, ofProbe] = [errors.ofServer ?? '', errors.ofProbe ?? ''];
   const both = `${ofServer}\n${ofProbe}`;
-  const tables = isUpstream ? probeFixes.ownTables : probeFixes.tables;
 
-  if (missingTable.test(both)) return tables;
+  if (missingTable.test(both)) return tablesFix;
   if (repeated.test(both)) return probeFixes.repeat;
   if (moment === 'burst' && isConnectionError(ofServer)) return probeFixes.load;
   if (namesCause.test(ofServer) || (moment === 'first' && rejected.test(ofProbe))) return probeFixes.quoted;
   if (moment !== 'first') return probeFixes.repeat;
   if (unreached.test(ofProbe)) return probeFixes.request;
-  return ofProbe.startsWith('curl: (22)') ? tables : `${tables}; ${probeFixes.request}`;
+  return ofProbe.startsWith('curl: (22)') ? tablesFix : `${tablesFix}; ${probeFixes.request}`;
 }
 
 /** For a first probe that has failed without a connection to the database. It may have failed before it needed one. */

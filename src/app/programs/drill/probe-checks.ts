@@ -105,11 +105,7 @@ export class ProbeChecks {
       throw new ScenarioStop(
         'bad-probe',
         `the probe hides errors or does not write: it passed while ${why}`,
-        {
-          fix: this.#database.isUpstream
-            ? `${probeFixes.write}; or else ${probeFixes.proxy}`
-            : probeFixes.write,
-        },
+        { fix: this.#database.words.falsePassFix },
       );
   }
 
@@ -200,7 +196,7 @@ export class ProbeChecks {
   }
 
   #advise(moment: ProbeMoment): string {
-    return adviseOnProbe(this.#readErrors(), moment, this.#database.isUpstream);
+    return adviseOnProbe(this.#readErrors(), moment, this.#database.words.tablesFix);
   }
 
   #readErrors(): ProbeErrors {

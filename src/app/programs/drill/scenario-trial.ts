@@ -167,7 +167,7 @@ export class ScenarioTrial {
       waiting,
       heartbeats: fault.countHeartbeats(waiting),
       dropsPackets: database.dropsPackets,
-      isUpstream: database.isUpstream,
+      words: database.words,
       isVerified: this.#parts.verify !== null,
       lostWrites: fault.lostWrites,
       caveats: [...fault.caveats, ...(this.#usage?.caveats ?? [])],

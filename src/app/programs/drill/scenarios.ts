@@ -205,6 +205,5 @@ async function takeLeaderDown(
 ): Promise<void> {
   const { database } = actor;
   await actor.duringRequest(() => database.order(action, [database.leader]));
-  const outage = database.isUpstream ? 'the proxy refused connections' : 'the leader was down';
-  await (database.elects ? meanwhile() : actor.withoutWrites(outage, meanwhile));
+  await (database.elects ? meanwhile() : actor.withoutWrites(database.words.outage, meanwhile));
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { upstreamWords } from '../../../../src/app/programs/drill/drilled-upstream.ts';
 import { describeServerOutcome } from '../../../../src/app/programs/drill/outcome-text.ts';
 import { fails, hangs, noEvidence, query, stale, vanished } from './evidence.ts';
 
@@ -17,7 +18,7 @@ test.for([
     { ...vanished, error: 'SIGKILL! Perhaps out of memory?' },
     /because its query hung$/,
   ],
-  ['a hang under --upstream', hangs, { isUpstream: true, waiting: [query(true)] }, /or use a heartbeat/],
+  ['a hang under --upstream', hangs, { words: upstreamWords, waiting: [query(true)] }, /or use a heartbeat/],
   ['no new connection', fails, { hasStoppedConnecting: true }, /^drop a broken/],
   ['a connection at the old leader', fails, stale, /read-only/],
   ['NOSCRIPT beside a dead connection', fails, { ...vanished, error: 'NOSCRIPT' }, /^load the script/],

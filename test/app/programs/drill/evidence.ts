@@ -1,3 +1,4 @@
+import { clusterWords } from '../../../../src/app/programs/drill/drilled-cluster.ts';
 import type { describeServerOutcome } from '../../../../src/app/programs/drill/outcome-text.ts';
 import { drillScenarios } from '../../../../src/app/programs/drill/scenarios.ts';
 
@@ -12,7 +13,7 @@ export const noEvidence: Parameters<typeof describeServerOutcome>[1] = {
   heartbeats: 0,
   failed: 1,
   restarts: null,
-  isUpstream: false,
+  words: clusterWords,
   dropsPackets: true,
   isSecondStore: false,
   isVerified: false,

@@ -283,11 +283,14 @@ test.for([
 ] as const)(
   'only a connection with one idle request is a heartbeat: %s',
   async ([, heartbeatBytes, expected]) => {
-    const isHeartbeat = await onStage({ probe: sends('a'), cluster: { isUpstream: true } }, async (stage) => {
-      const holder = new QueryHolder(stage, ['n1']);
-      await holder.takeSamples();
-      return holder.isHeartbeat({ forMs: 0, isLogin: false, heartbeatBytes, loss: null });
-    });
+    const isHeartbeat = await onStage(
+      { probe: sends('a'), cluster: { allowsHungHeartbeats: true } },
+      async (stage) => {
+        const holder = new QueryHolder(stage, ['n1']);
+        await holder.takeSamples();
+        return holder.isHeartbeat({ forMs: 0, isLogin: false, heartbeatBytes, loss: null });
+      },
+    );
     expect(isHeartbeat).toBe(expected);
   },
 );

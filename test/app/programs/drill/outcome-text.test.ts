@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { upstreamWords } from '../../../../src/app/programs/drill/drilled-upstream.ts';
 import { describeServerOutcome } from '../../../../src/app/programs/drill/outcome-text.ts';
 import { drillScenarios } from '../../../../src/app/programs/drill/scenarios.ts';
 import { fails, hangs, noEvidence, query, stale, vanished } from './evidence.ts';
@@ -23,14 +24,14 @@ test.for<[string, object, object]>([
   [
     'recovered 1.2s after the outage; 1 probe failed; 2 restarts',
     recovered(1234),
-    { isUpstream: true, restarts: 2 },
+    { words: upstreamWords, restarts: 2 },
   ],
   [
     'recovered at once; 1 probe failed; no acknowledged write of a probe was lost',
     recovered(0),
     { lostWrites: { count: 0, unknown: null, probes: 0 } },
   ],
-  ['never recovered: 1 dead connection stays open', fails, { ...stale, isUpstream: true }],
+  ['never recovered: 1 dead connection stays open', fails, { ...stale, words: upstreamWords }],
   ['1 request still hangs after 10s', hangs, {}],
   ['2 requests still hang after 10s; later ones pass', { ...hangs, hanging: 2, othersPass: true }, {}],
   ['never recovered: probes still fail after 10s', fails, {}],

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { clusterWords } from '../../../../src/app/programs/drill/drilled-cluster.ts';
+import { upstreamWords } from '../../../../src/app/programs/drill/drilled-upstream.ts';
 import {
   adviseOnProbe,
   adviseOnUnconnected,
@@ -13,21 +15,23 @@ const disallowed = "django.core.exceptions.DisallowedHost: Invalid HTTP_HOST hea
 test.for([
   ['first', disallowed, status(400), probeFixes.quoted],
   ['first', null, status(401), probeFixes.quoted],
-  ['first', 'error: relation "orders" does not exist', status(500), probeFixes.tables],
-  ['first', 'POST /orders 500', status(500), probeFixes.tables],
+  ['first', 'error: relation "orders" does not exist', status(500), clusterWords.tablesFix],
+  ['first', 'POST /orders 500', status(500), clusterWords.tablesFix],
   ['first', null, refused, probeFixes.request],
-  ['first', null, null, `${probeFixes.tables}; ${probeFixes.request}`],
+  ['first', null, null, `${clusterWords.tablesFix}; ${probeFixes.request}`],
   ['later', 'error: duplicate key value violates unique constraint', status(500), probeFixes.repeat],
   ['later', null, status(422), probeFixes.repeat],
   ['later', 'TypeError: order is undefined', status(500), probeFixes.quoted],
   ['burst', 'Error: Connection terminated unexpectedly', status(500), probeFixes.load],
   ['burst', null, status(429), probeFixes.repeat],
 ] as const)('a %s probe with %j and %j', ([moment, ofServer, ofProbe, fix]) => {
-  expect(adviseOnProbe({ ofServer, ofProbe }, moment, false)).toBe(fix);
+  expect(adviseOnProbe({ ofServer, ofProbe }, moment, clusterWords.tablesFix)).toBe(fix);
 });
 
 test('the advice for --upstream names no option that it refuses', () => {
-  expect(adviseOnProbe({ ofServer: 'no such table', ofProbe: null }, 'first', true)).not.toContain('--init');
+  expect(
+    adviseOnProbe({ ofServer: 'no such table', ofProbe: null }, 'first', upstreamWords.tablesFix),
+  ).not.toContain('--init');
 });
 
 test.for([

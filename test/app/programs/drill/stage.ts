@@ -1,5 +1,5 @@
 /** A cluster, a server and its probes in memory, for the parts of a trial. They need virtual time. */
-import type { DropCounts } from '../../../../src/app/programs/drill/drilled-cluster.ts';
+import { clusterWords, type DropCounts } from '../../../../src/app/programs/drill/drilled-cluster.ts';
 import { Prober } from '../../../../src/app/programs/drill/prober.ts';
 import type { ProbeRun } from '../../../../src/app/programs/drill/recovery.ts';
 import type { FaultParts } from '../../../../src/app/programs/drill/scenario-fault.ts';
@@ -213,7 +213,8 @@ class FakeGate {
 class FakeCluster {
   readonly leader = 'n1';
   readonly followers = ['n2', 'n3'];
-  isUpstream = false;
+  words = clusterWords;
+  allowsHungHeartbeats = false;
   elects = false;
   isAsynchronous = true;
   syncTimeoutMs = 0;
