@@ -30,6 +30,11 @@ export interface GateRule {
   readonly holds: GateTarget | null;
   /** A connection loses all packets after its held request. With `all`, the open connections lose them at once. */
   readonly dropsPackets?: boolean | undefined;
+  /**
+   * The node gets the request that `holds` names, and the client gets nothing more on that connection. The request counts as
+   * `held` once the node has answered. The next rule resets the connection.
+   */
+  readonly losesReply?: true;
 }
 
 export interface WaitingRequest {

@@ -29,6 +29,7 @@ interface GatedClient {
   lastRequest?: SeenRequest;
   /** The gate drops the packets of the client, so only the socket table shows its next request. */
   isDropped?: true;
+  hasLostReply?: true;
   /** Undefined until the gate reads the replies. */
   isReadOnly?: boolean;
   wait?: { readonly sinceMs: number; readonly isLogin: boolean };
@@ -78,6 +79,8 @@ export class QueryGate {
 
   /** A frozen node sends nothing, so it also cannot close an idle connection, which could wake a client that hangs on another. */
   async #applyToOpen(client: GatedClient, rule: GateRule | null): Promise<void> {
+    if (client.hasLostReply) return resetSocket(client.connection.dialler);
+
     const isAffected = rule?.nodes.includes(client.node) === true;
     if (isAffected && rule.dropsPackets === true) {
       if (rule.holds === 'all') await this.#sever(client, rule);
@@ -134,9 +137,10 @@ export class QueryGate {
     dialled.cork();
     if (await isProbe(client, rule)) this.#tally.fromProbes += 1;
     else if (client.connection.dialler.readable && client.wait === undefined && this.#matches(request)) {
-      if (this.#rule!.holds !== 'unacknowledged') return await this.#hold(client, request, this.#rule!);
+      if (this.#rule!.losesReply) this.#loseReply(client, request, dialled);
       // The reply to this request still leaves the proxy, and the next request is lost.
-      await this.#dropPackets(client);
+      else if (this.#rule!.holds === 'unacknowledged') await this.#dropPackets(client);
+      else return await this.#hold(client, request, this.#rule!);
     }
     client.lastRequest = request;
     dialled.uncork();
@@ -178,6 +182,15 @@ export class QueryGate {
     }
     tally.held += 1;
     if (number === 1 && !isCancel) tally.logins += 1;
+  }
+
+  /** The first byte of the reply shows that the node has got the request, so that a reset can no longer prevent its work. */
+  #loseReply(client: GatedClient, { number }: SeenRequest, dialled: Socket): void {
+    const tally = this.#tally;
+    client.hasLostReply = true;
+    client.wait = { sinceMs: performance.now(), isLogin: number === 1 };
+    client.connection.mute();
+    dialled.once('data', () => (tally.held += 1));
   }
 
   /** The session at the node ends too, or a blocking read there could take a job that its client never gets. */

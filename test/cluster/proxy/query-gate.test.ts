@@ -56,6 +56,24 @@ test('the gate holds the Nth request of a kind, and drops it when its client giv
   await awaitWaiting(0);
 });
 
+test('a request whose reply is lost reaches the node, and the next rule resets its connection', async () => {
+  const { proxy, server, arm, connect, awaitWaiting } = await startGate();
+  const [lost, other] = [await connect(), await connect()];
+  const pids = { server: process.pid, drill: nobody };
+  await proxy.setGate({ nodes: ['n1'], pids, holds: { except: [], nth: 1 }, losesReply: true });
+  lost.socket.write('insert 1');
+  await until('the request', () => server.text().includes('insert 1'));
+  expect(await proxy.viewGate()).toMatchObject({ held: 0, waiting: { length: 1 } });
+  lost.atNode.socket.write('ok');
+  await until('the reply', async () => (await proxy.viewGate()).held === 1);
+
+  await arm(null);
+  await until('the reset', () => lost.client.closed);
+  expect(lost.client.received()).toHaveLength(0);
+  await awaitWaiting(0);
+  await other.ask('insert 2');
+});
+
 test('`old` spares a new connection, and `all` counts its login', async () => {
   const { proxy, arm, connect, awaitWaiting } = await startGate();
   const old = await connect();
