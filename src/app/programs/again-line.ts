@@ -18,6 +18,7 @@ export function formatAgain(
     readonly only: readonly string[];
     readonly match?: readonly string[];
     readonly check?: readonly string[];
+    readonly count?: readonly string[];
   },
   hide: (word: string) => string = (word) => word,
 ): string {

@@ -65,3 +65,11 @@ export function excerptOutput(
     return `| ${gap}${shortenToCells(escapeControls(lines[at]!.replaceAll('\t', '  ')), 200)}`;
   });
 }
+
+/** The end of the output of a command that checks something, which usually says why it has failed. */
+export function listLastLines(output: string): readonly string[] {
+  return output
+    .split(/[\r\n]+/)
+    .filter((line) => line.trim() !== '')
+    .slice(-3);
+}

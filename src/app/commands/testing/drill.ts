@@ -48,9 +48,9 @@ export const drillCommand = defineCommand({
   summary: 'check that your server recovers from common database failovers',
   notes: [
     'For each scenario, replab starts your server, breaks the database, and runs the probe repeatedly. The usual results are: recovered, crashed, hangs, or never recovered.',
-    'The probe is one request that makes the server write. It has to fail if that write fails, and must have no timeout, unless it waits for a queue worker. Each probe gets a new number in REPLAB_PROBE. The server and the probe get PORT and the environment variables of `replab run`.',
+    'The probe is one request that makes the server write. It has to fail if that write fails, and must have no timeout, unless it waits for a queue worker. Each probe gets a new number in REPLAB_PROBE, and a UUID in REPLAB_PROBE_ID. The server and the probe get PORT and the environment variables of `replab run`.',
     '--upstream takes a URL or HOST:PORT on this machine, or the name of a variable that has it; `none` overrides replab.yaml. It works with any database, but that never fails over: see `replab help drill-upstream`.',
-    'Exit 0: the server recovered each time. Exit 1: it did not, --verify or a --check failed, or a request failed in `loading`. Exit 2: not decided, for example because the probe proves nothing. `replab help drill-recipes` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
+    'Exit 0: the server recovered each time. Exit 1: it did not, --verify, --count or a --check failed, or a request failed in `loading`. Exit 2: not decided, for example because the probe proves nothing. `replab help drill-recipes` has the settings with which common libraries pass, and `replab help drills-reference` all rules.',
   ],
   args: {
     command: withCompletion(
@@ -99,6 +99,9 @@ export const drillCommand = defineCommand({
         ),
         isCommandLineOnly: true,
       },
+      count: shellOption(
+        'shell command that prints a number which each probe raises, such as a count of rows; with it, --only lose-reply finds a retry that writes twice',
+      ),
       ...seriesOptions,
       'leave-up': {
         ...flag(
@@ -110,7 +113,7 @@ export const drillCommand = defineCommand({
         withCompletion(files, text('FILE', 'write an HTML report with a timeline of the probes')),
       ),
       timeout: lasting(
-        'timeout for the setup, each startup of the server, and --verify (default: 60s, and none for the setup)',
+        'timeout for the setup, each startup of the server, --verify and --count (default: 60s, and none for the setup)',
       ),
       ...clusterOptions,
       // Completion still offers every engine, because its words are a released interface.
@@ -130,6 +133,10 @@ export const drillCommand = defineCommand({
     {
       run: 'replab drill --upstream 127.0.0.1:1433 --env DB_PORT=port',
       does: 'break the connections to a database that you run yourself',
+    },
+    {
+      run: `replab drill --only lose-reply --count 'psql -Atc "select count(*) from orders"'`,
+      does: 'lose the reply to each query, and check that no retry writes twice',
     },
     {
       run: 'replab drill --only stale-dns --leave-up',
@@ -159,13 +166,17 @@ export const drillCommand = defineCommand({
     if ((options.outage ?? 0) > longestOutageMs) throw usageError('drill', '--outage can be at most 1h.');
     // An option on the command line overrides the other one in replab.yaml.
     const isTyped = (name: string): boolean => (context.typed?.options[name]?.length ?? 0) > 0;
+    const selections = isTyped('only') ? options.only : dropSweepTraps(options);
     if (
       options.all &&
-      options.only.some(({ scenario }) => scenario !== null) &&
+      selections.some(({ scenario }) => scenario !== null) &&
       isTyped('all') === isTyped('only')
     )
       throw usageError('drill', '--all and --only exclude each other.');
-    const only = chooseScenarios(options, context.typed?.options ?? {});
+    const only = chooseScenarios({ ...options, only: selections }, context.typed?.options ?? {});
+    // The `count` of replab.yaml also has to suit the drills without that scenario.
+    if (isTyped('count') && !only.some(({ scenario }) => scenario === 'lose-reply'))
+      throw usageError('drill', '--count judges only the scenario lose-reply. Add `--only lose-reply`.');
     const misnamed = report.find((file) => !/\.html?$/i.test(file));
     if (misnamed !== undefined)
       throw usageError(
@@ -191,6 +202,11 @@ export const drillCommand = defineCommand({
     return runDrill(hostClusters(host, options['leave-up']), start);
   },
 });
+
+/** `lose-reply` is also a trap of a sweep, and existing files have `only: lose-reply` for that. It means the drill only beside `count`. */
+function dropSweepTraps({ only, count }: Pick<DrillOptions, 'only' | 'count'>): readonly ScenarioSelection[] {
+  return count === null ? only.filter(({ scenario }) => scenario !== 'lose-reply') : only;
+}
 
 /** A check runs its scenario also beside `only`. But a typed --only overrides the checks of replab.yaml, or it could not repeat one scenario. */
 function chooseScenarios(

@@ -18,12 +18,13 @@ export class DrillAcceptor {
   /** The results of the checks that are off. This drill cannot show that they no longer occur. */
   readonly #unchecked: readonly string[];
 
-  private constructor(file: AcceptedResults, host: DrillHost) {
+  private constructor(file: AcceptedResults, host: DrillHost, { count }: DrillOptions) {
     this.#file = file;
     this.#stores = host.stores;
-    this.#unchecked = drillChecks.flatMap((check) =>
-      host.isChecked(check) ? [] : drillVerdicts[check].label,
-    );
+    this.#unchecked = [
+      ...drillChecks.flatMap((check) => (host.isChecked(check) ? [] : drillVerdicts[check].label)),
+      ...(count === null ? [drillVerdicts['wrong-count'].label] : []),
+    ];
   }
 
   static async open(
@@ -39,6 +40,7 @@ export class DrillAcceptor {
     return new DrillAcceptor(
       await openAccepted(host, 'drill', ['--serve', serve, '--', ...probe], options, words),
       host,
+      options,
     );
   }
 

@@ -29,6 +29,13 @@ const fixes = {
   errorEvent: "listen for the 'error' event of the pool and of each connection",
 };
 
+/** For a server that has recovered from lost replies, but has left wrong data. */
+export const retryFixes = {
+  duplicate:
+    'make the retry idempotent, with a unique key that stays the same in each attempt; or do not retry a write whose outcome is unknown',
+  missing: 'report an error unless the database has confirmed the write',
+};
+
 const brokenConnection =
   /\b(?:connection|socket|client|link|channel)\b.{0,40}\b(?:closed|reset|lost|terminated|broken|failure|not queryable)|\b(?:closed|lost|bad|invalid) (?:the )?connection|CONNECTION_CLOSED|gone away|broken pipe|ECONNRESET|EPIPE/i;
 /** gunicorn kills a worker that hangs, and then wonders whether it was out of memory. */

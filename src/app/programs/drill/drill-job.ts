@@ -5,7 +5,7 @@ import {
   usageError,
 } from '../../../cluster/control/errors/errors.ts';
 import { shortDuration } from '../../../lib/duration.ts';
-import { runCaptured } from '../captured-run.ts';
+import { runCaptured, type CapturedRun } from '../captured-run.ts';
 import type { Series } from '../series.ts';
 import { UserServer } from '../user-server.ts';
 import type { DrilledDatabase } from './drilled-database.ts';
@@ -200,7 +200,9 @@ export class DrillJob {
     started.prober = new Prober(host.argv, setting, stores.database, takeProbeNumber);
 
     const scenario = drillScenarios[task.scenario];
-    const { verify: line, timeout, only } = options;
+    const { verify, count, timeout, only } = options;
+    const toRunner = (line: string | null): (() => Promise<CapturedRun>) | null =>
+      line === null ? null : () => runCaptured(['/bin/sh', '-c', line], setting, timeout ?? verifyMs);
     const hasCheck = scenario.check !== undefined && host.isChecked(scenario.check);
     started.trial = new ScenarioTrial({
       ...stores,
@@ -211,7 +213,8 @@ export class DrillJob {
       outageMs: options.outage,
       server: started.server,
       prober: started.prober,
-      verify: line === null ? null : () => runCaptured(['/bin/sh', '-c', line], setting, timeout ?? verifyMs),
+      verify: toRunner(verify),
+      count: toRunner(count),
       isChecked: (check) => host.isChecked(check),
       idleRate: (this.#idleRates[task.storeIndex] ??= {}),
       isAskedFor: hasCheck || only.some((selection) => selection.scenario === task.scenario),

@@ -52,10 +52,10 @@ export interface HolderParts extends ScenarioStores {
 
 /** Steers the gate of the proxy in one scenario. The gate keeps its last rule until the next scenario. */
 export class QueryHolder {
+  /** The longest wait for a timeout of the server. */
+  readonly waitMs: number;
   readonly #parts: HolderParts;
   readonly #rule: Omit<GateRule, 'holds'>;
-  /** The longest wait for a timeout of the server. */
-  readonly #waitMs: number;
   /** The sizes of the requests that the server has sent only during probes. */
   #probeSizes = new Set<number>();
   #queries = 0;
@@ -68,7 +68,7 @@ export class QueryHolder {
       pids: { drill: process.pid, server: parts.server.pid },
       dropsPackets: parts.database.dropsPackets,
     };
-    this.#waitMs = Math.max(parts.withinMs, parts.prober.patienceMs);
+    this.waitMs = Math.max(parts.withinMs, parts.prober.patienceMs);
   }
 
   /** Lets the gate list the requests of the server. */
@@ -87,7 +87,7 @@ export class QueryHolder {
     const idle = await sample(() => prober.wait(server.mayBeWorker ? prober.patienceMs : serverLoopMs));
 
     const probe = (): Promise<boolean> =>
-      this.#probeUntil(({ kinds }, { exit }) => exit !== null && kinds.length > 0, cachedMs);
+      this.probeUntil(({ kinds }, { exit }) => exit !== null && kinds.length > 0, cachedMs);
     const probes: GateView[] = [];
     const endMs = prober.nowMs + sampled.withinMs;
     while (probes.length < 2 || (probes.length < sampled.probes && prober.nowMs < endMs))
@@ -124,6 +124,12 @@ export class QueryHolder {
     return (await this.#holdLogin())
       ? null
       : `the server opened no connection during ${within} of silence, so its timeout to connect is untested`;
+  }
+
+  /** Probes until the database has answered this request, and the proxy has dropped that reply. Returns whether it has. */
+  async loseReply(target: KindTarget | OtherTarget): Promise<boolean> {
+    await this.#parts.database.setGate({ ...this.#rule, holds: target, losesReply: true });
+    return await this.probeUntil(({ held }) => held > 0, cachedMs);
   }
 
   /** Call this after the freeze. The gate then also counts the later requests on dead connections, and lets new ones pass. */
@@ -165,13 +171,13 @@ export class QueryHolder {
     await this.watch();
     await awaitGate(
       ({ waiting }) => !waiting.some(({ loss }) => this.#isTimely(loss?.keepaliveMs)),
-      this.#waitMs,
+      this.waitMs,
     );
     await awaitGate(({ kinds }) => idle.every((kind) => kinds.includes(kind)), loopPauseMs);
   }
 
   #isTimely(keepaliveMs: number | null | undefined): boolean {
-    return (keepaliveMs ?? Infinity) <= keepaliveWaits * this.#waitMs;
+    return (keepaliveMs ?? Infinity) <= keepaliveWaits * this.waitMs;
   }
 
   /** A request is `gone` only if probes pass without it. An earlier hold can also make them fail, as with a circuit breaker. */
@@ -183,7 +189,7 @@ export class QueryHolder {
       const before = prober.probes.length;
       progress(`the proxy holds query ${this.#queries + 1}`);
       await this.#arm(target);
-      if (await this.#probeUntil(({ held }) => held > 0, isAwaited ? this.#waitMs : cachedMs)) {
+      if (await this.probeUntil(({ held }) => held > 0, isAwaited ? this.waitMs : cachedMs)) {
         this.#queries += 1;
         // A timeout of the client itself ends both moments alike, so only keepalive calls for the second.
         if (!this.#isTimely((await database.viewGate()).keepaliveMs)) return 'held';
@@ -200,7 +206,7 @@ export class QueryHolder {
     if (!(await this.#awaitPass())) return false;
     this.#parts.progress(`the proxy drops the packets of query ${this.#queries}`);
     await this.#arm('unacknowledged');
-    await this.#probeUntil(({ held }, probe) => held > 0 || hasFailed(probe), cachedMs);
+    await this.probeUntil(({ held }, probe) => held > 0 || hasFailed(probe), cachedMs);
     return true;
   }
 
@@ -216,17 +222,17 @@ export class QueryHolder {
     const { prober } = this.#parts;
     const beganMs = prober.nowMs;
     let isSilent = false;
-    return await this.#probeUntil(async (_, { exit, fromMs }) => {
+    return await this.probeUntil(async (_, { exit, fromMs }) => {
       if (exit === 0) return true;
       this.#showWait(`waiting for a timeout of query ${this.#queries}`, beganMs);
       const hangs = exit === null && prober.nowMs > fromMs + prober.patienceMs;
       // A watchdog on another connection may be the only timeout, and a real freeze would silence that too.
-      if (!isSilent && (hangs || prober.nowMs > beganMs + this.#waitMs / 2)) {
+      if (!isSilent && (hangs || prober.nowMs > beganMs + this.waitMs / 2)) {
         isSilent = true;
         await this.#arm('old');
       }
       return false;
-    }, this.#waitMs);
+    }, this.waitMs);
   }
 
   /** If a later query makes the server exit, the restart also cures a hang of the earlier ones. So each has to end by itself first. */
@@ -234,10 +240,10 @@ export class QueryHolder {
     const beganMs = this.#parts.prober.nowMs;
     // Each further query that the gate held would need the time of its own timeout.
     await this.watch();
-    return await this.#probeUntil(({ waiting }, { exit }) => {
+    return await this.probeUntil(({ waiting }, { exit }) => {
       this.#showWait(`waiting for a timeout of query ${this.#queries}`, beganMs);
       return exit === 0 && waiting.every((request) => this.isHeartbeat(request));
-    }, this.#waitMs);
+    }, this.waitMs);
   }
 
   /** Each probe takes one more connection, until the pool has to open one. */
@@ -245,7 +251,7 @@ export class QueryHolder {
     const { prober, database, server } = this.#parts;
     const beganMs = prober.nowMs;
     for (let seen = await database.viewGate(); seen.logins === 0;) {
-      if (prober.nowMs > beganMs + this.#waitMs || server.exit !== null) return false;
+      if (prober.nowMs > beganMs + this.waitMs || server.exit !== null) return false;
       this.#showWait('the proxy waits for a new connection', beganMs);
       const [before, probe] = [seen.held, await prober.single(0)];
       const hasEnded = (): boolean => probe.exit !== null && prober.nowMs > probe.fromMs + pauseMs;
@@ -258,7 +264,7 @@ export class QueryHolder {
   }
 
   /** Starts one probe after the other for `forMs`, and gives each the time for a timeout. */
-  async #probeUntil(
+  async probeUntil(
     isDone: (view: GateView, probe: ProbeRun) => boolean | Promise<boolean>,
     forMs: number,
   ): Promise<boolean> {
@@ -266,7 +272,7 @@ export class QueryHolder {
     const tryProbe = async (): Promise<'done' | 'stuck' | null> => {
       const probe = await prober.single(0);
       const poll = async (): Promise<boolean> => isDone(await database.viewGate(), probe);
-      await prober.until(() => probe.exit !== null || server.exit !== null || poll(), this.#waitMs);
+      await prober.until(() => probe.exit !== null || server.exit !== null || poll(), this.waitMs);
       if (await poll()) return 'done';
       return probe.exit === null || server.exit !== null ? 'stuck' : null;
     };
@@ -275,7 +281,7 @@ export class QueryHolder {
 
   #showWait(what: string, beganMs: number): void {
     const { prober, progress } = this.#parts;
-    progress(`${what}: ${wholeUnits(prober.nowMs - beganMs)} of ${wholeUnits(this.#waitMs)}`);
+    progress(`${what}: ${wholeUnits(prober.nowMs - beganMs)} of ${wholeUnits(this.waitMs)}`);
   }
 
   #arm(holds: GateTarget | null): Promise<void> {

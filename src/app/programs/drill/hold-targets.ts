@@ -10,7 +10,7 @@ export interface QuerySamples {
 /** Prepared statements can be of one kind. Further requests of a kind come from a loop in the code, and share one timeout. */
 const maxPerKind = 8;
 /** A fast loop of the server would otherwise cost one timeout for each of its turns. */
-const maxPerLoop = 3;
+export const maxPerLoop = 3;
 
 /** A kind is stable if two samples have it, or if a loop repeats it. Requests of other kinds cannot shift its targets. */
 export function listStableTargets({ idle, probes }: QuerySamples): readonly KindTarget[] {
@@ -35,6 +35,6 @@ export function listOtherTargets(
   return countUpTo(others).map((nth) => ({ except: [...held], nth }));
 }
 
-function countUpTo(last: number): readonly number[] {
+export function countUpTo(last: number): readonly number[] {
   return Array.from({ length: last }, (_, at) => at + 1);
 }

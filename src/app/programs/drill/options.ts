@@ -16,4 +16,5 @@ export interface DrillOptions extends SeriesOptions {
   readonly all: boolean;
   readonly outage: number | null;
   readonly verify: string | null;
+  readonly count: string | null;
 }

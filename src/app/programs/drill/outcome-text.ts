@@ -7,11 +7,18 @@ import {
   hasOtherCause,
   isDrainingPool,
   isSilentScenario,
+  retryFixes,
   type Evidence,
 } from './advice.ts';
 import { describeLoss, hasLoss } from './findings.ts';
 import { defaultWithinMs, type DrillScenario } from './scenarios.ts';
-import { isReadOnlyError, type LostWrites, type ScenarioJudgement, type ServerOutcome } from './verdicts.ts';
+import {
+  isReadOnlyError,
+  type LostWrites,
+  type Miscount,
+  type ScenarioJudgement,
+  type ServerOutcome,
+} from './verdicts.ts';
 
 export interface ScenarioFacts extends Evidence {
   readonly scenario: DrillScenario;
@@ -24,7 +31,10 @@ export interface ScenarioFacts extends Evidence {
   readonly dropsPackets: boolean;
   readonly isSecondStore: boolean;
   readonly isVerified: boolean;
+  /** The drill has `--count`, which judges only lost replies. */
+  readonly isCounted: boolean;
   readonly lostWrites: LostWrites | undefined;
+  readonly lostReplies: number | undefined;
   /** The trial's own notes on a recovery. */
   readonly caveats: readonly string[];
 }
@@ -45,8 +55,12 @@ const notes = {
 };
 
 export function describeServerOutcome(outcome: ServerOutcome, facts: ScenarioFacts): ScenarioJudgement {
-  const { lostWrites, restarts, error } = facts;
-  const counts = { ...(lostWrites && { lostWrites }), ...(restarts !== null && { restarts }) };
+  const { lostWrites, lostReplies, restarts, error } = facts;
+  const counts = {
+    ...(lostWrites && { lostWrites }),
+    ...(lostReplies !== undefined && { lostReplies }),
+    ...(restarts !== null && { restarts }),
+  };
   if (outcome.verdict === 'recovered') return { ...describeRecovery(outcome, facts), ...counts };
 
   const failure = { errors: error === null ? [] : [error], fix: '', ...describeFailure(outcome, facts) };
@@ -58,14 +72,15 @@ export function describeServerOutcome(outcome: ServerOutcome, facts: ScenarioFac
 }
 
 function describeRecovery({ afterMs, slowMs }: Recovered, facts: ScenarioFacts): ScenarioJudgement {
-  const { failed, restarts, caveats, isVerified, lostWrites } = facts;
+  const { failed, restarts, caveats, isVerified, isCounted, lostWrites, lostReplies } = facts;
   const isLoss = lostWrites !== undefined && hasLoss(lostWrites);
   const time = afterMs < 50 ? 'at once' : `${(afterMs / 1000).toFixed(1)}s after ${nameReturn(facts)}`;
   const clauses = [
-    `recovered ${time}`,
+    lostReplies === undefined ? `recovered ${time}` : `recovered from ${count(lostReplies, 'lost reply')}`,
     `${failed === 0 ? 'no probe' : count(failed, 'probe')} failed`,
     ...(restarts ? [count(restarts, 'restart')] : []),
     ...(lostWrites === undefined || isLoss ? [] : [describeLoss(lostWrites)]),
+    ...(isCounted && lostReplies !== undefined ? ['--count passed'] : []),
     ...(isVerified ? ['--verify passed'] : []),
   ];
   return {
@@ -140,13 +155,32 @@ function describeFailure(
         summary: `${count(facts.failed, 'request')} failed during this brief fault; later ones pass`,
         fix: adviseOnFailure(facts, false),
       };
-    case 'rejected':
+    case 'wrong-count':
+      return describeMiscount(outcome.miscount);
+    case 'rejected': {
+      const { lostReplies } = facts;
+      const event = lostReplies === undefined ? 'the recovery' : count(lostReplies, 'lost reply');
       return {
         verdict: 'rejected',
-        summary: `--verify failed with exit ${outcome.exit} after the recovery; it passed before the fault`,
+        summary: `--verify failed with exit ${outcome.exit} after ${event}; it passed before the fault`,
         errors: outcome.errors,
+        ...(lostReplies !== undefined && { fix: retryFixes.duplicate }),
       };
+    }
   }
+}
+
+function describeMiscount(miscount: Miscount): ScenarioJudgement {
+  const { loss, probes, passed, added, perProbe } = miscount;
+  const isDuplicate = added / perProbe > probes;
+  const [expected, noun] = isDuplicate ? [probes, 'probe'] : [passed, 'passed probe'];
+  return {
+    verdict: 'wrong-count',
+    summary: `wrong count: ${count(expected, noun)} added ${added}, not ${expected * perProbe}, after ${loss}`,
+    errors: [],
+    fix: isDuplicate ? retryFixes.duplicate : retryFixes.missing,
+    miscount,
+  };
 }
 
 function describeNoRecovery(stillFails: boolean, facts: ScenarioFacts): ScenarioJudgement {

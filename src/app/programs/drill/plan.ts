@@ -28,7 +28,10 @@ export function planDrill(
     .flatMap((_, at) => scenarioNames.map((scenario) => ({ ...referToStore(stores, at), scenario })))
     // Lost writes in one store can break the scenarios of the other too.
     .toSorted((a, b) => Number(a.scenario === 'lost-writes') - Number(b.scenario === 'lost-writes'));
-  const possible = candidates.filter(({ scenario, storeIndex }) => isPossible(scenario, stores[storeIndex]!));
+  const possible = candidates.filter(
+    ({ scenario, storeIndex }) =>
+      !drillScenarios[scenario].isOnRequest && isPossible(scenario, stores[storeIndex]!),
+  );
   const usual = candidates.filter(
     (task) =>
       checked.includes(task.scenario) ||

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import type { ProgramSetting } from '../captured-run.ts';
@@ -105,7 +106,9 @@ export class Prober {
   }
 
   async #run(probe: ProbeRun): Promise<void> {
-    const variables = { ...this.#setting.variables, REPLAB_PROBE: String(probe.number) };
+    // The numbers begin at 1 in each drill, so they are not unique in the database of `--upstream`, which outlasts it.
+    const names = { REPLAB_PROBE: String(probe.number), REPLAB_PROBE_ID: randomUUID() };
+    const variables = { ...this.#setting.variables, ...names };
     const file = new OutputFile(this.#setting.dir, this.#setting.hide);
     try {
       const program = startUserProgram(this.#command, variables, file.stdio, 'own-group');

@@ -45,7 +45,7 @@ export interface DrillReport {
   readonly notTried: readonly string[];
   /** `--all` would add these. Empty with `--only`. */
   readonly leftOut: readonly ScenarioName[];
-  /** With `--upstream`: what a real failover has, and this drill has not tested. */
+  /** What a user might expect of this drill, although it has not tested that. */
   readonly notTested?: string;
   readonly doubts: readonly string[];
   readonly warnings: readonly string[];

@@ -46,6 +46,7 @@ type ReportedRun = DrillReport['runs'][number];
 
 const upstreamLimits =
   "Only connections were broken; the database never failed over. So a read-only old leader, lost writes, replicas, the errors of a shutdown, a second failure and the driver's discovery of a new leader are untested. replab also cannot see whether the probe writes.";
+const retryLimit = 'To find a retry that writes twice, run `--only lose-reply` with --count.';
 
 /** `host.command` is the probe, and `options.serve` the command that starts the server. */
 export async function runDrill(host: DrillHost, options: DrillOptions): Promise<ProgramResult> {
@@ -98,6 +99,7 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
     if (leftUp !== null) result.warnings.push(`${describeLeftUp(leftUp)}, in the state after the failure.`);
 
     const serveInOneLine = serve.trim().replaceAll(/\s*\\?\n\s*/g, ' ');
+    const limits = listLimits(host, options, scenarios);
     const report: DrillReport = {
       title: `${serveInOneLine} on ${series.clusters[0]!.title}`,
       tookMs: Math.round(performance.now() - beganMs),
@@ -105,7 +107,7 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
       runs: result.runs.map(toReported),
       notTried: taskNames.filter((name) => !result.runs.some((run) => nameTask(run) === name)),
       leftOut,
-      ...(upstream && { notTested: upstreamLimits }),
+      ...(limits.length > 0 && { notTested: limits.join(' ') }),
       doubts: [...result.doubts],
       warnings: result.warnings,
       acceptance,
@@ -116,12 +118,29 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
   }
 }
 
+/** On a cluster, a user who has chosen the scenarios needs no reminder of the others. */
+function listLimits(
+  { upstream }: DrillHost,
+  { only }: DrillOptions,
+  scenarios: readonly ScenarioName[],
+): readonly string[] {
+  const ofRetries = scenarios.includes('lose-reply') ? [] : [retryLimit];
+  if (upstream !== undefined) return [upstreamLimits, ...ofRetries];
+  return only.length === 0 ? ofRetries : [];
+}
+
 /** Adds `again`, the command line that repeats only this run. With `--upstream`, the scenario also has another title. */
 function addAgainLine(host: DrillHost, run: ScenarioRun, hide: (text: string) => string): ReportedRun {
+  const chosen = {
+    only: [nameTask(run)],
+    ...keepChecks(host, run.scenario),
+    // Any other scenario would refuse --count.
+    ...(run.scenario !== 'lose-reply' && { count: [] }),
+  };
   return {
     ...run,
     ...(host.upstream && { title: drillScenarios[run.scenario].upstreamTitle }),
-    again: formatAgain(host, 'drill', { only: [nameTask(run)], ...keepChecks(host, run.scenario) }, hide),
+    again: formatAgain(host, 'drill', chosen, hide),
   };
 }
 

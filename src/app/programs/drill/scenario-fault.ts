@@ -16,14 +16,16 @@ import type { WaitingRequest } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { clusterFix, type DrilledCluster, type DropCounts } from './drilled-cluster.ts';
 import type { DatabaseUse, DrilledDatabase } from './drilled-database.ts';
-import { QueryHolder, type HolderParts } from './hold-queries.ts';
+import { QueryHolder } from './hold-queries.ts';
+import { ReplyLoser } from './lose-replies.ts';
 import type { ProbeChecks } from './probe-checks.ts';
 import { hasFailed, maxOpen } from './recovery.ts';
 import type { ScenarioCourse } from './result.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
-import { ScenarioStop, type LostWrites } from './verdicts.ts';
+import { ScenarioStop, type LostWrites, type Miscount } from './verdicts.ts';
+import type { CounterParts } from './write-counter.ts';
 
-export interface FaultParts extends HolderParts {
+export interface FaultParts extends CounterParts {
   readonly scenario: DrillScenario;
   /** The value of `--outage`. */
   readonly outageMs: number | null;
@@ -67,6 +69,8 @@ export class ScenarioFault implements ScenarioActor {
   /** Set if the fault has not fully reached the server. The caller then throws this instead of reporting a recovery. */
   miss: ScenarioStop | null = null;
   lostWrites: LostWrites | undefined;
+  lostReplies: number | undefined;
+  miscount: Miscount | null = null;
   readonly #parts: FaultParts;
   readonly #checks: ProbeChecks;
   #use: DatabaseUse | undefined;
@@ -204,6 +208,20 @@ export class ScenarioFault implements ScenarioActor {
     await database.order('pause', nodes);
     this.steps.unshift(step); // Only now, because `onStep` starts the probes only if `steps` is empty.
     await holder.holdOld();
+  }
+
+  /** Loses the reply to each query of a probe, and checks `--count` around each loss. */
+  async loseReplies(): Promise<void> {
+    const loser = new ReplyLoser(this.#parts);
+    this.miss = await loser.loseEachReply();
+    this.miscount = loser.miscount;
+    this.lostReplies = loser.steps.length;
+    for (const caveat of loser.caveats) this.caveats.add(caveat);
+
+    // The first `onStep` starts further probes, which would have disturbed the count.
+    this.database.onStep('the proxy passes all replies');
+    this.steps.unshift(...loser.steps);
+    this.beganMs = this.steps[0]!.atMs;
   }
 
   /** Counts the unanswered requests that are only heartbeats of the server's driver, and so wait without harm. */

@@ -2,7 +2,7 @@ import { awaitAll } from '../../../lib/await-all.ts';
 import { wholeUnits } from '../../../lib/duration.ts';
 import { describeEnd, type CapturedRun } from '../captured-run.ts';
 import type { DrillCheck } from '../host.ts';
-import { findLastError } from '../output.ts';
+import { findLastError, listLastLines } from '../output.ts';
 import type { DatabaseUse } from './drilled-database.ts';
 import { applyFindings, type FindingFacts } from './findings.ts';
 import { describeServerOutcome, type ScenarioFacts } from './outcome-text.ts';
@@ -27,7 +27,6 @@ const lateExitMs = 500;
 const searchedBytes = 512 * 1024;
 /** A probe that has passed after a longer time has waited for the end of `--outage`, and not for a timeout. */
 const queuedProbeMs = 15_000;
-const verifyLines = 3;
 
 export type TrialRecord = Pick<ScenarioRun, 'output' | 'course'>;
 
@@ -169,7 +168,9 @@ export class ScenarioTrial {
       dropsPackets: database.dropsPackets,
       words: database.words,
       isVerified: this.#parts.verify !== null,
+      isCounted: this.#parts.count !== null,
       lostWrites: fault.lostWrites,
+      lostReplies: fault.lostReplies,
       caveats: [...fault.caveats, ...(this.#usage?.caveats ?? [])],
       error,
       output,
@@ -189,6 +190,8 @@ export class ScenarioTrial {
     // A server that has crashed is quiet too.
     const crash = await server.findCrash();
     if (crash !== null) return describeServerOutcome({ verdict: 'crashed', how: crash }, facts);
+    const { miscount } = this.#fault;
+    if (miscount !== null) return describeServerOutcome({ verdict: 'wrong-count', miscount }, facts);
     const rejection = await this.#verify('after the recovery');
     if (rejection !== null) return describeServerOutcome(rejection, facts);
 
@@ -197,6 +200,7 @@ export class ScenarioTrial {
     const recovery = describeServerOutcome(outcome, facts);
     const judgement = applyFindings(recovery, this.#listFindingFacts(sinceFault, surge), isChecked);
     if (judgement.verdict === 'recovered' && this.#fault.miss !== null) throw this.#fault.miss;
+    if (judgement.verdict === 'recovered' && facts.lostReplies !== undefined) requireDataCheck(facts);
     return judgement;
   }
 
@@ -243,10 +247,7 @@ export class ScenarioTrial {
     progress(`running --verify ${moment}`);
     const run = await verify();
     if (run.exit === 0) return null;
-    const errors = run.output
-      .split(/[\r\n]+/)
-      .filter((line) => line.trim() !== '')
-      .slice(-verifyLines);
+    const errors = listLastLines(run.output);
     if (run.exit !== null && moment === 'after the recovery')
       return { verdict: 'rejected', exit: run.exit, errors };
     throw new ScenarioStop('not-decided', `${moment}, --verify ${describeEnd(run)}`, {
@@ -332,6 +333,18 @@ export class ScenarioTrial {
     if ((await this.#parts.otherStore?.write(firstProbeMs)) === null)
       throw new ScenarioStop('not-decided', 'the other store failed too');
   }
+}
+
+/** A retry that writes twice recovers too, so a recovery from lost replies proves nothing by itself. */
+function requireDataCheck({ isCounted, isVerified }: ScenarioFacts): void {
+  if (!isCounted && !isVerified)
+    throw new ScenarioStop(
+      'not-decided',
+      'the server recovered, but nothing has checked whether it wrote twice',
+      {
+        fix: "give --count 'COMMAND', which prints a number that each probe raises, such as a count of rows; or check the data with --verify",
+      },
+    );
 }
 
 /** The errors during the outage are expected, and explain only such an outcome, which has happened in it. */

@@ -20,6 +20,8 @@ export interface ScenarioActor {
   pauseDuringQueries(nodes: readonly NodeId[]): Promise<void>;
   /** Lets probes pass while replication is cut, and then replaces the leader. */
   loseWrites(): Promise<void>;
+  /** Lets the database run each query of a probe, and drops its reply. */
+  loseReplies(): Promise<void>;
   answerLoading(): Promise<void>;
   /** Waits until the fault has reached the server. If it does not, `miss` says why a recovery proves nothing. */
   awaitHit(miss: string, hasHit: () => Promise<boolean>): Promise<void>;
@@ -43,6 +45,8 @@ export interface DrillScenario {
   readonly testsRefusal?: true;
   /** It runs only with `--only` or `--all`, because it must not fail a drill that has passed with an earlier release. */
   readonly isOptIn?: true;
+  /** Not even `--all` runs it, because it needs `--count` or `--verify` to pass. Only `--only` does. */
+  readonly isOnRequest?: true;
   /** It counts the requests or writes of the program, so replab makes none of its own during the fault. */
   readonly countsTraffic?: true;
   /** The fault is so short and harmless that a retry hides it, so no probe may fail. */
@@ -166,6 +170,14 @@ const scenarios = {
     countsTraffic: true,
     allowsNoFailure: true,
     act: (actor) => actor.answerLoading(),
+  },
+  'lose-reply': {
+    title: 'replies are lost',
+    upstreamTitle: 'replies are lost',
+    addresses: ['close', 'close'],
+    isOnRequest: true,
+    countsTraffic: true,
+    act: (actor) => actor.loseReplies(),
   },
   'lost-writes': {
     title: 'a failover loses writes',

@@ -9,6 +9,7 @@ export const drillVerdicts = {
   'lasting-damage': { label: 'lasting damage', weight: 'failure' },
   'request-failed': { label: 'request failed', weight: 'failure' },
   rejected: { label: '--verify failed', weight: 'failure' },
+  'wrong-count': { label: 'wrong count', weight: 'failure' },
   'lost-writes': { label: 'lost writes', weight: 'failure' },
   'failed-reads': { label: 'failed reads', weight: 'failure' },
   'busy-loop': { label: 'busy loop', weight: 'failure' },
@@ -30,7 +31,23 @@ export type ServerOutcome =
   | { readonly verdict: 'abandoned'; readonly command: string }
   | { readonly verdict: 'lasting-damage' }
   | { readonly verdict: 'request-failed' }
+  | { readonly verdict: 'wrong-count'; readonly miscount: Miscount }
   | { readonly verdict: 'rejected'; readonly exit: number; readonly errors: readonly string[] };
+
+/** How the number of `--count` has changed during some probes. */
+export interface CountGrowth {
+  readonly probes: number;
+  /** Those of `probes` that have passed. */
+  readonly passed: number;
+  readonly added: number;
+  /** What a probe adds without a fault. It is negative for a number that falls, such as a stock. */
+  readonly perProbe: number;
+}
+
+export interface Miscount extends CountGrowth {
+  /** Such as "the reply to query 2 was lost by a reset". */
+  readonly loss: string;
+}
 
 export interface LostWrites {
   /** The changes in the old leader's log that the new leader lacks. */
@@ -52,6 +69,9 @@ export interface ScenarioJudgement {
   readonly fix?: string;
   readonly notes?: readonly string[];
   readonly lostWrites?: LostWrites;
+  /** How many replies the proxy has lost; only in `lose-reply`. */
+  readonly lostReplies?: number;
+  readonly miscount?: Miscount;
   /** How often replab has started the server again; only with `--restart`. */
   readonly restarts?: number;
 }

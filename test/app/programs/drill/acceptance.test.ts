@@ -13,6 +13,7 @@ function open(entries: readonly string[], stores = ['postgres']) {
   return DrillAcceptor.open({ stores, isChecked: (check) => check === 'busy-loop' }, 'app', ['probe'], {
     accept: true,
     accepted,
+    count: null,
   });
 }
 
@@ -60,6 +61,11 @@ test('the entry of a check is gone only if that check was on', async () => {
   expect(acceptor.review([{ scenario: 'lost-writes', verdict: 'recovered' }]).gone).toEqual([
     { scenario: 'lost-writes', result: 'busy loop' },
   ]);
+});
+
+test('a wrong count is not gone after a drill without --count', async () => {
+  const acceptor = await open([entry('lose-reply', 'wrong count')]);
+  expect(acceptor.review([{ scenario: 'lose-reply', verdict: 'recovered' }]).gone).toEqual([]);
 });
 
 test('--accept adds only new failures, and names the store if there are two', async () => {

@@ -17,7 +17,9 @@ export const noEvidence: Parameters<typeof describeServerOutcome>[1] = {
   dropsPackets: true,
   isSecondStore: false,
   isVerified: false,
+  isCounted: false,
   lostWrites: undefined,
+  lostReplies: undefined,
   caveats: [],
 };
 

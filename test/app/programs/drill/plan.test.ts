@@ -33,6 +33,7 @@ test.for([
 
 test.for([
   ['a scenario on each store', both, [null, 'freeze'], 'postgres:freeze redis:freeze'],
+  ['a scenario that --all leaves out', ['upstream'], [null, 'lose-reply'], 'lose-reply'],
   ['a scenario on one store', both, ['redis', 'crash'], 'redis:crash'],
   ['the usual scenarios of a store', both, ['redis', null], on('redis', usual)],
   ['a scenario of the only store by its name', ['redis'], ['redis', 'crash'], 'crash'],

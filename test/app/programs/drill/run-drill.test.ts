@@ -30,6 +30,8 @@ interface Setting {
   /** By the name of a task. Other tasks recover. */
   readonly outcomes?: Readonly<Record<string, object>>;
   readonly options?: object;
+  /** The options on the command line. */
+  readonly typed?: object;
   readonly checks?: readonly string[];
   readonly stores?: readonly string[];
   /** The time that a cluster after the first two needs to start. */
@@ -80,6 +82,7 @@ async function drill(
     signal: new AbortController().signal,
     takeSignals: () => () => {},
     isChecked: (name: string) => setting.checks?.includes(name) === true,
+    typed: setting.typed && { options: setting.typed, calledAs: () => 'replab' },
     show() {},
     start,
   };
@@ -114,6 +117,21 @@ test('a drill reports each scenario with the command that repeats it', async () 
     init: { tables: 1 },
     requests: ['c end-digests'],
   });
+});
+
+test.for([
+  ['the default scenarios', { only: [] }, expect.stringContaining('`--only lose-reply`')],
+  ['a chosen scenario', {}, undefined],
+] as const)('after %s, "not tested" may lead to lose-reply', async ([, options, notTested]) => {
+  expect((await drill('crash', { options })).notTested).toEqual(notTested);
+});
+
+test('only the command that repeats lose-reply keeps --count', async () => {
+  const { runs } = await drill('crash lose-reply', { typed: { check: [], count: ['rows'] } });
+  expect(runs.map(({ again }) => again)).toEqual([
+    'replab drill --only crash -- probe',
+    'replab drill --only lose-reply --count rows -- probe',
+  ]);
 });
 
 describe('the jobs', () => {

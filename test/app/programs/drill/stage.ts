@@ -79,6 +79,7 @@ function buildStage({ probe = request, scenario = 'switchover', store, ...option
     scenario: drillScenarios[scenario],
     withinMs: options.withinMs ?? 4000,
     outageMs: options.outageMs ?? null,
+    count: null,
     isAskedFor: options.isAskedFor ?? false,
     isChecked: (check) => options.checks?.includes(check) ?? false,
     lines,

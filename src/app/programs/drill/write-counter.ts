@@ -1,0 +1,114 @@
+/**
+ * Finds duplicate and missing writes with the one number that the command of `--count` prints, such as a count of rows.
+ *
+ * It first measures what a probe adds without a fault. Afterwards, a probe that passes has to add that amount, and one that
+ * fails may add it or not. If each probe adds 1, and one has passed and one has failed, the number has to grow by 1 or 2.
+ * A growth of 3 is a duplicate. Only differences count, so the database may have any data before.
+ */
+import { count } from '../../../lib/text.ts';
+import { describeEnd, type CapturedRun } from '../captured-run.ts';
+import { listLastLines } from '../output.ts';
+import type { HolderParts } from './hold-queries.ts';
+import { firstProbeMs } from './prober.ts';
+import { ScenarioStop, type CountGrowth } from './verdicts.ts';
+
+export interface CounterParts extends HolderParts {
+  /** Runs the command of `--count`. */
+  readonly count: (() => Promise<CapturedRun>) | null;
+}
+
+/** These have to add the same amount. */
+const cleanProbes = 3;
+/** The shortest time for which the number has to stay the same without probes, before the server gets the blame. */
+const minQuietMs = 1000;
+/** The pause between two runs of the command, while a write is missing. */
+const pauseMs = 250;
+const steadyFix =
+  'let --count print a number that each probe changes by the same amount before it ends, and that nothing else changes; or use --verify';
+
+/** Its methods throw ScenarioStop if the number cannot judge the server. */
+export class WriteCounter {
+  readonly #parts: CounterParts;
+  #perProbe = 0;
+  /** The number, the count of probes and the time at the last `restart`. */
+  #start = { value: 0, probes: 0, atMs: 0 };
+
+  constructor(parts: CounterParts) {
+    this.#parts = parts;
+  }
+
+  /** Measures what a probe adds without a fault. */
+  async calibrate(): Promise<void> {
+    const amounts: number[] = [];
+    let before = await this.#read();
+    while (amounts.length < cleanProbes) {
+      if ((await this.#parts.prober.single(firstProbeMs)).exit !== 0)
+        throw new ScenarioStop('not-decided', 'a probe did not pass before the fault');
+      const after = await this.#read();
+      amounts.push(after - before);
+      before = after;
+    }
+
+    this.#perProbe = amounts[0]!;
+    if (this.#perProbe === 0 || amounts.some((amount) => amount !== this.#perProbe))
+      throw new ScenarioStop(
+        'not-decided',
+        `without a fault, ${count(cleanProbes, 'probe')} changed the number of --count by ${amounts.join(', ')}`,
+        { fix: steadyFix },
+      );
+  }
+
+  /** Forgets the probes so far. Each of them that has failed would leave room for one duplicate. */
+  async restart(): Promise<void> {
+    const { prober } = this.#parts;
+    this.#start = { value: await this.#read(), probes: prober.probes.length, atMs: prober.nowMs };
+  }
+
+  /** Returns null if the probes since the last `restart` explain the number. */
+  async findWrongGrowth(): Promise<CountGrowth | null> {
+    const { prober, withinMs, isSecondStore } = this.#parts;
+    let growth = await this.#measure();
+    // A probe may rightly pass without a write to the second store.
+    const lacksWrite = (): boolean => !isSecondStore && growth.added / growth.perProbe < growth.passed;
+    const hasArrived = async (): Promise<boolean> => {
+      growth = await this.#measure();
+      return !lacksWrite();
+    };
+    // The server may have queued the write until it has a connection again.
+    if (lacksWrite() && !(await prober.until(hasArrived, withinMs, pauseMs))) return growth;
+    if (growth.added / growth.perProbe <= growth.probes) return null;
+
+    // Another writer would look like a duplicate. It would also show in an equally long time without probes.
+    this.#parts.progress('checking that only probes change the number of --count');
+    await prober.wait(Math.max(minQuietMs, prober.nowMs - this.#start.atMs));
+    if ((await this.#measure()).added !== growth.added)
+      throw new ScenarioStop('not-decided', 'the number of --count also changes without a probe', {
+        fix: steadyFix,
+      });
+    return growth;
+  }
+
+  async #measure(): Promise<CountGrowth> {
+    const probes = this.#parts.prober.probes.slice(this.#start.probes);
+    const passed = probes.filter(({ exit }) => exit === 0).length;
+    const added = (await this.#read()) - this.#start.value;
+    return { probes: probes.length, passed, added, perProbe: this.#perProbe };
+  }
+
+  /** The output may have other lines too, such as the heading of a table or a warning of the client. */
+  async #read(): Promise<number> {
+    const run = await this.#parts.count!();
+    const numbers = run.output.split('\n').filter((line) => /^\s*-?\d{1,15}\s*$/.test(line));
+    if (run.exit === 0 && numbers.length === 1) return Number(numbers[0]);
+
+    const problem =
+      run.exit === 0 ? `printed ${count(numbers.length, 'line')} with only a whole number` : describeEnd(run);
+    throw new ScenarioStop('not-decided', `--count ${problem}`, {
+      errors: listLastLines(run.output),
+      fix:
+        run.exit === null
+          ? 'give it more time with --timeout'
+          : 'correct the command, which has to print one whole number on a line of its own, and exit with 0',
+    });
+  }
+}
