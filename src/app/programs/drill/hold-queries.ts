@@ -145,12 +145,17 @@ export class QueryHolder {
   /** Returns false if probes did not pass again in between. */
   async #holdTargets(samples: QuerySamples): Promise<boolean> {
     const held = new Set<RequestKind>();
+    let hasNewKinds = false;
     for (const target of listStableTargets(samples)) {
       const outcome = await this.#hold(target);
       if (outcome === 'blocked') return false;
       if (outcome === 'held') held.add(target.kind);
+      else hasNewKinds ||= samples.probes.every((kinds) => kinds.includes(target.kind));
     }
-    for (const target of listOtherTargets(samples, held))
+
+    // If a query of each probe is gone, an error has changed its kind: in MongoDB, each query names its session, and an error
+    // ends that session. The held queries may then have new kinds too, and only the positions of all queries are left.
+    for (const target of listOtherTargets(samples, hasNewKinds ? new Set() : held))
       if ((await this.#hold(target)) === 'blocked') return false;
     if (!this.#parts.database.dropsPackets && this.#parts.server.restarter === null) return true;
     // Only an open connection can lose its packets, so the server first has to replace those of the held queries.

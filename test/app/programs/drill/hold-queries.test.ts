@@ -89,6 +89,19 @@ const blocked =
 const notResumed = expect.stringMatching(/^the server did not resume its requests within 10s/);
 
 describe('the proxy holds', () => {
+  test('the second query too if each error changes the kinds of both', async () => {
+    const held: string[] = [];
+    const probe: Probe = async ({ cluster: { gate } }) => {
+      await elapse(10);
+      const kinds = held.length === 0 ? ['a', 'b'] : [`a${held.length}`, `b${held.length}`];
+      const hit = (gate.holds === 'all' ? ['login'] : kinds).find((kind) => gate.holdsBack(kind));
+      if (hit !== undefined) held.push(hit);
+      return hit === undefined ? 0 : 1;
+    };
+    await holdEach('ab ab', { probe });
+    expect(held).toEqual(['a', 'a1', 'b2', 'login']);
+  });
+
   test.for<[string, string, StageOptions, string, unknown]>([
     [
       'each query once, and then all',
