@@ -136,6 +136,13 @@ describe.runIf(hasClients())('a drill', () => {
     expect(exit).toBe(0);
   });
 
+  test('does not blame the data for a server that knows only the old leader', { tags: 'full' }, async () => {
+    const serve = `REDIS_URL=$FIRST; export REDIS_URL; ${serveLine(increment)}`;
+    const { exit, runs } = await drill(serve, '--env FIRST=n1 --only crash --within 3s');
+    expect(runs).toMatchObject([{ verdict: 'never-recovered', stuckAt: 'n1' }]);
+    expect(exit).toBe(1);
+  });
+
   test('blames lasting damage on the fault', { tags: 'full' }, async () => {
     enterTempDir();
     const poison = `if rm failed; then ${redisCli} set n poison || touch failed; fi 2>&-`;

@@ -80,19 +80,30 @@ export class DrillAcceptor {
   }
 
   /** The fields have the names of a sweep. The file calls them `scenario` and `engine`. */
-  #toResult({ scenario, store, verdict }: ScenarioRun): AcceptedResult {
+  #toResult(run: ScenarioRun): AcceptedResult {
+    const { scenario, store, verdict } = run;
     const exact = {
       statement: scenario,
       trap: store ?? this.#stores[0]!,
       result: drillVerdicts[verdict].label,
     };
-    if (!drillScenarios[scenario].addresses.includes('blackhole') || !waitLabels.includes(exact.result))
-      return exact;
-    const matches = [exact, ...waitLabels.map((result) => ({ ...exact, result }))];
+    const matches = [exact, ...listOtherLabels(run).map((result) => ({ ...exact, result }))];
     return matches.find((result) => this.#file.find(result) !== undefined) ?? exact;
   }
 
   #toEntry({ statement, trap, result }: AcceptedResult): ScenarioEntry {
     return { scenario: prefixStore(this.#stores.length > 1 ? trap : undefined, statement), result };
   }
+}
+
+/** The labels that the same failure gets in other releases, or on other systems. An entry with one of them accepts the run too. */
+function listOtherLabels({ scenario, verdict, stuckAt }: ScenarioRun): readonly string[] {
+  const isWait =
+    drillScenarios[scenario].addresses.includes('blackhole') &&
+    waitLabels.includes(drillVerdicts[verdict].label);
+  // Up to 0.5.0, a server that needs the old leader was blamed on the data.
+  return [
+    ...(isWait ? waitLabels : []),
+    ...(stuckAt === undefined ? [] : [drillVerdicts['lasting-damage'].label]),
+  ];
 }

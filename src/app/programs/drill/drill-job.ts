@@ -215,6 +215,7 @@ export class DrillJob {
       prober: started.prober,
       verify: toRunner(verify),
       count: toRunner(count),
+      mayStayUp: options['leave-up'],
       isChecked: (check) => host.isChecked(check),
       idleRate: (this.#idleRates[task.storeIndex] ??= {}),
       isAskedFor: hasCheck || only.some((selection) => selection.scenario === task.scenario),

@@ -84,16 +84,7 @@ export class DrilledCluster implements DrilledDatabase {
    * not profit from what an earlier server has left in its memory, such as a cached script.
    */
   static async prepare(cluster: ClusterConnection, plan: ClusterPlan): Promise<DrilledCluster> {
-    const { nodes, options } = await cluster.recentSnapshot();
-    const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
-    await cluster.request('gate', { rule: null });
-    await cluster.request('address', { behaviour: 'close' });
-    // With these settings, an old leader follows only with an empty disk.
-    const wipe = ['keep', 'refuse'].includes(options['rejoin'] ?? '') || options['fencing'] === 'off';
-    if (away.length > 0) {
-      await cluster.request('node', { action: 'kill', nodes: away, wipe });
-      await cluster.request('node', { action: 'start', nodes: away });
-    }
+    const away = await repair(cluster);
     let before = await awaitSettled(cluster);
     // One at a time, so that the leader keeps its quorum.
     for (const id of plan.isWarm ? cluster.spec.nodes : []) {
@@ -134,14 +125,27 @@ export class DrilledCluster implements DrilledDatabase {
     const [busiest] = listClientLinks(snapshot, this.followers).toSorted(
       (a, b) => b.connections - a.connections,
     );
-    const mayChoose = snapshot.nodes[0]!.address.sentinel === undefined;
     this.onStep('switchover');
     await this.#cluster.request('promote', {
       way: 'switchover',
-      node: mayChoose ? busiest!.to : null,
+      node: hasSentinels(snapshot) ? null : busiest!.to,
       force: false,
     });
     await awaitSentinels(this.#cluster, snapshot);
+  }
+
+  /** Brings back the leader from before the fault, and lets it lead again. Returns false if it still leads, or cannot lead. */
+  async restoreLeader(): Promise<boolean> {
+    if (hasSentinels(this.#before)) return false;
+    try {
+      await repair(this.#cluster);
+      if (listWriters(await awaitSettled(this.#cluster)).includes(this.leader)) return false;
+      await this.#cluster.request('promote', { way: 'switchover', node: this.leader, force: false });
+      return listWriters(await awaitSettled(this.#cluster)).includes(this.leader);
+    } catch (error) {
+      if (error instanceof ReplabError || error instanceof ScenarioStop) return false;
+      throw error;
+    }
   }
 
   async requireReadOnly(node: NodeId): Promise<void> {
@@ -324,6 +328,26 @@ export class DrilledCluster implements DrilledDatabase {
   async countConnections(): Promise<AddressConnections> {
     return (await this.#cluster.recentSnapshot()).addressConnections!;
   }
+}
+
+/** Ends the faults of a scenario, and starts the nodes that it has left down or paused. Returns these nodes. */
+async function repair(cluster: ClusterConnection): Promise<readonly NodeId[]> {
+  const { nodes, options } = await cluster.recentSnapshot();
+  const away = nodes.filter(({ state }) => state !== 'running').map(({ id }) => id);
+  await cluster.request('gate', { rule: null });
+  await cluster.request('address', { behaviour: 'close' });
+  // With these settings, an old leader follows only with an empty disk.
+  const wipe = ['keep', 'refuse'].includes(options['rejoin'] ?? '') || options['fencing'] === 'off';
+  if (away.length > 0) {
+    await cluster.request('node', { action: 'kill', nodes: away, wipe });
+    await cluster.request('node', { action: 'start', nodes: away });
+  }
+  return away;
+}
+
+/** Sentinels choose the next leader themselves. */
+function hasSentinels({ nodes }: Snapshot): boolean {
+  return nodes[0]!.address.sentinel !== undefined;
 }
 
 function sumDrops(drops: readonly FailoverDrop[], acknowledged: FailoverDrop['acknowledged']): number {

@@ -143,6 +143,13 @@ function describeFailure(
         fix: adviseOnFailure(facts, false),
         notes: listStays(facts),
       };
+    case 'needs-old-leader':
+      return {
+        verdict: 'never-recovered',
+        summary: `never recovered: the server never gets past ${outcome.node}; even a new one fails until ${outcome.node} leads again`,
+        fix: 'connect to the cluster address, or try the next host after any error, also after a timeout',
+        stuckAt: outcome.node,
+      };
     case 'lasting-damage':
       return {
         verdict: 'lasting-damage',

@@ -13,7 +13,7 @@ import {
   type ProbeMoment,
 } from './probe-advice.ts';
 import { firstProbeMs, type Prober } from './prober.ts';
-import { hasFailed, type ProbeRun } from './recovery.ts';
+import { findLongestMs, hasFailed, type ProbeRun } from './recovery.ts';
 import type { StoreUsage } from './store-usage.ts';
 import { ScenarioStop } from './verdicts.ts';
 
@@ -210,8 +210,4 @@ export class ProbeChecks {
 
 function cutAll([store, ...rest]: readonly DrilledDatabase[], work: () => Promise<void>): Promise<void> {
   return store === undefined ? work() : store.cutClients('reset', () => cutAll(rest, work));
-}
-
-function findLongestMs(ended: readonly ProbeRun[]): number {
-  return Math.max(...ended.map(({ fromMs, toMs }) => toMs! - fromMs));
 }

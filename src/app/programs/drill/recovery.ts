@@ -41,6 +41,10 @@ export function hasFailed({ exit }: ProbeRun): boolean {
   return exit !== null && exit !== 0;
 }
 
+export function findLongestMs(ended: readonly ProbeRun[]): number {
+  return Math.max(...ended.map(({ fromMs, toMs }) => toMs! - fromMs));
+}
+
 /** Gives the verdict, or else the next step towards it. */
 export function judgeRecovery(
   probes: readonly ProbeRun[],

@@ -19,7 +19,7 @@ import type { DatabaseUse, DrilledDatabase } from './drilled-database.ts';
 import { QueryHolder } from './hold-queries.ts';
 import { ReplyLoser } from './lose-replies.ts';
 import type { ProbeChecks } from './probe-checks.ts';
-import { hasFailed, maxOpen } from './recovery.ts';
+import { findLongestMs, hasFailed, maxOpen, type ProbeRun } from './recovery.ts';
 import type { ScenarioCourse } from './result.ts';
 import { unmetNeeds, type DrillScenario, type ScenarioActor } from './scenarios.ts';
 import { ScenarioStop, type LostWrites, type Miscount } from './verdicts.ts';
@@ -170,13 +170,36 @@ export class ScenarioFault implements ScenarioActor {
     const fromMs = prober.nowMs;
     await work();
 
-    // A server that knows the single nodes finds the leader itself. Perhaps only its migration used the cluster address.
-    if (scenario.needs === 'address' && this.#use!.nodes && prober.hasPassedSince(fromMs))
-      throw new ScenarioStop('does-not-apply', unmetNeeds.address);
+    if (scenario.needs === 'address' && prober.hasPassedSince(fromMs))
+      await this.#requireUseOfAddress(fromMs);
     // A server may rightly work without its second store, the Redis of `--with`.
     if (!isSecondStore) this.#checks.requireNoPass(fromMs, why);
     else if (prober.hasPassedSince(fromMs))
       this.caveats.add(`probes passed while ${why}; that suits a cache, but may not suit a queue or a lock`);
+  }
+
+  /**
+   * A probe has passed since `fromMs`, while the address led to the old leader. Either it hides errors, or the server has found
+   * the new leader without the address. Throws in the second case.
+   */
+  async #requireUseOfAddress(fromMs: number): Promise<void> {
+    const { database, prober, isSecondStore } = this.#parts;
+    // A server that knows the single nodes finds the leader itself. Perhaps only its migration used the cluster address.
+    if (this.#use!.nodes) throw new ScenarioStop('does-not-apply', unmetNeeds.address);
+    if (isSecondStore) return;
+
+    // Some drivers ask the nodes only after an error. At the old leader alone, only a probe that hides errors can still pass.
+    const passed = prober.probes.filter((run) => run.fromMs >= fromMs && run.exit === 0);
+    const probeAgain = (): Promise<ProbeRun> => prober.single(findLongestMs(passed) + prober.patienceMs);
+    if ((await database.cutClients('reset', probeAgain, database.followers)).exit === 0) return;
+    if (!this.#use!.followers) throw new ScenarioStop('does-not-apply', unmetNeeds.address);
+
+    // The probe may have failed only at a read.
+    throw new ScenarioStop(
+      'not-decided',
+      'a probe passed while the address led to the old leader; either the server finds the leader itself, or the probe hides a read-only error',
+      { fix: 'choose a probe that reads at no follower' },
+    );
   }
 
   /** Freezes the nodes. First the proxy holds back each kind of query once, so that each has to run into a timeout. */

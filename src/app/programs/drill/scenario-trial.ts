@@ -40,6 +40,8 @@ interface Baseline {
 interface TrialParts extends FaultParts {
   /** Runs the command of `--verify`. */
   readonly verify: (() => Promise<CapturedRun>) | null;
+  /** With `--leave-up`, the cluster has to stay as the failure has left it. */
+  readonly mayStayUp: boolean;
   readonly idleRate: IdleRate;
   readonly isChecked: (check: DrillCheck) => boolean;
 }
@@ -111,10 +113,29 @@ export class ScenarioTrial {
     ) {
       this.#parts.progress('checking the probe');
       const stop = await this.#checks.tryNewServer();
-      if (stop !== null)
-        throw new PossibleDamage(stop, describeServerOutcome({ verdict: 'lasting-damage' }, facts));
+      if (stop === null) return describeServerOutcome(outcome, facts);
+      if (await this.#passesAtOldLeader())
+        return describeServerOutcome(
+          { verdict: 'needs-old-leader', node: this.#parts.database.leader },
+          facts,
+        );
+      throw new PossibleDamage(stop, describeServerOutcome({ verdict: 'lasting-damage' }, facts));
     }
     return describeServerOutcome(outcome, facts);
+  }
+
+  /**
+   * A new server fails on damaged data, but also if it never gets past a dead host in its list. The old leader copies the data
+   * of the new one before it leads again. So if a probe then passes, the data are not to blame.
+   */
+  async #passesAtOldLeader(): Promise<boolean> {
+    const { cluster, prober, mayStayUp, progress } = this.#parts;
+    if (cluster === null || mayStayUp) return false;
+    progress('checking the probe at the old leader');
+    if (!(await cluster.restoreLeader())) return false;
+    const fromMs = prober.nowMs;
+    await this.#checks.tryNewServer();
+    return prober.hasPassedSince(fromMs);
   }
 
   async #prepareFault(): Promise<Baseline> {

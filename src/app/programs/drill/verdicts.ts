@@ -1,3 +1,4 @@
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { Recovery } from './recovery.ts';
 
 /** The label of a failure is a stored format, because the file of accepted results has it. */
@@ -29,6 +30,8 @@ export type ServerOutcome =
   | { readonly verdict: 'worker-hangs'; readonly queries: number }
   /** The probes pass, but this usual command no longer succeeds in the second store. */
   | { readonly verdict: 'abandoned'; readonly command: string }
+  /** Even a new server fails until this node leads again. */
+  | { readonly verdict: 'needs-old-leader'; readonly node: NodeId }
   | { readonly verdict: 'lasting-damage' }
   | { readonly verdict: 'request-failed' }
   | { readonly verdict: 'wrong-count'; readonly miscount: Miscount }
@@ -72,6 +75,8 @@ export interface ScenarioJudgement {
   /** How many replies the proxy has lost; only in `lose-reply`. */
   readonly lostReplies?: number;
   readonly miscount?: Miscount;
+  /** The old leader, if even a new server has failed until that node led again. */
+  readonly stuckAt?: NodeId;
   /** How often replab has started the server again; only with `--restart`. */
   readonly restarts?: number;
 }

@@ -33,6 +33,14 @@ test.for([
   },
 );
 
+test('the entry "lasting damage" accepts a server that needs the old leader, and no other that never recovers', async () => {
+  const acceptor = await open([entry('crash', 'lasting damage')]);
+  const run = { scenario: 'crash', verdict: 'never-recovered' };
+  expect(acceptor.mark({ ...run, stuckAt: 'n1' }).accepted).toEqual({ reason: 'known' });
+  expect(acceptor.review([{ ...run, stuckAt: 'n1' }]).gone).toEqual([]);
+  expect(acceptor.mark(run).accepted).toBeUndefined();
+});
+
 test('the entry of another command gives only a note', async () => {
   const acceptor = await open([entry('crash', 'crashed', 'engine: postgres, command: other')]);
   expect(acceptor.mark({ scenario: 'crash', verdict: 'crashed' })).toEqual({

@@ -57,6 +57,19 @@ test.for<[ScenarioName, string]>([
   expect(await inject(scenario)).toMatchObject({ calls, stop: null, miss: null, caveats: [] });
 });
 
+describe('a probe that passes while the address is stale is repeated at the old leader alone', () => {
+  const needsOtherNode: Probe = async ({ cluster }) => (await elapse(10), Number(cluster.areFollowersCut));
+  const use = { address: true, followers: true, nodes: false, connections: 1 };
+
+  test.for<[string, StageOptions, RegExp]>([
+    ['passes there too', { probe: hidesErrors }, /^bad-probe: the probe hides errors/],
+    ['fails there', { probe: needsOtherNode }, /^does-not-apply: the program finds the leader/],
+    ['may fail there at a read', { probe: needsOtherNode, cluster: { use } }, /^not-decided: .* either/],
+  ])('and %s', async ([, options, stop]) => {
+    expect((await inject('stale-dns', options)).stop).toMatch(stop);
+  });
+});
+
 describe('the clock starts', () => {
   test('with the first write at the new leader, although the order returns later', async () => {
     const { fault } = await inject('switchover', { cluster: { rejoinMs: 2000 } });

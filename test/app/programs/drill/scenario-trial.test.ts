@@ -7,19 +7,26 @@ import { after, elapse, nowMs } from './virtual-time.ts';
 interface TrialOptions extends StageOptions {
   /** The exit codes of `--verify`, in turn. */
   readonly verify?: readonly (number | null)[];
+  readonly mayStayUp?: boolean;
   /** Runs with the first step of the fault. The default, a switchover, then takes 500 ms. */
   readonly atFault?: (stage: Stage) => unknown;
 }
 
 /** Gives the judgement of a whole trial, also if a stop has ended it. `--within` is 4 s. */
-function judge({ verify, atFault, ...options }: TrialOptions = {}) {
+function judge({ verify, atFault, mayStayUp, ...options }: TrialOptions = {}) {
   return onStage(options, async (stage) => {
     const exits = [...(verify ?? [])];
     const runVerify = async () => ({ exit: exits.shift(), tookMs: 60_000, output: 'a\nb\n \nc\r\nd\n' });
     const progress = (line: string) => {
       if (['switchover', 'the nodes answer LOADING'].includes(line)) atFault?.(stage);
     };
-    const trial = new ScenarioTrial({ ...stage, idleRate: {}, progress, verify: verify ? runVerify : null });
+    const trial = new ScenarioTrial({
+      ...stage,
+      idleRate: {},
+      progress,
+      mayStayUp,
+      verify: verify ? runVerify : null,
+    });
     const run = async () => {
       await trial.warmUp(false);
       return await trial.run();
@@ -306,8 +313,24 @@ describe('a new server', () => {
     expect(await judge(options)).toMatchObject({ starts });
   });
 
-  test('that fails too is a sign of lasting damage', async () => {
-    const { ended } = await judge({ probe: (stage) => (stage.cluster.writer === 'n2' ? 1 : request(stage)) });
+  const needsN1: Probe = (stage) => (stage.cluster.writer === 'n2' ? 1 : request(stage));
+
+  test('that passes only at the old leader has never recovered', async () => {
+    expect(await judge({ probe: needsN1 })).toMatchObject({
+      summary: expect.stringMatching(/^never recovered: the server never gets past n1;/),
+      stuckAt: 'n1',
+    });
+  });
+
+  test.for<[string, TrialOptions]>([
+    [
+      'also at the old leader',
+      { probe: (stage) => (stage.cluster.position.epoch === '2@n2' ? 1 : request(stage)) },
+    ],
+    ['while the old leader cannot return', { probe: needsN1, cluster: { restoreLeader: async () => false } }],
+    ['on a cluster that has to stay as it is', { probe: needsN1, mayStayUp: true }],
+  ])('that fails %s is a sign of lasting damage', async ([, options]) => {
+    const { ended } = await judge(options);
     expect(ended).toBeInstanceOf(PossibleDamage);
     expect(ended).toMatchObject({ kind: 'bad-probe', judgement: { verdict: 'lasting-damage' } });
   });

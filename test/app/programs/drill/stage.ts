@@ -239,6 +239,7 @@ class FakeCluster {
   isLoading = false;
   isIsolated = false;
   isCut = false;
+  areFollowersCut = false;
   #held: Promise<void> | undefined;
 
   /** A write of the server. Under the rule `all`, it needs a new connection. A held request times out after 200 ms. */
@@ -275,6 +276,11 @@ class FakeCluster {
     await elapse(this.rejoinMs);
   }
 
+  async restoreLeader() {
+    this.writer = this.leader;
+    return true;
+  }
+
   async moveAddress() {
     this.#step('the address moves');
     this.hasStaleAddress = false;
@@ -284,8 +290,10 @@ class FakeCluster {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.calls.push(`${way} clients${to ? ` of ${to.join(' ')}` : ''}`);
     if (way === 'hold') this.#held = promise;
-    else this.isCut = to === undefined;
-    return await work().finally(() => (way === 'hold' ? resolve() : (this.isCut = false)));
+    else [this.isCut, this.areFollowersCut] = [to === undefined, true];
+    return await work().finally(() =>
+      way === 'hold' ? resolve() : (this.isCut = this.areFollowersCut = false),
+    );
   }
 
   async cutReplication<T>(work: () => Promise<T>) {
