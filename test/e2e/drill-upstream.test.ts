@@ -147,3 +147,10 @@ test.for([
   const { exit, stderr } = await own.say(['drill', ...flags!.split(' '), '--serve', 'false', '--', 'false']);
   expect([exit, stderr.replaceAll(/\s+/g, ' ')]).toEqual([3, expect.stringContaining(reason!)]);
 });
+
+test('a second --upstream gets a warning without its password', async () => {
+  const urls = ['a', 'b'].flatMap((name) => ['--upstream', `amqp://app:hunter2@127.0.0.1:1/${name}`]);
+  const { stderr } = await own.say(['drill', ...urls]);
+  expect(stderr).toContain('warning: Only the last --upstream counts. A drill');
+  expect(stderr).not.toContain('hunter2');
+});

@@ -92,10 +92,11 @@ function watchRepeats({ options }: Command, parser: Parser): () => readonly stri
   return () =>
     watched
       .filter(({ values }) => values.size > 1)
-      .map(
-        ({ name, repeatAdvice }) =>
-          `Only the last --${name} counts: ${givenOf(parser, name)[0]}. ${repeatAdvice}`,
-      );
+      .map(({ name, repeatAdvice }) => {
+        const last = givenOf(parser, name)[0]!;
+        // An address may have a password or a token in any of its parts.
+        return `Only the last --${name} counts${/[:=]/.test(last) ? '' : `: ${last}`}. ${repeatAdvice}`;
+      });
 }
 
 function appendValue(value: string, values: string[] = []): string[] {

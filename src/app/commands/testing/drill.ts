@@ -74,6 +74,8 @@ export const drillCommand = defineCommand({
           (given) => (given === 'none' ? null : given),
         ),
         replaces: replacedByUpstream,
+        repeatAdvice:
+          'A drill breaks the connections to one server, and your program reaches any other around the proxy.',
       },
       within: span('the recovery deadline, from when the database is back', defaultWithinMs),
       only: repeated(
