@@ -154,3 +154,9 @@ test('a second --upstream gets a warning without its password', async () => {
   expect(stderr).toContain('warning: Only the last --upstream counts. A drill');
   expect(stderr).not.toContain('hunter2');
 });
+
+test('--only takes a list, and a probe without a server gets no advice on probes', async () => {
+  const { stderr } = await own.say('drill --only crash,redis:vanish -- true'.split(' '));
+  expect(stderr).toContain('For a batch job');
+  expect(stderr).not.toContain('needs a probe');
+});

@@ -7,7 +7,7 @@ import {
   listChecked,
   scenarioNames,
 } from '../../programs/drill/scenarios.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand, type Option } from '../command.ts';
 import {
   flag,
   lasting,
@@ -42,6 +42,15 @@ const replacedByUpstream = [
   'jobs',
   'leave-up',
 ].filter((name) => !['env', 'check', 'file'].includes(name));
+
+const onlyOption: Option<readonly ScenarioSelection[]> = {
+  placeholder: 'SCENARIO',
+  summary: `try only these scenarios, separated by commas: ${scenarioNames.join(', ')}; redis:crash names a store`,
+  fallback: null,
+  completes: fixed(...scenarioNames, ...secondStoreWords),
+  repeats: true,
+  parse: (given) => given?.split(',').map((word) => parseSelection(word.trim())) ?? [],
+};
 
 export const drillCommand = defineCommand({
   name: 'drill',
@@ -78,16 +87,7 @@ export const drillCommand = defineCommand({
           'A drill breaks the connections to one server, and your program reaches any other around the proxy.',
       },
       within: span('the recovery deadline, from when the database is back', defaultWithinMs),
-      only: repeated(
-        withCompletion(
-          fixed(...scenarioNames, ...secondStoreWords),
-          parsedOption(
-            'SCENARIO',
-            `try only this scenario: ${scenarioNames.join(', ')}; redis:crash names a store`,
-            parseSelection,
-          ),
-        ),
-      ),
+      only: onlyOption,
       all: flag(`also try ${scenarioNames.filter((name) => drillScenarios[name].isOptIn).join(', ')}`),
       outage: lasting(
         'keep the database unavailable for at least this long, so that periodic jobs meet the fault',
@@ -125,7 +125,7 @@ export const drillCommand = defineCommand({
     },
     mode,
   ),
-  mainOptions: ['engine', 'upstream', 'with', 'init', 'setup', 'serve', 'only', 'all', 'within'],
+  mainOptions: ['engine', 'upstream', 'with', 'init', 'setup', 'serve', 'only', 'all', 'within', 'jobs'],
   examples: [
     {
       run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,
@@ -161,7 +161,7 @@ export const drillCommand = defineCommand({
     if (serve === null)
       throw usageError(
         'drill',
-        "A drill tests a server or a worker that keeps its connections. Start yours with `--serve 'COMMAND'`, or with `serve:` in replab.yaml. It also needs a probe: one request that makes the server write, after -- or as `probe:`. To try a drill first, run `replab init --example orders`.",
+        explainMissingServer(command.length > 0 || context.fileCommand !== undefined),
       );
     if (options.within === 0)
       throw usageError('drill', '--within has to be more than 0, because each probe takes time.');
@@ -204,6 +204,14 @@ export const drillCommand = defineCommand({
     return runDrill(hostClusters(host, options['leave-up']), start);
   },
 });
+
+function explainMissingServer(hasProbe: boolean): string {
+  const need =
+    "A drill tests a server or a worker that keeps its connections. Start yours with `--serve 'COMMAND'`, or with `serve:` in replab.yaml.";
+  return hasProbe
+    ? `${need} For a batch job, use \`replab sweep\`. If replab does not run its database, serve a small wrapper that runs the job for each request.`
+    : `${need} It also needs a probe: one request that makes the server write, after -- or as \`probe:\`. To try a drill first, run \`replab init --example orders\`.`;
+}
 
 /** `lose-reply` is also a trap of a sweep, and existing files have `only: lose-reply` for that. It means the drill only beside `count`. */
 function dropSweepTraps({ only, count }: Pick<DrillOptions, 'only' | 'count'>): readonly ScenarioSelection[] {
