@@ -13,6 +13,11 @@ type ShownRun = DrillReport['runs'][number];
 
 const { labelLines, foldSentences } = layOutRows(27);
 
+/** From these on, parallel jobs save more time than their clusters need to start. */
+const longDrill = { scenarios: 3, ms: 30_000 };
+/** The scenarios mostly wait, so even two cores can run this many. */
+const suggestedJobs = 4;
+
 const weightStyles = {
   passed: { mark: '✓', paint: 'good', tally: 'recovered' },
   failure: { mark: '✕', paint: 'bad', tally: 'failed' },
@@ -45,12 +50,20 @@ export function listScenarioLines(run: ShownRun, style: Style, columns?: number)
   ];
 }
 
+interface EndOptions {
+  /** The files of `--report`. */
+  readonly pages?: readonly string[];
+  readonly isOnPage?: boolean;
+  /** The drill has had one job, and could have had more. */
+  readonly mayAddJobs?: boolean;
+}
+
 /** The text below the rows of the scenarios. */
 export function describeDrillEnd(
   report: DrillReport,
   style: Style,
   columns?: number,
-  { pages = [], isOnPage = false }: { readonly pages?: readonly string[]; readonly isOnPage?: boolean } = {},
+  { pages = [], isOnPage = false, mayAddJobs = false }: EndOptions = {},
 ): string {
   const { title, runs, notTried, leftOut, notTested, tookMs, doubts, warnings } = report;
   const row = (label: string, sentences: readonly string[], paint = style.caution): readonly string[] =>
@@ -72,6 +85,7 @@ export function describeDrillEnd(
       style.dim,
     ),
     ...row('not tested', notTested === undefined ? [] : [notTested]),
+    ...row('faster', mayAddJobs ? suggestJobs(report) : [], style.dim),
     ...row('warning', warnings),
     ...row('not decided', doubts),
     ...(runs.some(isClientFailure) && !isOnPage
@@ -80,6 +94,15 @@ export function describeDrillEnd(
     ...pages.map((page) => `The page of the drill is ${page}.`),
     `${style[tone === 'warn' ? 'caution' : tone](text)}: ${escapeControls(title)}, in ${formatDuration(tookMs)}${columns === undefined ? '; ' : '\n'}${tallies.join(', ')}`,
   ].join('\n');
+}
+
+/** Several jobs cannot be the default, because copies of a correct server may disturb each other. */
+function suggestJobs({ runs, tookMs }: DrillReport): readonly string[] {
+  const scenarios = runs.filter(({ course }) => course !== null).length;
+  if (scenarios < longDrill.scenarios || tookMs < longDrill.ms) return [];
+  return [
+    `--jobs ${Math.min(scenarios, suggestedJobs)} runs scenarios in parallel, if copies of your server share no port, file or queue`,
+  ];
 }
 
 /** No setting of a client library repairs data, or passes a `--check`. */

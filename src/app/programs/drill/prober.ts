@@ -9,6 +9,10 @@ import { smallestBurst, type ProbeRun } from './recovery.ts';
 
 /** The first request may have to load or compile the application. */
 export const firstProbeMs = 30_000;
+/**
+ * The pace of single probes. It also makes the watch after a recovery last over 3 s, so do not shorten it to save time:
+ * a background job of the server that crashes at its next turn, on a dead connection, would then pass the drill.
+ */
 const roundMs = 250;
 const pollMs = 20;
 

@@ -44,6 +44,13 @@ import { doClosedPortsRefuse, noRefusal } from '../../../cluster/os/loopback.ts'
 
 type ReportedRun = DrillReport['runs'][number];
 
+/** What the output of a drill needs beside its report. */
+interface DrillEnd {
+  readonly serve: string;
+  readonly leftUp: DrillStores | null;
+  readonly mayAddJobs: boolean;
+}
+
 const upstreamLimits =
   "Only connections were broken; the database never failed over. So a read-only old leader, lost writes, replicas, the errors of a shutdown, a second failure and the driver's discovery of a new leader are untested. replab also cannot see whether the probe writes.";
 const retryLimit = 'To find a retry that writes twice, run `--only lose-reply` with --count.';
@@ -112,7 +119,9 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
       warnings: result.warnings,
       acceptance,
     };
-    return await publishDrill(host, series, report, serve, leftUp);
+    // Clusters cannot share a `--port`, and `--upstream` has only one database.
+    const mayAddJobs = options.jobs === 1 && options.port === null && upstream === undefined;
+    return await publishDrill(host, series, report, { serve, leftUp, mayAddJobs });
   } finally {
     await series.end();
   }
@@ -199,8 +208,7 @@ async function publishDrill(
   host: DrillHost,
   series: Series<DrillStores>,
   report: DrillReport,
-  serve: string,
-  leftUp: DrillStores | null,
+  { serve, leftUp, mayAddJobs }: DrillEnd,
 ): Promise<ProgramResult> {
   const { upstream } = host;
   const main = leftUp ?? series.clusters[0]!;
@@ -226,7 +234,7 @@ async function publishDrill(
   return {
     kind: 'document',
     json,
-    text: (style, columns) => describeDrillEnd(report, style, columns, { pages }),
+    text: (style, columns) => describeDrillEnd(report, style, columns, { pages, mayAddJobs }),
     exit: series.chooseExit(concludeDrill(report)),
     ...(leftUp !== null && { next: adviseOnLeftUp(main, ['status', 'env']) }),
   };

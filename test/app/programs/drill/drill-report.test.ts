@@ -181,3 +181,18 @@ describe('the page', () => {
     ]);
   });
 });
+
+test.for([
+  [3, 30_000, true, '--jobs 3'],
+  [7, 30_000, true, '--jobs 4'],
+  [2, 30_000, true, undefined],
+  [3, 29_000, true, undefined],
+  [3, 30_000, false, undefined],
+] as const)(
+  '%i scenarios in %i ms, where more jobs are possible (%s), suggest %s',
+  ([length, tookMs, mayAddJobs, jobs]) => {
+    const runs = [...Array.from({ length }, () => run('recovered', { course: {} })), run('does-not-apply')];
+    const text = describeDrillEnd(report(runs, { tookMs }), plain, undefined, { mayAddJobs });
+    expect(/--jobs \d+/.exec(text)?.[0]).toBe(jobs);
+  },
+);
