@@ -6,7 +6,7 @@
  * With packet loss there are two moments. The kernel has acknowledged a held query, so TCP keepalive ends its wait. A query
  * that is sent after the loss stays unacknowledged, which suspends keepalive, and needs `tcp_user_timeout`.
  */
-import { exactDuration, wholeUnits } from '../../../lib/duration.ts';
+import { exactDuration } from '../../../lib/duration.ts';
 import type {
   GateRule,
   GateTarget,
@@ -20,7 +20,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { UserServer } from '../user-server.ts';
 import { listOtherTargets, listStableTargets, type QuerySamples } from './hold-targets.ts';
 import type { ScenarioStores } from './job-stores.ts';
-import type { Prober } from './prober.ts';
+import { describeWait, type Prober } from './prober.ts';
 import { hasFailed, type ProbeRun } from './recovery.ts';
 
 /** Not each probe sends the same queries. Slow probes stop at the time limit, once two have shown what repeats. */
@@ -286,7 +286,7 @@ export class QueryHolder {
 
   #showWait(what: string, beganMs: number): void {
     const { prober, progress } = this.#parts;
-    progress(`${what}: ${wholeUnits(prober.nowMs - beganMs)} of ${wholeUnits(this.waitMs)}`);
+    progress(describeWait(what, prober.nowMs - beganMs, this.waitMs));
   }
 
   #arm(holds: GateTarget | null): Promise<void> {

@@ -48,6 +48,8 @@ const notes = {
   heartbeat:
     'a request that the server repeats without probes still has no answer; that is harmless for a heartbeat, but would stop a polling loop',
   restart: 'if a supervisor such as systemd or Kubernetes restarts your server, drill it with --restart',
+  wrapper:
+    'the command of --serve is still running, so --restart cannot start it again; if it is a watcher such as nodemon, use the plain start command',
   unverified:
     "replab has not checked what the loss does to your data; give --verify 'COMMAND' on the command line for that",
   lasting:
@@ -120,7 +122,7 @@ function describeFailure(
         verdict: 'crashed',
         summary: `crashed: ${outcome.how}`,
         fix: adviseOnCrash(facts),
-        notes: facts.restarts === null ? [notes.restart] : [],
+        notes: adviseOnRestart(outcome.isCommandAlive, facts),
       };
     case 'leaks':
       return hang(
@@ -175,6 +177,12 @@ function describeFailure(
       };
     }
   }
+}
+
+function adviseOnRestart(isCommandAlive: boolean, { restarts }: ScenarioFacts): readonly string[] {
+  // After an exit, the loop of `--restart` keeps the command alive.
+  if (isCommandAlive && !restarts) return [notes.wrapper];
+  return restarts === null ? [notes.restart] : [];
 }
 
 function describeMiscount(miscount: Miscount): ScenarioJudgement {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pollUntil } from '../../../cluster/os/poll.ts';
+import { wholeUnits } from '../../../lib/duration.ts';
 import type { ProgramSetting } from '../captured-run.ts';
 import { OutputFile } from '../output-file.ts';
 import { startUserProgram, type UserProgram } from '../user-program.ts';
@@ -129,4 +130,10 @@ export class Prober {
 
 function haveEnded(probes: readonly ProbeRun[]): boolean {
   return probes.every(({ exit }) => exit !== null);
+}
+
+/** A line of progress. A wait can outlast its limit, because the probes that have begun in time may finish. */
+export function describeWait(what: string, waitedMs: number, limitMs: number): string {
+  const [waited, limit] = [wholeUnits(waitedMs), wholeUnits(limitMs)];
+  return `${what}: ${waitedMs > limitMs ? `${limit} are over, and the last probes are finishing` : `${waited} of ${limit}`}`;
 }

@@ -1,5 +1,4 @@
 import { awaitAll } from '../../../lib/await-all.ts';
-import { wholeUnits } from '../../../lib/duration.ts';
 import { describeEnd, type CapturedRun } from '../captured-run.ts';
 import type { DrillCheck } from '../host.ts';
 import { findLastError, listLastLines } from '../output.ts';
@@ -7,7 +6,7 @@ import type { DatabaseUse } from './drilled-database.ts';
 import { applyFindings, type FindingFacts } from './findings.ts';
 import { describeServerOutcome, type ScenarioFacts } from './outcome-text.ts';
 import { ProbeChecks, shortHoldMs } from './probe-checks.ts';
-import { firstProbeMs } from './prober.ts';
+import { describeWait, firstProbeMs } from './prober.ts';
 import { hasFailed, judgeRecovery, type ProbeRun } from './recovery.ts';
 import { RequestRate, type IdleRate, type RequestSurge } from './request-rate.ts';
 import type { ScenarioRun } from './result.ts';
@@ -205,12 +204,12 @@ export class ScenarioTrial {
     facts: ScenarioFacts,
     before: Baseline,
   ): Promise<ScenarioJudgement> {
-    const { server, prober, outageMs, isChecked, progress } = this.#parts;
+    const { prober, outageMs, isChecked, progress } = this.#parts;
     const sinceFault = prober.probes.slice(before.probes);
     const surge = await this.#rate.findSurge();
     // A server that has crashed is quiet too.
-    const crash = await server.findCrash();
-    if (crash !== null) return describeServerOutcome({ verdict: 'crashed', how: crash }, facts);
+    const crash = await this.#findCrash();
+    if (crash !== null) return describeServerOutcome(crash, facts);
     const { miscount } = this.#fault;
     if (miscount !== null) return describeServerOutcome({ verdict: 'wrong-count', miscount }, facts);
     const rejection = await this.#verify('after the recovery');
@@ -288,10 +287,10 @@ export class ScenarioTrial {
       const { probes, nowMs, patienceMs } = prober;
       this.#parts.progress(
         leakEndMs === null
-          ? `waiting for the server to recover: ${wholeUnits(nowMs - backMs)} of ${wholeUnits(withinMs)}`
+          ? describeWait('waiting for the server to recover', nowMs - backMs, withinMs)
           : 'probes pass; waiting for the server to close its dead connections',
       );
-      if (server.exit !== null) return { verdict: 'crashed', how: (await server.findCrash())! };
+      if (server.exit !== null) return (await this.#findCrash())!;
       if ((server.restarter?.count ?? 0) > restarts) [restarts, exitedMs] = [server.restarter!.count, nowMs];
       const next = judgeRecovery(probes, { backMs, nowMs, withinMs, patienceMs, exitedMs });
       // The gate learns of a request whose packets are lost only when it is asked.
@@ -336,8 +335,13 @@ export class ScenarioTrial {
   }
 
   async #preferCrash(outcome: ServerOutcome): Promise<ServerOutcome> {
-    const how = await this.#parts.server.findCrash();
-    return how === null ? outcome : { verdict: 'crashed', how };
+    return (await this.#findCrash()) ?? outcome;
+  }
+
+  async #findCrash(): Promise<ServerOutcome | null> {
+    const { server } = this.#parts;
+    const how = await server.findCrash();
+    return how === null ? null : { verdict: 'crashed', how, isCommandAlive: server.exit === null };
   }
 
   async #requireNoBypass(): Promise<void> {

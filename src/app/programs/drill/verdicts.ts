@@ -23,7 +23,8 @@ export type ScenarioWeight = (typeof drillVerdicts)[DrillVerdict]['weight'] | 'a
 
 export type ServerOutcome =
   | Recovery
-  | { readonly verdict: 'crashed'; readonly how: string }
+  /** `isCommandAlive`: only the port has closed, as under a wrapper that outlives its server. */
+  | { readonly verdict: 'crashed'; readonly how: string; readonly isCommandAlive: boolean }
   /** The probes pass, but requests of the server still wait for a dead node. */
   | { readonly verdict: 'leaks'; readonly queries: number }
   /** The probes time out while such requests wait. */

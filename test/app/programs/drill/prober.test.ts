@@ -2,7 +2,7 @@ import childProcess from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { writeSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { Prober } from '../../../../src/app/programs/drill/prober.ts';
+import { describeWait, Prober } from '../../../../src/app/programs/drill/prober.ts';
 import { ProgramTree } from '../../../../src/app/programs/processes/program-tree.ts';
 import { tempDir } from '../../../support/until.ts';
 import { after, elapse, inVirtualTime, patchProperties } from './virtual-time.ts';
@@ -106,4 +106,9 @@ test('a probe that replab ends stays open, because a hang must not look like a f
       expect(prober.probes).toMatchObject([{ exit: null, toMs: null }]);
     },
   );
+});
+
+test('a line of progress never shows more time than its limit', () => {
+  expect(describeWait('waiting', 4000, 10_000)).toBe('waiting: 4s of 10s');
+  expect(describeWait('waiting', 24_000, 10_000)).toMatch(/^waiting: 10s are over/);
 });

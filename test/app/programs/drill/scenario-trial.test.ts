@@ -127,6 +127,16 @@ describe('the verdict', () => {
     expect(await judge(options)).toMatchObject({ summary });
   });
 
+  test.for([null, { isOn: false, count: 0 }])(
+    'on a closed port names the wrapper, with the restarter %j',
+    async (restarter) => {
+      const probe = afterFailover(({ server }) => ((server.listens = false), 1));
+      expect((await judge({ probe, server: { restarter } })).notes).toEqual([
+        expect.stringContaining('nodemon'),
+      ]);
+    },
+  );
+
   test('waits for a probe that is still open, without new ones', async () => {
     const probe = afterFailover(async (stage, { number }) => {
       if (number === 15) await elapse(6000);
