@@ -40,6 +40,7 @@ export interface ScenarioFacts extends Evidence {
 }
 
 type Recovered = Extract<ServerOutcome, { verdict: 'recovered' }>;
+type Rejected = Extract<ServerOutcome, { verdict: 'rejected' }>;
 
 const notes = {
   manyTimeouts: 'each dead connection of a pool costs one timeout, so a longer --within may pass',
@@ -166,17 +167,19 @@ function describeFailure(
       };
     case 'wrong-count':
       return describeMiscount(outcome.miscount);
-    case 'rejected': {
-      const { lostReplies } = facts;
-      const event = lostReplies === undefined ? 'the recovery' : count(lostReplies, 'lost reply');
-      return {
-        verdict: 'rejected',
-        summary: `--verify failed with exit ${outcome.exit} after ${event}; it passed before the fault`,
-        errors: outcome.errors,
-        ...(lostReplies !== undefined && { fix: retryFixes.duplicate }),
-      };
-    }
+    case 'rejected':
+      return describeRejection(outcome, facts);
   }
+}
+
+function describeRejection({ exit, errors }: Rejected, { lostReplies }: ScenarioFacts): ScenarioJudgement {
+  const event = lostReplies === undefined ? 'the recovery' : count(lostReplies, 'lost reply');
+  return {
+    verdict: 'rejected',
+    summary: `--verify failed with exit ${exit} after ${event}; it passed before the fault`,
+    errors,
+    ...(lostReplies !== undefined && { fix: retryFixes.duplicate }),
+  };
 }
 
 function adviseOnRestart(isCommandAlive: boolean, { restarts }: ScenarioFacts): readonly string[] {
