@@ -15,13 +15,18 @@
  */
 import { exactDuration } from '../../../lib/duration.ts';
 import { QueryHolder } from './hold-queries.ts';
-import { chooseReplyTarget, listReplyTargets, type ReplyTarget } from './reply-targets.ts';
+import type { QuerySamples } from './hold-targets.ts';
+import { chooseReplyTarget, joinSamples, listReplyTargets, type ReplyTarget } from './reply-targets.ts';
 import type { ScenarioCourse } from './result.ts';
 import { ScenarioStop, type Miscount } from './verdicts.ts';
 import { WriteCounter, type CounterParts } from './write-counter.ts';
 
 const ways = ['a reset', 'silence'] as const;
 type Way = (typeof ways)[number];
+
+/** How often in a row the proxy may wait in vain for a usual query. */
+const maxMisses = 3;
+const noSamples: QuerySamples = { idle: [], probes: [[]] };
 
 export class ReplyLoser {
   /** One for each lost reply. */
@@ -32,8 +37,7 @@ export class ReplyLoser {
   readonly #parts: CounterParts;
   readonly #holder: QueryHolder;
   readonly #counter: WriteCounter | null;
-  /** The queries of a probe, as the newest samples show them. */
-  #targets: readonly ReplyTarget[] = [];
+  #samples = noSamples;
   /** Completes "after …" for the newest lost reply. */
   #lastLoss = '';
 
@@ -47,15 +51,15 @@ export class ReplyLoser {
   async loseEachReply(): Promise<ScenarioStop | null> {
     this.#parts.progress('watching the queries of the server');
     await this.#counter?.calibrate();
-    await this.#sampleTargets();
-    const queries = countProbeQueries(this.#targets);
-    if (this.#targets.every(({ role }) => role === 'rare'))
+    this.#samples = await this.#takeSamples();
+    const targets = listReplyTargets(this.#samples);
+    if (targets.every(({ role }) => role === 'rare'))
       throw new ScenarioStop('not-decided', 'the server sent the database no query during most probes', {
         fix: 'let the server write, and not the probe itself',
       });
 
     for (const way of ways) {
-      const miss = await this.#loseAllBy(way, queries);
+      const miss = await this.#loseAllBy(way, countProbeQueries(targets));
       if (miss !== null || this.miscount !== null) return miss;
     }
     return null;
@@ -64,14 +68,19 @@ export class ReplyLoser {
   /** `queries`: how many a probe has caused before the first loss. */
   async #loseAllBy(way: Way, queries: number): Promise<ScenarioStop | null> {
     const tried: ReplyTarget[] = [];
-    for (;;) {
-      const target = chooseReplyTarget(this.#targets, tried);
+    for (let misses = 0; misses < maxMisses;) {
+      const target = chooseReplyTarget(listReplyTargets(this.#samples), tried);
       if (target === undefined) return countProbeQueries(tried) < queries ? missQuery(way) : null;
-      tried.push(target);
 
       await this.#counter?.restart();
-      const isLost = await this.#loseReply(target, way, tried.length);
-      if (!isLost && target.role !== 'rare') return missQuery(way);
+      const isLost = await this.#loseReply(target, way, tried.length + 1);
+      if (!isLost && target.role !== 'rare') {
+        misses += 1;
+        this.#samples = joinSamples(this.#samples, await this.#takeSamples());
+        continue;
+      }
+      misses = 0;
+      tried.push(target);
       if (!isLost) continue;
       if (await this.#hasMiscount()) return null;
 
@@ -82,10 +91,11 @@ export class ReplyLoser {
           { fix: 'give --within more time than the timeouts and pauses of the server' },
         );
       // An error can change the kinds of all queries: in MongoDB, each names its session, and an error ends that session.
-      await this.#sampleTargets();
+      this.#samples = await this.#takeSamples();
       // The server may have answered the probe first, and retried afterwards.
       if (await this.#hasMiscount()) return null;
     }
+    return missQuery(way);
   }
 
   /** Returns false if the server has not sent this query, or the database has not answered it. */
@@ -126,9 +136,8 @@ export class ReplyLoser {
     return holder.probeUntil(({ kinds }, { exit }) => exit === 0 && kinds.length > 0, holder.waitMs);
   }
 
-  async #sampleTargets(): Promise<void> {
-    const samples = await this.#holder.takeSamples();
-    this.#targets = samples === null ? [] : listReplyTargets(samples);
+  async #takeSamples(): Promise<QuerySamples> {
+    return (await this.#holder.takeSamples()) ?? noSamples;
   }
 
   async #hasMiscount(): Promise<boolean> {

@@ -2,64 +2,83 @@
  * Chooses the requests whose replies the proxy loses, from samples of the server's requests. Each letter is a kind of request:
  *
  *     without a probe   p
- *     three probes      a a x    a p a y    a a z p
- *     targets           the first a, the second a, the first of another kind (x, y or z), the first p
+ *     three probes      a x a    a p y a    a z a p
+ *     targets           the first a, the first of another kind (x, y or z), the second a, the first p
  */
 import type { KindTarget, OtherTarget, RequestKind } from '../../../model/query-gate.ts';
 import { countUpTo, maxPerLoop, type QuerySamples } from './hold-targets.ts';
 
+type Request = KindTarget | OtherTarget;
+type Sample = readonly RequestKind[];
+
 export interface ReplyTarget {
-  readonly request: KindTarget | OtherTarget;
+  readonly request: Request;
   /** `probe`: most probes cause it. `loop`: the server also sends it without a probe. `rare`: it may not come again. */
   readonly role: 'probe' | 'loop' | 'rare';
+  /** Recognizes the target in the list of later samples. */
+  readonly name: string;
 }
 
-/** The queries of the probe come first, because the number of the others varies from one sample to the next. */
+/** The queries of the probe come first and in their order, because the number of the others varies between samples. */
 export function listReplyTargets({ idle, probes }: QuerySamples): readonly ReplyTarget[] {
-  const ofProbe: ReplyTarget[] = [];
-  const ofLoops: ReplyTarget[] = [];
+  const ofProbe: Request[] = [];
+  const ofLoops: Request[] = [];
   const known = new Set(idle);
   for (const kind of new Set(probes.flat())) {
-    const isSame = (other: RequestKind): boolean => other === kind;
-    const usual = findUsual(probes.map((sample) => sample.filter(isSame).length));
+    const countIn = (sample: Sample): number => sample.filter((other) => other === kind).length;
+    const usual = findMedian(probes.map(countIn));
     if (usual > 0) known.add(kind);
-    const inIdle = idle.filter(isSame).length;
-    for (const nth of countUpTo(usual > inIdle ? usual : Math.min(usual, maxPerLoop)))
-      if (inIdle === 0) ofProbe.push({ request: { kind, nth }, role: 'probe' });
-      else ofLoops.push({ request: { kind, nth }, role: 'loop' });
+    const wanted = usual > countIn(idle) ? usual : Math.min(usual, maxPerLoop);
+    (idle.includes(kind) ? ofLoops : ofProbe).push(...countUpTo(wanted).map((nth) => ({ kind, nth })));
   }
 
   // A request whose kind changes each time has only its position among such requests.
   const counts = probes.map((sample) => sample.filter((kind) => !known.has(kind)).length);
   const others = countUpTo(Math.max(...counts)).map((nth) => ({ except: [...known], nth }));
-  const usual = findUsual(counts);
-  return [
-    ...ofProbe,
-    ...others.slice(0, usual).map((request) => ({ request, role: 'probe' as const })),
-    ...ofLoops,
-    ...others.slice(usual).map((request) => ({ request, role: 'rare' as const })),
-  ];
+  ofProbe.push(...others.slice(0, findMedian(counts)));
+  const rare = others.slice(findMedian(counts));
+
+  ofProbe.sort((a, b) => findPosition(a, probes) - findPosition(b, probes));
+  return [...ofProbe, ...ofLoops, ...rare].map((request, at) => ({
+    request,
+    role: ofProbe.includes(request) ? 'probe' : rare.includes(request) ? 'rare' : 'loop',
+    name: 'kind' in request ? `${request.kind} ${request.nth}` : `position ${at}`,
+  }));
 }
 
 /**
- * The first target that is untried. Concurrent queries change their order between samples, so the kind identifies a target.
+ * The first target that is untried. Concurrent queries change their order between samples, so a target is known by its name.
  * But a tried one that is missing from `targets` has probably got a new kind, and so stands for the first of the unknown ones.
  */
 export function chooseReplyTarget(
   targets: readonly ReplyTarget[],
   tried: readonly ReplyTarget[],
 ): ReplyTarget | undefined {
-  const triedNames = new Set(tried.map(nameTarget));
-  const untried = targets.filter((target) => !triedNames.has(nameTarget(target)));
+  const triedNames = new Set(tried.map(({ name }) => name));
+  const untried = targets.filter(({ name }) => !triedNames.has(name));
   const renamed = tried.length - (targets.length - untried.length);
   return untried[renamed];
 }
 
-function nameTarget({ request }: ReplyTarget): string {
-  return `${'kind' in request ? request.kind : 'other'} ${request.nth}`;
+/**
+ * A kind can be stable for a second and then change, as with a binary timestamp in the query. Of the joined samples, at most
+ * half have such a kind, so its request becomes a target by position.
+ */
+export function joinSamples(older: QuerySamples, newer: QuerySamples): QuerySamples {
+  const length = Math.min(older.probes.length, newer.probes.length);
+  return { idle: newer.idle, probes: [...older.probes.slice(-length), ...newer.probes.slice(-length)] };
 }
 
-/** The largest count that more than half of the samples reach. */
-function findUsual(counts: readonly number[]): number {
-  return counts.toSorted((a, b) => b - a)[Math.floor(counts.length / 2)]!;
+/** How many requests usually come before this one in a probe. */
+function findPosition(request: Request, probes: readonly Sample[]): number {
+  const matches = (kind: RequestKind): boolean =>
+    'kind' in request ? kind === request.kind : !request.except.includes(kind);
+  const findIn = (sample: Sample): number | undefined =>
+    [...sample.keys()].filter((at) => matches(sample[at]!))[request.nth - 1];
+  return findMedian(probes.flatMap((sample) => findIn(sample) ?? []));
+}
+
+/** The largest number that more than half of them reach. */
+function findMedian(numbers: readonly number[]): number {
+  return numbers.toSorted((a, b) => b - a)[Math.floor(numbers.length / 2)]!;
 }

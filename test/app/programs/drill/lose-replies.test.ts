@@ -76,6 +76,14 @@ const repeats =
     return 0;
   };
 const newSession = (errors: number) => [`select ${errors}`, `insert ${errors}`];
+/** The kind of the insert stays the same while the gate only watches. */
+function withTimestamp(): Setting['queries'] {
+  let timestamp = 0;
+  return (_, { cluster: { gate } }) => [
+    'select',
+    `insert ${gate.holds === null ? timestamp : (timestamp += 1)}`,
+  ];
+}
 const twice = (way: string) =>
   `wrong count: 1 probe added 2, not 1, after the reply to query 2 was lost by ${way}`;
 
@@ -103,6 +111,11 @@ describe('--count fails', () => {
     [
       'a retry although each error changes the kinds',
       { onError: repeats(['timeout']), queries: newSession },
+      twice('silence'),
+    ],
+    [
+      'a retry whose kind changes between the samples and the loss',
+      { onError: repeats(['timeout']), queries: withTimestamp() },
       twice('silence'),
     ],
     [

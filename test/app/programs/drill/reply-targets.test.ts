@@ -12,7 +12,7 @@ const name = ({ request, role }: ReplyTarget) =>
   `${'kind' in request ? request.kind : 'other'}${request.nth} ${role}`;
 
 test.for([
-  ['aax apay aazp', 'p', 'a1 probe, a2 probe, other1 probe, p1 loop'],
+  ['axa apya azap', 'p', 'a1 probe, other1 probe, a2 probe, p1 loop'],
   ['ab ah ab', '', 'a1 probe, b1 probe, other1 rare'],
   ['ah a', '', 'a1 probe, other1 rare'],
   ['pppppa pppppa', 'pppppppp', 'a1 probe, p1 loop, p2 loop, p3 loop'],
@@ -32,3 +32,13 @@ test.for([
 ])('after two of three queries, the third is next if they %s', ([, probes, next]) => {
   expect(name(chooseReplyTarget(list(probes!), list('ab ab'))!)).toBe(next);
 });
+
+test.for([
+  ['ab ab', 'xb yb', 'b1 probe'],
+  ['wx yz', 'ax ay', 'other1 probe'],
+])(
+  'after the first query of %j, the second of %j is next, although a kind is stable in only one',
+  ([before, now, next]) => {
+    expect(name(chooseReplyTarget(list(now!), list(before!).slice(0, 1))!)).toBe(next);
+  },
+);
