@@ -45,7 +45,7 @@ const replacedByUpstream = [
 
 const onlyOption: Option<readonly ScenarioSelection[]> = {
   placeholder: 'SCENARIO',
-  summary: `try only these scenarios, separated by commas: ${scenarioNames.join(', ')}; redis:crash names a store`,
+  summary: `try only these: ${scenarioNames.join(', ')}; redis:crash names a store`,
   fallback: null,
   completes: fixed(...scenarioNames, ...secondStoreWords),
   repeats: true,
@@ -125,7 +125,7 @@ export const drillCommand = defineCommand({
     },
     mode,
   ),
-  mainOptions: ['engine', 'upstream', 'with', 'init', 'setup', 'serve', 'only', 'all', 'within', 'jobs'],
+  mainOptions: ['engine', 'upstream', 'with', 'init', 'setup', 'serve', 'only', 'all', 'within'],
   examples: [
     {
       run: `replab drill --engine postgres --serve 'npm start' -- sh -c 'curl -fsS -d item=book 127.0.0.1:$PORT/orders'`,
@@ -136,6 +136,7 @@ export const drillCommand = defineCommand({
       run: 'replab drill --upstream 127.0.0.1:1433 --env DB_PORT=port',
       does: 'break the connections to a database that you run yourself',
     },
+    { run: 'replab drill --only crash,vanish --jobs 2', does: 'try two scenarios, in parallel' },
     {
       run: `replab drill --only lose-reply --count 'psql -Atc "select count(*) from orders"'`,
       does: 'lose the reply to each query, and check that no retry writes twice',
