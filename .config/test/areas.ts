@@ -26,7 +26,7 @@ const areas: Readonly<Record<string, Area>> = {
       '{app/commands/testing,app/library,app/programs,statements,verify/datasets,verify/traces,wire}/**/*',
       '**/{*trap*,*dumps}',
       'cluster/init/**/*',
-      'e2e/{as-app,baseline,datasets,drill,drill-failovers,drill-upstream,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores,wrong-database}',
+      'e2e/{as-app,baseline,datasets,drill,drill-failovers,drill-lose-reply,drill-upstream,example-apps,failed-reader,init,package,run*,serve,sweep*,two-stores,wrong-database}',
       'e2e/engines/{**/stale-reads,row-reset}',
       'releases/{accepted-results,interface}',
     ],
@@ -62,7 +62,7 @@ const areas: Readonly<Record<string, Area>> = {
 const mixedFiles: readonly string[] = [
   'e2e/engines/{address,attach,config,conformance*,dropped-rows,dumps,exact-values,labs,logins,mysql,row-reset,versions}',
   'e2e/engines/mysql-clients/*',
-  'e2e/{as-app,baseline,datasets,drill,drill-failovers,example-apps,failed-reader,later-losses,package,platforms,run,smoke,sweep*}',
+  'e2e/{as-app,baseline,datasets,drill,drill-failovers,drill-lose-reply,example-apps,failed-reader,later-losses,package,platforms,run,smoke,sweep*}',
   'e2e/{clients/resp-traps,diff-damage,reading-servers}',
   '**/{supervisor-env,sink/stores,releases/interface,releases/stored}',
 ];
