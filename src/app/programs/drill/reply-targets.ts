@@ -34,7 +34,7 @@ export function listReplyTargets({ idle, probes }: QuerySamples): readonly Reply
 
   // A request whose kind changes each time has only its position among such requests.
   const counts = probes.map((sample) => sample.filter((kind) => !known.has(kind)).length);
-  const others = countUpTo(Math.max(...counts)).map((nth) => ({ except: [...known], nth }));
+  const others: Request[] = countUpTo(Math.max(...counts)).map((nth) => ({ except: [...known], nth }));
   ofProbe.push(...others.slice(0, findMedian(counts)));
   const rare = others.slice(findMedian(counts));
 
