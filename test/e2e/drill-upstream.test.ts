@@ -150,7 +150,7 @@ test.for([
 
 test('a second --upstream gets a warning without its password', async () => {
   const urls = ['a', 'b'].flatMap((name) => ['--upstream', `amqp://app:hunter2@127.0.0.1:1/${name}`]);
-  const { stderr } = await own.say(['drill', ...urls]);
+  const { stderr } = await own.run(['drill', ...urls]);
   expect(stderr).toContain('warning: Only the last --upstream counts. A drill');
   expect(stderr).not.toContain('hunter2');
 });
