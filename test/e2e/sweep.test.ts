@@ -156,6 +156,8 @@ test.each([
   [['--hold', '0s'], 'more than 0'],
   [['--verify', ' '], 'expected a shell command'],
   [['--engine', 'etcd'], 'does not work with --engine etcd'],
+  [['--engine', 'couchdb'], 'replab drill --only lose-reply'],
+  [['--engine', 'clickhouse'], '--only lose-reply'],
   [['--only', '3:lose-replay'], 'Did you mean 3:lose-reply?'],
 ])('refuses %j before it starts a cluster', async (flags, message) => {
   expect(await own.say(['sweep', ...flags, 'true'])).toMatchObject({
