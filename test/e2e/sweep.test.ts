@@ -158,6 +158,7 @@ test.each([
   [['--engine', 'etcd'], 'does not work with --engine etcd'],
   [['--engine', 'couchdb'], 'replab drill --only lose-reply'],
   [['--engine', 'clickhouse'], '--only lose-reply'],
+  [['--upstream', 'DB_URL'], '--only lose-reply'],
   [['--only', '3:lose-replay'], 'Did you mean 3:lose-reply?'],
 ])('refuses %j before it starts a cluster', async (flags, message) => {
   expect(await own.say(['sweep', ...flags, 'true'])).toMatchObject({

@@ -170,6 +170,10 @@ export const drillCommand = defineCommand({
     // An option on the command line overrides the other one in replab.yaml.
     const isTyped = (name: string): boolean => (context.typed?.options[name]?.length ?? 0) > 0;
     const selections = isTyped('only') ? options.only : dropSweepTraps(options);
+    if (selections.length < options.only.length)
+      context.warn(
+        'Without `count`, the `only: lose-reply` of the options file is for a sweep. For the scenario, add `--only lose-reply`.',
+      );
     if (
       options.all &&
       selections.some(({ scenario }) => scenario !== null) &&

@@ -17,6 +17,7 @@ import { exactDuration } from '../../../lib/duration.ts';
 import { QueryHolder } from './hold-queries.ts';
 import type { QuerySamples } from './hold-targets.ts';
 import { chooseReplyTarget, joinSamples, listReplyTargets, type ReplyTarget } from './reply-targets.ts';
+import { hasFailed, type ProbeRun } from './recovery.ts';
 import type { ScenarioCourse } from './result.ts';
 import { ScenarioStop, type Miscount } from './verdicts.ts';
 import { WriteCounter, type CounterParts } from './write-counter.ts';
@@ -26,6 +27,8 @@ type Way = (typeof ways)[number];
 
 /** How often in a row the proxy may wait in vain for a usual query. */
 const maxMisses = 3;
+/** A client may reconnect first, and retry afterwards. Its write shows most clearly before the next probe begins. */
+const lateRetryMs = 1000;
 const noSamples: QuerySamples = { idle: [], probes: [[]] };
 
 export class ReplyLoser {
@@ -62,15 +65,19 @@ export class ReplyLoser {
       const miss = await this.#loseAllBy(way, countProbeQueries(targets));
       if (miss !== null || this.miscount !== null) return miss;
     }
-    return null;
+    return this.#counter?.doubt ?? null;
   }
 
   /** `queries`: how many a probe has caused before the first loss. */
   async #loseAllBy(way: Way, queries: number): Promise<ScenarioStop | null> {
     const tried: ReplyTarget[] = [];
+    const lostBefore = this.steps.length;
     for (let misses = 0; misses < maxMisses;) {
       const target = chooseReplyTarget(listReplyTargets(this.#samples), tried);
-      if (target === undefined) return countProbeQueries(tried) < queries ? missQuery(way) : null;
+      if (target === undefined) {
+        const isComplete = countProbeQueries(tried) >= queries && this.steps.length > lostBefore;
+        return isComplete ? null : missQuery(way);
+      }
 
       await this.#counter?.restart();
       const isLost = await this.#loseReply(target, way, tried.length + 1);
@@ -82,6 +89,10 @@ export class ReplyLoser {
       misses = 0;
       tried.push(target);
       if (!isLost) continue;
+
+      if (this.#counter !== null) await this.#parts.prober.wait(lateRetryMs);
+      // The trial reports the crash. A `--count` that asks the server would fail first, and hide it.
+      if ((await this.#parts.server.findCrash()) !== null) return missQuery(way);
       if (await this.#hasMiscount()) return null;
 
       if (!(await this.#awaitRecovery()))
@@ -109,7 +120,7 @@ export class ReplyLoser {
     if (isLost) {
       this.steps.push(step);
       this.#lastLoss = `the reply to query ${number} was lost by ${way}`;
-      if (way === 'silence') await this.#awaitTimeout(hasEnded);
+      if (way === 'silence') await this.#awaitTimeout(probe);
     }
 
     // Any new rule of the gate resets the connection that has lost its reply.
@@ -118,16 +129,22 @@ export class ReplyLoser {
     return isLost;
   }
 
-  /** A client without a timeout cannot retry after one, so it passes here. Its hang is the subject of `vanish`. */
-  async #awaitTimeout(hasProbeEnded: () => boolean): Promise<void> {
-    const { prober, database } = this.#parts;
+  /**
+   * Waits until the client closes the connection, or the probe fails. A probe that passes says nothing: that of a worker finds
+   * its row at once. A client without a timeout cannot retry after one, so it passes here. Its hang is the subject of `vanish`.
+   */
+  async #awaitTimeout(probe: ProbeRun): Promise<void> {
+    const { prober, server, database } = this.#parts;
     const { waitMs } = this.#holder;
-    const hasGivenUp = async (): Promise<boolean> =>
-      hasProbeEnded() || (await database.viewGate()).waiting.length === 0;
-    if (!(await prober.until(hasGivenUp, waitMs)))
-      this.caveats.add(
-        `the server still waited for a reply after ${exactDuration(waitMs)} of silence, so a retry after a longer timeout is untested`,
-      );
+    const hasClosed = async (): Promise<boolean> => (await database.viewGate()).waiting.length === 0;
+    await prober.until(() => hasFailed(probe) || server.exit !== null || hasClosed(), waitMs);
+    if (await hasClosed()) return;
+
+    this.caveats.add(
+      hasFailed(probe)
+        ? 'a probe failed while the silent connection was still open; if a deadline of the request came before the timeout of the client, that retry is untested'
+        : `the server still waited for a reply after ${exactDuration(waitMs)} of silence, so a retry after a longer timeout is untested`,
+    );
   }
 
   /** A probe that passes is not enough, because a server may go on without its second store. */

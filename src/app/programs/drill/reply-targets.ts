@@ -4,6 +4,9 @@
  *     without a probe   p
  *     three probes      a x a    a p y a    a z a p
  *     targets           the first a, the first of another kind (x, y or z), the second a, the first p
+ *
+ * Unlike `hold-targets.ts`, this keeps the order of the probe, and tells its queries from the others: a drill passes only if
+ * each of them has lost its reply.
  */
 import type { KindTarget, OtherTarget, RequestKind } from '../../../model/query-gate.ts';
 import { countUpTo, maxPerLoop, type QuerySamples } from './hold-targets.ts';
@@ -49,6 +52,7 @@ export function listReplyTargets({ idle, probes }: QuerySamples): readonly Reply
 /**
  * The first target that is untried. Concurrent queries change their order between samples, so a target is known by its name.
  * But a tried one that is missing from `targets` has probably got a new kind, and so stands for the first of the unknown ones.
+ * If `a` was tried, and a new session has turned `a b` into `c d`, the choice is `d`.
  */
 export function chooseReplyTarget(
   targets: readonly ReplyTarget[],

@@ -191,10 +191,12 @@ export class ScenarioFault implements ScenarioActor {
     // Some drivers ask the nodes only after an error. At the old leader alone, only a probe that hides errors can still pass.
     const passed = prober.probes.filter((run) => run.fromMs >= fromMs && run.exit === 0);
     const probeAgain = (): Promise<ProbeRun> => prober.single(findLongestMs(passed) + prober.patienceMs);
-    if ((await database.cutClients('reset', probeAgain, database.followers)).exit === 0) return;
-    if (!this.#use!.followers) throw new ScenarioStop('does-not-apply', unmetNeeds.address);
+    const repeated = await database.cutClients('reset', probeAgain, database.followers);
+    if (repeated.exit === 0) return;
+    if (hasFailed(repeated) && !this.#use!.followers)
+      throw new ScenarioStop('does-not-apply', unmetNeeds.address);
 
-    // The probe may have failed only at a read.
+    // The probe may have failed only at a read, or it still waits.
     throw new ScenarioStop(
       'not-decided',
       'a probe passed while the address led to the old leader; either the server finds the leader itself, or the probe hides a read-only error',

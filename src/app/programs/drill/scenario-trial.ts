@@ -129,7 +129,8 @@ export class ScenarioTrial {
    */
   async #passesAtOldLeader(): Promise<boolean> {
     const { cluster, prober, mayStayUp, progress } = this.#parts;
-    if (cluster === null || mayStayUp) return false;
+    // A server that knows only the cluster address depends on no node. Its probe might pass just because a lock has expired.
+    if (cluster === null || mayStayUp || !this.#use!.nodes) return false;
     progress('checking the probe at the old leader');
     if (!(await cluster.restoreLeader())) return false;
     const fromMs = prober.nowMs;

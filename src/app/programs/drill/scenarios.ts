@@ -45,7 +45,7 @@ export interface DrillScenario {
   readonly testsRefusal?: true;
   /** It runs only with `--only` or `--all`, because it must not fail a drill that has passed with an earlier release. */
   readonly isOptIn?: true;
-  /** Not even `--all` runs it, because it needs `--count` or `--verify` to pass. Only `--only` does. */
+  /** Only `--only` runs it. `--all` does not, because it must not fail a drill that has passed with that option in an earlier release. */
   readonly isOnRequest?: true;
   /** It counts the requests or writes of the program, so replab makes none of its own during the fault. */
   readonly countsTraffic?: true;

@@ -28,10 +28,14 @@ const steadyFix =
 
 /** Its methods throw ScenarioStop if the number cannot judge the server. */
 export class WriteCounter {
+  /** Set if a duplicate was one of two explanations for the number. */
+  doubt: ScenarioStop | null = null;
   readonly #parts: CounterParts;
   #perProbe = 0;
   /** The number, the count of probes and the time at the last `restart`. */
   #start = { value: 0, probes: 0, atMs: 0 };
+  /** The failed probes at the first check after `restart`, which are those that the lost reply has hit. */
+  #failedAtLoss: number | undefined;
 
   constructor(parts: CounterParts) {
     this.#parts = parts;
@@ -61,6 +65,7 @@ export class WriteCounter {
   /** Forgets the probes so far. Each of them that has failed would leave room for one duplicate. */
   async restart(): Promise<void> {
     const { prober } = this.#parts;
+    this.#failedAtLoss = undefined;
     this.#start = { value: await this.#read(), probes: prober.probes.length, atMs: prober.nowMs };
   }
 
@@ -76,7 +81,18 @@ export class WriteCounter {
     };
     // The server may have queued the write until it has a connection again.
     if (lacksWrite() && !(await prober.until(hasArrived, withinMs, pauseMs))) return growth;
-    if (growth.added / growth.perProbe <= growth.probes) return null;
+
+    const writes = growth.added / growth.perProbe;
+    this.#failedAtLoss ??= growth.probes - growth.passed;
+    if (writes <= growth.passed + this.#failedAtLoss) return null;
+    if (writes <= growth.probes) {
+      this.doubt ??= new ScenarioStop(
+        'not-decided',
+        'after a lost reply, either a retry wrote twice, or a later probe wrote although it failed',
+        { fix: 'store $REPLAB_PROBE_ID, and look for duplicates with --verify instead of --count' },
+      );
+      return null;
+    }
 
     // Another writer would look like a duplicate. It would also show in an equally long time without probes.
     this.#parts.progress('checking that only probes change the number of --count');

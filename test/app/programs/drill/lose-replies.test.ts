@@ -16,6 +16,10 @@ interface Setting extends StageOptions {
   /** The kinds of the queries of the next probe. Those with `insert` add a row. */
   readonly queries?: (errors: number, stage: Stage) => readonly string[];
   readonly timeoutMs?: number;
+  /** The probe passes as soon as the row is there. */
+  readonly isWorker?: boolean;
+  /** After a lost reply to an insert, probes fail for so long, before they write. */
+  readonly reconnectMs?: number;
   /** The output of `--count`; null without that option. */
   readonly print?: ((rows: number) => string) | null;
   readonly verify?: (table: Table) => number;
@@ -34,7 +38,9 @@ function judge({ onError = () => 1, queries = () => ['select', 'insert'], ...set
   const { timeoutMs = 1000, print = String, verify } = setting;
   const table = { rows: 70 };
   const lost: string[] = [];
+  let reconnectedMs = 0;
   const probe = async (stage: Stage) => {
+    if (nowMs() < reconnectedMs) return elapse(100).then(() => 1);
     // The gate sees only `queries`.
     const commit = async () => !stage.cluster.isCut && (stage.cluster.position.index += 1) > 0;
     if ((await request({ ...stage, cluster: { commit } })) !== 0) return 1;
@@ -42,7 +48,12 @@ function judge({ onError = () => 1, queries = () => ['select', 'insert'], ...set
     for (const query of queries(lost.length, stage)) {
       if (query.includes('insert')) table.rows += 1;
       if (!stage.cluster.gate.holdsBack(query)) continue;
+      if (setting.isWorker && query === 'insert') {
+        void awaitFailure(stage, timeoutMs).then((failure) => onError(table, failure, query));
+        break;
+      }
       const failure = await awaitFailure(stage, timeoutMs);
+      if (query === 'insert') reconnectedMs = nowMs() + (setting.reconnectMs ?? 0);
       lost.push(`${query} ${failure}`);
       exit = onError(table, failure, query);
       break;
@@ -120,8 +131,13 @@ describe('--count fails', () => {
     ],
     [
       'a retry after the end of the probe',
-      { onError: repeats(['timeout'], 200) },
+      { onError: repeats(['timeout'], 1200) },
       expect.stringMatching(/^wrong count: 8 probes added 9, not 8, after .* query 2 .* silence$/),
+    ],
+    [
+      'a retry of a worker whose probe has passed',
+      { onError: repeats(['timeout']), isWorker: true },
+      twice('silence'),
     ],
     [
       'a retry of a number that falls',
@@ -183,6 +199,11 @@ describe('it is not decided', () => {
       'if the server stops its queries',
       { queries: (errors) => (errors < 1 ? ['select'] : []), print: null, verify: () => 0 },
       'so later queries are untested',
+    ],
+    [
+      'if a failed probe could explain a late duplicate',
+      { onError: repeats(['reset'], 1500), reconnectMs: 1500 },
+      'either a retry wrote twice',
     ],
     ['without a query', { queries: () => [], print: null }, 'no query during most probes'],
     ['if the number never changes', { print: () => '3' }, 'changed the number of --count by 0, 0, 0'],

@@ -323,10 +323,11 @@ describe('a new server', () => {
     expect(await judge(options)).toMatchObject({ starts });
   });
 
+  const usesNodes = { address: false, followers: false, nodes: true, connections: 1 };
   const needsN1: Probe = (stage) => (stage.cluster.writer === 'n2' ? 1 : request(stage));
 
   test('that passes only at the old leader has never recovered', async () => {
-    expect(await judge({ probe: needsN1 })).toMatchObject({
+    expect(await judge({ probe: needsN1, cluster: { use: usesNodes } })).toMatchObject({
       summary: expect.stringMatching(/^never recovered: the server never gets past n1;/),
       stuckAt: 'n1',
     });
@@ -335,10 +336,20 @@ describe('a new server', () => {
   test.for<[string, TrialOptions]>([
     [
       'also at the old leader',
-      { probe: (stage) => (stage.cluster.position.epoch === '2@n2' ? 1 : request(stage)) },
+      {
+        probe: (stage) => (stage.cluster.position.epoch === '2@n2' ? 1 : request(stage)),
+        cluster: { use: usesNodes },
+      },
     ],
-    ['while the old leader cannot return', { probe: needsN1, cluster: { restoreLeader: async () => false } }],
-    ['on a cluster that has to stay as it is', { probe: needsN1, mayStayUp: true }],
+    ['until a lock expires, in a server that knows no node', { probe: needsN1 }],
+    [
+      'while the old leader cannot return',
+      { probe: needsN1, cluster: { use: usesNodes, restoreLeader: async () => false } },
+    ],
+    [
+      'on a cluster that has to stay as it is',
+      { probe: needsN1, cluster: { use: usesNodes }, mayStayUp: true },
+    ],
   ])('that fails %s is a sign of lasting damage', async ([, options]) => {
     const { ended } = await judge(options);
     expect(ended).toBeInstanceOf(PossibleDamage);
