@@ -31,7 +31,7 @@ import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';
 import type { InitReport } from './make-baseline.ts';
-import { addLag, refuseLaggingLeader, startLag } from './start-lag.ts';
+import { addLag, checkLaggingNode, startLag } from './start-lag.ts';
 import { chooseProgram } from './choose-program.ts';
 
 /**
@@ -109,7 +109,7 @@ export async function startCluster(
   try {
     const serverChange = await describeServerChange(kind.engine, kept, installation);
     const set = await withSettings(context, launched, given);
-    if (options.lag !== null) refuseLaggingLeader(options.lag, set);
+    checkLaggingNode(context, launched.spec, set, options.lag !== null);
     const snapshot = (await baseline?.make(name)) ?? set;
     const verified = await readVerifiedLinks(launched.client, launched.event);
     const lagged = await startLag(context, launched.client, kind, launched.spec);

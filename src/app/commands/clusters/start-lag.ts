@@ -52,15 +52,24 @@ export function addLag(spec: ClusterSpec, { node, delayMs }: GivenLag): ClusterS
   return { ...spec, lagMs: delayMs, lagNode: node ?? undefined };
 }
 
-/** A leader does not lag, so a test would pass without any lag. Only the running cluster shows who leads. */
-export function refuseLaggingLeader({ node, delayMs }: GivenLag, { health }: Snapshot): void {
-  if (node === null || delayMs === 0) return;
+/**
+ * A leader does not lag, so a test would pass without any lag. Only the running cluster shows who leads. `isGiven` is false
+ * for a `--lag` that kept data remember, which gets only a warning.
+ */
+export function checkLaggingNode(
+  { announce }: Context,
+  spec: ClusterSpec,
+  { health }: Snapshot,
+  isGiven: boolean,
+): void {
+  const { lagNode: node, lagMs } = spec;
+  if (node === undefined || lagMs === 0) return;
   // A node that leads only some shards lags in the others.
   if (!health.shards.every(({ roles }) => roles['leader']?.includes(node))) return;
-  throw usageError(
-    'up',
-    `--lag ${node}: ${node} is the leader, and a leader does not lag. Name a follower, or give only the duration for all followers.`,
-  );
+
+  const message = `--lag ${node}: ${node} is the leader, and a leader does not lag. Name a follower, or give only the duration for all followers.`;
+  if (isGiven) throw usageError('up', message);
+  announce(`warning: The kept data have ${message}`);
 }
 
 /** Returns a snapshot with the lag; null if none is asked for. */

@@ -65,6 +65,12 @@ export class ReplyLoser {
       const miss = await this.#loseAllBy(way, countProbeQueries(targets));
       if (miss !== null || this.miscount !== null) return miss;
     }
+    return null;
+  }
+
+  /** Call this after the trial's own probes, which have given a late retry some more seconds. Returns as `loseEachReply` does. */
+  async checkCountAgain(): Promise<ScenarioStop | null> {
+    if (this.miscount === null) await this.#hasMiscount();
     return this.#counter?.doubt ?? null;
   }
 
@@ -105,6 +111,7 @@ export class ReplyLoser {
       this.#samples = await this.#takeSamples();
       // The server may have answered the probe first, and retried afterwards.
       if (await this.#hasMiscount()) return null;
+      if (this.#counter?.needsRepeat === true) tried.pop();
     }
     return missQuery(way);
   }
@@ -170,6 +177,6 @@ function countProbeQueries(targets: readonly ReplyTarget[]): number {
 
 function missQuery(way: Way): ScenarioStop {
   return new ScenarioStop('not-decided', `the proxy could not lose the reply to each query by ${way}`, {
-    fix: 'choose a probe that causes the same queries each time, and let the server wait for their replies',
+    fix: 'choose a probe that causes the same queries each time, let the server wait for their replies, and turn off its pollers',
   });
 }

@@ -70,10 +70,10 @@ export class ScenarioFault implements ScenarioActor {
   miss: ScenarioStop | null = null;
   lostWrites: LostWrites | undefined;
   lostReplies: number | undefined;
-  miscount: Miscount | null = null;
   readonly #parts: FaultParts;
   readonly #checks: ProbeChecks;
   #use: DatabaseUse | undefined;
+  #loser: ReplyLoser | undefined;
   #holder: QueryHolder | undefined;
 
   constructor(parts: FaultParts, checks: ProbeChecks) {
@@ -238,8 +238,8 @@ export class ScenarioFault implements ScenarioActor {
   /** Loses the reply to each query of a probe, and checks `--count` around each loss. */
   async loseReplies(): Promise<void> {
     const loser = new ReplyLoser(this.#parts);
+    this.#loser = loser;
     this.miss = await loser.loseEachReply();
-    this.miscount = loser.miscount;
     this.lostReplies = loser.steps.length;
     for (const caveat of loser.caveats) this.caveats.add(caveat);
 
@@ -247,6 +247,13 @@ export class ScenarioFault implements ScenarioActor {
     this.database.onStep('the proxy passes all replies');
     this.steps.unshift(...loser.steps);
     this.beganMs = this.steps[0]!.atMs;
+  }
+
+  /** Call this after the recovery. Null unless the number of `--count` is wrong after a lost reply. */
+  async findMiscount(): Promise<Miscount | null> {
+    if (this.#loser === undefined) return null;
+    this.miss ??= await this.#loser.checkCountAgain();
+    return this.#loser.miscount;
   }
 
   /** Counts the unanswered requests that are only heartbeats of the server's driver, and so wait without harm. */

@@ -211,7 +211,7 @@ export class ScenarioTrial {
     // A server that has crashed is quiet too.
     const crash = await this.#findCrash();
     if (crash !== null) return describeServerOutcome(crash, facts);
-    const { miscount } = this.#fault;
+    const miscount = await this.#fault.findMiscount();
     if (miscount !== null) return describeServerOutcome({ verdict: 'wrong-count', miscount }, facts);
     const rejection = await this.#verify('after the recovery');
     if (rejection !== null) return describeServerOutcome(rejection, facts);
@@ -368,7 +368,7 @@ function requireDataCheck({ isCounted, isVerified }: ScenarioFacts): void {
       'not-decided',
       'the server recovered, but nothing has checked whether it wrote twice',
       {
-        fix: "give --count 'COMMAND', which prints a number that each probe raises, such as a count of rows; or check the data with --verify",
+        fix: "give --count 'COMMAND', which prints a number that each probe raises, such as a count of rows; or give --verify on the command line",
       },
     );
 }

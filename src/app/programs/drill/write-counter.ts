@@ -30,12 +30,16 @@ const steadyFix =
 export class WriteCounter {
   /** Set if a duplicate was one of two explanations for the number. */
   doubt: ScenarioStop | null = null;
+  /** Since the last `restart`, the number has grown too much, but perhaps by the late first write of an earlier probe. */
+  needsRepeat = false;
   readonly #parts: CounterParts;
   #perProbe = 0;
   /** The number, the count of probes and the time at the last `restart`. */
   #start = { value: 0, probes: 0, atMs: 0 };
   /** The failed probes at the first check after `restart`, which are those that the lost reply has hit. */
   #failedAtLoss: number | undefined;
+  /** The failed probes that have not written, before the last `restart` and since. A server may finish their work later. */
+  #unwritten = { earlier: 0, recent: 0 };
 
   constructor(parts: CounterParts) {
     this.#parts = parts;
@@ -65,6 +69,9 @@ export class WriteCounter {
   /** Forgets the probes so far. Each of them that has failed would leave room for one duplicate. */
   async restart(): Promise<void> {
     const { prober } = this.#parts;
+    const earlier = this.needsRepeat ? 0 : this.#unwritten.earlier + this.#unwritten.recent;
+    this.#unwritten = { earlier, recent: 0 };
+    this.needsRepeat = false;
     this.#failedAtLoss = undefined;
     this.#start = { value: await this.#read(), probes: prober.probes.length, atMs: prober.nowMs };
   }
@@ -84,11 +91,15 @@ export class WriteCounter {
 
     const writes = growth.added / growth.perProbe;
     this.#failedAtLoss ??= growth.probes - growth.passed;
+    this.#unwritten.recent = Math.max(0, growth.probes - writes);
     if (writes <= growth.passed + this.#failedAtLoss) return null;
-    if (writes <= growth.probes) {
+
+    // Another failed probe can explain the surplus. If it is an earlier one, a repeat of the loss shows a real duplicate again.
+    if (writes <= growth.probes + this.#unwritten.earlier) {
+      this.needsRepeat ||= writes > growth.probes;
       this.doubt ??= new ScenarioStop(
         'not-decided',
-        'after a lost reply, either a retry wrote twice, or a later probe wrote although it failed',
+        'after a lost reply, either a retry wrote twice, or another probe wrote although it failed',
         { fix: 'store $REPLAB_PROBE_ID, and look for duplicates with --verify instead of --count' },
       );
       return null;
@@ -99,7 +110,7 @@ export class WriteCounter {
     await prober.wait(Math.max(minQuietMs, prober.nowMs - this.#start.atMs));
     if ((await this.#measure()).added !== growth.added)
       throw new ScenarioStop('not-decided', 'the number of --count also changes without a probe', {
-        fix: steadyFix,
+        fix: `if a late retry does that, shorten its backoff; or else ${steadyFix}`,
       });
     return growth;
   }

@@ -140,6 +140,11 @@ describe('--count fails', () => {
       twice('silence'),
     ],
     [
+      'a retry that comes only during the probes after the last loss',
+      { onError: repeats(['timeout'], 3000), queries: () => ['insert'] },
+      expect.stringMatching(/^wrong count: .* query 1 .* silence$/),
+    ],
+    [
       'a retry of a number that falls',
       { onError: repeats(['reset']), print: (rows) => String(-5 * rows) },
       expect.stringContaining('1 probe added -10, not -5,'),
@@ -204,6 +209,11 @@ describe('it is not decided', () => {
       'if a failed probe could explain a late duplicate',
       { onError: repeats(['reset'], 1500), reconnectMs: 1500 },
       'either a retry wrote twice',
+    ],
+    [
+      'if the server finishes a failed request during the next loss',
+      { onError: (table, _, query) => (query === 'select' && after(2000, () => (table.rows += 1)), 1) },
+      'or another probe wrote',
     ],
     ['without a query', { queries: () => [], print: null }, 'no query during most probes'],
     ['if the number never changes', { print: () => '3' }, 'changed the number of --count by 0, 0, 0'],
