@@ -42,7 +42,7 @@ export function parseEngineWord(given: string): string {
     )
   )
     throw new UsageError(
-      `${notOneOf(engineWords).message}. replab does not run ${product}, but \`replab drill --upstream HOST:PORT\` breaks the connections to a server that you run, and with \`--only lose-reply\` finds retries that write twice`,
+      `${notOneOf(engineWords).message}. replab does not run ${product}, but \`replab drill --upstream URL\` breaks the connections to a server that you run, and with \`--only lose-reply\` finds retries that write twice`,
     );
   if (!engineWords.includes(product)) {
     const meant = findEngineByAlias(product) ?? (version === null ? null : closestWord(product, engineWords));

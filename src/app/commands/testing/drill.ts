@@ -133,14 +133,14 @@ export const drillCommand = defineCommand({
     },
     { run: 'replab drill', does: 'take the server and the probe from replab.yaml: see `replab init`' },
     {
+      run: `replab drill --only lose-reply --count 'psql -Atc "select count(*) from orders"'`,
+      does: 'lose the reply to each query, and check that no retry writes twice',
+    },
+    {
       run: 'replab drill --upstream 127.0.0.1:1433 --env DB_PORT=port',
       does: 'break the connections to a database that you run yourself',
     },
     { run: 'replab drill --only crash,vanish --jobs 2', does: 'try two scenarios, in parallel' },
-    {
-      run: `replab drill --only lose-reply --count 'psql -Atc "select count(*) from orders"'`,
-      does: 'lose the reply to each query, and check that no retry writes twice',
-    },
     {
       run: 'replab drill --only stale-dns --leave-up',
       does: 'repeat one scenario, and keep the cluster if it fails',

@@ -52,7 +52,8 @@ interface DrillEnd {
 }
 
 const upstreamLimits =
-  "Only connections were broken; the database never failed over. So a read-only old leader, lost writes, replicas, the errors of a shutdown, a second failure and the driver's discovery of a new leader are untested. replab also cannot see whether the probe writes.";
+  "Only connections were broken; the database never failed over. So a read-only old leader, lost writes, replicas, the errors of a shutdown, a second failure and the driver's discovery of a new leader are untested.";
+const writeLimit = 'replab also cannot see whether the probe writes.';
 const retryLimit = 'To find a retry that writes twice, run `--only lose-reply` with --count.';
 
 /** `host.command` is the probe, and `options.serve` the command that starts the server. */
@@ -130,11 +131,12 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
 /** On a cluster, a user who has chosen the scenarios needs no reminder of the others. */
 function listLimits(
   { upstream }: DrillHost,
-  { only }: DrillOptions,
+  { only, count }: DrillOptions,
   scenarios: readonly ScenarioName[],
 ): readonly string[] {
   const ofRetries = scenarios.includes('lose-reply') ? [] : [retryLimit];
-  if (upstream !== undefined) return [upstreamLimits, ...ofRetries];
+  const seesWrites = count !== null && scenarios.includes('lose-reply');
+  if (upstream !== undefined) return [upstreamLimits, ...(seesWrites ? [] : [writeLimit]), ...ofRetries];
   return only.length === 0 ? ofRetries : [];
 }
 

@@ -276,7 +276,7 @@ export class ScenarioTrial {
       fix:
         run.exit === null
           ? 'give it more time with --timeout'
-          : 'correct the command, which has to exit with 0 while your rule holds',
+          : 'remove wrong data that an earlier run has left, or correct the command, which has to exit with 0 while your rule holds',
     });
   }
 

@@ -129,7 +129,9 @@ export class WriteCounter {
     if (run.exit === 0 && numbers.length === 1) return Number(numbers[0]);
 
     const problem =
-      run.exit === 0 ? `printed ${count(numbers.length, 'line')} with only a whole number` : describeEnd(run);
+      run.exit === 0
+        ? `printed ${numbers.length === 0 ? 'no line that is' : 'several lines that are'} only a whole number`
+        : describeEnd(run);
     throw new ScenarioStop('not-decided', `--count ${problem}`, {
       errors: listLastLines(run.output),
       fix:

@@ -222,8 +222,8 @@ describe('it is not decided', () => {
       { print: (rows) => String(rows ** 2) },
       '3 probes changed the number',
     ],
-    ['without a number', { print: () => 'many' }, '--count printed 0 lines with only a whole number'],
-    ['with two numbers', { print: (rows) => `1\n${rows}` }, '--count printed 2 lines'],
+    ['without a number', { print: () => 'many' }, '--count printed no line that is only a whole number'],
+    ['with two numbers', { print: (rows) => `1\n${rows}` }, '--count printed several lines'],
   ])('%s', async ([, setting, reason]) => {
     expect(await judge(setting)).toMatchObject({
       verdict: 'not-decided',
