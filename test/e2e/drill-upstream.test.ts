@@ -142,6 +142,7 @@ test.for([
   ['--upstream 127.0.0.1:1 --sync 1', 'does not work with --sync'],
   ['--upstream 127.0.0.1:1 --check lost-writes', 'The check lost-writes needs a cluster'],
   ['--upstream 127.0.0.1:1 --env A=n2', 'only a cluster of replab has'],
+  ['--only crash,redis:vansh', 'Did you mean crash,redis:vanish?'],
   ['--engine mssql', 'replab does not run mssql, but `replab drill --upstream'],
 ])('%s is refused', async ([flags, reason]) => {
   const { exit, stderr } = await own.say(['drill', ...flags!.split(' '), '--serve', 'false', '--', 'false']);

@@ -56,7 +56,7 @@ export function wordFrom(words: Extract<Completes, { kind: 'words' }>['words']):
   return { kind: 'words', separators: '', words };
 }
 
-export function fixed(...words: readonly string[]): Completes {
+export function fixed(...words: readonly string[]): Extract<Completes, { kind: 'words' }> {
   return { kind: 'words', separators: '', words: () => words.map((word) => ({ word })), fixed: words };
 }
 

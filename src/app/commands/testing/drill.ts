@@ -1,5 +1,6 @@
 import { engineNames, nameDefaultMode } from '../../../engines/engines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { closestWord } from '../../../lib/closest-word.ts';
 import type { DrillOptions, ScenarioSelection } from '../../programs/drill/options.ts';
 import {
   defaultWithinMs,
@@ -12,10 +13,10 @@ import {
   flag,
   lasting,
   parsedOption,
-  parseWordOf,
   repeated,
   span,
   text,
+  UsageError,
   verbatim,
   withCompletion,
 } from '../params.ts';
@@ -47,9 +48,9 @@ const onlyOption: Option<readonly ScenarioSelection[]> = {
   placeholder: 'SCENARIO',
   summary: `try only these: ${scenarioNames.join(', ')}; redis:crash names a store`,
   fallback: null,
-  completes: fixed(...scenarioNames, ...secondStoreWords),
+  completes: { ...fixed(...scenarioNames, ...secondStoreWords), separators: ',' },
   repeats: true,
-  parse: (given) => given?.split(',').map((word) => parseSelection(word.trim())) ?? [],
+  parse: (given) => given?.split(',').map((item) => parseSelection(item.trim(), given)) ?? [],
 };
 
 export const drillCommand = defineCommand({
@@ -239,9 +240,17 @@ function chooseScenarios(
   return [...chosen, ...added.map((scenario) => ({ store: null, scenario }))];
 }
 
-function parseSelection(given: string): ScenarioSelection {
-  const { store, rest } = splitStore(given);
-  return { store, scenario: store !== null && rest === '' ? null : parseWordOf(...scenarioNames)(rest) };
+/** `list` is the whole value of `--only`, so that a suggestion keeps its other items. */
+function parseSelection(item: string, list: string): ScenarioSelection {
+  const { store, rest } = splitStore(item);
+  const scenario = scenarioNames.find((name) => name === rest) ?? null;
+  if (scenario !== null || (store !== null && rest === '')) return { store, scenario };
+
+  const expected = `one or more of ${scenarioNames.join(', ')}`;
+  const closest = closestWord(rest, scenarioNames);
+  if (closest === null) throw new UsageError(expected);
+  const meant = list.split(',').map((one) => (one.trim() === item ? item.replace(rest, closest) : one));
+  throw new UsageError(expected, [], meant.join(','));
 }
 
 function shapeCluster<T extends StartValues>(options: T): T {

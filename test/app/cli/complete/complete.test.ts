@@ -80,6 +80,7 @@ describe('words', () => {
     ],
     [['run', '--engine', 'e'], ['etcd']],
     [['sweep', '--engine', 'e'], []],
+    [['drill', '--only', 'crash,van'], ['crash,vanish']],
     [['sweep', '--engine', 'p'], ['postgres']],
     [['kill', 'n2,@mi'], ['n2,@minority']],
     [
