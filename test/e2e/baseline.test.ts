@@ -88,6 +88,18 @@ describe('the baseline', () => {
     }
   });
 
+  test('a kept --lag that has no effect gets a warning', async () => {
+    const { ok, run } = await cluster('--lag', 'n2:1ms');
+    for (const [lines, warning] of [
+      [['promote n2', 'down --keep'], 'n2 is the leader'],
+      [['promote n1', 'node rm n2', 'down --keep'], 'n2 has left the cluster'],
+    ] as const) {
+      for (const line of lines) await ok(...line.split(' '));
+      const { exit, stderr } = await run(['up', '--json']);
+      expect([exit, stderr]).toEqual([0, expect.stringContaining(warning)]);
+    }
+  });
+
   test('a start that fails leaves no cluster', { tags: 'commit' }, async () => {
     const { run, json } = shell();
     for (const [flag, value, cause] of [

@@ -57,7 +57,7 @@ export function addLag(spec: ClusterSpec, { node, delayMs }: GivenLag): ClusterS
  * for a `--lag` that kept data remember, which gets only a warning.
  */
 export function checkLaggingNode(
-  { announce }: Context,
+  { warn }: Context,
   spec: ClusterSpec,
   { health }: Snapshot,
   isGiven: boolean,
@@ -69,12 +69,12 @@ export function checkLaggingNode(
 
   const message = `--lag ${node}: ${node} is the leader, and a leader does not lag. Name a follower, or give only the duration for all followers.`;
   if (isGiven) throw usageError('up', message);
-  announce(`warning: The kept data have ${message}`);
+  warn(`The kept data have ${message}`);
 }
 
 /** Returns a snapshot with the lag; null if none is asked for. */
 export async function startLag(
-  { signal, progress, announce }: Context,
+  { signal, progress, announce, warn }: Context,
   client: ControlClient,
   { descriptor }: ClusterKind,
   { lagMs: delayMs = 0, lagNode, nodes }: ClusterSpec,
@@ -82,7 +82,7 @@ export async function startLag(
   if (delayMs === 0) return null;
   // Kept data remember their `--lag`, also after `node rm`.
   if (lagNode !== undefined && !nodes.includes(lagNode)) {
-    announce(`warning: --lag has no effect, because ${lagNode} has left the cluster.`);
+    warn(`--lag has no effect, because ${lagNode} has left the cluster.`);
     return null;
   }
 
