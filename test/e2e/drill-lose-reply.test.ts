@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { DrillReport } from '../../src/app/programs/drill/result.ts';
 import { quoteLiterally } from '../../src/lib/shell-words.ts';
 import { expectSample } from '../house/samples.ts';
 import { atEnd, enterTempDir } from '../support/until.ts';
@@ -74,13 +75,16 @@ test('--count is refused without its scenario', async () => {
 
 test('`only: lose-reply` in replab.yaml selects the scenario only beside `count`, because a sweep has a trap of that name', async () => {
   enterTempDir();
-  const listTasks = async (more: object) => {
-    const file = { upstream: await startPayments(), only: 'lose-reply', ...more };
-    writeFileSync('replab.yaml', JSON.stringify(file));
+  const runWith = async (more: object) => {
     // A probe that makes no connection ends the drill at once.
-    const { runs, notTried } = await drill('sleep 600', '--ready true', 'true');
-    return [...runs.map(({ scenario }) => scenario), ...notTried];
+    const program = { serve: 'sleep 600', ready: 'true', probe: 'true' };
+    const file = { upstream: await startPayments(), only: 'lose-reply', ...program, ...more };
+    writeFileSync('replab.yaml', JSON.stringify(file));
+    const { stdout, stderr } = await own.run(['drill', '--json']);
+    const { runs, notTried } = JSON.parse(stdout) as DrillReport;
+    const tasks = [...runs.map(({ scenario }) => scenario), ...notTried];
+    return { tasks, hasWarning: stderr.includes('add `--only lose-reply`') };
   };
-  expect(await listTasks({})).toEqual(['vanish', 'crash', 'switchover']);
-  expect(await listTasks({ count: 'true' })).toEqual(['lose-reply']);
+  expect(await runWith({})).toEqual({ tasks: ['vanish', 'crash', 'switchover'], hasWarning: true });
+  expect(await runWith({ count: 'true' })).toEqual({ tasks: ['lose-reply'], hasWarning: false });
 });
