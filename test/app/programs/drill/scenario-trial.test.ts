@@ -382,7 +382,7 @@ test.for<[(number | null)[], TrialOptions, object]>([
     {},
     {
       summary: 'not decided: before the fault, --verify ended with exit 3',
-      fix: expect.stringMatching(/^correct/),
+      fix: expect.stringMatching(/correct the command/),
       course: null,
     },
   ],
