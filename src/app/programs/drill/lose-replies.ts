@@ -43,6 +43,8 @@ export class ReplyLoser {
   #samples = noSamples;
   /** Completes "after …" for the newest lost reply. */
   #lastLoss = '';
+  /** The same for each probe that has lost a reply. */
+  readonly #losses = new Map<ProbeRun, string>();
 
   constructor(parts: CounterParts) {
     this.#parts = parts;
@@ -72,6 +74,11 @@ export class ReplyLoser {
   async checkCountAgain(): Promise<ScenarioStop | null> {
     if (this.miscount === null) await this.#hasMiscount();
     return this.#counter?.doubt ?? null;
+  }
+
+  /** Completes "after …" for the first lost reply whose probe has not ended yet. */
+  findHungLoss(): string | undefined {
+    return [...this.#losses].find(([probe]) => probe.exit === null)?.[1];
   }
 
   /** `queries`: how many a probe has caused before the first loss. */
@@ -120,13 +127,14 @@ export class ReplyLoser {
   async #loseReply(target: ReplyTarget, way: Way, number: number): Promise<boolean> {
     const { prober, server, progress } = this.#parts;
     const step = { atMs: prober.nowMs, text: `the reply to query ${number} is lost by ${way}` };
-    progress(step.text);
+    progress(`trying to lose the reply to query ${number} by ${way}`);
     const isLost = await this.#holder.loseReply(target.request);
     const probe = prober.probes.at(-1)!;
     const hasEnded = (): boolean => probe.exit !== null || server.exit !== null;
     if (isLost) {
       this.steps.push(step);
       this.#lastLoss = `the reply to query ${number} was lost by ${way}`;
+      this.#losses.set(probe, this.#lastLoss);
       if (way === 'silence') await this.#awaitTimeout(probe);
     }
 

@@ -35,6 +35,8 @@ export interface ScenarioFacts extends Evidence {
   readonly isCounted: boolean;
   readonly lostWrites: LostWrites | undefined;
   readonly lostReplies: number | undefined;
+  /** Completes "after …" for a lost reply whose probe hangs. */
+  readonly hungLoss?: string | undefined;
   /** The trial's own notes on a recovery. */
   readonly caveats: readonly string[];
 }
@@ -115,7 +117,11 @@ function describeFailure(
     // A query that hangs has reported nothing, so the last error belongs to another one.
     ...(facts.waiting.length > 0 && !isReadOnlyError(facts.error ?? '') && { errors: [] }),
     fix: adviseOnFailure(facts, true),
-    notes: [...describeWaits(facts), ...suggestWithin(facts)],
+    notes: [
+      ...(facts.hungLoss === undefined ? [] : [`a request never ended after ${facts.hungLoss}`]),
+      ...describeWaits(facts),
+      ...suggestWithin(facts),
+    ],
   });
   switch (outcome.verdict) {
     case 'crashed':

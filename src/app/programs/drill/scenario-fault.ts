@@ -256,6 +256,16 @@ export class ScenarioFault implements ScenarioActor {
     return this.#loser.miscount;
   }
 
+  /** The wrong count that has ended `lose-reply` early, if any. */
+  get miscount(): Miscount | null {
+    return this.#loser?.miscount ?? null;
+  }
+
+  /** See `ReplyLoser.findHungLoss`. */
+  get hungLoss(): string | undefined {
+    return this.#loser?.findHungLoss();
+  }
+
   /** Counts the unanswered requests that are only heartbeats of the server's driver, and so wait without harm. */
   countHeartbeats(waiting: readonly WaitingRequest[]): number {
     return waiting.filter((request) => this.#holder?.isHeartbeat(request) === true).length;

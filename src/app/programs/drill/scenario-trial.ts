@@ -159,10 +159,12 @@ export class ScenarioTrial {
     if (server.restarter !== null) server.restarter.isOn = true;
     const backMs = await fault.inject(this.#use!);
     const backBytes = server.output.size;
+    const { miscount } = fault;
     const [position, atReturn, outcome] = await Promise.all([
       database.readPosition(),
       database.countConnections(),
-      this.#awaitOutcome(backMs),
+      // A hang would hide the wrong count, and so would an accepted result for that hang.
+      miscount === null ? this.#awaitOutcome(backMs) : ({ verdict: 'wrong-count', miscount } as const),
     ]);
     if (server.restarter !== null) server.restarter.isOn = false;
     if (outcome.verdict === 'crashed')
@@ -192,6 +194,7 @@ export class ScenarioTrial {
       isCounted: this.#parts.count !== null,
       lostWrites: fault.lostWrites,
       lostReplies: fault.lostReplies,
+      hungLoss: fault.hungLoss,
       caveats: [...fault.caveats, ...(this.#usage?.caveats ?? [])],
       error,
       output,

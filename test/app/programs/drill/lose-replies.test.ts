@@ -18,6 +18,8 @@ interface Setting extends StageOptions {
   readonly timeoutMs?: number;
   /** The probe passes as soon as the row is there. */
   readonly isWorker?: boolean;
+  /** The probe whose insert has timed out never ends. */
+  readonly hangs?: boolean;
   /** After a lost reply to an insert, probes fail for so long, before they write. */
   readonly reconnectMs?: number;
   /** The output of `--count`; null without that option. */
@@ -56,6 +58,7 @@ function judge({ onError = () => 1, queries = () => ['select', 'insert'], ...set
       if (query === 'insert') reconnectedMs = nowMs() + (setting.reconnectMs ?? 0);
       lost.push(`${query} ${failure}`);
       exit = onError(table, failure, query);
+      if (setting.hangs && query === 'insert' && failure === 'timeout') await new Promise(() => {});
       break;
     }
     return exit;
@@ -119,6 +122,7 @@ describe('--count fails', () => {
   test.for<[string, Setting, unknown]>([
     ['a retry after a reset', { onError: repeats(['reset']) }, twice('a reset')],
     ['a retry after a timeout', { onError: repeats(['timeout']) }, twice('silence')],
+    ['a retry whose request then hangs', { onError: repeats(['timeout']), hangs: true }, twice('silence')],
     [
       'a retry although each error changes the kinds',
       { onError: repeats(['timeout']), queries: newSession },
@@ -175,6 +179,13 @@ describe('--count passes', () => {
     ],
   ])('%s', async ([, setting, notes]) => {
     expect(await judge(setting)).toMatchObject({ verdict: 'recovered', notes });
+  });
+});
+
+test('a hang names the reply that its request has lost', async () => {
+  expect(await judge({ hangs: true })).toMatchObject({
+    verdict: 'hangs',
+    notes: expect.arrayContaining(['a request never ended after the reply to query 2 was lost by silence']),
   });
 });
 
