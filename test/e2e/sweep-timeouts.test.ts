@@ -71,7 +71,9 @@ test('a program without a timeout is not tried, and costs one run', { tags: 'com
     counts: { notTried: 2 },
     timeouts: { checked: true, holdMs: 200, notTried: [{ reason: 'no-timeout' }, { reason: 'skipped' }] },
   });
-  expect(stdout).toMatch(/^not tried +2 slow traps: the program did not time out within 200ms at commit 1,/m);
+  expect(stdout).toMatch(
+    /^not tried +2 slow traps: the program did not time out and retry within 200ms at commit 1,/m,
+  );
   expect(stdout).toMatch(/; no timeout was tested\n$/);
   expect(exit).toBe(0);
 });
