@@ -97,6 +97,21 @@ describe.runIf(hasClients())('a server that commits at its startup', () => {
     expect(readFileSync('replab.accepted.yaml', 'utf8')).toContain('does not recover');
   });
 
+  test('is not green if --verify fails after a migration has run twice', async () => {
+    const migrate = `{ [ "$(${redisCli} get version)" = 1 ] || { ${redisCli} incr seeds && ${redisCli} set version 1; }; } &&`;
+    const { exit, stdout } = await own.say([
+      ...'sweep --nodes 1 --only 2:lose-request --verify'.split(' '),
+      `[ "$(${redisCli} get seeds)" = 1 ]`,
+      '--serve',
+      `${migrate} ${serveLine(oneWrite)}`,
+      ...'-- sh -c'.split(' '),
+      sendRequest,
+    ]);
+    expect(stdout).toContain('1 run left data on which --verify fails after a rerun.');
+    expect(stdout).not.toMatch(/with --verify first|Settle/);
+    expect(exit).toBe(2);
+  });
+
   test('has stopped halfway if it may be a worker, and a rerun does not finish its job', async () => {
     const claim = `${redisCli} incr claims &&`;
     const verdictWith = async (...flags: string[]) =>
