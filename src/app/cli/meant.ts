@@ -1,6 +1,6 @@
+import { findEngineByAlias } from '../../engines/engine-names.ts';
 import type { Command } from '../commands/command.ts';
 import { commandNames } from '../commands/commands.ts';
-import { findEngineByAlias } from '../commands/shared/engine-names.ts';
 import { parseDuration } from '../../lib/duration.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { quoteWord } from '../../lib/shell-words.ts';

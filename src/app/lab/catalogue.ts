@@ -11,8 +11,8 @@ import {
   suiteNames,
   versionsFolder,
 } from '../commands/shared/lab-names.ts';
-import { findEngineOf } from '../commands/shared/engine-names.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { findEngineOf } from '../../engines/engine-names.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { quoteWord } from '../../lib/shell-words.ts';

@@ -1,7 +1,7 @@
 import { usageError } from '../../cluster/control/errors/errors.ts';
-import { findEngineOf } from '../commands/shared/engine-names.ts';
 import { isOwnLab } from '../commands/shared/lab-names.ts';
 import { requireInstallation } from '../../cluster/installations/require-engine.ts';
+import { findEngineOf } from '../../engines/engine-names.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
 import { engineOfLab, type Lab } from './lab.ts';
 

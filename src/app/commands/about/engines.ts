@@ -14,20 +14,14 @@ import {
   readChoice,
   type ServerChoice,
 } from '../../../cluster/servers/server-choice.ts';
+import { engineWords, findEngineByAlias, findEngineOf } from '../../../engines/engine-names.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
 import { findMode, replicationModes } from '../../../replication/modes.ts';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, wordFrom, type Candidate } from '../shared/completes.ts';
-import {
-  findModeMisfit,
-  engineWords,
-  findEngineByAlias,
-  findEngineOf,
-  listDownloadWords,
-  parseEngineWord,
-} from '../shared/engine-names.ts';
+import { findModeMisfit, listDownloadWords, parseEngineWord } from '../shared/engine-option.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { withCompletion, optional, UsageError } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';

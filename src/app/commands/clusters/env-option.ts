@@ -1,10 +1,10 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Engine } from '../../../cluster/servers/kind.ts';
+import { secondStoreWords } from '../../../engines/engine-names.ts';
 import { engines } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { parsedOption, repeated, UsageError } from '../params.ts';
-import { secondStoreWords } from './second-store.ts';
 import { splitLogin, urlFormats, urlParts, type UrlPart } from './url-formats.ts';
 
 /** A value of `--env`: the name of a variable, and the words of `replab url` that give its value. */

@@ -1,25 +1,14 @@
 /** `--with` gives a program a second store: an ordinary Redis cluster beside its SQL database, which is the main store. */
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { respVariables } from '../../../cluster/servers/client-variables.ts';
 import { formatEngineFlags, hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { readChoice } from '../../../cluster/servers/server-choice.ts';
+import { engineWords, findEngineOf, secondStoreWords } from '../../../engines/engine-names.ts';
 import { engines } from '../../../engines/engines.ts';
 import { parsedOption, UsageError, withCompletion } from '../params.ts';
 import { fixedAnd } from '../shared/completes.ts';
-import {
-  engineWords,
-  findEngineOf,
-  listDownloadWords,
-  listEngineWords,
-  parseEngineWord,
-} from '../shared/engine-names.ts';
+import { listDownloadWords, parseEngineWord } from '../shared/engine-option.ts';
 
-const servers = engines.filter(({ database }) => database !== null);
-const mainEngines = servers.filter(hasSql);
-
-export const secondStoreWords: readonly string[] = servers
-  .filter(({ variables }) => variables === respVariables)
-  .flatMap(listEngineWords);
+const mainEngines = engines.filter((engine) => engine.database !== null && hasSql(engine));
 
 export const withOption = withCompletion(
   fixedAnd([...secondStoreWords, 'none'], () => listDownloadWords(secondStoreWords)),

@@ -20,13 +20,13 @@ import { launchCluster, type Launched } from '../../../cluster/supervisor/start/
 import { renewKeptOptions } from '../../../replication/options/check-options.ts';
 import type { Context } from '../command.ts';
 import { checkGivenOptions, pickModeOptions } from '../shared/mode-options.ts';
-import { findEngineOf } from '../shared/engine-names.ts';
 import { expandPreset } from '../shared/presets.ts';
 import { checkNamedUrls } from './env-option.ts';
 import { dealtBy, regionsFor } from './regions.ts';
 import { readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
 import { findEngine, nameDefaultMode, requireKind, refuseNewerKind } from '../../../engines/engines.ts';
 import { describeServerChange, requireInstallation } from '../../../cluster/installations/require-engine.ts';
+import { findEngineOf } from '../../../engines/engine-names.ts';
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';

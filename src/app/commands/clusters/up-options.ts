@@ -1,4 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { listEngineWords } from '../../../engines/engine-names.ts';
 import { maxNodes, type Durability, defaultEngine } from '../../../model/spec.ts';
 import { modeNames } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
@@ -9,7 +10,7 @@ import { presetOption } from '../shared/presets.ts';
 import { envOption } from './env-option.ts';
 import { presetNames } from './regions.ts';
 import { engineNames, engines } from '../../../engines/engines.ts';
-import { listDownloadWords, listEngineWords, parseEngineWord } from '../shared/engine-names.ts';
+import { listDownloadWords, parseEngineWord } from '../shared/engine-option.ts';
 import { addressOptions } from './address-options.ts';
 import { lagOption } from './start-lag.ts';
 import { defineCheckOption } from './check-option.ts';

@@ -12,6 +12,7 @@ import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { readRecord } from '../../../cluster/state/cluster-record.ts';
 import { clusterDir } from '../../../cluster/state/state-dir.ts';
 import { readUserFile } from '../../../cluster/user-files/read.ts';
+import { findEngineOf } from '../../../engines/engine-names.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines, findEngine } from '../../../engines/engines.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
@@ -22,7 +23,6 @@ import { addKeyword, type EnvEntry, mapVariables } from '../../programs/project/
 import { listEnvFiles, readEnvFile, type ProjectVariable } from '../../programs/project/env-files.ts';
 import { expandScripts, letsEnvFileWin, parseScripts } from '../../programs/project/scripts.ts';
 import type { Context } from '../command.ts';
-import { findEngineOf } from '../shared/engine-names.ts';
 import { isChecked, type CheckValues } from './check-option.ts';
 import { listDefaultNames } from './program-env.ts';
 import type { StartValues } from './up-options.ts';

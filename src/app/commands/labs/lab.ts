@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { defineCommand, labActions, type LabAction, type LabAsked, type ValuesOf } from '../command.ts';
 import { files, fixed, labWords, listOf } from '../shared/completes.ts';
-import { parseEngineWord } from '../shared/engine-names.ts';
+import { parseEngineWord } from '../shared/engine-option.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { type ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames } from '../../../engines/engines.ts';

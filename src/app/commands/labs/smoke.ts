@@ -7,11 +7,12 @@ import { join } from 'node:path';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { requireInstallation } from '../../../cluster/installations/require-engine.ts';
 import { beginJunitFile } from '../../../cluster/user-files/replace.ts';
+import { engineWords, findEngineOf } from '../../../engines/engine-names.ts';
 import { modeNames, type ModeName } from '../../../replication/modes.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { choice, flag, text, withCompletion } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
-import { engineWords, findEngineOf, findModeMisfit, parseEngineWord } from '../shared/engine-names.ts';
+import { findModeMisfit, parseEngineWord } from '../shared/engine-option.ts';
 import { ownLabs } from '../shared/lab-names.ts';
 import { askForLabs, defaultLabOptions } from './lab.ts';
 

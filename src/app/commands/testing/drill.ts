@@ -1,5 +1,6 @@
 import { engineNames, nameDefaultMode } from '../../../engines/engines.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { findEngineOf, secondStoreWords } from '../../../engines/engine-names.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import type { DrillOptions, ScenarioSelection } from '../../programs/drill/options.ts';
 import {
@@ -21,12 +22,11 @@ import {
   withCompletion,
 } from '../params.ts';
 import { files, fixed } from '../shared/completes.ts';
-import { findEngineOf } from '../shared/engine-names.ts';
 import { withModeFlags } from '../shared/mode-options.ts';
 import { chooseNodeCount, seriesNodesOption, seriesOptions } from './series-options.ts';
 import { serveOptions, shellOption } from './serve-options.ts';
 import { defineCheckOption, isChecked, type CheckValues } from '../clusters/check-option.ts';
-import { secondStoreWords, splitStore } from '../clusters/second-store.ts';
+import { splitStore } from '../clusters/second-store.ts';
 import { offerEngines, startOptions, type StartValues } from '../clusters/up-options.ts';
 
 const mode = 'single-leader';

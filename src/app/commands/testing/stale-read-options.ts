@@ -1,9 +1,9 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { findEngineOf } from '../../../engines/engine-names.ts';
 import { findKind, nameDefaultMode } from '../../../engines/engines.ts';
 import { requireStandbys } from '../../programs/run/start-check.ts';
 import type { Context, ValuesOf } from '../command.ts';
 import { repeated, text, UsageError } from '../params.ts';
-import { findEngineOf } from '../shared/engine-names.ts';
 import { pickModeOptions } from '../shared/mode-options.ts';
 import { acceptOptions } from './accept-options.ts';
 import { defineCheckOption, isChecked } from '../clusters/check-option.ts';

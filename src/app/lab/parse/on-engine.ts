@@ -1,5 +1,5 @@
+import { engineWords, findEngineOf } from '../../../engines/engine-names.ts';
 import { defaultEngine } from '../../../model/spec.ts';
-import { engineWords, findEngineOf } from '../../commands/shared/engine-names.ts';
 import { respellAs } from '../../commands/spellings.ts';
 import type { CommandLine } from '../lab.ts';
 import { mistake } from './mistake.ts';

@@ -11,8 +11,8 @@
  */
 import type { Token, Tokens } from 'marked';
 import { withTightHeap } from '../../../cluster/user-files/tight-heap.ts';
+import { findEngineOf } from '../../../engines/engine-names.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
-import { findEngineOf } from '../../commands/shared/engine-names.ts';
 import { checkWhole } from './check-whole.ts';
 import { readCommandLines } from './command-lines.ts';
 import { readTasks, taskHeading } from '../exercises/read-tasks.ts';

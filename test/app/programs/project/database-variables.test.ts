@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseNamedUrl } from '../../../../src/app/commands/clusters/env-option.ts';
-import { findEngineOf } from '../../../../src/app/commands/shared/engine-names.ts';
 import { mapVariables } from '../../../../src/app/programs/project/database-variables.ts';
 import { listEnvFiles, readEnvFile } from '../../../../src/app/programs/project/env-files.ts';
+import { findEngineOf } from '../../../../src/engines/engine-names.ts';
 import { enterProject } from '../../../support/project.ts';
 
 test.for([

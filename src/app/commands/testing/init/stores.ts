@@ -9,6 +9,12 @@
 import { dirname } from 'node:path';
 import { hasSql } from '../../../../cluster/servers/engine-lists.ts';
 import { formatChoice } from '../../../../cluster/servers/server-choice.ts';
+import {
+  engineWords,
+  findEngineByAlias,
+  findEngineOf,
+  secondStoreWords,
+} from '../../../../engines/engine-names.ts';
 import type { EngineRow } from '../../../../engines/engine-row.ts';
 import { engines } from '../../../../engines/engines.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
@@ -21,8 +27,6 @@ import {
 } from '../../../programs/project/database-variables.ts';
 import type { ProjectVariable } from '../../../programs/project/env-files.ts';
 import { listDirectoriesUpToRoot } from '../../../programs/project/project-paths.ts';
-import { secondStoreWords } from '../../clusters/second-store.ts';
-import { engineWords, findEngineByAlias, findEngineOf } from '../../shared/engine-names.ts';
 import { listDefaultFiles, readServices, type ComposeService } from './compose.ts';
 import { readDialect } from './migrations.ts';
 import type { Project } from './project.ts';

@@ -1,31 +1,11 @@
 import { listDownloads } from '../../../cluster/installations/downloads.ts';
 import type { EngineMode, Installation } from '../../../cluster/servers/kind.ts';
-import { formatChoice, listProducts, readChoice } from '../../../cluster/servers/server-choice.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
-import { engines } from '../../../engines/engines.ts';
+import { formatChoice, readChoice } from '../../../cluster/servers/server-choice.ts';
+import { engineWords, findEngineByAlias, findEngineOf } from '../../../engines/engine-names.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
-import { defaultEngine } from '../../../model/spec.ts';
 import { foreignServers } from '../../programs/project/database-variables.ts';
 import { notOneOf, UsageError } from '../params.ts';
 import type { Candidate } from './completes.ts';
-
-/** The name of the engine that a word such as `postgresql` means. */
-export function findEngineByAlias(word: string): string | null {
-  return engines.find(({ name, aliases }) => [name, ...aliases].includes(word.toLowerCase()))?.name ?? null;
-}
-
-/** The name of an engine, and that of its variant. */
-export function listEngineWords({ name, database }: EngineRow): readonly string[] {
-  return database === null ? [name] : listProducts(database).map((product) => product.name);
-}
-
-export const engineWords: readonly string[] = engines.flatMap(listEngineWords);
-
-/** The engine for a value of `--engine` that `parseEngineWord` has accepted. */
-export function findEngineOf(word: string | null): EngineRow {
-  const { product } = readChoice(word ?? defaultEngine);
-  return engines.find((engine) => listEngineWords(engine).includes(product))!;
-}
 
 /** Says why this version of a server cannot run the mode with its default options; null if it can. */
 export function findModeMisfit(mode: EngineMode, installation: Installation): string | null {
