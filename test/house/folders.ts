@@ -42,7 +42,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
   },
   'app/cli': {
-    from: ['app/tui', 'app/lab', 'app/commands', ...clusterBase, 'lib'],
+    from: ['app/tui', 'app/lab', 'app/commands', 'engines', ...clusterBase, 'lib'],
     packages: ['commander', 'chalk', 'marked', 'minisearch', 'stemmer', 'yaml'],
   },
   'app/tui': {
@@ -91,6 +91,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     from: [
       'app/challenges',
       'app/programs',
+      'app/project',
       'cluster/init',
       'app/report',
       'app/page',
@@ -134,6 +135,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
     packages: ['yaml'],
   },
+  'app/project': { from: ['cluster/init', ...kinds, ...clusterBase, 'lib'], packages: ['yaml'] },
   'app/report': {
     from: ['app/page', 'cluster/recording', 'cluster/load', ...kinds, ...clusterBase, ...records, ...model],
   },

@@ -4,7 +4,6 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { hasErrorCode, summarizeError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { makePrivateDir } from '../../../cluster/state/state-dir.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
-import type { Engine } from '../../../cluster/servers/kind.ts';
 import type { AddressView } from '../../../model/snapshot.ts';
 import type { Context } from '../command.ts';
 import { callCommand } from '../shared/call-command.ts';
@@ -36,15 +35,6 @@ export async function buildProgramEnv(
       variables[url.name] = await findNamedUrl({ ...context, cluster: source }, url);
   }
   return variables;
-}
-
-/** The variables that `buildProgramEnv` sets or unsets for these stores without `--env`. No cluster has to run. */
-export function listDefaultNames(stores: readonly Engine[]): readonly string[] {
-  const noLogin = { url: '', host: '', port: '', user: '', password: '', database: '' };
-  const names = stores.length > 1 ? ['REPLICA_URL', 'REDIS_REPLICA_URL'] : ['REPLICA_URL'];
-  for (const { variables } of stores)
-    names.push(variables.url, ...Object.keys(variables.list?.(noLogin, () => '') ?? {}));
-  return names;
 }
 
 async function findUrls(

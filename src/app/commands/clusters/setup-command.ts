@@ -8,7 +8,7 @@ import type { Context } from '../command.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { buildProgramEnv } from './program-env.ts';
 import type { StartValues } from './up-options.ts';
-import { reportWrongDatabase } from './wrong-database.ts';
+import { reportWrongDatabase } from './guard-database.ts';
 
 /** `what`: the command or the option that would start a program. */
 export function refuseProgramInLab({ startsPrograms }: Context, command: string, what: string): void {

@@ -32,7 +32,7 @@ import { asksForBaseline, endStarted, type StartedCluster } from '../clusters/st
 import type { StartValues } from '../clusters/up-options.ts';
 import { listStores } from '../clusters/second-store.ts';
 import { isChecked } from '../clusters/check-option.ts';
-import { guardVariables } from '../clusters/wrong-database.ts';
+import { guardVariables } from '../clusters/guard-database.ts';
 import { startStores } from './start-stores.ts';
 
 type ProgramValues = StartValues &

@@ -16,10 +16,10 @@ import {
 import { drillScenarios, listChecked } from '../../programs/drill/scenarios.ts';
 import { readUpstream, type UpstreamAddress } from '../../programs/drill/upstream-address.ts';
 import type { CheckName } from '../../programs/host.ts';
-import { isSchemeOf } from '../../programs/project/database-variables.ts';
+import { isSchemeOf } from '../../project/database-variables.ts';
 import { isChecked } from '../clusters/check-option.ts';
 import { parseNamedUrl, type NamedUrl } from '../clusters/env-option.ts';
-import { guardVariables } from '../clusters/wrong-database.ts';
+import { guardVariables } from '../clusters/guard-database.ts';
 import type { Context } from '../command.ts';
 import { checkCommand, nameNewCluster, writePage, type CommandValues } from './program-cluster.ts';
 

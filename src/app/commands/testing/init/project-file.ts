@@ -22,8 +22,8 @@ import { fold, textWidth } from '../../../../lib/fold.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
 import type { DocumentResult } from '../../command.ts';
 import { table } from '../../shared/table.ts';
-import { detectProject } from './detect-project.ts';
-import type { Detected, ProjectKey } from './project.ts';
+import { detectProject } from '../../../project/init/detect-project.ts';
+import type { Detected, ProjectKey } from '../../../project/init/project.ts';
 
 const path = 'replab.yaml';
 

@@ -1,10 +1,10 @@
 /** Finds and reads the `.env` files of a project. Their values are secrets, so no caller may print or store one. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { hasErrorCode } from '../../../cluster/control/errors/errors.ts';
-import { explainUnreadable, readUserFile } from '../../../cluster/user-files/read.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
-import { tryOr } from '../../../lib/try-or.ts';
+import { hasErrorCode } from '../../cluster/control/errors/errors.ts';
+import { explainUnreadable, readUserFile } from '../../cluster/user-files/read.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import { listProjectPaths, listDirectoriesUpToRoot } from './project-paths.ts';
 
 export interface ProjectVariable {

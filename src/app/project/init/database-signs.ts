@@ -3,9 +3,9 @@
  * depends on `pg` does. Its replab.yaml gets an empty `engine:`, which replab refuses, because on the built-in nodes the
  * program would keep its own DATABASE_URL. A project without any sign runs on the built-in nodes.
  */
-import { engines } from '../../../../engines/engines.ts';
-import { foreignServers, foreignWords, mapVariables } from '../../../programs/project/database-variables.ts';
-import type { ProjectVariable } from '../../../programs/project/env-files.ts';
+import { engines } from '../../../engines/engines.ts';
+import { foreignServers, foreignWords, mapVariables } from '../database-variables.ts';
+import type { ProjectVariable } from '../env-files.ts';
 import type { Project } from './project.ts';
 import type { ServiceTiers } from './stores.ts';
 

@@ -7,59 +7,61 @@
  * `--env POSTGRES_URL=leader`. A store is a database that replab starts: the main one, or a second one, the Redis of `--with`.
  */
 import { dirname, join } from 'node:path';
-import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { hasSql } from '../../../cluster/servers/engine-lists.ts';
-import { readRecord } from '../../../cluster/state/cluster-record.ts';
-import { clusterDir } from '../../../cluster/state/state-dir.ts';
-import { readUserFile } from '../../../cluster/user-files/read.ts';
-import { findEngineOf } from '../../../engines/engine-names.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
-import { engines, findEngine } from '../../../engines/engines.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
-import { quoteWord } from '../../../lib/shell-words.ts';
-import { joinWithAnd } from '../../../lib/text.ts';
-import { tryOr } from '../../../lib/try-or.ts';
-import { addKeyword, type EnvEntry, mapVariables } from '../../programs/project/database-variables.ts';
-import { listEnvFiles, readEnvFile, type ProjectVariable } from '../../programs/project/env-files.ts';
-import { expandScripts, letsEnvFileWin, parseScripts } from '../../programs/project/scripts.ts';
-import type { Context } from '../command.ts';
-import { isChecked, type CheckValues } from './check-option.ts';
-import { listDefaultNames } from './program-env.ts';
-import type { StartValues } from './up-options.ts';
+import { hasSql } from '../../cluster/servers/engine-lists.ts';
+import { readUserFile } from '../../cluster/user-files/read.ts';
+import { findEngineOf } from '../../engines/engine-names.ts';
+import type { EngineRow } from '../../engines/engine-row.ts';
+import { engines } from '../../engines/engines.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
+import { quoteWord } from '../../lib/shell-words.ts';
+import { joinWithAnd } from '../../lib/text.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import { type EnvEntry, listDefaultNames, mapStoreVariables, mapVariables } from './database-variables.ts';
+import { listEnvFiles, readEnvFile, type ProjectVariable } from './env-files.ts';
+import { expandScripts, letsEnvFileWin, parseScripts } from './scripts.ts';
 
-type GuardedValues = StartValues & {
-  readonly with?: string | null;
-  readonly serve?: string | null;
-  readonly upstream?: string | null;
-};
+/** A parsed value of `--env`. */
+interface Mapping {
+  readonly name: string;
+  readonly part: string | null;
+  readonly store?: 'second' | 'any';
+  readonly constant?: string;
+  readonly isKept?: true;
+}
 
-/** What each rule below needs. */
-interface Guard {
-  readonly context: Context;
-  readonly options: GuardedValues;
+/** How replab is about to start a program. */
+export interface Launch {
   /** The main store, and that of `--with`. */
   readonly stores: readonly EngineRow[];
+  /** False if the built-in nodes are only the default. */
+  readonly isEngineChosen: boolean;
+  /** replab.yaml has `with`, but this command starts no second store. */
+  readonly ignoresSecondStore: boolean;
+  readonly isUpstream: boolean;
+  readonly env: readonly Mapping[];
+  /** The shell commands of `setup`, `serve` and the program. */
+  readonly commands: readonly string[];
+  /** The path of replab.yaml, if there is one. */
+  readonly optionsFile: string | undefined;
+}
+
+/** Both texts are whole sentences. */
+export interface Hazard {
+  readonly detail: string;
+  readonly advice: string;
+}
+
+interface Guard {
   /** The variables of the project's `.env` files. */
   readonly inFiles: readonly ProjectVariable[];
-  /** Both texts are whole sentences. */
   readonly report: (detail: string, advice: string) => void;
 }
 
-/** `cluster`: the name for the new cluster, whose kept data may decide the engine. `argv`: the user's command, if any. */
-export function guardVariables(
-  context: Context,
-  cluster: string,
-  options: GuardedValues,
-  argv: readonly string[] = [],
-): void {
-  const report: Guard['report'] = (detail, advice) =>
-    reportWrongDatabase(context, options, new ReplabError('wrong-database', { detail, advice }));
-  const kept = readRecord(clusterDir(context.root, cluster));
-  const keptEngine = kept.type === 'record' ? findEngine(kept.record.spec.engine) : null;
-  const stores = [keptEngine ?? findEngineOf(options.engine)];
-  if (typeof options.with === 'string') stores.push(findEngineOf(options.with));
+export function findHazards(launch: Launch): readonly Hazard[] {
+  const hazards: Hazard[] = [];
+  const report: Guard['report'] = (detail, advice) => void hazards.push({ detail, advice });
 
-  const projectDirectory = dirname(context.optionsFile ?? '.');
+  const projectDirectory = dirname(launch.optionsFile ?? '.');
   const files = new Set(
     [...new Set(['.', projectDirectory])].flatMap((directory) => listEnvFiles(directory).loaded),
   );
@@ -67,18 +69,20 @@ export function guardVariables(
     report(sentences, 'Make it a readable file, or pass `--check none`.');
   const inFiles = [...files].flatMap((path) => readEnvFile(path, reportUnreadable));
 
-  const guard = { context, options, stores, inFiles, report };
-  guardUnmapped(guard, options.engine !== null || keptEngine !== null);
-  guardPort(guard);
-  guardLoaders(guard, projectDirectory, argv);
+  const guard = { inFiles, report };
+  guardUnmapped(launch, guard);
+  guardPort(launch, guard);
+  guardLoaders(launch, guard, projectDirectory);
+  return hazards;
 }
 
 /** Reports the variables that hold the address of a database, and that replab will not point at the cluster. */
-function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isEngineChosen: boolean): void {
-  const variables = listSeenVariables(inFiles, options);
+function guardUnmapped(launch: Launch, { inFiles, report }: Guard): void {
+  const { env, stores, isEngineChosen } = launch;
+  const variables = listSeenVariables(inFiles, env);
   const alwaysSet = listDefaultNames(stores);
   const isUnmapped = ({ name }: EnvEntry): boolean => {
-    const mapping = options.env.findLast((one) => one.name === name);
+    const mapping = env.findLast((one) => one.name === name);
     if (mapping === undefined) return !alwaysSet.includes(name);
     // A constant is a fixed text, and not the cluster's address.
     if (mapping.constant !== undefined) return true;
@@ -89,8 +93,8 @@ function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isE
     const unmapped = entries.filter(isUnmapped);
     const found = unmapped.filter(({ hasAddress }) => hasAddress);
     if (found.length === 0) return;
-    const keep = formatEntry(context, { name: found[0]!.name, which: 'keep' });
-    const usual = `${adviseEntries(context, unmapped)} If the program needs such a database too, use \`${keep}\`.`;
+    const keep = formatEntry(launch, { name: found[0]!.name, which: 'keep' });
+    const usual = `${adviseEntries(launch, unmapped)} If the program needs such a database too, use \`${keep}\`.`;
     report(`replab does not replace ${describeVariables(found)}.`, advice ?? usual);
   };
 
@@ -102,12 +106,12 @@ function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isE
       'Choose its engine, such as `--engine postgres`, or `--engine replab` for the built-in nodes.',
     );
   }
-  if (context.ignoresSecondStore) {
+  if (launch.ignoresSecondStore) {
     const ofRedis = mapVariables(variables, findEngineOf('redis'));
     // `keep` would be bad advice here, because `run` shares the file and would then use that Redis too.
     reportUnmapped(
       ofRedis,
-      options.upstream
+      launch.isUpstream
         ? '--upstream starts no second store. If the probes may write to that Redis, allow it, as in `--env REDIS_URL=keep`.'
         : '`up` starts no second store. Use `replab run`, or `up --check none` if the setup needs no Redis.',
     );
@@ -116,7 +120,7 @@ function guardUnmapped({ context, options, stores, inFiles, report }: Guard, isE
 }
 
 /** Reports `DB_HOST: host` without a mapping to `port`: 127.0.0.1 with the default port is the user's own server. */
-function guardPort({ options: { env }, stores, report }: Guard): void {
+function guardPort({ env, stores }: Launch, { report }: Guard): void {
   const alwaysSet = listDefaultNames(stores);
   // Each store needs its own port. Only a mapping that is meant for Redis names a `store`.
   const mappingsByStore = Map.groupBy(env, ({ store }) => (store === undefined ? 'main' : 'redis'));
@@ -129,11 +133,11 @@ function guardPort({ options: { env }, stores, report }: Guard): void {
 
 /** Under a loader that lets `.env` win, even a variable that replab sets leads to the user's database. */
 function guardLoaders(
-  { options, stores, inFiles, report }: Guard,
+  { env, stores, commands }: Launch,
+  { inFiles, report }: Guard,
   directory: string,
-  argv: readonly string[],
 ): void {
-  const keptNames = options.env.filter(({ isKept }) => isKept).map(({ name }) => name);
+  const keptNames = env.filter(({ isKept }) => isKept).map(({ name }) => name);
   const exposed = mapStoreVariables(inFiles, stores).filter(
     ({ name, hasAddress }) => hasAddress && !keptNames.includes(name),
   );
@@ -141,7 +145,6 @@ function guardLoaders(
 
   const manifest = join(directory, 'package.json');
   const scripts = tryOr(() => parseScripts(readUserFile(manifest, inputLimits.project)), new Map());
-  const commands = [options.setup ?? '', options.serve ?? '', argv.join(' ')];
   if (commands.some((command) => letsEnvFileWin(expandScripts(command, scripts))))
     report(
       `A command uses a loader such as env-cmd, which prefers ${describeVariables(exposed)} to the cluster's address.`,
@@ -149,26 +152,10 @@ function guardLoaders(
     );
 }
 
-/** Throws the error with `--check wrong-database`, and else prints it as a warning. */
-export function reportWrongDatabase(context: Context, options: CheckValues, error: ReplabError): void {
-  if (isChecked(options, 'wrong-database')) throw error;
-  const { what, why, fix } = describeError(error);
-  context.warn(`${what} ${why} ${fix} \`--check wrong-database\` makes this an error.`);
-}
-
-/** The entries for the main store, and then for that of `--with`. */
-export function mapStoreVariables(
-  variables: readonly ProjectVariable[],
-  [main, second]: readonly EngineRow[],
-): readonly EnvEntry[] {
-  const ofSecond = second === undefined ? [] : mapVariables(variables, second);
-  return [...mapVariables(variables, main!), ...ofSecond.map((entry) => addKeyword('redis', entry))];
-}
-
 /** A constant of `env` hides the other values of its variable, but may itself be an address. */
 function listSeenVariables(
   inFiles: readonly ProjectVariable[],
-  { env }: StartValues,
+  env: readonly Mapping[],
 ): readonly ProjectVariable[] {
   const inherited = [
     ...Object.entries(process.env).map(([name, value = '']) => ({ name, value, source: 'the environment' })),
@@ -189,14 +176,14 @@ function describeVariables(entries: readonly EnvEntry[]): string {
   return groups.join(', or ');
 }
 
-function adviseEntries(context: Context, entries: readonly EnvEntry[]): string {
-  const formatted = entries.map((entry) => formatEntry(context, entry));
-  if (context.optionsFile === undefined) return `Add \`${formatted.join(' ')}\`.`;
-  return `Add to ${context.optionsFile}, or to the \`env\` that it has: \`env: { ${formatted.join(', ')} }\`.`;
+function adviseEntries(launch: Launch, entries: readonly EnvEntry[]): string {
+  const formatted = entries.map((entry) => formatEntry(launch, entry));
+  if (launch.optionsFile === undefined) return `Add \`${formatted.join(' ')}\`.`;
+  return `Add to ${launch.optionsFile}, or to the \`env\` that it has: \`env: { ${formatted.join(', ')} }\`.`;
 }
 
 /** As replab.yaml takes it inside braces, or else as a flag. */
-function formatEntry({ optionsFile }: Context, { name, which }: Pick<EnvEntry, 'name' | 'which'>): string {
+function formatEntry({ optionsFile }: Launch, { name, which }: Pick<EnvEntry, 'name' | 'which'>): string {
   if (optionsFile === undefined) return `--env ${quoteWord(`${name}=${which}`)}`;
   return `${name}: ${/^\w+$/.test(which) ? which : JSON.stringify(which)}`;
 }

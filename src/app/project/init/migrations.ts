@@ -1,13 +1,13 @@
 /** Chooses the migration directory for `init:`. If several remain, the user chooses. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { MigrationRefusal } from '../../../../cluster/init/migrations/folder.ts';
-import { findMigrationLayout } from '../../../../cluster/init/migrations/layouts.ts';
-import { hasSql } from '../../../../cluster/servers/engine-lists.ts';
-import type { EngineRow } from '../../../../engines/engine-row.ts';
-import { engines } from '../../../../engines/engines.ts';
-import { joinWithAnd } from '../../../../lib/text.ts';
-import { foreignWords } from '../../../programs/project/database-variables.ts';
+import { MigrationRefusal } from '../../../cluster/init/migrations/folder.ts';
+import { findMigrationLayout } from '../../../cluster/init/migrations/layouts.ts';
+import { hasSql } from '../../../cluster/servers/engine-lists.ts';
+import type { EngineRow } from '../../../engines/engine-row.ts';
+import { engines } from '../../../engines/engines.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
+import { foreignWords } from '../database-variables.ts';
 import type { Detected, Project } from './project.ts';
 
 const databaseWords = [

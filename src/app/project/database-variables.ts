@@ -9,9 +9,9 @@
  *
  * Of a value, only its scheme gets into the result.
  */
-import { hasSql } from '../../../cluster/servers/engine-lists.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
-import { engines } from '../../../engines/engines.ts';
+import { hasSql } from '../../cluster/servers/engine-lists.ts';
+import type { EngineRow } from '../../engines/engine-row.ts';
+import { engines } from '../../engines/engines.ts';
 import type { ProjectVariable } from './env-files.ts';
 
 export interface EnvEntry {
@@ -103,6 +103,24 @@ export function mapVariables(variables: readonly ProjectVariable[], engine: Engi
   return Array.from(entries.values(), aimAtReplicas);
 }
 
+/** The entries for the main store, and then for that of `--with`. */
+export function mapStoreVariables(
+  variables: readonly ProjectVariable[],
+  [main, second]: readonly EngineRow[],
+): readonly EnvEntry[] {
+  const ofSecond = second === undefined ? [] : mapVariables(variables, second);
+  return [...mapVariables(variables, main!), ...ofSecond.map((entry) => addKeyword('redis', entry))];
+}
+
+/** The variables that replab sets or unsets for these stores without `--env`. No cluster has to run. */
+export function listDefaultNames(stores: readonly EngineRow[]): readonly string[] {
+  const noLogin = { url: '', host: '', port: '', user: '', password: '', database: '' };
+  const names = stores.length > 1 ? ['REPLICA_URL', 'REDIS_REPLICA_URL'] : ['REPLICA_URL'];
+  for (const { variables } of stores)
+    names.push(variables.url, ...Object.keys(variables.list?.(noLogin, () => '') ?? {}));
+  return names;
+}
+
 /**
  * `postgresql` for `jdbc:postgresql://…`, `postgresql+psycopg` for SQLAlchemy, and `pgsql` for PDO's `pgsql:host=…`.
  * Only the first word counts, because a commit message in the environment of a CI job may mention a URL.
@@ -183,7 +201,7 @@ function aimAtReplicas(entry: EnvEntry): EnvEntry {
 }
 
 /** `redis` turns `host` into `redis,host`, and `leader` into `redis`. */
-export function addKeyword(keyword: string, entry: EnvEntry): EnvEntry {
+function addKeyword(keyword: string, entry: EnvEntry): EnvEntry {
   if (entry.which === emptyConstant) return entry;
   return { ...entry, which: entry.which === 'leader' ? keyword : `${keyword},${entry.which}` };
 }

@@ -11,10 +11,10 @@
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { isNode, isScalar, Pair, Scalar, visit, type Document } from 'yaml';
-import { readUserYaml } from '../../../../cluster/user-files/yaml.ts';
-import { inputLimits } from '../../../../lib/input-limits.ts';
-import { tryOr } from '../../../../lib/try-or.ts';
-import { readEnvFile, type ProjectVariable } from '../../../programs/project/env-files.ts';
+import { readUserYaml } from '../../../cluster/user-files/yaml.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { tryOr } from '../../../lib/try-or.ts';
+import { readEnvFile, type ProjectVariable } from '../env-files.ts';
 
 export interface ComposeService {
   readonly image: string;

@@ -7,26 +7,20 @@
  * 3. the one that Prisma, Drizzle or the URLs of the project name. They also decide between several images.
  */
 import { dirname } from 'node:path';
-import { hasSql } from '../../../../cluster/servers/engine-lists.ts';
-import { formatChoice } from '../../../../cluster/servers/server-choice.ts';
+import { hasSql } from '../../../cluster/servers/engine-lists.ts';
+import { formatChoice } from '../../../cluster/servers/server-choice.ts';
 import {
   engineWords,
   findEngineByAlias,
   findEngineOf,
   secondStoreWords,
-} from '../../../../engines/engine-names.ts';
-import type { EngineRow } from '../../../../engines/engine-row.ts';
-import { engines } from '../../../../engines/engines.ts';
-import { joinWithAnd } from '../../../../lib/text.ts';
-import {
-  foreignServers,
-  foreignWords,
-  isSchemeOf,
-  mapVariables,
-  readScheme,
-} from '../../../programs/project/database-variables.ts';
-import type { ProjectVariable } from '../../../programs/project/env-files.ts';
-import { listDirectoriesUpToRoot } from '../../../programs/project/project-paths.ts';
+} from '../../../engines/engine-names.ts';
+import type { EngineRow } from '../../../engines/engine-row.ts';
+import { engines } from '../../../engines/engines.ts';
+import { joinWithAnd } from '../../../lib/text.ts';
+import { foreignServers, foreignWords, isSchemeOf, mapVariables, readScheme } from '../database-variables.ts';
+import type { ProjectVariable } from '../env-files.ts';
+import { listDirectoriesUpToRoot } from '../project-paths.ts';
 import { listDefaultFiles, readServices, type ComposeService } from './compose.ts';
 import { readDialect } from './migrations.ts';
 import type { Project } from './project.ts';

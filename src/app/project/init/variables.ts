@@ -1,11 +1,9 @@
 /** Finds the entries of `env`, from the names in the project's `.env` files, their templates, Compose and the framework. */
-import { hasSql } from '../../../../cluster/servers/engine-lists.ts';
-import { findEngineOf } from '../../../../engines/engine-names.ts';
-import type { EngineRow } from '../../../../engines/engine-row.ts';
-import { guessedSource, mapVariables } from '../../../programs/project/database-variables.ts';
-import { listEnvFiles, readEnvFile, type ProjectVariable } from '../../../programs/project/env-files.ts';
-import { listDefaultNames } from '../../clusters/program-env.ts';
-import { mapStoreVariables } from '../../clusters/wrong-database.ts';
+import { hasSql } from '../../../cluster/servers/engine-lists.ts';
+import { findEngineOf } from '../../../engines/engine-names.ts';
+import type { EngineRow } from '../../../engines/engine-row.ts';
+import { guessedSource, listDefaultNames, mapStoreVariables, mapVariables } from '../database-variables.ts';
+import { listEnvFiles, readEnvFile, type ProjectVariable } from '../env-files.ts';
 import type { FoundFramework } from './frameworks.ts';
 import type { Detected, Project } from './project.ts';
 import { parseImage, type ServiceTiers } from './stores.ts';

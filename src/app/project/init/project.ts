@@ -1,9 +1,9 @@
 /** What the parts of `init` share: the files of the project, and the values that they find in them. */
-import { describeError, ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import { readUserFile } from '../../../../cluster/user-files/read.ts';
-import { inputLimits } from '../../../../lib/input-limits.ts';
-import { messageOf } from '../../../../lib/text.ts';
-import { listProjectPaths } from '../../../programs/project/project-paths.ts';
+import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { readUserFile } from '../../../cluster/user-files/read.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { messageOf } from '../../../lib/text.ts';
+import { listProjectPaths } from '../project-paths.ts';
 
 export type ProjectKey =
   | 'engine'

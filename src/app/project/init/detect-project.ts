@@ -2,8 +2,8 @@
  * For `replab init`: detects the values for replab.yaml in the files of the current directory. A Compose file with the image
  * postgres gives `engine`, a directory of SQL migrations gives `init`, and the test script of package.json gives `test`.
  */
-import type { EngineRow } from '../../../../engines/engine-row.ts';
-import { mapVariables } from '../../../programs/project/database-variables.ts';
+import type { EngineRow } from '../../../engines/engine-row.ts';
+import { mapVariables } from '../database-variables.ts';
 import { detectCommands, type Command } from './commands.ts';
 import { hasDatabaseSign } from './database-signs.ts';
 import { findFrameworks } from './frameworks.ts';

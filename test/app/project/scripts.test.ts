@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { expandScripts, letsEnvFileWin } from '../../../../src/app/programs/project/scripts.ts';
+import { expandScripts, letsEnvFileWin } from '../../../src/app/project/scripts.ts';
 
 const scripts = new Map(
   Object.entries({ 'db:up': 'env-cmd knex', postlint: 'npm run db:up', loop: 'npm run loop' }),

@@ -1,7 +1,7 @@
 /** Lists the files of a user's project, for `init` and for the check `wrong-database`. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { tryOr } from '../../../lib/try-or.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** Directories with dependencies, build output or the data of tests. */
 const ignoredDirectory =

@@ -2,7 +2,7 @@
  * Most loaders of `.env` leave a variable alone that is already set. Some replace it, so `env-cmd typeorm migration:run`
  * migrates the user's own database whatever replab sets. This file finds them in a command, and in the scripts that it runs.
  */
-import { tryOr } from '../../../lib/try-or.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** The scripts of a package.json, by their names. */
 export type Scripts = ReadonlyMap<string, string>;

@@ -1,5 +1,5 @@
 /** A framework is known by a marker file, at the top of the project or one directory below. To add one, give it a row. */
-import { quoteWord } from '../../../../lib/shell-words.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
 import type { Project } from './project.ts';
 
 type CommandKey = 'setup' | 'serve' | 'test';

@@ -1,8 +1,8 @@
 /** The version of an image may not start here. replab.yaml is shared, so it keeps a version that everybody can download. */
-import { chooseInstallation } from '../../../../cluster/installations/find.ts';
-import { listInstallFacts } from '../../../../cluster/installations/require-engine.ts';
-import type { Installation } from '../../../../cluster/servers/kind.ts';
-import { readChoice } from '../../../../cluster/servers/server-choice.ts';
+import { chooseInstallation } from '../../../cluster/installations/find.ts';
+import { listInstallFacts } from '../../../cluster/installations/require-engine.ts';
+import type { Installation } from '../../../cluster/servers/kind.ts';
+import { readChoice } from '../../../cluster/servers/server-choice.ts';
 import type { Project } from './project.ts';
 import type { Store } from './stores.ts';
 

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { parseNamedUrl } from '../../../../src/app/commands/clusters/env-option.ts';
-import { mapVariables } from '../../../../src/app/programs/project/database-variables.ts';
-import { listEnvFiles, readEnvFile } from '../../../../src/app/programs/project/env-files.ts';
-import { findEngineOf } from '../../../../src/engines/engine-names.ts';
-import { enterProject } from '../../../support/project.ts';
+import { parseNamedUrl } from '../../../src/app/commands/clusters/env-option.ts';
+import { mapVariables } from '../../../src/app/project/database-variables.ts';
+import { listEnvFiles, readEnvFile } from '../../../src/app/project/env-files.ts';
+import { findEngineOf } from '../../../src/engines/engine-names.ts';
+import { enterProject } from '../../support/project.ts';
 
 test.for([
   ['postgres', 'POSTGRES_URL=postgres://u:p@h/d', 'POSTGRES_URL=leader'],

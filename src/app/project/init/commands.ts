@@ -1,10 +1,5 @@
 /** Finds `setup`, `serve` and `test`: in a Procfile, else by the framework, else in package.json. */
-import {
-  expandScripts,
-  letsEnvFileWin,
-  parseScripts,
-  type Scripts,
-} from '../../../programs/project/scripts.ts';
+import { expandScripts, letsEnvFileWin, parseScripts, type Scripts } from '../scripts.ts';
 import { findConfigRisk, type FoundFramework } from './frameworks.ts';
 import type { Detected, Project } from './project.ts';
 import { isSensitiveCommand } from './sensitive-command.ts';

@@ -1,8 +1,8 @@
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { listDefaultFiles, readServices } from '../../../../../src/app/commands/testing/init/compose.ts';
-import { installed } from '../../../../support/installed.ts';
-import { enterProject } from '../../../../support/project.ts';
+import { listDefaultFiles, readServices } from '../../../../src/app/project/init/compose.ts';
+import { installed } from '../../../support/installed.ts';
+import { enterProject } from '../../../support/project.ts';
 
 const db = (fields: string) => `services:\n  db: { ${fields} }\n`;
 const image = (name: string) => db(`image: "${name}"`);
