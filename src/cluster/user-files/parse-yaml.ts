@@ -1,5 +1,5 @@
 /** The only caller of the YAML parser. It keeps the time linear and the memory bounded, which the parser's defaults do not. */
-import { Composer, isScalar, Lexer, LineCounter, Parser, visit, YAMLParseError } from 'yaml';
+import { Composer, isMap, isScalar, Lexer, LineCounter, Parser, visit, YAMLParseError, YAMLSeq } from 'yaml';
 import type { CollectionTag, CST, Document, ErrorCode, Node } from 'yaml';
 import { describeDepth, maxYamlTokens, type NestingLimit } from '../../lib/input-limits.ts';
 import { withTightHeap } from './tight-heap.ts';
@@ -9,7 +9,14 @@ export interface ParsedYaml {
   readonly lineOf: (node: unknown) => number;
 }
 
+/**
+ * `go` also accepts what Go's YAML library accepts against the specification, and several documents. The contents of its
+ * result is the list of these documents, so an alias finds an anchor of an earlier one, as it does in Go.
+ */
+export type YamlDialect = 'strict' | 'go';
+
 interface YamlRules {
+  readonly dialect?: YamlDialect;
   readonly schema: 'core' | 'failsafe';
   readonly limit: NestingLimit;
   /** The line of the file on which the text begins. */
@@ -23,24 +30,54 @@ const maxDirectiveLength = 256;
 /** The parser's own `!!omap` compares each key with all others. */
 const omapAsList: CollectionTag = { tag: 'tag:yaml.org,2002:omap', collection: 'seq' };
 
-export function parseYaml(source: string, { schema, limit, firstLine, refuse }: YamlRules): ParsedYaml {
+/** Go accepts `"a"#comment` and `"it\'s"`. The parser complains of both, but reads on correctly. */
+const toleratedByGo = /^(?:Comments must be separated|Invalid escape sequence \\'$)/;
+
+export function parseYaml(source: string, rules: YamlRules): ParsedYaml {
+  const { dialect, limit, firstLine, refuse } = rules;
+  const lexer = dialect === 'go' ? createGoLexer() : new Lexer();
   const lines = new LineCounter();
   lines.addNewLine(0);
   const lineAt = (offset: number): number => firstLine + lines.linePos(offset).line - 1;
   try {
     const document = withTightHeap(source.length, () =>
-      compose(readTokens(source, limit, lines), schema, source.length),
+      compose(readTokens(lexer.lex(source), limit, lines), rules, source.length),
     );
     return { document, lineOf: (node) => lineAt((node as Node | null)?.range?.[0] ?? 0) };
   } catch (error) {
+    // Go's rules notice an unclosed quote or bracket many lines later. The strict ones throw at its own line.
+    if (dialect === 'go') parseYaml(source, { ...rules, dialect: 'strict' });
     throw error instanceof YAMLParseError ? refuse(lineAt(error.pos[0]), error) : error;
   }
 }
 
-function* readTokens(source: string, limit: NestingLimit, lines: LineCounter): Generator<CST.Token> {
+/**
+ * Go ignores indentation between quotes or brackets. The lexer has no option for that, so the minimum indentation is 0 for as
+ * long as one of its steps for these runs.
+ */
+function createGoLexer(): Lexer {
+  const lexer = new Lexer();
+  for (const name of ['parseQuotedScalar', 'parseFlowCollection'] as const) {
+    const step = lexer[name] as () => Generator<string, unknown>;
+    lexer[name] = function* (): Generator<string, unknown> {
+      const minIndent = lexer['indentNext'] as number;
+      lexer['indentNext'] = 0;
+      const nextStep = yield* step.call(lexer);
+      lexer['indentNext'] = minIndent;
+      return nextStep;
+    };
+  }
+  return lexer;
+}
+
+function* readTokens(
+  lexemes: Iterable<string>,
+  limit: NestingLimit,
+  lines: LineCounter,
+): Generator<CST.Token> {
   const parser = new Parser(lines.addNewLine);
   let [count, depth] = [0, 0];
-  for (const lexeme of new Lexer().lex(source)) {
+  for (const lexeme of lexemes) {
     const { offset } = parser;
     for (const token of parser.next(lexeme)) {
       // Each tag gets its own copy of the prefix that a %TAG directive defines.
@@ -67,19 +104,29 @@ function weigh(lexeme: string): number {
   return lexeme === ',' ? 2 : Number(lexeme !== '\n');
 }
 
-function compose(tokens: Iterable<CST.Token>, schema: string, length: number): Document {
+function compose(tokens: Iterable<CST.Token>, { schema, dialect }: YamlRules, length: number): Document {
   const composer = new Composer({ schema, uniqueKeys: false, customTags: [omapAsList] });
   // The composer would keep each error and warning with its stack, and has no option against that.
   const record = composer['onError'] as (...details: unknown[]) => void;
   let errors = 0;
   composer['onError'] = (at: unknown, code: ErrorCode, message: string, isWarning = false): void => {
+    if (dialect === 'go' && toleratedByGo.test(message)) return;
     if (!isWarning && (errors += 1) === 1) record(at, code, message);
   };
-  const [document, second] = composer.compose(tokens, true, length);
-  if (document!.errors[0] !== undefined) throw document!.errors[0];
-  if (second !== undefined) fail(second.range[0], 'MULTIPLE_DOCS', 'The file has a second document');
-  requireUniqueKeys(document!);
-  return document!;
+
+  let first: Document | undefined;
+  const all = new YAMLSeq();
+  for (const document of composer.compose(tokens, true, length)) {
+    const mayFollow = dialect === 'go' && isMap(document.contents);
+    if (first !== undefined && !mayFollow)
+      fail(document.range[0], 'MULTIPLE_DOCS', 'The file has a second document');
+    if (document.errors[0] !== undefined) throw document.errors[0];
+    first ??= document;
+    all.add(document.contents);
+  }
+  if (dialect === 'go') first!.contents = all;
+  requireUniqueKeys(first!);
+  return first!;
 }
 
 function requireUniqueKeys(document: Document): void {

@@ -2,7 +2,7 @@
 import { isAlias, isScalar, type YAMLParseError } from 'yaml';
 import type { InputLimit, NestingLimit } from '../../lib/input-limits.ts';
 import { usageError, type ReplabError } from '../control/errors/errors.ts';
-import { parseYaml, type ParsedYaml } from './parse-yaml.ts';
+import { parseYaml, type ParsedYaml, type YamlDialect } from './parse-yaml.ts';
 import { explainUnreadable, readUserFile } from './read.ts';
 
 export interface UserYaml extends ParsedYaml {
@@ -18,21 +18,33 @@ export function mistakeInYaml(command: string, path: string, line: number, messa
 const blockScalarAdvice =
   'If a value contains a colon and a space, write `|` after its key, and indent the value on the next line.';
 
-export function readUserYaml(command: string, path: string, limit: InputLimit & NestingLimit): UserYaml {
+export function readUserYaml(
+  command: string,
+  path: string,
+  limit: InputLimit & NestingLimit,
+  dialect: YamlDialect = 'strict',
+): UserYaml {
   let source: string;
   try {
     source = readUserFile(path, limit);
   } catch (error) {
     throw usageError(command, `${path} cannot be read. ${explainUnreadable(error, path)}`);
   }
-  return parseUserYaml(command, path, source, limit);
+  return parseUserYaml(command, path, source, limit, dialect);
 }
 
-export function parseUserYaml(command: string, path: string, source: string, limit: NestingLimit): UserYaml {
+export function parseUserYaml(
+  command: string,
+  path: string,
+  source: string,
+  limit: NestingLimit,
+  dialect: YamlDialect = 'strict',
+): UserYaml {
   refusePasted(command, path, source);
   const { document, lineOf } = parseYaml(source, {
     // With this schema each value stays a text: `1.10` and `007` reach the server as the user wrote them.
     schema: 'failsafe',
+    dialect,
     limit,
     firstLine: 1,
     refuse: (line, error) => mistakeInYaml(command, path, line, describeMistake(error)),
