@@ -44,9 +44,13 @@ export function listEnvFiles(
 
 /**
  * Loaders differ in their syntax, so each line that looks like an assignment counts. A strict parser would drop all lines
- * after a quote that does not close.
+ * after a quote that does not close. With `quotesSpanLines`, the lines up to a closing quote are one value, as in Compose.
  */
-export function readEnvFile(path: string, warn: (sentence: string) => void): readonly ProjectVariable[] {
+export function readEnvFile(
+  path: string,
+  warn: (sentence: string) => void,
+  { quotesSpanLines = false } = {},
+): readonly ProjectVariable[] {
   // A broken link has no variables, and `.env` is also a usual name for a virtual environment of Python.
   if (tryOr(() => statSync(path).isDirectory(), true)) return [];
   let text = '';
@@ -59,9 +63,13 @@ export function readEnvFile(path: string, warn: (sentence: string) => void): rea
     else warn(`replab cannot see which databases ${path} names. ${explainUnreadable(error, path)}`);
   }
 
+  const start = /^[ \t]*(?:export[ \t]+)?([a-z_]\w{0,200})[ \t]*[=:]/;
+  // The search for a closing quote ends at the next opening one at the latest, so the time stays linear.
+  const end = quotesSpanLines ? /([ \t]*"(?:[^"\\]|\\[^])*"|[ \t]*'(?:[^'\\]|\\[^])*'|.*)/ : /(.*)/;
+  const assignment = new RegExp(start.source + end.source, 'gim');
   const variables: ProjectVariable[] = [];
-  for (const [, name, rest] of text.matchAll(/^[ \t]*(?:export[ \t]+)?([a-z_]\w{0,200})[ \t]*[=:](.*)/gim)) {
-    const quoted = /^(["'`])(.*?)\1/.exec(rest!.trim())?.[2];
+  for (const [, name, rest] of text.matchAll(assignment)) {
+    const quoted = /^(["'`])(.*?)\1/s.exec(rest!.trim())?.[2];
     const value = quoted ?? rest!.split(/\s#/)[0]!.trim();
     variables.push({ name: name!, value, source: path });
   }
