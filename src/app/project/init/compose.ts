@@ -10,7 +10,7 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
-import { isNode, isScalar, Pair, Scalar, visit, type Document } from 'yaml';
+import { isAlias, isNode, isScalar, Pair, Scalar, visit, type Document, type Node } from 'yaml';
 import { readUserYaml } from '../../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -28,6 +28,14 @@ type Services = Map<string, ComposeService>;
 type Variables = Readonly<Record<string, string | undefined>>;
 type Fields = Readonly<Record<string, unknown>>;
 
+/** Where a service is defined. The paths in its fields begin in `directory`. */
+interface Definition {
+  readonly file: string;
+  readonly document: Fields;
+  readonly name: string;
+  readonly directory: string;
+}
+
 /** Compose takes the first of each list that exists. */
 const mainNames = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const overrideNames = [
@@ -39,12 +47,20 @@ const overrideNames = [
 
 const noService: ComposeService = { image: '', source: '', profiles: [], environment: [] };
 /** Ends a cycle of `include` or `extends`. */
-const maxReferences = 500;
+const maxDepth = 100;
+/** Files that each include the next one twice need no cycle to take forever. A step is one service, profile or variable. */
+const maxSteps = 500_000;
+/** An `include` also reads from the disk. */
+const stepsPerInclude = 100;
+/** Aliases of aliases grow exponentially. The size counts nodes and characters. */
+const maxExpanded = { size: 4_000_000, depth: 200 };
 
 /** The files that Compose reads in a directory without `-f`. */
 export function listDefaultFiles(directory: string): readonly string[] {
-  const chosen = loadVariables([join(directory, '.env')], process.env)['COMPOSE_FILE'];
-  if (chosen) return chosen.split(':').map((path) => locate(directory, path));
+  const variables = loadVariables([join(directory, '.env')], process.env);
+  const chosen = variables['COMPOSE_FILE'];
+  const separator = variables['COMPOSE_PATH_SEPARATOR'] || ':';
+  if (chosen) return chosen.split(separator).map((path) => locate(directory, path));
   const findFirst = (names: readonly string[]): string | undefined =>
     names.map((name) => join(directory, name)).find((path) => existsSync(path));
   const main = findFirst(mainNames);
@@ -56,8 +72,10 @@ export function readServices(
   files: readonly string[],
   directory: string,
 ): Readonly<Record<'started' | 'inactive', readonly ComposeService[]>> {
-  const variables = loadVariables([join(directory, '.env')], process.env);
-  const services = new ComposeReader().merge(files, variables);
+  const outer = loadVariables([join(directory, '.env')], process.env);
+  // With COMPOSE_FILE=deploy/db.yml, deploy/.env adds the variables that are still unset.
+  const variables = loadVariables([join(dirname(files[0]!), '.env')], outer);
+  const services = new ComposeReader().merge(files, variables, 0);
 
   const active = (variables['COMPOSE_PROFILES'] ?? '').split(',').map((name) => name.trim());
   const isStarted = ({ profiles }: ComposeService): boolean =>
@@ -67,47 +85,52 @@ export function readServices(
 }
 
 class ComposeReader {
-  readonly #documents = new Map<string, Fields>();
-  #references = 0;
+  readonly #documents = new Map<string, readonly Fields[]>();
+  #steps = 0;
 
-  /** The paths in all of these files begin in the directory of the first. */
-  merge(files: readonly string[], variables: Variables): Services {
+  /** The paths in all of these files begin in the directory of the first. A later document overrides as a later file does. */
+  merge(files: readonly string[], variables: Variables, depth: number): Services {
     const directory = dirname(files[0]!);
     const services: Services = new Map();
     for (const file of files) {
-      const document = this.#load(file);
-      for (const entry of asList(document['include']))
-        for (const [name, service] of this.#include(entry, directory, variables)) services.set(name, service);
+      for (const document of this.#load(file)) {
+        this.#spend(1, depth);
+        for (const entry of asList(document['include']))
+          for (const [name, service] of this.#include(entry, directory, variables, depth + 1))
+            services.set(name, service);
 
-      const own = asFields(document['services']);
-      const names = Object.keys(own);
-      for (const name of names) if (name.startsWith('!')) services.delete(name.slice(1));
-      for (const name of names.filter((one) => !one.startsWith('!')))
-        services.set(name, this.#apply(services.get(name), { file, name, directory }, variables));
+        const names = Object.keys(asFields(document['services']));
+        for (const name of names) if (name.startsWith('!')) services.delete(name.slice(1));
+        for (const name of names.filter((one) => !one.startsWith('!')))
+          services.set(
+            name,
+            this.#apply(services.get(name), { file, document, name, directory }, variables, depth),
+          );
+      }
     }
     return services;
   }
 
   /** An included project has a `.env` of its own, but the variables of the outer one win. */
-  #include(entry: unknown, directory: string, variables: Variables): Services {
+  #include(entry: unknown, directory: string, variables: Variables, depth: number): Services {
     const fields = typeof entry === 'string' ? { path: entry } : asFields(entry);
     const listPaths = (key: string): readonly string[] =>
       asTexts(fields[key]).map((path) => locate(directory, interpolate(path, variables)));
     const files = listPaths('path');
     const usualEnv = join(listPaths('project_directory')[0] ?? dirname(files[0]!), '.env');
-    return this.merge(
-      files,
-      loadVariables('env_file' in fields ? listPaths('env_file') : [usualEnv], variables),
-    );
+    const inner = loadVariables('env_file' in fields ? listPaths('env_file') : [usualEnv], variables);
+    this.#spend(stepsPerInclude + Object.keys(inner).length, depth);
+    return this.merge(files, inner, depth);
   }
 
   /** Lays a service of a file over `base`: first the service that it extends, and then its own fields. */
   #apply(
     base = noService,
-    { file, name, directory }: Readonly<Record<'file' | 'name' | 'directory', string>>,
+    { file, document, name, directory }: Definition,
     variables: Variables,
+    depth: number,
   ): ComposeService {
-    const fields = asFields(asFields(this.#load(file)['services'])[name]);
+    const fields = asFields(asFields(document['services'])[name]);
     const expand = (text: unknown): string => interpolate(String(text), variables);
 
     const { extends: parent, image, profiles, environment } = fields;
@@ -116,32 +139,67 @@ class ComposeReader {
       const { file: other, service = parent } = asFields(parent);
       const parentFile = other === undefined ? file : locate(directory, expand(other));
       const at = { file: parentFile, name: expand(service), directory: dirname(parentFile) };
-      below = this.#apply(base, at, variables);
+      this.#spend(1, depth + 1);
+      for (const parentDocument of other === undefined ? [document] : this.#load(parentFile))
+        below = this.#apply(below, { ...at, document: parentDocument }, variables, depth + 1);
     }
 
-    return {
+    const merged: ComposeService = {
       ...below,
       ...('!image' in fields && { image: '' }),
       ...(image !== undefined && { image: expand(image), source: file }),
       profiles: [...('!profiles' in fields ? [] : below.profiles), ...asList(profiles).map(expand)],
       environment: [...below.environment, ...readEnvironment(environment, file)],
     };
+    this.#spend(1 + merged.profiles.length + merged.environment.length, depth);
+    return merged;
   }
 
-  #load(file: string): Fields {
-    this.#references += 1;
-    if (this.#references > maxReferences) throw new Error('Its `include` or `extends` has a cycle');
+  #spend(steps: number, depth: number): void {
+    this.#steps += steps;
+    if (depth > maxDepth)
+      throw new Error(`Its \`include\` or \`extends\` has a cycle, or more than ${maxDepth} levels`);
+    if (this.#steps > maxSteps)
+      throw new Error('Its `include`, `extends` or aliases expand to too many services and variables');
+  }
+
+  #load(file: string): readonly Fields[] {
     if (!this.#documents.has(file)) {
-      const { document } = readUserYaml('init', file, inputLimits.project);
+      const { document } = readUserYaml('init', file, inputLimits.project, 'go');
       markReplacements(document);
       document.setSchema('1.2', { schema: 'failsafe', merge: true });
-      // The library's message quotes the alias, which may be a password that begins with a star.
-      const contents = tryOr<unknown>(() => document.toJS({ maxAliasCount: 10_000 }), undefined);
+      // The message does not quote the alias, which may be a password that begins with a star.
+      const contents = tryOr<unknown>(() => expandAliases(document).toJS(), undefined);
       if (contents === undefined) throw new Error(`${file} has an alias that cannot be resolved`);
-      this.#documents.set(file, asFields(contents));
+      this.#documents.set(file, asList(contents).map(asFields));
     }
     return this.#documents.get(file)!;
   }
+}
+
+/**
+ * Replaces each alias with the node of its anchor. The library would search the whole document for each alias, which takes
+ * quadratic time. `visit` also walks through a replacement, so it counts the expanded size.
+ */
+function expandAliases(document: Document): Document {
+  const anchors = new Map<string, Node>();
+  let size = 0;
+  visit(document, (_, node, path) => {
+    size += 1 + (isScalar(node) ? String(node.value).length : 0);
+    if (size > maxExpanded.size || path.length > maxExpanded.depth)
+      throw new Error('The aliases expand too far');
+    if (isAlias(node)) {
+      if (!anchors.has(node.source)) throw new Error('An alias has no anchor');
+      return anchors.get(node.source);
+    }
+    if (isNode(node) && node.anchor !== undefined) {
+      anchors.set(node.anchor, node);
+      // A walk through a replacement must not bring back an anchor that was defined again since.
+      delete node.anchor;
+    }
+    return undefined;
+  });
+  return document;
 }
 
 /**
@@ -155,9 +213,17 @@ function markReplacements(document: Document): void {
       for (const { key, value } of map.items)
         if (isScalar(key) && ['!reset', '!override'].includes(readTag(value)))
           marks.push(new Pair(new Scalar(`!${String(key.value)}`), new Scalar('')));
-      map.items = [...map.items.filter(({ value }) => readTag(value) !== '!reset'), ...marks];
+      const kept = map.items.filter((pair) => readTag(pair.value) !== '!reset' && !isNullImage(pair));
+      map.items = [...kept, ...marks];
     },
   });
+}
+
+/** `image:` without a value keeps the earlier image, but `image: ""` removes it. As plain objects, both would be ''. */
+function isNullImage({ key, value }: Pair): boolean {
+  const isNull =
+    isScalar(value) && value.type === 'PLAIN' && /^(?:~|null|Null|NULL)?$/.test(String(value.value));
+  return isNull && isScalar(key) && key.value === 'image';
 }
 
 function readTag(node: unknown): string {
@@ -177,11 +243,13 @@ function readEnvironment(environment: unknown, source: string): readonly Project
 
 /** `outer` wins over the files, and a later line over an earlier one. */
 function loadVariables(files: readonly string[], outer: Variables): Variables {
-  const loaded: Record<string, string> = {};
+  const variables = { ...outer };
   // The check `wrong-database` warns of a file that cannot be read.
-  for (const { name, value } of files.flatMap((file) => readEnvFile(file, () => {})))
-    loaded[name] = interpolate(value, { ...loaded, ...outer }).slice(0, maxValueLength);
-  return { ...loaded, ...outer };
+  for (const { name, value } of files.flatMap((file) =>
+    readEnvFile(file, () => {}, { quotesSpanLines: true }),
+  ))
+    if (!Object.hasOwn(outer, name)) variables[name] = interpolate(value, variables).slice(0, maxValueLength);
+  return variables;
 }
 
 /** Lines such as `A=$A$A` double a value each time. */
