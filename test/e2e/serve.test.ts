@@ -47,6 +47,29 @@ describe.skipIf(!hasClients())('--serve', () => {
     expect(ran.stderr).toMatch(sentence);
   });
 
+  test.for<[string, string[], number]>([
+    ['run', [], 8],
+    ['drill', ['--only', 'crash'], 8],
+    ['sweep', ['--keep-server'], 8],
+    ['sweep', [], 2],
+  ])(
+    '%s %j says that a server made no connection, although --setup made one',
+    async ([command, flags, exit]) => {
+      const words = [command, '--serve', 'exit 3', '--setup', `${redisCli} set a 1`, ...flags, '--', 'false'];
+      const ran = await own.run(words);
+      expect(ran.exit).toBe(exit);
+      expect(`${ran.stdout}${ran.stderr}`.replaceAll(/\s+/g, ' ')).toMatch(
+        /The server made no connection to the cluster\. .*exit 3 before it was ready.*with `env`/,
+      );
+    },
+  );
+
+  test('a server that has connected gets no advice on its address', async () => {
+    const { stderr } = await own.run(serve('run', `${redisCli} ping; exit 3`));
+    expect(stderr).toContain('replab: The command of --serve ended with exit 3');
+    expect(stderr).not.toContain('env');
+  });
+
   test.for([[], ['--keep-server']])('a sweep finds the blind retry of a server (%#)', async (flags) => {
     enterTempDir();
     const handler = `mkdir state && [ "$(${redisCli} get seed)" = 1 ] && { ${redisCli} incr n || ${redisCli} incr n; }`;

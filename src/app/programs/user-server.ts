@@ -10,9 +10,11 @@ import type { ProgramHost, ServeOptions } from './host.ts';
 import { OutputFile } from './output-file.ts';
 import { excerptOutput, findLastError } from './output.ts';
 import { Restarter } from './restarter.ts';
+import { findUnreached, type WatchedStore } from './unreached-store.ts';
 import { startUserProgram, type UserProgram } from './user-program.ts';
 import { findListener } from '../../cluster/os/loopback.ts';
 
+const notExecutableExit = 126;
 const notFoundExit = 127;
 const usualStartMs = 60_000;
 /** A server that is killed may leave a lock file, which would stop its next start. */
@@ -35,6 +37,8 @@ export class UserServer implements RunServer {
   readonly #options: ServeOptions;
   readonly #setting: ProgramSetting;
   #program: UserProgram | null = null;
+  #isPortTaken = false;
+  #stores: readonly WatchedStore[] = [];
 
   /** The variables of `setting` include `PORT`. */
   constructor(options: ServeOptions, setting: ProgramSetting) {
@@ -58,6 +62,11 @@ export class UserServer implements RunServer {
     return this.#program !== null;
   }
 
+  /** False if the last start found the port in use, or the shell could not run the command. No connection is expected then. */
+  get hasRun(): boolean {
+    return !this.#isPortTaken && this.exit !== notExecutableExit && this.exit !== notFoundExit;
+  }
+
   describeWait(): string {
     return `waiting for the server ${this.#options.ready === null ? `to listen at PORT=${this.#setting.variables['PORT']}` : 'to pass --ready'}`;
   }
@@ -66,7 +75,8 @@ export class UserServer implements RunServer {
   async start(late?: AbortSignal, extraMs = 0): Promise<string | null> {
     if (this.isStarted) return null;
     const { variables } = this.#setting;
-    if (await this.#listens()) return `found port ${variables['PORT']} in use, perhaps by an earlier copy`;
+    this.#isPortTaken = await this.#listens();
+    if (this.#isPortTaken) return `found port ${variables['PORT']} in use, perhaps by an earlier copy`;
     const program = this.#spawn();
     const ended = new AbortController();
     const noteExit = (code: number): void => {
@@ -88,18 +98,27 @@ export class UserServer implements RunServer {
     return missing && `was not ready after ${formatDuration(waitedMs)}: ${missing}`;
   }
 
-  /** As `start`, but shows the output of a server that does not become ready, and throws `serve-failed`. */
-  async require(host: Pick<ProgramHost, 'announce'>): Promise<void> {
+  /** As `start`, but shows the output of a server that does not become ready, and throws `serve-failed`. `stores` has the main store first. */
+  async require(host: Pick<ProgramHost, 'announce'>, stores: readonly WatchedStore[]): Promise<void> {
+    this.#stores = stores;
     const from = this.output.size;
     const reason = await this.start();
-    if (reason !== null) this.refuse(host, reason, from);
+    if (reason !== null) await this.refuse(host, reason, from);
   }
 
   /** Shows the output since `from`, and throws `serve-failed`. */
-  refuse(host: Pick<ProgramHost, 'announce'>, reason: string, from = 0): never {
+  async refuse(host: Pick<ProgramHost, 'announce'>, reason: string, from = 0): Promise<never> {
     const output = this.output.read(from);
     if (output.trim() !== '') host.announce(excerptOutput({ output }, 20).join('\n'));
-    throw new ReplabError('serve-failed', { reason, advice: this.#advise(), detail: findLastError(output) });
+
+    const detail = findLastError(output);
+    const unreached = this.hasRun ? await findUnreached(this.#stores) : null;
+    if (unreached === null) throw new ReplabError('serve-failed', { reason, advice: this.#advise(), detail });
+
+    // A server with a typo or a lazy pool makes no connection either, so the usual advice follows.
+    const usual = this.#advise({ namesEnv: false });
+    const advice = `${unreached.advice} Otherwise, ${usual[0]!.toLowerCase()}${usual.slice(1)}`;
+    throw new ReplabError('serve-failed', { reason, advice, detail, unreached: unreached.name });
   }
 
   /** Says how the server has crashed; null if it is up. A wrapper such as nodemon outlives its server, so the port counts too. */
@@ -137,15 +156,19 @@ export class UserServer implements RunServer {
     return program;
   }
 
-  #advise(): string {
-    if (!this.isStarted)
+  #advise({ namesEnv } = { namesEnv: true }): string {
+    if (this.#isPortTaken)
       return 'End that process, and keep the server in the foreground, so that replab can end it.';
     const flags = formatEngineFlags(engines.filter(({ variables }) => variables.url === 'DATABASE_URL'));
     const isDefault = (this.#options.engine ?? defaultEngine) === defaultEngine;
     const ofEngine = isDefault ? ` DATABASE_URL needs ${flags}.` : '';
-    const address = this.#options.upstream
-      ? ' If it cannot find its database, map the variable with that address, as in `--env DB_URL` or `--env DB_PORT=port`.'
-      : ofEngine;
+    // The connections that the proxy has seen may all be those of `--ready`, or of the probe of a worker.
+    const mayLackAddress = this.#options.upstream || (this.mayBeWorker && this.hasRun);
+    const ofEnv =
+      namesEnv && mayLackAddress
+        ? ' If it cannot find its database, map the variable with that address, as in `--env DB_URL` or `--env DB_PORT=port`.'
+        : '';
+    const address = this.#options.upstream ? ofEnv : `${ofEnv}${ofEngine}`;
     const jobs = (this.#options.jobs ?? 1) > 1 ? ` ${jobsAdvice}` : '';
     if (this.exit !== null && /(?:table|relation|column)\b.* already exists/i.test(this.output.read()))
       return 'If the server runs its migrations at startup, leave out --init, or `init:` in replab.yaml.';

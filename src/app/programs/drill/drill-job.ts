@@ -196,7 +196,8 @@ export class DrillJob {
     };
     started.server = new UserServer(options, setting);
     progress(started.server.describeWait());
-    await started.server.require(host);
+    const watched = [stores.database, stores.otherStore].filter((store) => store !== undefined);
+    await started.server.require(host, task.storeIndex === 0 ? watched : watched.toReversed());
     started.prober = new Prober(host.argv, setting, stores.database, takeProbeNumber);
 
     const scenario = drillScenarios[task.scenario];
@@ -237,7 +238,7 @@ export class DrillJob {
     if (!(error instanceof ScenarioStop)) throw error;
     // `--ready true` also passes for a worker that cannot start.
     if (prober?.hasPassedSince(0) === false && server!.exit !== null)
-      server!.refuse(this.#parts.host, `ended with exit ${server!.exit} before a probe had passed`);
+      await server!.refuse(this.#parts.host, `ended with exit ${server!.exit} before a probe had passed`);
     return error;
   }
 

@@ -8,7 +8,7 @@ import type { NodeAction } from '../../../cluster/control/message.ts';
 import type { Engine } from '../../../cluster/servers/kind.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { messageOf } from '../../../lib/text.ts';
-import { countOpened, type AddressConnections } from '../../../model/address.ts';
+import type { AddressConnections } from '../../../model/address.ts';
 import type { FailoverDrop } from '../../../model/dropped-rows.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
@@ -18,6 +18,7 @@ import { awaitSentinels } from '../../../modes/single-leader/client/sentinels.ts
 import { withLeaders } from '../../../modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ProgramCluster } from '../host.ts';
+import { measureTraffic } from '../unreached-store.ts';
 import type { AddressPlan, DatabaseUse, DatabaseWords, DrilledDatabase } from './drilled-database.ts';
 import { probeFixes } from './probe-advice.ts';
 import { ScenarioStop } from './verdicts.ts';
@@ -293,12 +294,9 @@ export class DrilledCluster implements DrilledDatabase {
     };
   }
 
-  /** A pooler may reach the cluster by an older connection. */
   async hasConnected(): Promise<boolean> {
-    const measure = (snapshot: Snapshot): number =>
-      countOpened(snapshot.addressConnections!) +
-      listClientLinks(snapshot, this.#cluster.spec.nodes).reduce((sum, { bytes }) => sum + bytes, 0);
-    return measure(await this.#cluster.recentSnapshot()) > measure(this.#before);
+    const { nodes } = this.#cluster.spec;
+    return measureTraffic(await this.#cluster.recentSnapshot(), nodes) > measureTraffic(this.#before, nodes);
   }
 
   async listLiveNodes(): Promise<readonly NodeId[]> {

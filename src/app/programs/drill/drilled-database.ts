@@ -3,10 +3,10 @@
  * `DrilledUpstream` gives it for one server of the user, by breaking only the connections in the proxy.
  */
 import type { NodeAction } from '../../../cluster/control/message.ts';
-import type { Engine } from '../../../cluster/servers/kind.ts';
 import type { AddressBehaviour, AddressConnections } from '../../../model/address.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import type { WatchedStore } from '../unreached-store.ts';
 import type { OutsideCause } from './verdicts.ts';
 
 /** The values of `--address` and `--replica-address`. */
@@ -42,10 +42,8 @@ export interface DatabaseWords {
 }
 
 /** The database's side of one scenario: its faults, and the facts that the proxy has about the program. */
-export interface DrilledDatabase {
+export interface DrilledDatabase extends WatchedStore {
   readonly words: DatabaseWords;
-  /** Null if replab does not run the database. */
-  readonly engine: Engine | null;
   /** Its drivers may leave a heartbeat unanswered for ever and still recover, as MongoDB's does. */
   readonly allowsHungHeartbeats: boolean;
   /** The roles from before the fault. */
@@ -75,8 +73,6 @@ export interface DrilledDatabase {
   /** The end of the leader's log; null if it is unknown. */
   readPosition(): Promise<{ readonly epoch: string; readonly index: number } | null>;
   readUse(): Promise<DatabaseUse>;
-  /** Whether the program has reached the database since the start of its server. */
-  hasConnected(): Promise<boolean>;
   countConnections(): Promise<AddressConnections>;
 
   /** Looks for a connection of the server that no fault can reach. Only the user's own database has such an address. */

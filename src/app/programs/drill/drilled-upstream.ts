@@ -22,6 +22,7 @@ import { isSilencing, type AddressBehaviour, type AddressConnections } from '../
 import { clientEndpoint } from '../../../model/link-endpoint.ts';
 import type { GateRule, GateView } from '../../../model/query-gate.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import { adviseOnConnecting } from '../stores.ts';
 import type { AddressPlan, DatabaseUse, DatabaseWords, DrilledDatabase } from './drilled-database.ts';
 import { probeFixes } from './probe-advice.ts';
 import { OutsideCause } from './verdicts.ts';
@@ -42,7 +43,7 @@ export const upstreamWords: DatabaseWords = {
   since: 'the outage',
   oldConnections: { noun: 'dead connection', where: 'open' },
   tablesFix: 'create the tables in your database first',
-  falsePassFix: `${probeFixes.write}; or else ${probeFixes.proxy}`,
+  falsePassFix: `${probeFixes.write}; or else ${adviseOnConnecting(null)}`,
   // The clients of message brokers often have no timeout that closes a connection.
   hangFixes: ['use a heartbeat that closes a dead connection'],
 };

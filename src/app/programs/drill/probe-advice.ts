@@ -17,8 +17,6 @@ export const probeFixes = {
   request: '$PORT needs `sh -c` and single quotes; a slow server needs --ready',
   write:
     'let each probe make the server write something new, such as $REPLAB_PROBE, and fail if that write fails (curl needs -f)',
-  proxy:
-    'map the variables that have the address of the database with `env`, as in `--env DB_URL` or `--env DB_PORT=port`; for a URL, --upstream needs a URL too; look for that address in its configuration too',
   repeat: 'put $REPLAB_PROBE into each name that has to be unique, and turn off rate limits',
   load: "the server's timeouts are too short for so many probes at once; raise them, or choose a cheaper request",
   quoted: 'correct what the quoted error names',

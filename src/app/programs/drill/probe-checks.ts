@@ -171,7 +171,7 @@ export class ProbeChecks {
     const isOtherStore = !this.#expected.includes(this.#database);
     const target = engine === null ? 'proxy' : `${isOtherStore ? `${engine.title} ` : ''}cluster`;
     const problem = `the server made no connection to the ${target}`;
-    const fix = `${isOtherStore ? 'choose a probe that uses both stores; ' : ''}${engine === null ? probeFixes.proxy : adviseOnConnecting(engine)}`;
+    const fix = `${isOtherStore ? 'choose a probe that uses both stores; ' : ''}${adviseOnConnecting(engine)}`;
     if (first.exit === 0)
       throw new ScenarioStop('unconnected', `${problem}, although a probe passed`, { fix });
     const { message, details } = this.#blame(first, problem, adviseOnUnconnected(this.#readErrors(), fix));

@@ -8,6 +8,7 @@ import {
 } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
+import { awaitAll } from '../../../lib/await-all.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { countOpened } from '../../../model/address.ts';
@@ -16,6 +17,7 @@ import { plain, type Style } from '../../../lib/style.ts';
 import { awaitUserProgram, isSignalExit, startUserProgram } from '../user-program.ts';
 import { excerptOutput } from '../output.ts';
 import { adviseOnLeftUp, describeLeftUp, listSecondStore, titleStore, type SecondStore } from '../stores.ts';
+import { watchCluster } from '../unreached-store.ts';
 import { UserServer } from '../user-server.ts';
 import { passSignals } from './pass-signals.ts';
 import { describeRun } from './summary-text.ts';
@@ -166,7 +168,10 @@ async function runUntilEnd(
   const server = new UserServer(options, { variables, dir, signal: host.signal });
   try {
     host.progress(server.describeWait());
-    await server.require(host);
+    await started.useAll(
+      async (clusters) => server.require(host, await awaitAll(clusters.map(watchCluster))),
+      host.signal,
+    );
     const ended = await runInTerminal(host, variables, options);
     return { ...ended, before, server: { crash: await server.findCrash(), output: server.output.read() } };
   } finally {

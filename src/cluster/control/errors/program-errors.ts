@@ -66,9 +66,10 @@ export const programErrors = {
     'With --upstream, replab starts no database.',
     'Start your database, and let it listen at that address. A container has to publish its port.',
   ),
-  'serve-failed': row<'reason' | 'advice'>(
+  'serve-failed': row<'reason' | 'advice' | 'unreached'>(
     exitCodes.refused,
-    (f) => `The command of --serve ${f.reason}.`,
+    (f) =>
+      `${f.unreached ? `The server made no connection to the ${f.unreached}. ` : ''}The command of --serve ${f.reason}.`,
     quoteOutput,
     (f) => f.advice ?? 'Correct the command.',
   ),
