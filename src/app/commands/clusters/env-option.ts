@@ -14,6 +14,8 @@ export interface NamedUrl {
   readonly options: Readonly<Record<string, string>>;
   /** Replaces the scheme, such as `mysql+pymysql://`. */
   readonly scheme: string | null;
+  /** Added to the query of the URL, each as `name=value`. */
+  readonly parameters?: readonly string[];
   /** The variable gets only this part of the URL. */
   readonly part: UrlPart | 'host:port' | null;
   /** Stands between the URLs of Sentinels. */
@@ -56,7 +58,7 @@ const schemeWord = /^[a-z][\w+.:-]*:\/\/$/;
 export const envOption = repeated(
   parsedOption(
     'NAME[=WHICH]',
-    'also pass a URL in this environment variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port or host:port, a scheme such as postgresql://, keep (your own value), or a constant',
+    'also pass a URL in this environment variable; WHICH: replicas, a node, hosts, jdbc, go, celery, redis (for --with), a part such as port or host:port, a scheme such as postgresql://, parameters as in leader?schema=shop, keep (your own value), or a constant',
     parseNamedUrl,
   ),
 );
@@ -77,15 +79,26 @@ export function namesNodes({ node, options }: NamedUrl): boolean {
 }
 
 /** The value of a variable, from the lines that `replab url` prints. */
-export function writeNamedUrl({ scheme, part, separator }: NamedUrl, lines: readonly string[]): string {
+export function writeNamedUrl(
+  { scheme, part, separator, parameters }: NamedUrl,
+  lines: readonly string[],
+): string {
   if (part === 'host:port') return lines.map((url) => new URL(url).host).join(separator);
   if (part !== null && part !== 'host' && part !== 'port') return splitLogin(lines[0]!)[part];
   if (part !== null) return lines.map((url) => splitLogin(url)[part]).join(separator);
-  const urls = lines.join(separator);
-  if (scheme === null) return urls;
   // A scheme such as `r2dbc:mysql://` brings its own prefix.
-  const prefix = urls.startsWith('jdbc:') && !/:.*:/.test(scheme) ? 'jdbc:' : '';
-  return urls.replaceAll(/[\w:]+:\/\//g, prefix + scheme);
+  const prefix = lines[0]!.startsWith('jdbc:') && !/:.*:/.test(scheme ?? '') ? 'jdbc:' : '';
+  const urls = scheme === null ? lines : lines.map((url) => url.replaceAll(/[\w:]+:\/\//g, prefix + scheme));
+  return urls.map((url) => addParameters(url, parameters)).join(separator);
+}
+
+/** A parameter replaces one of the same name. */
+export function addParameters(url: string, parameters: readonly string[] = []): string {
+  if (parameters.length === 0) return url;
+  const nameOf = (parameter: string): string => parameter.split('=')[0]!;
+  const [, base, query] = /^(.*?)(?:\?([^@]*))?$/s.exec(url)!;
+  const others = query?.split('&').filter((one) => !parameters.map(nameOf).includes(nameOf(one))) ?? [];
+  return `${base}?${[...others, ...parameters].join('&')}`;
 }
 
 export function parseNamedUrl(given: string): NamedUrl {
@@ -108,10 +121,15 @@ export function parseNamedUrl(given: string): NamedUrl {
   if (which.toLowerCase() === 'keep') return { ...url, isKept: true };
   // `CACHE==redis` is the text `redis`, and not the keyword.
   if (which.startsWith('=')) return { ...url, constant: which.slice(1) };
-  const words = which.toLowerCase().split(',');
+  // Parameters follow keywords only, so `https://example.com/?a=1` stays a constant.
+  const [, head = which, query] = /^([^?]+)\?([\w.-]+=.*)$/s.exec(which) ?? [];
+  const hasParameters = query !== undefined && head.toLowerCase().split(',').every(isKeyword);
+  const selection = hasParameters ? head : which;
+  const words = selection.toLowerCase().split(',');
   if (!words.some(resemblesKeyword)) return { ...url, constant: which };
+  if (hasParameters) url.parameters = query.split('&');
 
-  if (words.includes('go') && /hosts|jdbc|:\/\//i.test(which))
+  if (words.includes('go') && /hosts|jdbc|:\/\//i.test(selection))
     throw new UsageError('go without another format or a scheme');
   for (const word of words) {
     const meaning = meanings.get(otherWords.get(word) ?? word);
@@ -126,10 +144,16 @@ export function parseNamedUrl(given: string): NamedUrl {
       );
   }
   // Such a variable is meant for a Redis client, so it must not get the address of the SQL database.
-  if (/redis|valkey/i.test(given)) url.store ??= 'any';
+  if (/redis|valkey/i.test(`${name}=${selection}`)) url.store ??= 'any';
   if (url.part !== null && (url.scheme !== null || 'format' in url.options))
     throw new UsageError(`${url.part} without a format or a scheme`);
   return url;
+}
+
+/** A word that can select a whole URL. */
+function isKeyword(word: string): boolean {
+  const meaning = meanings.get(otherWords.get(word) ?? word);
+  return meaning === undefined ? schemeWord.test(word) || isNodeId(word) : meaning.part === undefined;
 }
 
 /** A typo such as `replcas` must not become a constant. */

@@ -18,7 +18,7 @@ import { readUpstream, type UpstreamAddress } from '../../programs/drill/upstrea
 import type { CheckName } from '../../programs/host.ts';
 import { isSchemeOf } from '../../project/database-variables.ts';
 import { isChecked } from '../clusters/check-option.ts';
-import { parseNamedUrl, type NamedUrl } from '../clusters/env-option.ts';
+import { addParameters, parseNamedUrl, type NamedUrl } from '../clusters/env-option.ts';
 import { guardVariables } from '../clusters/guard-database.ts';
 import type { Context } from '../command.ts';
 import { checkCommand, nameNewCluster, writePage, type CommandValues } from './program-cluster.ts';
@@ -162,9 +162,9 @@ export function buildUpstreamEnv(
   for (const [name, value] of Object.entries(ofEngine?.list?.(parts, () => '') ?? {}))
     if (value && Object.values(parts).includes(value)) variables[name] = value;
 
-  for (const { name, isKept, constant, store, part, scheme } of named) {
+  for (const { name, isKept, constant, store, part, scheme, parameters } of named) {
     const whole = scheme === null ? url : url.replace(/^(?:[\w+.:-]+:\/\/)?/, scheme);
-    const value = part === null ? whole : parts[part];
+    const value = part === null ? addParameters(whole, parameters) : parts[part];
     if (isKept) delete variables[name];
     else if (constant !== undefined) variables[name] = constant;
     // The user's own values stay for a second store, and for the parts of the login that the address lacks.
