@@ -7,6 +7,7 @@ import { parseWords } from '../../src/app/cli/parse.ts';
 import { drillCommand } from '../../src/app/commands/testing/drill.ts';
 import { exampleNames } from '../../src/app/commands/testing/init/examples.ts';
 import { Cluster } from '../../src/app/library/index.ts';
+import { expectSample } from '../house/samples.ts';
 import { foldersIn, read } from '../house/sources.ts';
 import { enterProject } from '../support/project.ts';
 import { root } from '../support/root.ts';
@@ -17,17 +18,18 @@ const own = shell();
 
 async function init(files: Record<string, string>) {
   enterProject(files);
-  const { warnings } = await own.json<{ warnings: string[] }>('init');
+  const { warnings, guesses } = await own.json<{ warnings: string[]; guesses: Record<string, string>[] }>(
+    'init',
+  );
   const text = readFileSync('replab.yaml', 'utf8');
   const { check, engine, ...rest } = (parse(text) ?? {}) as Record<string, unknown>;
   expect(check).toEqual(engine === undefined ? undefined : ['wrong-database', 'split-values']);
   // These two warnings depend on the machine, and on an engine that most tests leave out.
   const others = warnings.filter((line) => !/is not installed|cannot tell the database\.$/.test(line));
-  return {
-    text,
-    values: { ...(engine != null && { engine }), ...rest } as Record<string, unknown>,
-    warnings: others.join('\n'),
-  };
+  const values: Record<string, unknown> = { ...(engine != null && { engine }), ...rest };
+  // So does whether a version is a guess.
+  for (const { key, value, doubt } of guesses) if (doubt!.includes('is not installed')) values[key!] = value;
+  return { text, values, warnings: others.join('\n') };
 }
 
 const compose = (...images: string[]) =>
@@ -39,6 +41,7 @@ test('init reads each sign, and copies no password or address', async () => {
     'compose.ci.yaml': compose('postgres:13'),
     'my: db/migrations/1_a/migration.sql': 'select 1',
     'node_modules/x/migrations/1_a.sql': 'select 1',
+    '.env.example': 'DATABASE_URL=postgres://me:hunter2@db.example/a?password=hunter2\nREDIS_URL=',
     'package.json': '{"scripts": {"start": "KEY=hunter2 node . db.example", "test": "jest"}}',
   });
   expect(values).toEqual({
@@ -94,7 +97,7 @@ test('a project whose database replab cannot run has to fill in upstream, and no
 
 test.for([
   ['bundle exec puma -C config/puma.rb', true],
-  ['bin/rails server -p ${PORT:-5000} -e $RAILS_ENV', true],
+  ['rails server -p ${PORT:-5000} -e $RAILS_ENV', true],
   ['gunicorn shop.wsgi:application -w 3 -b 0.0.0.0:$PORT --log-file -', true],
   ['python -m uvicorn main:app --host 0.0.0.0 --port $PORT', true],
   ['java -Dserver.port=$PORT -jar target/app.jar', true],
@@ -128,25 +131,30 @@ const prisma = {
 
 test.for<[Record<string, string>, object, RegExp]>([
   [{ 'package.json': '{"scripts": {"test": "echo no test specified"}}' }, {}, /^$/],
-  [{ Procfile: 'web: ./server\ntest: KEY=1 pytest' }, { serve: './server' }, /for test in Procfile/],
+  [
+    { Procfile: 'web: ./server\ntest: KEY=1 pytest', server: '' },
+    { serve: './server' },
+    /for test in Procfile/,
+  ],
   [
     {
       Procfile: 'web: npm start',
       'package.json': '{"scripts": {"prestart": "node migrate", "start": "node ."}}',
       'migrations/1_a.sql': '',
+      '.env': 'DATABASE_URL=',
     },
     { serve: 'npm start' },
-    /^$/,
+    /^init has commented out `init: migrations`, because the server may run the migrations itself/,
   ],
-  [{ 'migrations/1_a.py': '', 'migrations/sql/7_view.sql': '' }, {}, /^$/],
+  [{ 'migrations/1_a.py': '', 'migrations/sql/7_view.sql': '' }, {}, /only your own tool can run/],
   [{ 'package.json': '{', 'compose.yml': 'a: [' }, {}, /not valid YAML[^]*not valid JSON/],
-  [{ 'a/migrations/1_a.sql': '', 'b/migrations/1_a.sql': '' }, {}, /a\/migrations and b\/migrations/],
+  [{ 'a/migrations/1_a.sql': '', 'b/migrations/1_a.sql': '' }, {}, /a\/migrations` and `init: b\/migrations/],
   [{ 'db/migration/V1__a.sql': '', 'db/migration/V2__B.java': '' }, {}, /migration in code/],
   [{ 'db/migration/V1__a.sql': '', 'db/migration/2026/V2__b.sql': '' }, { init: 'db/migration' }, /^$/],
   [
     { 'compose.yml': compose('mysql'), 'migrations/mysql/1_a.sql': '', 'migrations/sqlite/1_a.sql': '' },
     { engine: 'mysql', init: 'migrations/mysql' },
-    /^$/,
+    /leaves out migrations\/sqlite/,
   ],
   [
     { 'compose.yml': compose('redis'), 'migrations/1_a.sql': '' },
@@ -180,10 +188,14 @@ test.for<[Record<string, string>, object, RegExp]>([
   [
     { ...prisma, 'db/clickhouse/migrations/1_a.sql': '' },
     { engine: 'postgres', init: 'prisma/migrations' },
-    /^$/,
+    /leaves out db\/clickhouse/,
   ],
   [
-    { 'package.json': '{"scripts": {"start": "node . --no-migrate"}}', 'migrations/1_a.sql': '' },
+    {
+      'package.json': '{"scripts": {"start": "node . --no-migrate"}}',
+      'migrations/1_a.sql': '',
+      '.env': 'DATABASE_URL=',
+    },
     { serve: 'npm start', init: 'migrations' },
     /^$/,
   ],
@@ -213,7 +225,11 @@ test.for<[Record<string, string>, object, RegExp]>([
     /^$/,
   ],
   [{ 'compose.yml': `include: [gone.yml]\n${compose('redis')}` }, {}, /gone.yml cannot be read/],
-  [{ 'compose.yml': compose('postgres:12') }, { engine: 'postgres' }, /postgres@12 is too old/],
+  [
+    { 'compose.yml': compose('postgres:12') },
+    { engine: 'postgres' },
+    /postgres@12`, because that version is too old/,
+  ],
   [{ 'compose.yml': compose('postgis/postgis') }, { engine: 'postgres' }, /extension postgis/],
   [{ Procfile: 'release: ./migrate' }, {}, /commented out setup/],
   [{ 'go.mod': '', 'package.json': '{"scripts": {"test": "jest"}}' }, {}, /front end/],
@@ -231,7 +247,7 @@ test.for<[Record<string, string>, object, RegExp]>([
     /config.dev.exs has a fixed address/,
   ],
   [
-    { 'manage.py': '', 'a/b/c/settings.py': '# DATABASE_URL', Procfile: 'web: gunicorn a' },
+    { 'manage.py': 'import django', 'a/b/c/settings.py': '# DATABASE_URL', Procfile: 'web: gunicorn a' },
     {},
     /seems to read no variable/,
   ],
@@ -248,7 +264,7 @@ test.for<[Record<string, string>, object, RegExp]>([
     /^$/,
   ],
   [{ 'package.json': '{"scripts": {"migrate": "db reset"}}', '.env': 'DATABASE_URL=' }, {}, /drop tables/],
-  [{ '.env': 'DB_HOST=h' }, { env: { DB_HOST: 'host', DB_PORT: 'port' } }, /DB_PORT is a guess/],
+  [{ '.env': 'DB_HOST=h' }, { env: { DB_HOST: 'host' } }, /commented out DB_PORT/],
   [{ 'compose.yml': compose('mongo', 'redis') }, { with: 'redis' }, /^replab cannot run mongo/],
   [
     { 'compose.yml': compose('nginx'), 'compose.ci.yml': compose('mysql') },
@@ -267,8 +283,8 @@ test.for<[Record<string, string>, object, RegExp]>([
 test.for<[Record<string, string>, object]>([
   [
     {
-      'app/manage.py': '',
-      'app/shop/settings.py': 'os.getenv("DB_HOST")',
+      'app/manage.py': 'import django',
+      'app/shop/settings.py': 'os.getenv("DB_HOST"), os.getenv("DB_PORT")',
       '.env.example': 'DB=mysql\nDB_USER=hunter2',
     },
     {
@@ -296,13 +312,34 @@ test.for<[Record<string, string>, object]>([
   expect(text).not.toContain('hunter2');
 });
 
-test('the JSON of init marks a command that runs migrations', async () => {
-  enterProject({ 'package.json': '{"scripts": {"start": "knex migrate:latest && node .", "test": "jest"}}' });
-  const { detected } = await own.json<{ detected: object[] }>('init');
-  expect(detected).toEqual([
-    { key: 'serve', value: 'npm start', source: 'package.json', migrates: true },
-    { key: 'test', value: 'npm test', source: 'package.json' },
+test('the JSON of init marks a command that runs migrations, and lists the guesses apart', async () => {
+  enterProject({
+    'package.json': '{"scripts": {"start": "knex migrate:latest && node .", "test": "env-cmd jest"}}',
+    '.env': 'DATABASE_URL=',
+  });
+  const { detected, guesses } = await own.json<Record<string, object[]>>('init');
+  expect(detected).toEqual([{ key: 'serve', value: 'npm start', source: 'package.json', migrates: true }]);
+  expect(guesses).toEqual([
+    { key: 'test', value: 'npm test', source: 'package.json', doubt: expect.stringContaining('env-cmd') },
   ]);
+});
+
+test('init prints its guesses and the probe as the manual shows, and each guess is valid when uncommented', async () => {
+  enterProject({
+    'compose.yaml': compose('postgres:99'),
+    '.env.example': 'DATABASE_URL=postgres://localhost/shop?connect_timeout=5\nVECTOR_DB_HOST=localhost',
+    'migrations/1_orders.sql': '',
+    'package.json': '{"scripts": {"start": "node .", "test": "env-cmd jest"}}',
+  });
+  const { stdout, stderr } = await own.run(['init']);
+  expectSample('docs/projects.md', 'VECTOR_DB_HOST, because', stdout + stderr);
+
+  const text = readFileSync('replab.yaml', 'utf8');
+  expect(text).toContain(/```yaml\n([^`]*)/.exec(read('docs/projects.md'))![1]);
+  expect(parse(text.replaceAll(/^# (?=  VECTOR|test: )/gm, ''))).toMatchObject({
+    env: { DATABASE_URL: 'leader?connect_timeout=5', VECTOR_DB_HOST: 'host' },
+    test: 'npm test',
+  });
 });
 
 test('a project without a sign of a database runs on the built-in nodes', async () => {
@@ -316,7 +353,7 @@ test.for<Record<string, string>>([
   { '.env.example': 'REDIS_URL=' },
   { '.env': 'STORE=mongodb+srv://a.example/shop' },
   { 'compose.yaml': compose('mongo:8') },
-  { 'manage.py': '' },
+  { 'manage.py': 'import django' },
   { 'db/schema.sql': '' },
   { 'api/requirements.txt': 'psycopg[binary]==3.2' },
   { 'requirements/base.txt': 'psycopg2' },
@@ -343,13 +380,6 @@ test('a file without an engine is refused until the user chooses one', async () 
   expect(await own.run(['run', ...flags, '--check', 'none', '--', 'true'])).toMatchObject({
     exit: 0,
   });
-});
-
-test('init says if a version is not installed, and keeps only one that can be downloaded', async () => {
-  enterProject({ 'compose.yml': compose('mariadb:99.1', 'redis:99') });
-  const { stdout } = await own.run(['init']);
-  expect(parse(readFileSync('replab.yaml', 'utf8'))).toMatchObject({ engine: 'mariadb', with: 'redis@99' });
-  expect(stdout).toMatch(/mariadb@99.1 is not installed[^]*redis@99 is not installed/);
 });
 
 test('each commented line is valid when uncommented', async () => {

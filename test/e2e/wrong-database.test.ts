@@ -22,7 +22,7 @@ test.for(['run', 'drill', 'sweep', 'up'])(
     const { exit, stdout, stderr } = await own.run([command, '--json'], { env: { DB_HOST: 'db.invalid' } });
     expect([exit, existsSync('ran')]).toEqual([8, false]);
     expect(stdout).toContain('DB_HOST (in the environment), or POSTGRES_URL (in api/.env).');
-    expect(stdout).toContain('env: { DB_HOST: host, POSTGRES_URL: leader, DB_PORT: port }');
+    expect(stdout).toContain('env: { DB_HOST: host, DB_PORT: port, POSTGRES_URL: leader }');
     expect(stdout + stderr).not.toMatch(/hunter2|db\.invalid/);
   },
 );
@@ -42,7 +42,7 @@ test.for([
   [
     'a loader can override `env`',
     ['--engine', 'postgres', '--env', 'DB_URL', '--setup', '. ./.env'],
-    'loader such as',
+    'uses `source .env`',
   ],
   [
     'a constant can be an address',
@@ -65,6 +65,24 @@ test('without the check, a variable and a setup only get warnings, also with --j
   const { exit, stderr } = await own.run(['run', '--check', 'none', '--json', '--', 'true']);
   expect(stderr).toMatch(/warning: .*QUEUE \(in \.env\)[^]*warning: .*--setup made no connection/);
   expect(exit).toBe(0);
+});
+
+test('with the check, a hazard that is not certain is a warning, and the program gets its parameters', async () => {
+  enterProject({ '.env': 'REDIS_URL=redis://db.invalid\nREDIS_COMMANDER_HOST=localhost' });
+  const flags = ['--nodes', '1', '--check', 'wrong-database', '--env', 'QUEUE=leader?db=1&name=A,b'];
+  const { exit, stdout, stderr } = await own.run([
+    'run',
+    ...flags,
+    '--',
+    'sh',
+    '-c',
+    'echo "$QUEUE"; exit 4',
+  ]);
+  expect(stderr).toMatch(/warning: .*REDIS_COMMANDER_HOST.*If it is another service/);
+  expect([exit, stdout]).toEqual([
+    4,
+    expect.stringMatching(/^redis:\/\/127\.0\.0\.1:\d+\S*\?db=1&name=A,b\n$/),
+  ]);
 });
 
 test('`up` starts no second store, so it refuses a variable for that', async () => {

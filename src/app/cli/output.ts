@@ -62,7 +62,8 @@ export function printDocument(result: DocumentResult, output: Output): void {
   if (output.suggests !== false && result.next !== undefined && result.next.length > 0) {
     const called = output.calledAs?.();
     const lines = new Set(result.next.map((advice) => `  ${formatAdvice(advice, called)}`));
-    output.err(output.style.dim(`next:\n${[...lines].join('\n')}\n`));
+    const comment = result.firstStep === undefined ? '' : `  # ${result.firstStep}\n`;
+    output.err(output.style.dim(`next:\n${comment}${[...lines].join('\n')}\n`));
   }
 }
 

@@ -232,6 +232,8 @@ export interface DocumentResult {
   closing?(style: Style, isQuiet: boolean): string;
   /** Facts that scripts do not want in the text. They are printed on standard error. */
   note?(style: Style): string;
+  /** What the user has to do by hand before the commands of `next`. It is printed as a comment above them. */
+  readonly firstStep?: string;
   /** Commands that are useful after this one. One that occurs twice is printed once. */
   readonly next?: readonly Advice[];
 }

@@ -2,105 +2,70 @@
  * replab gives a program DATABASE_URL, but many programs read other variables, and would reach the user's own database.
  * This file picks those variables by their names and values, and says which entry of `env` points each at the cluster:
  *
- *     DB_HOST=localhost                        DB_HOST: host, and DB_PORT: port
+ *     DB_HOST=localhost                        DB_HOST: host
  *     DB_PASSWORD=secret                       DB_PASSWORD: password, because DB_HOST is beside it
  *     STORE=postgresql+psycopg://localhost/a   STORE: postgresql+psycopg://
+ *     VECTOR_DB_HOST=localhost                 VECTOR_DB_HOST: host, but only as a guess
  *     MONGO_DB_HOST=localhost                  nothing
- *
- * Of a value, only its scheme gets into the result.
  */
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../engines/engine-row.ts';
-import { engines } from '../../engines/engines.ts';
+import { readParameters, readScheme, readUrlForm, type UrlForm } from './connection-strings.ts';
 import type { ProjectVariable } from './env-files.ts';
+import {
+  isNamedAfter,
+  isPlainlyNamedAfter,
+  listLoginReadings,
+  namePortOf,
+  namesReplica,
+  splitName,
+  type AddressPart,
+  type LoginPart,
+} from './variable-names.ts';
 
-export interface EnvEntry {
+export interface EnvEntry extends UrlForm {
   readonly name: string;
-  /** The value for `env`, such as `leader` or `replicas,host`. */
-  readonly which: string;
+  readonly part: AddressPart | LoginPart;
   readonly source: string;
   /** The variable now holds the address of a database. False for a part of the login, and for an empty value. */
   readonly hasAddress: boolean;
+  readonly isReplica: boolean;
+  /** It belongs to the store of `--with`. */
+  readonly isSecond?: boolean;
+  /** `by-name`: only its name suggests the database. `invented`: a host needs a port, but no file names this one. */
+  readonly guess?: 'by-name' | 'invented' | undefined;
 }
 
-/** The words that stand for a database in the name of a variable or a directory, although replab cannot run it. */
-export const foreignWords: readonly string[] =
-  'cassandra clickhouse cockroach cockroachdb dynamo dynamodb elastic elasticsearch influx influxdb mongo mongodb mssql neo4j oracle sqlite sqlite3 sqlserver'.split(
-    ' ',
-  );
-/** The servers that replab cannot run, as `--engine` or the name of an image may have them. `drill --upstream` takes each. */
-export const foreignServers: readonly string[] = [
-  ...foreignWords.filter((word) => !word.startsWith('sqlite')),
-  ...'consul db2 foundationdb kafka memcached nats opensearch oracledb orientdb rabbitmq scylla scylladb tidb yugabyte'.split(
-    ' ',
-  ),
-];
-const sqlWords = ['db', 'database', 'datasource', 'sql', 'rds', 'typeorm'];
-
-/** The last word of a name says which part of a connection the variable holds. */
-const addressSuffixes: Readonly<Record<string, RegExp>> = {
-  leader: /_*(?:url|uri|dsn|connection_?string)$/,
-  'host:port': /_*addr(?:ess)?$/,
-  host: /_*(?:host(?:name)?|server|endpoint)$/,
-  socket: /_*(?:unix_?)?socket$/,
-  port: /_*(?<!re|im|ex|sup|trans|pass)port$/,
-};
-/** The rest of a name after the prefix of an address. */
-const loginSuffixes: Readonly<Record<string, RegExp>> = {
-  user: /^_*user(?:_?name)?$/,
-  password: /^_*(?:pass(?:word|wd)?|pwd)$/,
-  database: /^_*(?:name|(?:db|database)(?:_?name)?)$/,
-};
-/** A suffix that is ignored, such as `_TEST` in `DB_HOST_TEST`. */
-const qualifier = /_(?:test|dev|prod|local|read|write|replica|primary|master|r[ow]|\d)$/i;
-
-const emptyConstant = '=';
-export const guessedSource = 'a guess';
-
-interface SplitName {
-  /** `db` for `DB_HOST`. The variables of one connection share it. */
-  readonly prefix: string;
-  /** The part of an address that the name announces, such as `host`. */
-  readonly part: string | null;
+/** The variables with one prefix, such as DB_HOST, DB_PORT and DB_USER. */
+interface Connection {
+  readonly entries: Map<string, EnvEntry>;
+  /** A connection string, the engine's default port, or a name without another word shows that it leads to the database. */
+  isClear: boolean;
 }
 
 /** One entry for each name, also for those that replab sets anyway. Of several values, the first address counts. */
 export function mapVariables(variables: readonly ProjectVariable[], engine: EngineRow): readonly EnvEntry[] {
-  const entries = new Map<string, EnvEntry>();
-  const add = (entry: EnvEntry): void => {
-    if (entries.get(entry.name)?.hasAddress !== true) entries.set(entry.name, entry);
-  };
+  const connections = findAddresses(variables, engine);
+  addPorts(connections, variables, engine);
+  addLogins(connections, variables, engine);
 
-  // A whole URL has the login in it. For a host, a port or a JDBC URL, the login is in other variables.
-  const needingLogin = new Set<string>();
-  for (const { name, value, source } of variables) {
-    const which = chooseAddressForm(name, value, engine);
-    if (which === null) continue;
-    // `DB_URL=${DATABASE_URL}` follows a variable that is checked itself.
-    const followsAnother = chooseAddressForm(/^\$\{?(\w+)\}?$/.exec(value)?.[1] ?? '', '', engine) !== null;
-    // A port without a host usually only configures Compose.
-    const hasAddress = value !== '' && !followsAnother && which !== 'port';
-    add({ name, which, source, hasAddress });
-    if (/^(?:host|port|jdbc)/.test(which)) needingLogin.add(splitName(name).prefix);
-  }
+  // A project whose only database variables are SHOP_DB_HOST and SHOP_DB_NAME leaves no doubt either.
+  const candidates = [...connections.values()].filter(({ entries }) => entries.values().some(isAddress));
+  if (candidates.length === 1)
+    candidates[0]!.isClear ||= candidates[0]!.entries
+      .values()
+      .some(({ part }) => part === 'url' || part === 'database');
 
-  // Without its port, the program would look for replab's host at the usual port, where the user's own server listens.
-  for (const host of Array.from(entries.values()).filter(({ which }) => which === 'host')) {
-    const name = host.name.replace(/(?:HOST(?:NAME)?|SERVER|ENDPOINT)(?!.*(?:HOST|SERVER))/i, (word) =>
-      word === word.toLowerCase() ? 'port' : 'PORT',
-    );
-    const port = variables.find((one) => one.name === name && one.value !== '');
-    const source = port?.source ?? entries.get(name)?.source ?? guessedSource;
-    add({ name, which: 'port', source, hasAddress: port !== undefined });
-  }
-
-  for (const { name, source } of variables) {
-    const part = findLoginPart(name, needingLogin);
-    // Redis has numbered databases, and each number works on the cluster too.
-    if (part !== null && (part !== 'database' || hasSql(engine)))
-      add({ name, which: part, source, hasAddress: false });
-  }
-  return Array.from(entries.values(), aimAtReplicas);
+  // Beside a clear connection, a port that is invented for a guess would only be noise.
+  const hasClear = candidates.some(({ isClear }) => isClear);
+  const all: EnvEntry[] = [];
+  for (const { entries, isClear } of connections.values())
+    for (const entry of entries.values()) {
+      if (isClear) all.push(entry);
+      else if (entry.guess === undefined || !hasClear)
+        all.push({ ...entry, guess: entry.guess ?? 'by-name' });
+    }
+  return all;
 }
 
 /** The entries for the main store, and then for that of `--with`. */
@@ -109,7 +74,7 @@ export function mapStoreVariables(
   [main, second]: readonly EngineRow[],
 ): readonly EnvEntry[] {
   const ofSecond = second === undefined ? [] : mapVariables(variables, second);
-  return [...mapVariables(variables, main!), ...ofSecond.map((entry) => addKeyword('redis', entry))];
+  return [...mapVariables(variables, main!), ...ofSecond.map((entry) => ({ ...entry, isSecond: true }))];
 }
 
 /** The variables that replab sets or unsets for these stores without `--env`. No cluster has to run. */
@@ -121,87 +86,133 @@ export function listDefaultNames(stores: readonly EngineRow[]): readonly string[
   return names;
 }
 
-/**
- * `postgresql` for `jdbc:postgresql://…`, `postgresql+psycopg` for SQLAlchemy, and `pgsql` for PDO's `pgsql:host=…`.
- * Only the first word counts, because a commit message in the environment of a CI job may mention a URL.
- */
-export function readScheme(value: string): string | null {
-  return /^\S*?\b([a-z][\w+]{0,30}):(?:\/\/|host=)/i.exec(value)?.[1]?.toLowerCase() ?? null;
+/** PGPORT, which replab sets anyway. In a project that names it, it is the port for POSTGRES_HOST too. */
+export function findClientPort(
+  variables: readonly ProjectVariable[],
+  engine: EngineRow,
+): ProjectVariable | undefined {
+  const names = listDefaultNames([engine]).filter((name) => name.endsWith('PORT'));
+  return variables.find(({ name }) => names.includes(name));
 }
 
-export function isSchemeOf(scheme: string, engine: EngineRow): boolean {
-  return scheme.split('+').some((word) => engine.variables.words.includes(word));
+/** Whether the variable tells a program the host of its database. */
+export function isAddress({ part }: EnvEntry): boolean {
+  return part === 'url' || part === 'host' || part === 'host:port';
 }
 
-/** The form in which the variable holds the address of such a database; null if it does not. */
-function chooseAddressForm(name: string, value: string, engine: EngineRow): string | null {
-  const { part } = splitName(name);
-  const isNamed = part !== null && isNamedAfter(name, engine);
-
-  const scheme = readScheme(value);
-  if (scheme !== null && isSchemeOf(scheme, engine)) return chooseUrlForm(scheme, value, engine);
-  // Ecto has one scheme for all SQL engines, and etcd and CouchDB speak HTTP. So the name decides.
-  const neutralSchemes = hasSql(engine) ? ['ecto'] : ['http', 'https'];
-  if (isNamed && neutralSchemes.includes(scheme!)) return 'leader';
-  if (scheme !== null || /^(?:jdbc|file|sqlite3?):/.test(value)) return null;
-
-  if (/^\S*@tcp\(/.test(value)) return engine.urlForms?.hasGoForm === true ? 'go' : null;
-  // The keywords of libpq or ADO.NET: `host=localhost dbname=shop`.
-  const hasKeywords =
-    /^\w+(?: id)?=/i.test(value) &&
-    /\b(?:host|server)=/i.test(value) &&
-    /\b(?:dbname|database)=/i.test(value);
-  if (hasKeywords && hasSql(engine)) return 'leader';
-
-  if (!isNamed) return null;
-  // A socket wins over the host, and the cluster has none, so the variable has to become empty.
-  if (part === 'socket') return value === '' ? null : emptyConstant;
-  return part !== 'port' && /^[\w.-]*:\d+$/.test(value) ? 'host:port' : part;
+/** The value for `env`, such as `leader`, `redis,host` or `go?parseTime=true`. */
+export function formatMapping({
+  part,
+  format,
+  scheme,
+  parameters = [],
+  isReplica,
+  isSecond,
+}: EnvEntry): string {
+  // A socket wins over the host, and the cluster has none, so the variable gets the empty constant.
+  if (part === 'socket') return '=';
+  const keywords = [isSecond && 'redis', isReplica && 'replicas', format, scheme, part !== 'url' && part];
+  const query = parameters.length > 0 ? `?${parameters.join('&')}` : '';
+  return (keywords.filter(Boolean).join(',') || 'leader') + query;
 }
 
-function chooseUrlForm(scheme: string, value: string, engine: EngineRow): string {
-  if (!hasSql(engine)) return 'leader';
-  if (value.startsWith('jdbc:')) return `jdbc,${scheme}://`;
-  // A scheme such as `mysql2://` selects the driver. One such as `prisma+postgres://` selects a hosted service.
-  const selectsDriver = value.startsWith(`${scheme}://`) && isSchemeOf(scheme.split('+')[0]!, engine);
-  return selectsDriver && scheme !== engine.database!.schemes[0] ? `${scheme}://` : 'leader';
-}
+/** The connections by their prefixes, with the variables that hold a part of an address. */
+function findAddresses(variables: readonly ProjectVariable[], engine: EngineRow): Map<string, Connection> {
+  const connections = new Map<string, Connection>();
+  for (const { name, value, source } of variables) {
+    const url = readUrlForm(value, engine);
+    const form = url === null ? chooseFormByName(name, value, engine) : { ...url, part: 'url' as const };
+    if (form === null) continue;
 
-/** `DB_HOST` is named after each SQL engine, `POSTGRES_HOST` after one, and `REDIS_DB_HOST` only after Redis. */
-function isNamedAfter(name: string, engine: EngineRow): boolean {
-  const words = splitName(name).prefix.split(/[^a-z]+/);
-  const hasOneOf = (known: readonly string[]): boolean => words.some((word) => known.includes(word));
-  if (hasOneOf(engine.variables.words)) return true;
-  const namesAnother = hasOneOf(foreignWords) || engines.some(({ variables }) => hasOneOf(variables.words));
-  return hasSql(engine) && hasOneOf(sqlWords) && !namesAnother;
-}
+    const { prefix } = splitName(name);
+    const connection: Connection = connections.get(prefix) ?? {
+      entries: new Map(),
+      isClear: isPlainlyNamedAfter(prefix, engine),
+    };
+    connections.set(prefix, connection);
+    connection.isClear ||=
+      url !== null || value.startsWith('ecto://') || value.split(':').at(-1) === engine.variables.defaultPort;
 
-function splitName(name: string): SplitName {
-  const core = toCore(name);
-  for (const [part, suffix] of Object.entries(addressSuffixes))
-    if (suffix.test(core)) return { prefix: core.replace(suffix, ''), part };
-  return { prefix: core, part: null };
-}
-
-function findLoginPart(name: string, prefixes: ReadonlySet<string>): string | null {
-  const core = toCore(name);
-  for (const prefix of prefixes) {
-    const rest = core.startsWith(prefix) ? core.slice(prefix.length) : '';
-    for (const [part, suffix] of Object.entries(loginSuffixes)) if (suffix.test(rest)) return part;
+    // `DB_URL=${DATABASE_URL}` follows a variable that is checked itself.
+    const reference = /^\$\{?(\w{1,200})\}?$/.exec(value)?.[1];
+    const followsAnother = reference !== undefined && chooseFormByName(reference, '', engine) !== null;
+    // A port usually only configures Compose, unless `addPorts` finds its host.
+    const hasAddress = value !== '' && !followsAnother && form.part !== 'port';
+    const earlier = connection.entries.get(name);
+    if (earlier === undefined || (hasAddress && !earlier.hasAddress))
+      connection.entries.set(name, {
+        ...form,
+        name,
+        source,
+        hasAddress,
+        isReplica: namesReplica(name, engine),
+      });
   }
-  return null;
+  return connections;
 }
 
-function toCore(name: string): string {
-  return name.replace(qualifier, '').toLowerCase();
+/** For a value that shows no database by itself. Null if the name does not either, or if the value shows another one. */
+function chooseFormByName(
+  name: string,
+  value: string,
+  engine: EngineRow,
+): (UrlForm & { readonly part: AddressPart }) | null {
+  const { prefix, part } = splitName(name);
+  if (part === null || !isNamedAfter(prefix, engine)) return null;
+
+  // Ecto has one scheme for all SQL engines, and etcd and CouchDB speak HTTP.
+  const scheme = readScheme(value);
+  const neutralSchemes = hasSql(engine) ? ['ecto'] : ['http', 'https'];
+  if (scheme !== null)
+    return neutralSchemes.includes(scheme) ? { part: 'url', ...readParameters(value) } : null;
+  if (/^(?:jdbc|file|sqlite3?):|^\S*@tcp\(/.test(value)) return null;
+
+  if (part === 'url' && /jdbc|spring_datasource/.test(prefix)) return { part, format: 'jdbc' };
+  if (part === 'socket') return value === '' ? null : { part };
+  return { part: part !== 'port' && /^[\w.-]*:\d+$/.test(value) ? 'host:port' : part };
 }
 
-function aimAtReplicas(entry: EnvEntry): EnvEntry {
-  return /(?:^|_)(?:read|replica|readonly)(?:_|$)/i.test(entry.name) ? addKeyword('replicas', entry) : entry;
+/** Without its port, a program would look for replab's host at the default port, where the user's own server listens. */
+function addPorts(
+  connections: ReadonlyMap<string, Connection>,
+  variables: readonly ProjectVariable[],
+  engine: EngineRow,
+): void {
+  const withValue = Map.groupBy(
+    variables.filter(({ value }) => value !== ''),
+    ({ name }) => name,
+  );
+  const clientPort = findClientPort(variables, engine);
+
+  for (const { entries } of connections.values())
+    for (const host of [...entries.values()].filter(({ part }) => part === 'host')) {
+      const name = namePortOf(host.name);
+      const port = entries.get(name);
+      const set = withValue.get(name)?.[0];
+      if (port !== undefined)
+        entries.set(name, { ...port, ...(set && { source: set.source, hasAddress: true }) });
+      else if (clientPort === undefined || host.isReplica)
+        entries.set(name, { ...host, name, part: 'port', hasAddress: false, guess: 'invented' });
+    }
 }
 
-/** `redis` turns `host` into `redis,host`, and `leader` into `redis`. */
-function addKeyword(keyword: string, entry: EnvEntry): EnvEntry {
-  if (entry.which === emptyConstant) return entry;
-  return { ...entry, which: entry.which === 'leader' ? keyword : `${keyword},${entry.which}` };
+/** A whole URL has the login in it. For a host, a port or a JDBC URL, the login is in other variables. */
+function addLogins(
+  connections: ReadonlyMap<string, Connection>,
+  variables: readonly ProjectVariable[],
+  engine: EngineRow,
+): void {
+  const needingLogin = new Map<string, Connection>();
+  for (const [prefix, connection] of connections)
+    if (connection.entries.values().some(({ part, format }) => part !== 'url' || format === 'jdbc'))
+      needingLogin.set(prefix, connection);
+
+  for (const { name, source } of variables) {
+    const reading = listLoginReadings(name).find(({ prefix }) => needingLogin.has(prefix));
+    // Redis has numbered databases, and each number works on the cluster too.
+    if (reading === undefined || (reading.part === 'database' && !hasSql(engine))) continue;
+    const { entries } = needingLogin.get(reading.prefix)!;
+    if (!entries.has(name))
+      entries.set(name, { name, part: reading.part, source, hasAddress: false, isReplica: false });
+  }
 }

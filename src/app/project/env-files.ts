@@ -37,9 +37,9 @@ export function listEnvFiles(
     ...listProjectPaths(directory, isProject || own !== undefined ? projectDepth : 0),
     ...parents.flatMap((parent) => listProjectPaths(parent, 0)),
   ];
-  const examples = paths.filter((path) => !path.endsWith('/') && exampleFile.test(basename(path)));
-  const loaded = paths.filter((path) => envFile.test(path) && !examples.includes(path));
-  return { loaded, examples };
+  const isExample = (path: string): boolean => !path.endsWith('/') && exampleFile.test(basename(path));
+  const loaded = paths.filter((path) => envFile.test(path) && !isExample(path));
+  return { loaded, examples: paths.filter(isExample) };
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Lists the files of a user's project, for `init` and for the check `wrong-database`. */
 import { existsSync, readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
 import { tryOr } from '../../lib/try-or.ts';
 
 /** Directories with dependencies, build output or the data of tests. */
@@ -44,4 +44,9 @@ export function listDirectoriesUpToRoot(start: string): readonly string[] {
     directory = parent;
   }
   return directories;
+}
+
+/** Unlike `resolve`, it keeps a path relative, as messages show it. */
+export function locate(directory: string, path: string): string {
+  return isAbsolute(path) ? path : join(directory, path);
 }

@@ -1,43 +1,138 @@
 /**
- * Most loaders of `.env` leave a variable alone that is already set. Some replace it, so `env-cmd typeorm migration:run`
- * migrates the user's own database whatever replab sets. This file finds them in a command, and in the scripts that it runs.
+ * Lists the simple commands that a shell command runs, also through the scripts of package.json. With
+ * `"pretest": "cd db && env-cmd knex migrate:up"` and `"test": "jest"`, `npm test` has these steps:
+ *
+ *     npm test                  in .
+ *     env-cmd knex migrate:up   in db
+ *     jest                      in .     the main step
+ *
+ * This is no parser of the shell. It drops quotes, so that it also sees the commands in `sh -c "…"`.
  */
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { readUserFile } from '../../cluster/user-files/read.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import { tryOr } from '../../lib/try-or.ts';
+import { listDirectoriesUpToRoot, locate } from './project-paths.ts';
 
-/** The scripts of a package.json, by their names. */
-export type Scripts = ReadonlyMap<string, string>;
-
-const overridingLoaders = [
-  /\benv-cmd\b(?![^&;\n]* --no-override)/,
-  /\bdotenvx?\b(?:(?! -- ).)* (?:-o|--override|--overload)\b|dotenv_config_override/i,
-  /\b(?:dotenv(?: -f \S+)?|pipenv|foreman|honcho) (?:run|start)\b(?! --no-override)/,
-  /(?:\bsource|(?:^|\s)\.) +\S*\.env\b(?!\/)|\b(?:export|env|eval) +"?\$\(.*\.env\b/,
-];
-
-export function letsEnvFileWin(command: string): boolean {
-  return overridingLoaders.some((loader) => loader.test(command));
+/** The parts of a package.json that replab reads. */
+export interface Manifest {
+  readonly directory: string;
+  readonly scripts: ReadonlyMap<string, string>;
+  /** The names of its dependencies, also those for development. */
+  readonly packages: ReadonlySet<string>;
 }
 
-export function parseScripts(text: string): Scripts {
-  const manifest = tryOr(() => JSON.parse(text || '{}') as { scripts?: object } | null, null);
-  if (manifest === null) throw new Error('It is not valid JSON');
-  return new Map(Object.entries(manifest.scripts ?? {}).filter(([, script]) => typeof script === 'string'));
+export interface Step {
+  readonly words: readonly string[];
+  /** Where it runs, after each `cd` before it. */
+  readonly directory: string;
+  /** The script that has it; null for the command itself. */
+  readonly script: { readonly name: string; readonly manifest: Manifest } | null;
+  /** It is the last step of the command, or of the script that such a step names. Earlier steps may only build or lint. */
+  readonly isMain: boolean;
 }
 
-/** The command, followed by each script that it runs, one in a line. */
-export function expandScripts(command: string, scripts: Scripts): string {
-  const lines = new Set([command]);
-  for (const line of lines)
-    for (const name of line.split(/[&;|\n]| -- /).flatMap((part) => listScriptNames(part, scripts)))
-      for (const hook of [`pre${name}`, name, `post${name}`]) lines.add(scripts.get(hook) ?? '');
-  return [...lines].join('\n');
+export function parseManifest(text: string, directory: string): Manifest {
+  const json = tryOr(() => JSON.parse(text || '{}') as Record<string, object | undefined> | null, null);
+  if (json === null) throw new Error('It is not valid JSON');
+  const scripts = Object.entries(json['scripts'] ?? {}).filter(([, script]) => typeof script === 'string');
+  const packages = Object.keys({ ...json['dependencies'], ...json['devDependencies'] });
+  return { directory, scripts: new Map(scripts), packages: new Set(packages) };
 }
 
-/** Runners have many forms, such as `npm run -s a`, `run-s a:*` and `concurrently npm:a`. So each later word may be a script. */
-function listScriptNames(command: string, scripts: Scripts): readonly string[] {
-  const rest = /\b(?:npm|pnpm|yarn|bun|run-[sp])\b(?! exec| dlx):?(.*)/.exec(command)?.[1] ?? '';
-  const names: string[] = [];
-  for (const [, word, star] of rest.replaceAll('npm:', ' ').matchAll(/([\w:.-]+)(\*)?/g))
-    names.push(...(star ? [...scripts.keys()].filter((name) => name.startsWith(word!)) : [word!]));
-  return names;
+/** Each script is listed once, so a cycle ends. */
+export function listSteps(command: string, directory: string): readonly Step[] {
+  const steps = splitSteps(command, { directory, script: null, isMain: true });
+  const packages = new Map<string, { manifest: Manifest; unseen: Map<string, string> }>();
+
+  // The loop also visits the steps that it appends.
+  for (const step of steps) {
+    const call = findRunnerCall(step);
+    if (call === null) continue;
+    if (!packages.has(call.directory)) {
+      const manifest = readManifest(call.directory);
+      packages.set(call.directory, { manifest, unseen: new Map(manifest.scripts) });
+    }
+    const { manifest, unseen } = packages.get(call.directory)!;
+
+    const names = listScriptNames(call.args, unseen);
+    for (const name of names.flatMap((one) => [`pre${one}`, one, `post${one}`])) {
+      const isMain = step.isMain && name === names[0] && !call.selectsWorkspace;
+      const start = { directory: call.directory, script: { name, manifest }, isMain };
+      for (const inner of splitSteps(unseen.get(name) ?? '', start)) steps.push(inner);
+      unseen.delete(name);
+    }
+  }
+  return steps;
+}
+
+/** The steps of one line, without the scripts that they run. */
+export function splitSteps(line: string, start: Omit<Step, 'words'>): Step[] {
+  // A command substitution stays in its step, as in `export $(cat .env | xargs)`.
+  const substitution = /\$\((?:[^()]|\([^()]*\))*\)|`[^`]*`/g;
+  const joined = line
+    .replaceAll('\\\n', ' ')
+    .replaceAll(substitution, (inner) => ` $( ${inner.replaceAll(/[$()`&;|<\n]/g, ' ')} `);
+  // `2>&1` and the `&` between two parameters of a URL end no command.
+  const commands = joined.split(/&&|&(?![\w-])|[;|\n]/);
+
+  const steps: Step[] = [];
+  let { directory } = start;
+  for (const command of commands) {
+    const words: readonly string[] = command.replaceAll(/["']/g, '').match(/\$\(|[^\s()]+/g) ?? [];
+    if (words[0] === 'cd') directory = locate(directory, words.slice(1).join(' '));
+    else if (words.length > 0 && !words[0]!.startsWith('#'))
+      steps.push({ ...start, words, directory, isMain: false });
+    // A `cd` ends with its subshell.
+    if (command.trimEnd().endsWith(')')) directory = start.directory;
+  }
+  const last = steps.pop();
+  return last === undefined ? [] : [...steps, { ...last, isMain: start.isMain }];
+}
+
+/** The values in `-f A` and `--file=B`. */
+export function listValues(words: readonly string[], ...flags: readonly string[]): readonly string[] {
+  const split = words.flatMap((word) => (word.startsWith('--') ? word.split('=') : word));
+  return split.filter((_, at) => flags.includes(split[at - 1] ?? ''));
+}
+
+interface RunnerCall {
+  /** The words after `npm`, and before `--`. */
+  readonly args: readonly string[];
+  /** That of its package.json. */
+  readonly directory: string;
+  /** It runs the script of another package, which replab does not look for. */
+  readonly selectsWorkspace: boolean;
+}
+
+function findRunnerCall({ words, directory }: Step): RunnerCall | null {
+  const at = words.findIndex((word) => /^(?:npm|pnpm|yarn|bun|run-[sp]|npm-run-all)(?::|$)/.test(word));
+  if (at < 0 || ['exec', 'dlx'].includes(words[at + 1] ?? '')) return null;
+  const end = words.indexOf('--', at);
+  const args = words.slice(words[at]!.includes(':') ? at : at + 1, end < 0 ? undefined : end);
+
+  // npm takes the nearest package.json.
+  const start = locate(directory, listValues(args, '--prefix', '--cwd', '--dir', '-C')[0] ?? '.');
+  const home = listDirectoriesUpToRoot(start).find((one) => existsSync(join(one, 'package.json')));
+  const selectsWorkspace = args.some((word) => /^(?:-[wrF]$|--filter|(?:--)?workspace)/.test(word));
+  return { args, directory: relative('.', home ?? start) || '.', selectsWorkspace };
+}
+
+/** Runners have many forms, such as `npm run -s a`, `run-s a:*` and `concurrently npm:a`. So each word may be a script. */
+function listScriptNames(args: readonly string[], scripts: Manifest['scripts']): readonly string[] {
+  const names = new Set<string>();
+  for (const word of args) {
+    const [name = '', afterStar] = word.replace(/^npm:/, '').split('*');
+    if (afterStar === undefined) {
+      if ([name, `pre${name}`, `post${name}`].some((one) => scripts.has(one))) names.add(name);
+    } else for (const one of scripts.keys()) if (one.startsWith(name)) names.add(one);
+  }
+  return [...names];
+}
+
+/** A file that is missing or invalid has no scripts. */
+function readManifest(directory: string): Manifest {
+  const read = (): string => readUserFile(join(directory, 'package.json'), inputLimits.project);
+  return tryOr(() => parseManifest(read(), directory), parseManifest('', directory));
 }

@@ -1,24 +1,32 @@
 /**
  * A program that reads POSTGRES_URL from `.env` ignores replab's DATABASE_URL, and sends its migrations and its tests to the
- * user's own database. So replab looks for such variables before it starts anything. It warns, and with `--check wrong-database`
- * it refuses. It cannot see an address in source or configuration; only a missing connection shows that, afterwards.
+ * user's own database. So replab looks for such hazards before it starts anything. It warns, and with `--check wrong-database`
+ * it refuses those that are certain. It cannot see an address in source or configuration; only a missing connection shows
+ * that, afterwards.
  *
  * The option `env` (`--env`, or in replab.yaml) maps a variable to the cluster. So the warning for this example advises
  * `--env POSTGRES_URL=leader`. A store is a database that replab starts: the main one, or a second one, the Redis of `--with`.
  */
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
-import { readUserFile } from '../../cluster/user-files/read.ts';
 import { findEngineOf } from '../../engines/engine-names.ts';
 import type { EngineRow } from '../../engines/engine-row.ts';
 import { engines } from '../../engines/engines.ts';
-import { inputLimits } from '../../lib/input-limits.ts';
-import { quoteWord } from '../../lib/shell-words.ts';
-import { joinWithAnd } from '../../lib/text.ts';
-import { tryOr } from '../../lib/try-or.ts';
-import { type EnvEntry, listDefaultNames, mapStoreVariables, mapVariables } from './database-variables.ts';
+import { dropFolder, quoteWord } from '../../lib/shell-words.ts';
+import { capitalize, joinWithAnd } from '../../lib/text.ts';
+import {
+  findClientPort,
+  formatMapping,
+  isAddress,
+  listDefaultNames,
+  mapStoreVariables,
+  mapVariables,
+  type EnvEntry,
+} from './database-variables.ts';
+import { choosesEngine, listDriverChoices } from './driver-variables.ts';
 import { listEnvFiles, readEnvFile, type ProjectVariable } from './env-files.ts';
-import { expandScripts, letsEnvFileWin, parseScripts } from './scripts.ts';
+import { findAssignments, findLoaders } from './overrides.ts';
+import { listSteps, type Step } from './scripts.ts';
 
 /** A parsed value of `--env`. */
 interface Mapping {
@@ -38,6 +46,8 @@ export interface Launch {
   /** replab.yaml has `with`, but this command starts no second store. */
   readonly ignoresSecondStore: boolean;
   readonly isUpstream: boolean;
+  /** The cluster's address is known before its start, so a command may have it written out. */
+  readonly hasFixedPort: boolean;
   readonly env: readonly Mapping[];
   /** The shell commands of `setup`, `serve` and the program. */
   readonly commands: readonly string[];
@@ -45,111 +55,188 @@ export interface Launch {
   readonly optionsFile: string | undefined;
 }
 
-/** Both texts are whole sentences. */
+/** A way in which the program may reach the user's own database. Both texts are whole sentences. */
 export interface Hazard {
   readonly detail: string;
   readonly advice: string;
-}
-
-interface Guard {
-  /** The variables of the project's `.env` files. */
-  readonly inFiles: readonly ProjectVariable[];
-  readonly report: (detail: string, advice: string) => void;
+  /** Otherwise it is only a warning, also with the check, because a refusal could fail a correct run. */
+  readonly isCertain: boolean;
 }
 
 export function findHazards(launch: Launch): readonly Hazard[] {
-  const hazards: Hazard[] = [];
-  const report: Guard['report'] = (detail, advice) => void hazards.push({ detail, advice });
-
   const projectDirectory = dirname(launch.optionsFile ?? '.');
   const files = new Set(
     [...new Set(['.', projectDirectory])].flatMap((directory) => listEnvFiles(directory).loaded),
   );
-  const reportUnreadable = (sentences: string): void =>
-    report(sentences, 'Make it a readable file, or pass `--check none`.');
-  const inFiles = [...files].flatMap((path) => readEnvFile(path, reportUnreadable));
+  const unreadable: Hazard[] = [];
+  const noteUnreadable = (detail: string): void =>
+    void unreadable.push({
+      detail,
+      advice: 'Make it a readable file, or pass `--check none`.',
+      isCertain: true,
+    });
+  const inFiles = [...files].flatMap((path) => readEnvFile(path, noteUnreadable));
+  const seen = listSeenVariables(inFiles, launch.env);
 
-  const guard = { inFiles, report };
-  guardUnmapped(launch, guard);
-  guardPort(launch, guard);
-  guardLoaders(launch, guard, projectDirectory);
-  return hazards;
+  // A command of a replab.yaml in another directory begins by entering that.
+  const steps = launch.commands.flatMap((command) => {
+    const line = dropFolder(command);
+    return listSteps(line, line === command ? '.' : projectDirectory);
+  });
+
+  return [
+    ...unreadable,
+    ...findUnmapped(launch, seen),
+    ...findMissingPorts(launch, inFiles),
+    ...findOverridingLoaders(launch, steps, inFiles),
+    ...findFixedAddresses(launch, steps),
+    ...findOtherDrivers(launch, seen),
+  ];
 }
 
-/** Reports the variables that hold the address of a database, and that replab will not point at the cluster. */
-function guardUnmapped(launch: Launch, { inFiles, report }: Guard): void {
-  const { env, stores, isEngineChosen } = launch;
-  const variables = listSeenVariables(inFiles, env);
+/** The variables that hold the address of a database, and that replab will not point at the cluster. */
+function findUnmapped(launch: Launch, variables: readonly ProjectVariable[]): readonly Hazard[] {
+  const hazards: Hazard[] = [];
+
+  // The built-in nodes are only a default, so a user with an SQL database has probably forgotten the engine.
+  if (!launch.isEngineChosen) {
+    const ofSql = engines.filter(hasSql).flatMap((engine) => mapVariables(variables, engine));
+    const advice =
+      'Choose its engine, such as `--engine postgres`, or `--engine replab` for the built-in nodes.';
+    hazards.push(...describeUnmapped(launch, ofSql, advice));
+  }
+
+  if (launch.ignoresSecondStore) {
+    // `keep` would be bad advice here, because `run` shares the file and would then use that Redis too.
+    const advice = launch.isUpstream
+      ? '--upstream starts no second store. If the probes may write to that Redis, allow it, as in `--env REDIS_URL=keep`.'
+      : '`up` starts no second store. Use `replab run`, or `up --check none` if the setup needs no Redis.';
+    hazards.push(...describeUnmapped(launch, mapVariables(variables, findEngineOf('redis')), advice));
+  }
+  return [...hazards, ...describeUnmapped(launch, mapStoreVariables(variables, launch.stores))];
+}
+
+/** At most two hazards: one for the variables that surely name the database, and one for the guesses beside them. */
+function describeUnmapped(launch: Launch, entries: readonly EnvEntry[], advice?: string): readonly Hazard[] {
+  const { env, stores } = launch;
   const alwaysSet = listDefaultNames(stores);
+  const mappings = new Map(env.map((mapping) => [mapping.name, mapping]));
   const isUnmapped = ({ name }: EnvEntry): boolean => {
-    const mapping = env.findLast((one) => one.name === name);
+    const mapping = mappings.get(name);
     if (mapping === undefined) return !alwaysSet.includes(name);
     // A constant is a fixed text, and not the cluster's address.
     if (mapping.constant !== undefined) return true;
     // Without a second store, `QUEUE_URL: redis` sets nothing. Any other mapping is fine, even `keep`, the user's consent.
     return mapping.store === 'second' && stores.length === 1;
   };
-  const reportUnmapped = (entries: readonly EnvEntry[], advice?: string): void => {
-    const unmapped = entries.filter(isUnmapped);
-    const found = unmapped.filter(({ hasAddress }) => hasAddress);
-    if (found.length === 0) return;
-    const keep = formatEntry(launch, { name: found[0]!.name, which: 'keep' });
-    const usual = `${adviseEntries(launch, unmapped)} If the program needs such a database too, use \`${keep}\`.`;
-    report(`replab does not replace ${describeVariables(found)}.`, advice ?? usual);
-  };
 
-  // The built-in nodes are only a default, so a user with an SQL database has probably forgotten the engine.
-  if (!isEngineChosen) {
-    const ofSql = engines.filter(hasSql).flatMap((engine) => mapVariables(variables, engine));
-    reportUnmapped(
-      ofSql,
-      'Choose its engine, such as `--engine postgres`, or `--engine replab` for the built-in nodes.',
-    );
+  // VECTOR_DB_HOST is probably another service if DATABASE_URL names the database. Without that, it is the best sign there is.
+  const clear = entries.filter((entry) => isAddress(entry) && entry.guess === undefined);
+  const clearStores = new Set(clear.map(({ isSecond }) => isSecond));
+  const isCertain = ({ guess, isSecond }: EnvEntry): boolean =>
+    guess !== 'by-name' || !clearStores.has(isSecond);
+
+  const hazards: Hazard[] = [];
+  for (const [certainty, unmapped] of Map.groupBy(entries.filter(isUnmapped), isCertain)) {
+    const found = unmapped.filter(({ hasAddress }) => hasAddress);
+    if (found.length === 0) continue;
+    const keep = `\`${formatEntry(launch, found[0]!.name, 'keep')}\``;
+    const otherwise = certainty ? 'If the program needs such a database too' : 'If it is another service';
+    hazards.push({
+      detail: `replab does not replace ${describeVariables(found)}.`,
+      advice: advice ?? `${adviseEntries(launch, unmapped)} ${otherwise}, use ${keep}.`,
+      isCertain: certainty,
+    });
   }
-  if (launch.ignoresSecondStore) {
-    const ofRedis = mapVariables(variables, findEngineOf('redis'));
-    // `keep` would be bad advice here, because `run` shares the file and would then use that Redis too.
-    reportUnmapped(
-      ofRedis,
-      launch.isUpstream
-        ? '--upstream starts no second store. If the probes may write to that Redis, allow it, as in `--env REDIS_URL=keep`.'
-        : '`up` starts no second store. Use `replab run`, or `up --check none` if the setup needs no Redis.',
-    );
-  }
-  reportUnmapped(mapStoreVariables(variables, stores));
+  return hazards;
 }
 
-/** Reports `DB_HOST: host` without a mapping to `port`: 127.0.0.1 with the default port is the user's own server. */
-function guardPort({ env, stores }: Launch, { report }: Guard): void {
+/** `DB_HOST: host` without a mapping to `port`: 127.0.0.1 with the default port is the user's own server. */
+function findMissingPorts({ env, stores }: Launch, inFiles: readonly ProjectVariable[]): readonly Hazard[] {
   const alwaysSet = listDefaultNames(stores);
+  const hazards: Hazard[] = [];
   // Each store needs its own port. Only a mapping that is meant for Redis names a `store`.
-  const mappingsByStore = Map.groupBy(env, ({ store }) => (store === undefined ? 'main' : 'redis'));
-  for (const mappings of mappingsByStore.values()) {
+  for (const [isMain, mappings] of Map.groupBy(env, ({ store }) => store === undefined)) {
     const host = mappings.find(({ name, part }) => part === 'host' && !alwaysSet.includes(name));
-    if (host !== undefined && !mappings.some(({ part }) => part === 'port'))
-      report(`\`env\` gives it the host in ${host.name}, but no port.`, 'Map a variable to `port` too.');
+    const clientPort = findClientPort(inFiles, stores.at(isMain ? 0 : -1)!);
+    if (host === undefined || clientPort !== undefined || mappings.some(({ part }) => part === 'port'))
+      continue;
+    const detail = `\`env\` gives it the host in ${host.name}, but no port.`;
+    hazards.push({ detail, advice: 'Map a variable to `port` too.', isCertain: true });
   }
+  return hazards;
 }
 
 /** Under a loader that lets `.env` win, even a variable that replab sets leads to the user's database. */
-function guardLoaders(
-  { env, stores, commands }: Launch,
-  { inFiles, report }: Guard,
-  directory: string,
-): void {
-  const keptNames = env.filter(({ isKept }) => isKept).map(({ name }) => name);
-  const exposed = mapStoreVariables(inFiles, stores).filter(
-    ({ name, hasAddress }) => hasAddress && !keptNames.includes(name),
-  );
-  if (exposed.length === 0) return;
+function findOverridingLoaders(
+  launch: Launch,
+  steps: readonly Step[],
+  inFiles: readonly ProjectVariable[],
+): readonly Hazard[] {
+  // Many scripts may use one loader.
+  const loaders = new Map(findLoaders(steps).map((loader) => [JSON.stringify(loader), loader]));
+  const hazards: Hazard[] = [];
+  for (const { title, files, advice, isCertain } of loaders.values()) {
+    // `findHazards` reports a `.env` that cannot be read.
+    const loaded = files?.flatMap((path) => readEnvFile(path, () => {})) ?? inFiles;
+    const exposed = listExposed(launch, loaded);
+    if (exposed.length === 0) continue;
+    hazards.push({
+      detail: `A command uses ${title}, which ${isCertain ? 'prefers' : 'may prefer'} ${describeVariables(exposed)} to the cluster's address.`,
+      advice: `${capitalize(advice)}, or take the address out of that file. To allow it, pass \`--check none\`.`,
+      isCertain,
+    });
+  }
+  return hazards;
+}
 
-  const manifest = join(directory, 'package.json');
-  const scripts = tryOr(() => parseScripts(readUserFile(manifest, inputLimits.project)), new Map());
-  if (commands.some((command) => letsEnvFileWin(expandScripts(command, scripts))))
-    report(
-      `A command uses a loader such as env-cmd, which prefers ${describeVariables(exposed)} to the cluster's address.`,
-      'Run the command without that loader, or give the loader an option such as --no-override. If it loads no such file, pass `--check none`.',
-    );
+/** `DATABASE_URL=postgres://db.example/test jest`, in a command or in a script that it runs. */
+function findFixedAddresses(launch: Launch, steps: readonly Step[]): readonly Hazard[] {
+  const assignments = findAssignments(steps);
+  const exposed = listExposed(launch, assignments);
+  if (exposed.length === 0) return [];
+
+  // A URL with neither its own port nor another host can still lead to the cluster, through a variable such as PGPORT.
+  const otherServer = /:\/\/(?:[^/]*@)?(?:[^/@]*:\d+(?:[/?]|$)|(?!localhost|127\.)[\w.-]+(?:[/?]|$))/;
+  const replaced = new Set([...listDefaultNames(launch.stores), ...launch.env.map(({ name }) => name)]);
+  const fixed = assignments.filter(
+    ({ name, value, reachesMain }) => reachesMain && replaced.has(name) && otherServer.test(value),
+  );
+  const isCertain = !launch.hasFixedPort && listExposed(launch, fixed).length > 0;
+  return [
+    {
+      detail: `A command sets a fixed address in ${describeVariables(exposed)}, which wins over the cluster's.`,
+      advice: `Make that address a default, as in \`${exposed[0]!.name}=\${${exposed[0]!.name}:-…}\`, or with \`?=\` in a Makefile.`,
+      isCertain,
+    },
+  ];
+}
+
+/** `DB_CLIENT=sqlite3` beside `--engine postgres`. The first value of a name counts. The program may not load its file. */
+function findOtherDrivers(launch: Launch, variables: readonly ProjectVariable[]): readonly Hazard[] {
+  const engine = launch.stores[0]!;
+  if (!hasSql(engine)) return [];
+  const hazards: Hazard[] = [];
+  for (const [name, [choice]] of Map.groupBy(listDriverChoices(variables), (one) => one.name)) {
+    if (choosesEngine(choice!, engine) || isKept(launch, name)) continue;
+    const [own, kept] = [engine.name, 'keep'].map((value) => formatEntry(launch, name, value));
+    hazards.push({
+      detail: `${name} (in ${choice!.source}) chooses the driver ${choice!.value}, but the cluster is ${engine.title}.`,
+      advice: `Give it your program's word for ${engine.title}, as in \`${own}\`, or allow it with \`${kept}\`.`,
+      isCertain: false,
+    });
+  }
+  return hazards;
+}
+
+/** Those of `variables` that hold an address, and that the user has not allowed. */
+function listExposed(launch: Launch, variables: readonly ProjectVariable[]): readonly EnvEntry[] {
+  const entries = mapStoreVariables(variables, launch.stores);
+  return entries.filter(({ name, hasAddress }) => hasAddress && !isKept(launch, name));
+}
+
+function isKept({ env }: Launch, name: string): boolean {
+  return env.some((mapping) => mapping.name === name && mapping.isKept);
 }
 
 /** A constant of `env` hides the other values of its variable, but may itself be an address. */
@@ -177,13 +264,26 @@ function describeVariables(entries: readonly EnvEntry[]): string {
 }
 
 function adviseEntries(launch: Launch, entries: readonly EnvEntry[]): string {
-  const formatted = entries.map((entry) => formatEntry(launch, entry));
-  if (launch.optionsFile === undefined) return `Add \`${formatted.join(' ')}\`.`;
-  return `Add to ${launch.optionsFile}, or to the \`env\` that it has: \`env: { ${formatted.join(', ')} }\`.`;
+  const sentences: string[] = [];
+  const writable = entries.filter(({ format }) => format !== 'foreign');
+  const formatted = writable.map((entry) => formatEntry(launch, entry.name, formatMapping(entry)));
+  if (formatted.length > 0 && launch.optionsFile === undefined)
+    sentences.push(`Add \`${formatted.join(' ')}\`.`);
+  else if (formatted.length > 0)
+    sentences.push(
+      `Add to ${launch.optionsFile}, or to the \`env\` that it has: \`env: { ${formatted.join(', ')} }\`.`,
+    );
+
+  const foreign = entries.filter(({ format }) => format === 'foreign').map(({ name }) => name);
+  if (foreign.length > 0)
+    sentences.push(
+      `replab cannot write the form of ${joinWithAnd(foreign)}. Let your command build it from the host, port and login that \`env\` provides, and map it to \`keep\`.`,
+    );
+  return sentences.join(' ');
 }
 
 /** As replab.yaml takes it inside braces, or else as a flag. */
-function formatEntry({ optionsFile }: Launch, { name, which }: Pick<EnvEntry, 'name' | 'which'>): string {
-  if (optionsFile === undefined) return `--env ${quoteWord(`${name}=${which}`)}`;
-  return `${name}: ${/^\w+$/.test(which) ? which : JSON.stringify(which)}`;
+function formatEntry({ optionsFile }: Launch, name: string, value: string): string {
+  if (optionsFile === undefined) return `--env ${quoteWord(`${name}=${value}`)}`;
+  return `${name}: ${/^\w+$/.test(value) ? value : JSON.stringify(value)}`;
 }

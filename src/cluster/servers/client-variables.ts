@@ -7,6 +7,8 @@ export interface ClientVariables {
   readonly url: string;
   /** The words for the engine in the names of variables and in the schemes of URLs, also those that only a driver uses. */
   readonly words: readonly string[];
+  /** The port at which its servers usually listen. */
+  readonly defaultPort?: string;
   /** Those of the engine's own client. `saveFile` keeps a file with the cluster, and returns its folder. */
   list?(login: ClientLogin, saveFile: (name: string, text: string) => string): Variables;
 }
@@ -17,6 +19,7 @@ type ClientLogin = Readonly<Record<'url' | 'host' | 'port' | 'user' | 'password'
 export const respVariables: ClientVariables = {
   url: 'REDIS_URL',
   words: ['redis', 'rediss', 'valkey', 'valkeys'],
+  defaultPort: '6379',
   list: ({ host, port, password }) => ({
     REDIS_HOST: host,
     REDIS_PORT: port,

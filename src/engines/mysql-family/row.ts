@@ -38,6 +38,7 @@ export const familyFacts: Pick<
   variables: {
     url: 'DATABASE_URL',
     words: ['mysql', 'mariadb', 'mysql2', 'trilogy'],
+    defaultPort: '3306',
     list: ({ host, port, user, password, database }, saveFile) => ({
       MYSQL_HOST: host,
       MYSQL_TCP_PORT: port,

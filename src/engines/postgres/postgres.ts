@@ -33,6 +33,7 @@ export const postgresEngine = defineServerEngine({
   variables: {
     url: 'DATABASE_URL',
     words: ['postgres', 'postgresql', 'pg', 'pgsql', 'psql', 'postgis'],
+    defaultPort: '5432',
     list: ({ host, port, user, password, database }) => ({
       PGHOST: host,
       PGPORT: port,

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { parseNamedUrl } from '../../../src/app/commands/clusters/env-option.ts';
-import { mapVariables } from '../../../src/app/project/database-variables.ts';
+import { parseNamedUrl, writeNamedUrl } from '../../../src/app/commands/clusters/env-option.ts';
+import { formatMapping, mapVariables } from '../../../src/app/project/database-variables.ts';
 import { listEnvFiles, readEnvFile } from '../../../src/app/project/env-files.ts';
 import { findEngineOf } from '../../../src/engines/engine-names.ts';
 import { enterProject } from '../../support/project.ts';
@@ -10,17 +10,49 @@ test.for([
   ['postgres', 'POSTGRES_URL=postgres://u:p@h/d', 'POSTGRES_URL=leader'],
   ['postgres', 'STORE=postgresql+psycopg://h/d', 'STORE=postgresql+psycopg://'],
   ['postgres', 'A=prisma+postgres://h B_DATABASE_URL=ecto://h/d', 'A=leader B_DATABASE_URL=leader'],
-  ['postgres', 'Connections__Shop=Host=h;Database=d', 'Connections__Shop=leader'],
+  ['postgres', 'SPRING_R2DBC_URL=r2dbc:postgresql://h/d', 'SPRING_R2DBC_URL=r2dbc:postgresql://'],
+  [
+    'postgres',
+    'DB_URL= VECTOR_DB_HOST=h VECTOR_DB_PORT=6333 DB_SSH_HOST=h',
+    'DB_URL=leader #VECTOR_DB_HOST=host #VECTOR_DB_PORT=port #DB_SSH_HOST=host',
+  ],
+  [
+    'postgres',
+    'DB_URL= SHOP_DB_HOST=h SHOP_DB_PORT=5432',
+    'DB_URL=leader SHOP_DB_HOST=host SHOP_DB_PORT=port',
+  ],
+  [
+    'postgres',
+    'SHOP_DB_HOST=h SHOP_DB_PORT=1 SHOP_DB_NAME=d',
+    'SHOP_DB_HOST=host SHOP_DB_PORT=port SHOP_DB_NAME=database',
+  ],
+  ['postgres', 'VECTOR_DB_HOST=h VECTOR_DB_PORT=6333', '#VECTOR_DB_HOST=host #VECTOR_DB_PORT=port'],
+  ['postgres', 'POSTGRES_HOST=h PGPORT=1', 'POSTGRES_HOST=host PGPORT=port'],
+  [
+    'postgres',
+    'DB_READ_WRITE_URL= READ_MODEL_DB_URL=postgres://h DB_RO_URL= DB_READER_URL=',
+    'DB_READ_WRITE_URL=leader READ_MODEL_DB_URL=leader DB_RO_URL=replicas DB_READER_URL=replicas',
+  ],
+  [
+    'mariadb',
+    'DSN=u:a?b=1@tcp(h)/d?charset=utf8mb4,utf8&parseTime=True&tls=true&sig=hunter2',
+    'DSN=go?charset=utf8mb4,utf8&parseTime=True',
+  ],
+  [
+    'postgres',
+    'A=postgresql://h/d?schema=shop&password=1234&port=1 B=${B:-postgres://h/d?sslmode=disable}',
+    'A=postgresql://?schema=shop B=leader?sslmode=disable',
+  ],
   [
     'postgres',
     'DB_HOST=h DB_NAME=d DB_PASS=p MAIL_USER=u',
-    'DB_HOST=host DB_PORT=port DB_NAME=database DB_PASS=password',
+    'DB_HOST=host #DB_PORT=port DB_NAME=database DB_PASS=password',
   ],
   ['postgres', 'DEV_DB_HOSTNAME=h:1 DEV_DB_NAME=d', 'DEV_DB_HOSTNAME=host:port DEV_DB_NAME=database'],
   [
     'postgres',
     'POSTGRES_SERVER=h POSTGRES_DB=d',
-    'POSTGRES_SERVER=host POSTGRES_PORT=port POSTGRES_DB=database',
+    'POSTGRES_SERVER=host #POSTGRES_PORT=port POSTGRES_DB=database',
   ],
   ['postgres', 'DB_READ_URL= DB_USER=u', 'DB_READ_URL=replicas'],
   [
@@ -39,15 +71,36 @@ test.for([
   [
     'mysql',
     'DB_SOCKET=/tmp/s STORE=${X:-mysql://h} DB_HOST_RO=h',
-    'DB_SOCKET== STORE=leader DB_HOST_RO=host DB_PORT_RO=port',
+    'DB_SOCKET== DB_HOST_RO=replicas,host #DB_PORT_RO=replicas,port STORE=leader',
   ],
   ['couchdb', 'COUCH_URL=http://h API_URL=http://h', 'COUCH_URL=leader'],
-])('on %s, %s needs the entries "%s"', ([engine, lines, expected]) => {
+])('on %s, %s needs the entries "%s", where # marks a guess', ([engine, lines, expected]) => {
   enterProject({ '.env': lines!.replaceAll(' ', '\n') });
   const entries = mapVariables(readEnvFile('.env', expect.fail), findEngineOf(engine!));
-  const words = entries.map(({ name, which }) => `${name}=${which}`);
+  const words = entries.map((entry) => `${entry.guess ? '#' : ''}${entry.name}=${formatMapping(entry)}`);
   expect(words.join(' ')).toBe(expected);
-  expect(words.filter((word) => parseNamedUrl(word).constant)).toEqual([]);
+  expect(words.filter((word) => parseNamedUrl(word.replace('#', '')).constant)).toEqual([]);
+});
+
+test.for([
+  ['pgsql:host=h;dbname=d', 'foreign'],
+  ['Host=h;Database=d', 'foreign'],
+  ['host=h dbname=d', undefined],
+])('the connection string %s has the format %s', ([value, format]) => {
+  const entries = mapVariables([{ name: 'A', value: value!, source: '' }], findEngineOf('postgres'));
+  expect(entries.map((entry) => entry.format)).toEqual([format]);
+});
+
+test.for([
+  ['go?parseTime=True&loc=UTC', 'u:p@tcp(h:1)/d', 'u:p@tcp(h:1)/d?parseTime=True&loc=UTC'],
+  ['postgresql://?schema=A,b', 'postgres://h/d', 'postgresql://h/d?schema=A,b'],
+  [
+    'replicas,jdbc?user=me&a=1',
+    'jdbc:mysql://h/d?user=u&password=p',
+    'jdbc:mysql://h/d?password=p&user=me&a=1',
+  ],
+])('%s turns %s into %s', ([which, url, expected]) => {
+  expect(writeNamedUrl(parseNamedUrl(`A=${which}`), [url!])).toBe(expected);
 });
 
 test('a sentence, a reference, and a port without a host hold no address', () => {
@@ -73,6 +126,8 @@ test.for([
   ['=url', 'url'],
   ['=', ''],
   ['a=b, C', 'a=b, C'],
+  ['https://a.example/?b=1', 'https://a.example/?b=1'],
+  ['host?b=1', 'host?b=1'],
 ])('the value %s is a constant', ([which, constant]) => {
   expect(parseNamedUrl(`A=${which}`)).toMatchObject({ constant });
 });

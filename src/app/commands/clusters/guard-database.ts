@@ -32,17 +32,25 @@ export function guardVariables(
     isEngineChosen: options.engine !== null || keptEngine !== null,
     ignoresSecondStore: context.ignoresSecondStore === true,
     isUpstream: Boolean(options.upstream),
+    hasFixedPort: Boolean(options.port || options.upstream),
     env: options.env,
-    commands: [options.setup ?? '', options.serve ?? '', argv.join(' ')],
+    commands: [options.setup ?? '', options.serve ?? '', context.fileCommand ?? argv.join(' ')],
     optionsFile: context.optionsFile,
   });
-  for (const { detail, advice } of hazards)
-    reportWrongDatabase(context, options, new ReplabError('wrong-database', { detail, advice }));
+  for (const { detail, advice, isCertain } of hazards) {
+    const error = new ReplabError('wrong-database', { detail, advice });
+    if (isCertain) reportWrongDatabase(context, options, error);
+    else context.warn(formatWarning(error));
+  }
 }
 
 /** Throws the error with `--check wrong-database`, and else prints it as a warning. */
 export function reportWrongDatabase(context: Context, options: CheckValues, error: ReplabError): void {
   if (isChecked(options, 'wrong-database')) throw error;
+  context.warn(`${formatWarning(error)} \`--check wrong-database\` makes this an error.`);
+}
+
+function formatWarning(error: ReplabError): string {
   const { what, why, fix } = describeError(error);
-  context.warn(`${what} ${why} ${fix} \`--check wrong-database\` makes this an error.`);
+  return `${what} ${why} ${fix}`;
 }

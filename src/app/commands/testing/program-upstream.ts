@@ -16,7 +16,7 @@ import {
 import { drillScenarios, listChecked } from '../../programs/drill/scenarios.ts';
 import { readUpstream, type UpstreamAddress } from '../../programs/drill/upstream-address.ts';
 import type { CheckName } from '../../programs/host.ts';
-import { isSchemeOf } from '../../project/database-variables.ts';
+import { isSchemeOf } from '../../project/connection-strings.ts';
 import { isChecked } from '../clusters/check-option.ts';
 import { addParameters, parseNamedUrl, type NamedUrl } from '../clusters/env-option.ts';
 import { guardVariables } from '../clusters/guard-database.ts';

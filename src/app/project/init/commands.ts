@@ -1,73 +1,111 @@
 /** Finds `setup`, `serve` and `test`: in a Procfile, else by the framework, else in package.json. */
-import { expandScripts, letsEnvFileWin, parseScripts, type Scripts } from '../scripts.ts';
-import { findConfigRisk, type FoundFramework } from './frameworks.ts';
-import type { Detected, Project } from './project.ts';
+import { existsSync } from 'node:fs';
+import type { EngineRow } from '../../../engines/engine-row.ts';
+import { mapVariables } from '../database-variables.ts';
+import { findAssignments, findLoaders } from '../overrides.ts';
+import { locate } from '../project-paths.ts';
+import { listSteps, parseManifest, splitSteps, type Manifest, type Step } from '../scripts.ts';
+import type { CommandKey, FoundFramework } from './frameworks.ts';
+import { addDoubt, type Finding, type Project } from './project.ts';
 import { isSensitiveCommand } from './sensitive-command.ts';
 
-export interface Command extends Detected {
+export interface Command extends Finding {
+  readonly key: CommandKey;
   /** A `setup` that counts only if the project has no migrations that `init:` can load. */
   readonly isFallback?: boolean | undefined;
+  /** The value may contain a password or an address, so it must be neither written nor printed. */
+  readonly isSensitive?: boolean;
 }
+
+/** For each command, why it may reach the user's own database, whatever its text is. */
+export type CommandDoubts = Partial<Record<CommandKey, string | undefined>>;
 
 export interface ProjectCommands {
   readonly commands: readonly Command[];
-  /** The server runs its migrations at startup, which would fail on a schema that `init:` has loaded. */
+  /** The server seems to run its migrations at startup, which would fail on a schema that `init:` has loaded. */
   readonly serverMigrates: boolean;
 }
 
-/** `DATABASE_URL=postgres://localhost/test jest`, or `DB_HOST=localhost node .`. */
-const inlineAddress =
-  /=["']?(?:postgres|mysql|mariadb|redis)[\w+]*:\/\/(?!\S*\$)|(?:DB|DATABASE|PG|POSTGRES|MYSQL)_?HOST=["']?\w/;
+export const commandKeys: readonly CommandKey[] = ['setup', 'serve', 'test'];
+
 const maxNamed = 8;
 const backEndMarker =
   /^(?:composer\.json|pyproject\.toml|requirements\.txt|Gemfile|go\.mod|Cargo\.toml|pom\.xml|build\.gradle(?:\.kts)?)$/;
-const databaseClient =
-  /"(?:pg|postgres|mysql2?|mariadb|(?:io)?redis|prisma|@prisma\/client|drizzle-orm)"\s*:/;
+const databaseClient = /^(?:pg|postgres|mysql2?|mariadb|(?:io)?redis|prisma|@prisma\/client|drizzle-orm)$/;
+/** `db:reset`, `dropdb` and `migrate:refresh`, but not `refresh-views.js` or `--preset`. */
+const dropsTables = /(?<![a-z])(?:reset|drop|fresh)|:refresh/;
+/** `--no-migrate`, `SKIP_MIGRATIONS=1` and `--migrate=false` turn migrations off. */
+const negation = /(?:\b|_)(?:no|skip|without|disable)[-_]|=(?:false|0|no|off)$/i;
 
-/** `setNames`: the database variables that the project is known to read, and that replab will set. */
+/** `stores`: the databases for which a command may have a fixed address. */
 export function detectCommands(
   project: Project,
   frameworks: readonly FoundFramework[],
-  setNames: readonly string[],
+  stores: readonly EngineRow[],
+  doubts: CommandDoubts,
 ): ProjectCommands {
-  const manifest = project.paths.includes('package.json') ? project.read('package.json') : '';
-  const scripts = project.readOrWarn('package.json', () => parseScripts(manifest), new Map());
-  const backEnd = databaseClient.test(manifest)
-    ? undefined
-    : (project.find(backEndMarker)[0] ?? frameworks.find(({ test }) => test !== undefined)?.marker);
-  const configRisks = frameworks.map((framework) => findConfigRisk(framework, ['DATABASE_URL', ...setNames]));
-  const configRisk = configRisks.find((risk) => risk !== undefined);
+  const text = project.has('package.json') ? project.read('package.json') : '';
+  const manifest = project.readOrWarn('package.json', () => parseManifest(text, '.'), parseManifest('', '.'));
+  warnOfOverrides(project, manifest, stores);
+
   const { release, processes } = readProcfile(project);
   const candidates = [
     ...processes,
     ...frameworks.flatMap(listFrameworkCommands),
-    ...listScriptCommands(scripts, backEnd, setNames.length > 0),
+    ...listScriptCommands(manifest, findOtherBackEnd(project, manifest, frameworks)),
     ...release,
-  ].map((command) => markIfMigrating(command, scripts));
-
-  warnOfOverrides(project, scripts);
+  ];
 
   const commands: Command[] = [];
+  let serverMigrates = frameworks.some(({ migratesAtStartup }) => migratesAtStartup);
   for (const [key, [first]] of Map.groupBy(candidates, (candidate) => candidate.key)) {
-    const command = first!;
-    if (command.isSensitive)
+    const steps = listSteps(first!.value, '.');
+    const migrates = steps.some(({ words }) =>
+      words.some((word) => /migrat/i.test(word) && !negation.test(word)),
+    );
+    serverMigrates ||= key === 'serve' && migrates;
+    if (first!.isSensitive) {
       project.warn(
         `The command for ${key} in Procfile may contain a password or an address, so copy it yourself.`,
       );
-    else if (command.risk === undefined && overridesVariables(command.value, scripts))
-      commands.push({
-        ...command,
-        risk: 'a loader such as env-cmd, or a fixed address, overrides the variables of replab',
-      });
-    else commands.push({ ...command, risk: command.risk ?? configRisk });
+      continue;
+    }
+    const command = addDoubt({ ...first!, ...(migrates && { migrates }) }, findStepDoubt(key, steps));
+    commands.push(addDoubt(command, describeOverride(steps, stores) ?? doubts[key]));
   }
-  const serve = candidates.find(({ key }) => key === 'serve');
-  return { commands, serverMigrates: serve?.migrates === true };
+  return { commands, serverMigrates };
+}
+
+/** A reason against the command that has nothing to do with the address of the database. */
+function findStepDoubt(key: CommandKey, steps: readonly Step[]): string | undefined {
+  if (key === 'setup' && steps.some(({ words }) => words.some((word) => dropsTables.test(word))))
+    return 'it seems to drop tables';
+  // A Procfile names the result of a build, and a project may lack the wrapper of its build tool.
+  const [first] = steps;
+  const program = first?.words.find((word) => !word.includes('=')) ?? '';
+  if (program.includes('/') && !existsSync(locate(first!.directory, program)))
+    return `${program} does not exist yet`;
+  return undefined;
+}
+
+/** Any loader counts, because the user may create its file later. Undefined if no step overrides replab's variables. */
+function describeOverride(steps: readonly Step[], stores: readonly EngineRow[]): string | undefined {
+  const [loader] = findLoaders(steps);
+  if (loader !== undefined) return `${loader.title} lets a file override the variables of replab`;
+  const assignments = findAssignments(steps);
+  const fixed = stores
+    .flatMap((store) => mapVariables(assignments, store))
+    .find(({ hasAddress }) => hasAddress);
+  return fixed && `${fixed.source} sets ${fixed.name} to a fixed address`;
 }
 
 /** The user may choose any script for replab.yaml, so all of them count. */
-function warnOfOverrides({ warn }: Project, scripts: Scripts): void {
-  const names = [...scripts.keys()].filter((name) => overridesVariables(scripts.get(name)!, scripts));
+function warnOfOverrides({ warn }: Project, manifest: Manifest, stores: readonly EngineRow[]): void {
+  const names: string[] = [];
+  for (const [name, line] of manifest.scripts) {
+    const steps = splitSteps(line, { directory: '.', script: { name, manifest }, isMain: true });
+    if (names.length <= maxNamed && describeOverride(steps, stores) !== undefined) names.push(name);
+  }
   const list = names.slice(0, maxNamed).join(', ') + (names.length > maxNamed ? ' and others' : '');
   if (names.length > 0)
     warn(
@@ -75,63 +113,49 @@ function warnOfOverrides({ warn }: Project, scripts: Scripts): void {
     );
 }
 
-function readProcfile(project: Project): Readonly<Record<'release' | 'processes', readonly Detected[]>> {
-  const text = project.paths.includes('Procfile') ? project.read('Procfile') : '';
-  const find = (name: string, key: Detected['key']): readonly Detected[] => {
+function readProcfile(project: Project): Readonly<Record<'release' | 'processes', readonly Command[]>> {
+  const text = project.has('Procfile') ? project.read('Procfile') : '';
+  const find = (name: string, key: CommandKey, doubt?: string): readonly Command[] => {
     const value = new RegExp(`^${name}:[ \\t]*(\\S.*)`, 'm').exec(text)?.[1]?.trim();
     if (value === undefined) return [];
-    const isSensitive = isSensitiveCommand(value);
-    return [{ key, value, source: 'Procfile', ...(isSensitive && { isSensitive }) }];
+    return [{ key, value, source: 'Procfile', doubt, isSensitive: isSensitiveCommand(value) }];
   };
-  const risk = 'a release process may do more than migrate';
   return {
-    release: find('release', 'setup').map((command) => ({ ...command, risk })),
+    release: find('release', 'setup', 'a release process may do more than migrate'),
     processes: [...find('web', 'serve'), ...find('test', 'test')],
   };
 }
 
 function listFrameworkCommands(framework: FoundFramework): readonly Command[] {
-  const { marker: source, isFallback } = framework;
-  return (['setup', 'serve', 'test'] as const).flatMap((key) => {
+  const { marker: source, isFallback, doubts } = framework;
+  return commandKeys.flatMap((key) => {
     const value = framework[key];
-    return value === undefined ? [] : { key, value, source, ...(key === 'setup' && { isFallback }) };
+    return value === undefined ? [] : { key, value, source, doubt: doubts?.[key], isFallback };
   });
 }
 
+/** The file of a server in another language, unless package.json has a database client too. */
+function findOtherBackEnd(
+  project: Project,
+  { packages }: Manifest,
+  frameworks: readonly FoundFramework[],
+): string | undefined {
+  if (packages.values().some((name) => databaseClient.test(name))) return undefined;
+  return project.find(backEndMarker)[0] ?? frameworks.find(({ test }) => test !== undefined)?.marker;
+}
+
 /** replab.yaml gets only the name of a script, because its text may hold a secret. */
-function listScriptCommands(
-  scripts: Scripts,
-  backEnd: string | undefined,
-  readsVariable: boolean,
-): readonly Command[] {
+function listScriptCommands({ scripts }: Manifest, backEnd: string | undefined): readonly Command[] {
   const source = 'package.json';
-  const risk = backEnd && `beside ${backEnd}, package.json probably belongs to the front end`;
+  const doubt = backEnd && `beside ${backEnd}, package.json probably belongs to the front end`;
   // `npm init` writes a test script that only fails.
   const has = (name: string): boolean => !/^\s*$|no test specified/.test(scripts.get(name) ?? '');
 
   const commands: Command[] = [];
-  if (has('start')) commands.push({ key: 'serve', value: 'npm start', source, risk });
-  if (has('test')) commands.push({ key: 'test', value: 'npm test', source, risk });
-
+  if (has('start')) commands.push({ key: 'serve', value: 'npm start', source, doubt });
+  if (has('test')) commands.push({ key: 'test', value: 'npm test', source, doubt });
   const migrate = ['migrate', 'db:migrate', 'migration:run'].find(has);
-  if (migrate === undefined) return commands;
-  const value = `npm run ${migrate}`;
-  let setupRisk = risk;
-  if (!readsVariable) setupRisk ??= 'no file names the variable from which it takes its database';
-  if (/reset|drop|fresh/.test(expandScripts(value, scripts))) setupRisk ??= 'it seems to drop tables';
-  return [...commands, { key: 'setup', value, source, risk: setupRisk, isFallback: true }];
-}
-
-function overridesVariables(command: string, scripts: Scripts): boolean {
-  const text = expandScripts(command, scripts);
-  return letsEnvFileWin(text) || inlineAddress.test(text);
-}
-
-/** `--no-migrate`, `SKIP_MIGRATIONS=1` and `--migrate=false` turn migrations off. */
-const negation = /(?:\b|_)(?:no|skip|without|disable)[-_]|=(?:false|0|no|off)$/i;
-
-function markIfMigrating(command: Command, scripts: Scripts): Command {
-  const words = expandScripts(command.value, scripts).split(/\s+/);
-  const migrates = words.some((word) => /migrat/i.test(word) && !negation.test(word));
-  return migrates ? { ...command, migrates } : command;
+  if (migrate !== undefined)
+    commands.push({ key: 'setup', value: `npm run ${migrate}`, source, doubt, isFallback: true });
+  return commands;
 }

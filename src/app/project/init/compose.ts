@@ -9,17 +9,20 @@
  * This starts only postgis/postgis:17-3.5. Of a service, only the fields that `init` needs are merged.
  */
 import { existsSync } from 'node:fs';
-import { dirname, isAbsolute, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isAlias, isNode, isScalar, Pair, Scalar, visit, type Document, type Node } from 'yaml';
 import { readUserYaml } from '../../../cluster/user-files/yaml.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { readEnvFile, type ProjectVariable } from '../env-files.ts';
+import { locate } from '../project-paths.ts';
 
 export interface ComposeService {
   readonly image: string;
   /** The file that names the image. */
   readonly source: string;
+  /** It has a `build`, so it runs code of the project. */
+  readonly isBuilt?: true;
   readonly profiles: readonly string[];
   readonly environment: readonly ProjectVariable[];
 }
@@ -146,6 +149,7 @@ class ComposeReader {
 
     const merged: ComposeService = {
       ...below,
+      ...('build' in fields && { isBuilt: true }),
       ...('!image' in fields && { image: '' }),
       ...(image !== undefined && { image: expand(image), source: file }),
       profiles: [...('!profiles' in fields ? [] : below.profiles), ...asList(profiles).map(expand)],
@@ -268,10 +272,6 @@ function interpolate(text: string, variables: Variables): string {
   let expanded = text.slice(0, maxValueLength).replaceAll('$$', '\0');
   while (expanded.search(reference) >= 0) expanded = expanded.replaceAll(reference, resolve);
   return expanded.replaceAll('\0', '$');
-}
-
-function locate(directory: string, path: string): string {
-  return isAbsolute(path) ? path : join(directory, path);
 }
 
 function asFields(value: unknown): Fields {

@@ -4,8 +4,9 @@
  * program would keep its own DATABASE_URL. A project without any sign runs on the built-in nodes.
  */
 import { engines } from '../../../engines/engines.ts';
-import { foreignServers, foreignWords, mapVariables } from '../database-variables.ts';
+import { mapVariables } from '../database-variables.ts';
 import type { ProjectVariable } from '../env-files.ts';
+import { foreignServers, foreignWords } from '../variable-names.ts';
 import type { Project } from './project.ts';
 import type { ServiceTiers } from './stores.ts';
 

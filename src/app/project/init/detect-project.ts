@@ -1,21 +1,26 @@
 /**
- * For `replab init`: detects the values for replab.yaml in the files of the current directory. A Compose file with the image
+ * For `replab init`: finds the values for replab.yaml in the files of the current directory. A Compose file with the image
  * postgres gives `engine`, a directory of SQL migrations gives `init`, and the test script of package.json gives `test`.
+ *
+ * A finding is certain only if it rests on a clear fact, such as an image, the scheme of a URL or a framework's own file. Any
+ * other has a `doubt`, and becomes a comment. What `init` sees but cannot use gets a warning.
  */
-import type { EngineRow } from '../../../engines/engine-row.ts';
-import { mapVariables } from '../database-variables.ts';
-import { detectCommands, type Command } from './commands.ts';
+import { hasSql } from '../../../cluster/servers/engine-lists.ts';
+import { engines } from '../../../engines/engines.ts';
+import { commandKeys, detectCommands, type CommandDoubts } from './commands.ts';
 import { hasDatabaseSign } from './database-signs.ts';
-import { findFrameworks } from './frameworks.ts';
-import { chooseMigrations } from './migrations.ts';
-import { Project, type Detected } from './project.ts';
+import { detectDrivers } from './drivers.ts';
+import { anySqlEngine, detectEnv } from './env.ts';
+import { findConfigDoubt, findFrameworks } from './frameworks.ts';
+import { Project, type Finding } from './project.ts';
+import { chooseSchema } from './schema.ts';
 import { chooseStores, listForeignImages, readServiceTiers } from './stores.ts';
-import { anySqlEngine, detectEnv, listProjectVariables } from './variables.ts';
+import { listProjectVariables } from './variables.ts';
 import { checkVersion } from './versions.ts';
 
 export interface Detection {
-  /** At most one for each key, except `env`. */
-  readonly values: readonly Detected[];
+  /** At most one for each key is certain, except for `env`. */
+  readonly findings: readonly Finding[];
   readonly warnings: readonly string[];
   /** The servers that `engines install` has to download first. */
   readonly downloads: readonly string[];
@@ -30,7 +35,7 @@ export async function detectProject(): Promise<Detection> {
   const tiers = readServiceTiers(project);
   const frameworks = findFrameworks(project);
   const variables = listProjectVariables(project, tiers, frameworks);
-  const values: Detected[] = [];
+  const findings: Finding[] = [];
   const downloads: string[] = [];
 
   const { main, second } = chooseStores(project, { tiers, variables, hasFramework: frameworks.length > 0 });
@@ -39,46 +44,37 @@ export async function detectProject(): Promise<Detection> {
     ['with', second],
   ] as const) {
     if (store === undefined) continue;
-    const { word, download } = await checkVersion(project, store);
-    values.push({ key, value: word, source: store.source });
-    if (download !== null) downloads.push(download);
+    const checked = await checkVersion(project, key, store);
+    findings.push(...checked.findings);
+    if (checked.download !== null) downloads.push(checked.download);
   }
-
-  const env = detectEnv(project, variables, { main: main?.engine, second: second?.engine }, frameworks);
-  const databaseVariables = mapVariables(variables, main?.engine ?? anySqlEngine).map(({ name }) => name);
-  const { commands, serverMigrates } = detectCommands(project, frameworks, databaseVariables);
-
-  const setup = commands.find(({ key }) => key === 'setup');
-  const schema = chooseSchema(project, main?.engine, setup, serverMigrates);
-  values.push(...schema, ...env, ...commands.filter((command) => command !== setup));
-  const needsUpstream = main === undefined && listForeignImages(tiers).length > 0;
   const usesDatabase =
-    main !== undefined || frameworks.length > 0 || hasDatabaseSign(project, tiers, variables);
-  return { values, warnings: [...project.warnings], downloads, needsUpstream, usesDatabase };
-}
+    main !== undefined || frameworks.length > 0 || hasDatabaseSign(project, tiers, variables.all);
 
-/**
- * Chooses what creates the schema: `init`, a directory of migrations that replab loads, or `setup`, a command of the project.
- * At most one is active, because a `setup` with a `risk` is written only as a comment. A fallback is a second-choice command,
- * such as `prisma db push`. If the project's server migrates at startup, it would fail on a schema that `init` has loaded.
- *
- *     setup         the server migrates   else, with migrations   else
- *     no risk       setup                 setup                   setup
- *     with a risk   # setup               init, # setup           # setup
- *     a fallback    nothing               init                    setup, or # setup with a risk
- *     none          nothing               init                    nothing
- */
-function chooseSchema(
-  project: Project,
-  engine: EngineRow | undefined,
-  setup: Command | undefined,
-  serverMigrates: boolean,
-): readonly Detected[] {
-  const isPreferred = setup !== undefined && setup.isFallback !== true;
-  if (isPreferred && setup.risk === undefined) return [setup];
-  if (serverMigrates) return isPreferred ? [setup] : [];
+  const stores = [main?.engine ?? anySqlEngine, ...(second === undefined ? [] : [second.engine])];
+  const env = detectEnv(project, variables, stores, frameworks);
+  const drivers = detectDrivers(variables.all, main?.engine, frameworks);
 
-  const migrations = chooseMigrations(project, engine);
-  const isSetupShown = setup !== undefined && (isPreferred || migrations.length === 0);
-  return isSetupShown ? [...migrations, setup] : migrations;
+  // A command is active only if the program surely gets the address of the cluster. The most specific doubt is named.
+  const setNames = new Set(['DATABASE_URL', ...env.entries.map(({ name }) => name.toUpperCase())]);
+  const configDoubt = frameworks.map((framework) => findConfigDoubt(framework, setNames)).find(Boolean);
+  const doubts: CommandDoubts = {};
+  for (const key of commandKeys)
+    if (usesDatabase || key === 'setup') doubts[key] = drivers.doubts[key] ?? configDoubt ?? env.doubt;
+
+  const addressed = main === undefined ? engines.filter(hasSql) : stores;
+  const commands = detectCommands(project, frameworks, addressed, doubts);
+  return {
+    findings: [
+      ...findings,
+      ...chooseSchema(project, main?.engine, commands, env.entries),
+      ...env.findings,
+      ...drivers.findings,
+      ...commands.commands.filter(({ key }) => key !== 'setup'),
+    ],
+    warnings: [...project.warnings],
+    downloads,
+    needsUpstream: main === undefined && listForeignImages(tiers).length > 0,
+    usesDatabase,
+  };
 }

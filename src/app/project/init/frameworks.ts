@@ -1,30 +1,67 @@
 /** A framework is known by a marker file, at the top of the project or one directory below. To add one, give it a row. */
 import { quoteWord } from '../../../lib/shell-words.ts';
+import type { ProjectVariable } from '../env-files.ts';
 import type { Project } from './project.ts';
+import { dropComments, listReadNames } from './source-code.ts';
 
-type CommandKey = 'setup' | 'serve' | 'test';
+export type CommandKey = 'setup' | 'serve' | 'test';
+
+/** `NAME=VALUE`, where only the form of the value matters. */
+type Variables = readonly (readonly [name: string, value?: string])[];
 
 interface Framework extends Readonly<Partial<Record<CommandKey, string>>> {
   readonly marker: string;
+  /** What the marker has to contain, because other tools have a file of that name too. */
+  readonly sign?: RegExp;
   /** The files that say where the database is, relative to the framework's directory. The variables that they read go into `env`. */
   readonly config: RegExp;
-  /** The variables that the framework reads by itself. */
-  readonly variables?: readonly string[];
-  /** The scheme that its driver needs in DATABASE_URL, by the scheme that replab would give. */
+  /** The variables that the framework reads by itself, given the text of its configuration. */
+  readonly listVariables?: (config: string) => Variables;
+  /** Those variables win over an address in the configuration. */
+  readonly prefersEnvironment?: true;
+  /** The scheme that its driver needs in a URL, by the scheme that replab would give. */
   readonly schemes?: Readonly<Record<string, string>>;
+  /** The variable that chooses its driver, and its value by the scheme that replab would give. */
+  readonly driver?: { readonly name: string; readonly values: Readonly<Record<string, string>> };
+  /** Why a command is only a guess, whatever the project. */
+  readonly doubts?: Readonly<Partial<Record<CommandKey, string>>>;
   /** `setup` counts only if the project has no migrations that `init:` can load. */
   readonly isFallback?: true;
+  /** The server runs the migrations at startup. */
+  readonly migratesAtStartup?: true;
 }
 
 const pythonConfig =
   /(?:^|\/)(?:\w*settings\.py|settings\/\w+\.py|alembic\.ini)$|^(?:[^/]+\/){0,2}(?:config|env|db|database|conf(?:ig)?\/\w+)\.py$/;
 const sqlAlchemy = { test: 'pytest', config: pythonConfig, schemes: { postgres: 'postgresql' } };
-const rails = { config: /^config\/database\.yml/, variables: ['DATABASE_URL'], schemes: { mysql: 'mysql2' } };
+const rails = {
+  config: /^config\/database\.yml/,
+  listVariables: listRailsVariables,
+  schemes: { mysql: 'mysql2' },
+};
+const symfony = { config: /^config\/packages\/doctrine\.yaml$/ };
+const springDoubt =
+  'another Spring profile, or a second data source, may have an address that init does not know';
+const spring = {
+  sign: /org\.springframework\.boot|spring[.-]boot/,
+  config: /(?:^|\/)src\/main\/resources\/(?:config\/)?application[^/]*\.(?:ya?ml|properties)$/,
+  listVariables: listSpringVariables,
+  prefersEnvironment: true,
+  doubts: { serve: springDoubt, test: springDoubt },
+  migratesAtStartup: true,
+} as const;
+const gradle = {
+  ...spring,
+  // A daemon would run the server outside the processes that replab watches.
+  serve: 'SERVER_PORT=$PORT ./gradlew --no-daemon bootRun',
+  test: './gradlew --no-daemon cleanTest test',
+};
 
-/** For each key, the first row that has it wins. `findConfigRisk` decides whether the commands are active. */
+/** For each key, the first row that has it wins. `findConfigDoubt` decides whether the commands are active. */
 const frameworks: readonly Framework[] = [
   {
     marker: 'manage.py',
+    sign: /django/i,
     setup: 'python3 manage.py migrate',
     serve: 'python3 manage.py runserver --noreload 127.0.0.1:$PORT',
     test: 'python3 manage.py test',
@@ -52,8 +89,26 @@ const frameworks: readonly Framework[] = [
     serve: 'php artisan serve --no-reload --host 127.0.0.1 --port $PORT',
     test: 'php artisan test',
     config: /config\/database\.php$/i,
-    variables: ['DB_HOST', 'DB_PORT', 'DB_DATABASE', 'DB_USERNAME', 'DB_PASSWORD'],
+    listVariables: () => [['DB_HOST'], ['DB_PORT'], ['DB_DATABASE'], ['DB_USERNAME'], ['DB_PASSWORD']],
+    driver: { name: 'DB_CONNECTION', values: { postgres: 'pgsql', mysql: 'mysql' } },
   },
+  {
+    marker: 'config/packages/doctrine_migrations.yaml',
+    setup: 'php bin/console doctrine:migrations:migrate --no-interaction',
+    ...symfony,
+  },
+  {
+    marker: 'bin/console',
+    sign: /Symfony/,
+    // Without the E, PHP's own server hides the environment from Symfony, which then takes the values of .env.
+    serve: 'php -d variables_order=EGPCS -S 127.0.0.1:$PORT -t public',
+    test: 'php vendor/bin/phpunit',
+    doubts: { test: 'the tests of Symfony usually add _test to the name of the database' },
+    ...symfony,
+  },
+  { marker: 'pom.xml', serve: 'SERVER_PORT=$PORT ./mvnw spring-boot:run', test: './mvnw test', ...spring },
+  { marker: 'build.gradle', ...gradle },
+  { marker: 'build.gradle.kts', ...gradle },
   {
     marker: 'mix.exs',
     setup: 'mix ecto.migrate',
@@ -64,7 +119,7 @@ const frameworks: readonly Framework[] = [
   {
     marker: 'prisma/schema.prisma',
     setup: 'npx prisma db push',
-    config: /^prisma(?:\/schema|\.config)\./,
+    config: /^(?:prisma(?:\/schema|\.config)|\.config\/prisma)\./,
     isFallback: true,
   },
 ];
@@ -77,24 +132,63 @@ export interface FoundFramework extends Omit<Framework, 'config'> {
 /** The rows for the nearest directory that has a marker. Their markers and commands begin at the top of the project. */
 export function findFrameworks(project: Project): readonly FoundFramework[] {
   const listRows = (directory: string): readonly Framework[] =>
-    frameworks.filter(({ marker }) => project.paths.includes(directory + marker));
+    frameworks.filter(
+      ({ marker, sign }) =>
+        project.has(directory + marker) && (sign?.test(project.read(directory + marker)) ?? true),
+    );
   const directory = ['', ...project.find(/^[^/]+\/$/)].find((one) => listRows(one).length > 0);
   if (directory === undefined) return [];
 
   const enter = directory === '' ? '' : `cd ${quoteWord(`./${directory.slice(0, -1)}`)} && `;
   const inside = project.paths.filter((path) => path.startsWith(directory));
-  const readCode = (path: string): string => project.read(path).replaceAll(/^[ \t]*(?:#|;|\/\/).*/gm, '');
   return listRows(directory).map(({ config, marker, setup, serve, test, ...rest }) => {
     const files = inside.filter((path) => config.test(path.slice(directory.length)));
     return {
       ...rest,
       marker: directory + marker,
-      configs: new Map(files.map((path) => [path, readCode(path)])),
+      configs: new Map(files.map((path) => [path, dropComments(project.read(path))])),
       ...(setup && { setup: enter + setup }),
       ...(serve && { serve: enter + serve }),
       ...(test && { test: enter + test }),
     };
   });
+}
+
+/** Those that the framework reads by itself, and those that its configuration reads. */
+export function listFrameworkVariables({
+  marker,
+  configs,
+  listVariables,
+}: FoundFramework): readonly ProjectVariable[] {
+  const variables: ProjectVariable[] = [];
+  for (const [source, text] of configs.size > 0 ? configs : [[marker, ''] as const]) {
+    for (const [name, value = ''] of listVariables?.(text) ?? []) variables.push({ name, value, source });
+    for (const name of listReadNames(text)) variables.push({ name, value: '', source });
+    if (readsUrlWithoutQuotes.test(text)) variables.push({ name: 'DATABASE_URL', value: '', source });
+  }
+  return variables;
+}
+
+/** Symfony's `%env(DATABASE_URL)%`, django-environ's `env.db()`, or a field of pydantic. A constant of that name reads nothing. */
+const readsUrlWithoutQuotes = /env\((?:\w+:)?DATABASE_URL\)|env\.db\b|database_url(?:\.config|:)/i;
+
+/** The scheme of DATABASE_URL replaces the adapter of database.yml, so it has to be that adapter. */
+function listRailsVariables(config: string): Variables {
+  // `adapter: postgis`, or the default in `adapter: <%= ENV['ADAPTER'] || 'mysql2' %>`.
+  const adapters = config.matchAll(/^ *adapter: *(?:<%.{0,200}["']([a-z]\w+)["']|["']?(\w+))/gm);
+  const urls = Array.from(adapters, ([, fallback, plain]) => `${fallback ?? plain}://`);
+  return [...urls, ''].map((url) => ['DATABASE_URL', url]);
+}
+
+/** These variables win over `spring.datasource.*` of any profile. */
+function listSpringVariables(config: string): Variables {
+  if (!config.includes('datasource')) return [];
+  const urls = config.match(/\bjdbc:\w+:\/\/[^\s"']*/g) ?? [];
+  return [
+    ...[...urls, ''].map((url) => ['SPRING_DATASOURCE_URL', url] as const),
+    ['SPRING_DATASOURCE_USERNAME'],
+    ['SPRING_DATASOURCE_PASSWORD'],
+  ];
 }
 
 /** A URL or a host that is written out, as in `'HOST': 'localhost'`. */
@@ -106,17 +200,19 @@ const computedLine = /env|default|[$%{][({\w]|<%/i;
  * Says why the program would reach the user's own database in spite of replab's variables; undefined if nothing suggests that.
  * `setNames`: the variables that the program will get.
  */
-export function findConfigRisk(
-  { configs, variables }: FoundFramework,
-  setNames: readonly string[],
+export function findConfigDoubt(
+  { configs, listVariables, prefersEnvironment }: FoundFramework,
+  setNames: ReadonlySet<string>,
 ): string | undefined {
+  if (prefersEnvironment) return undefined;
   for (const [path, text] of configs)
     if (text.split('\n').some((line) => literalAddress.test(line) && !computedLine.test(line)))
       return `${path} has a fixed address, which may be your own database`;
 
-  if (variables !== undefined || configs.size === 0) return undefined;
-  // django-environ reads DATABASE_URL in `env.db()`, without naming it.
-  const readsVariable = new RegExp(`${setNames.join('|')}|env\\.db\\b`, 'i');
-  if ([...configs.values()].some((text) => readsVariable.test(text))) return undefined;
+  if (listVariables !== undefined || configs.size === 0) return undefined;
+  for (const text of configs.values()) {
+    const words = text.toUpperCase().split(/\W+/);
+    if (readsUrlWithoutQuotes.test(text) || words.some((word) => setNames.has(word))) return undefined;
+  }
   return `${[...configs.keys()][0]} seems to read no variable for the database, so your own may be used`;
 }

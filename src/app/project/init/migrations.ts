@@ -1,4 +1,4 @@
-/** Chooses the migration directory for `init:`. If several remain, the user chooses. */
+/** Finds the directories of migrations. Each becomes a value of `init:`, a guess for it, or a sentence that says why not. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { MigrationRefusal } from '../../../cluster/init/migrations/folder.ts';
@@ -7,29 +7,58 @@ import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines } from '../../../engines/engines.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import { foreignWords } from '../database-variables.ts';
-import type { Detected, Project } from './project.ts';
+import { foreignWords } from '../variable-names.ts';
+import { addDoubt, type Finding, type Project } from './project.ts';
 
 const databaseWords = [
   ...foreignWords,
   ...engines.filter(hasSql).flatMap(({ variables }) => variables.words),
 ];
 
-export function chooseMigrations(project: Project, engine: EngineRow | undefined): readonly Detected[] {
-  const found = project
-    .find(/(?:migrat[^/]*(?:\/[^/]+)?|drizzle|schema)\/$/i)
-    .flatMap((path) => project.readOrWarn(path, () => readMigrations(path), []));
-  const list = (some: readonly Detected[]): string => joinWithAnd(some.map(({ value }) => value));
+export interface Migrations {
+  /** The values for `init:`. Several are guesses, because the user has to choose. */
+  readonly loadable: readonly Finding[];
+  /** The directories that only the project's own tool can run, such as those with migrations in code. */
+  readonly unloadable: readonly string[];
+}
 
-  const ofEngine = found.filter(({ value }) => engine === undefined || suitsEngine(project, value, engine));
-  if (ofEngine.length === 0 && found.length > 0)
-    project.warn(`init leaves out ${list(found)}, which it cannot load into ${engine!.title}.`);
+export function findMigrations(project: Project, engine: EngineRow | undefined): Migrations {
+  const directories = project.find(/(?:migrat[^/]*(?:\/[^/]+)?|drizzle|schema)\/$/i);
+  // A file that breaks the rules of its tool gets its own sentence.
+  const found = directories.flatMap((path) => project.readOrWarn(path, () => readMigrations(path), []));
+
+  const groups = Map.groupBy(
+    found,
+    ({ value }) => engine === undefined || suitsEngine(project, value, engine),
+  );
+  const [suitable = [], unsuitable = []] = [groups.get(true), groups.get(false)];
+  if (unsuitable.length > 0)
+    project.warn(
+      `init leaves out ${joinWithAnd(unsuitable.map(({ value }) => value))}, which it cannot load into ${engine!.title}.`,
+    );
 
   // A subdirectory is a part of its parent.
-  const outer = ofEngine.filter(({ value }) => !ofEngine.some((one) => value.startsWith(`${one.value}/`)));
-  if (outer.length > 1)
-    project.warn(`init cannot tell which migrations to load. It has found ${list(outer)}.`);
-  return outer.length === 1 ? outer : [];
+  const suitablePaths = new Set(suitable.map(({ value }) => value));
+  const outer = suitable.filter(
+    ({ value }) => !listParents(value).some((parent) => suitablePaths.has(parent)),
+  );
+  const doubt = outer.length > 1 ? 'init cannot tell which migrations to load' : undefined;
+
+  const foundPaths = new Set(found.map(({ value }) => value));
+  const unloadable = new Set<string>();
+  for (const file of project.find(migrationFile))
+    if (!listParents(file).some((parent) => foundPaths.has(parent)))
+      unloadable.add(migrationFile.exec(file)![1]!);
+  return { loadable: outer.map((finding) => addDoubt(finding, doubt)), unloadable: [...unloadable] };
+}
+
+/** A numbered file in a directory of migrations, or one level below it. The group is that directory. */
+const migrationFile = /^((?:.*\/)?(?:\w+[-_])?(?:migrat(?:e|ions?)|alembic))\/(?:[^/]+\/)?[^/\d]*\d[^/]*$/i;
+
+/** `a/b` and `a` for `a/b/c`. */
+function listParents(path: string): readonly string[] {
+  const parent = dirname(path);
+  return parent === '.' ? [] : [parent, ...listParents(parent)];
 }
 
 /** The database that a file of Prisma or Drizzle names, such as `postgresql`. */
@@ -51,7 +80,7 @@ function suitsEngine(project: Project, path: string, engine: EngineRow): boolean
   );
 }
 
-function readMigrations(path: string): readonly Detected[] {
+function readMigrations(path: string): readonly Finding[] {
   const names = readdirSync(path).filter((name) => !name.startsWith('.'));
   const layout = findMigrationLayout(path, names.toSorted());
   const [code] = layout?.unsupported ?? [];

@@ -1,9 +1,10 @@
-/** What the parts of `init` share: the files of the project, and the values that they find in them. */
+/** What the parts of `init` share: the files of the project, and what they find in them. */
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readUserFile } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { messageOf } from '../../../lib/text.ts';
 import { listProjectPaths } from '../project-paths.ts';
+import { SourceCode } from './source-code.ts';
 
 export type ProjectKey =
   | 'engine'
@@ -17,24 +18,30 @@ export type ProjectKey =
   | 'probe'
   | 'test';
 
-export interface Detected {
+export interface Finding {
   readonly key: ProjectKey;
   /** For `env`: one entry, as `--env` takes it. */
   readonly value: string;
   /** The file that gave the value, or the tool whose migrations it names. */
   readonly source: string;
-  /** The value could do harm, so it becomes a comment. This clause says why. */
-  readonly risk?: string | undefined;
-  /** The value may contain a password or an address, so it must be neither written nor printed. */
-  readonly isSensitive?: true;
+  /** Absent if the value is certain. Otherwise it is a guess, which becomes a comment, and this clause completes "because …". */
+  readonly doubt?: string | undefined;
   /** The command runs migrations, itself or through the scripts of package.json. */
   readonly migrates?: true;
 }
 
+/** Makes a guess of a finding, or adds to its doubt. Undefined changes nothing. */
+export function addDoubt<T extends Finding>(finding: T, doubt: string | undefined): T {
+  if (doubt === undefined) return finding;
+  return { ...finding, doubt: finding.doubt === undefined ? doubt : `${finding.doubt}, and ${doubt}` };
+}
+
 /** The project in the current directory. `init` only reads it. */
 export class Project {
-  /** The nearest to the top come first. That of a directory ends with a slash. */
-  readonly paths = listProjectPaths('.', Infinity);
+  /** The nearest to the top come first. That of a directory ends with a slash. Prisma may keep its configuration in `.config`. */
+  readonly paths = [...listProjectPaths('.', Infinity), ...listProjectPaths('.config', 0)];
+  readonly #pathSet = new Set(this.paths);
+  readonly source = new SourceCode(this.paths);
   readonly warnings = new Set<string>();
   readonly warn = (sentence: string): void => void this.warnings.add(sentence);
   /** Some file could not be read, so `init` does not know all that the project uses. */
@@ -43,6 +50,10 @@ export class Project {
     this.hasSkippedFile = true;
     this.warn(sentence);
   };
+
+  has(path: string): boolean {
+    return this.#pathSet.has(path);
+  }
 
   find(pattern: RegExp): readonly string[] {
     return this.paths.filter((path) => pattern.test(path));

@@ -29,7 +29,11 @@ const unknownArgumentPatterns: Readonly<Record<string, RegExp>> = {
   optionValue: /\s-(?!m )[\w.-]+(?:=|\s+)(?![-:$\s]|(?:\d{1,3}|\S+\.(?:rb|py|js|jar|ini|ya?ml))(?:\s|$))/,
 };
 
+/** Nobody could check a longer command at a glance, and the patterns would take long. */
+const maxLength = 1000;
+
 export function isSensitiveCommand(command: string): boolean {
+  if (command.length > maxLength) return true;
   const rest = command.replaceAll(listenOptions, '').trim();
   if (Object.values(sensitivePatterns).some((pattern) => pattern.test(rest))) return true;
   if (knownServer.test(rest)) return false;

@@ -4,7 +4,7 @@
  *
  * 1. the one that `docker compose up` starts;
  * 2. the one of another Compose file, or of an inactive profile;
- * 3. the one that Prisma, Drizzle or the URLs of the project name. They also decide between several images.
+ * 3. the one that Prisma, Drizzle, the URLs or a variable such as DB_CLIENT name. They also decide between several images.
  */
 import { dirname } from 'node:path';
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
@@ -18,12 +18,15 @@ import {
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { engines } from '../../../engines/engines.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import { foreignServers, foreignWords, isSchemeOf, mapVariables, readScheme } from '../database-variables.ts';
-import type { ProjectVariable } from '../env-files.ts';
+import { isSchemeOf, readScheme } from '../connection-strings.ts';
+import { mapVariables } from '../database-variables.ts';
+import { listDriverChoices } from '../driver-variables.ts';
 import { listDirectoriesUpToRoot } from '../project-paths.ts';
+import { foreignServers, foreignWords } from '../variable-names.ts';
 import { listDefaultFiles, readServices, type ComposeService } from './compose.ts';
 import { readDialect } from './migrations.ts';
 import type { Project } from './project.ts';
+import type { ProjectVariables } from './variables.ts';
 
 export interface Store {
   /** As `--engine` takes it, such as `postgres@16`. */
@@ -64,7 +67,7 @@ export function readServiceTiers(project: Project): ServiceTiers {
 
 interface Evidence {
   readonly tiers: ServiceTiers;
-  readonly variables: readonly ProjectVariable[];
+  readonly variables: ProjectVariables;
   readonly hasFramework: boolean;
 }
 
@@ -81,7 +84,7 @@ export function chooseStores(
     declared !== undefined ||
     hasFramework ||
     tiers[0].some(({ image }) => image.split(/[^a-z\d]+/).some((word) => foreignWords.includes(word))) ||
-    engines.filter(hasSql).some((engine) => mapVariables(variables, engine).length > 0);
+    engines.filter(hasSql).some((engine) => mapVariables(variables.all, engine).length > 0);
 
   const usable = started.length > 0 && !hasOtherDatabase ? [started] : [started, ...optional];
   const candidates = usable.map((tier) => tier.filter(isSql)).find((tier) => tier.length > 0) ?? [];
@@ -160,19 +163,35 @@ function suggestUpstream(images: readonly string[]): string {
   return `replab cannot run ${joinWithAnd(images)}. But \`replab drill --upstream\` breaks the connections to your own container: see \`replab help drill-upstream\`.`;
 }
 
-/** Undefined unless the files of Prisma and Drizzle agree on one engine, or else the URLs do. */
-function findDeclaredStore(project: Project, variables: readonly ProjectVariable[]): Store | undefined {
+/** Undefined unless the files of Prisma and Drizzle agree on one engine, or else the URLs do, or else the driver variables. */
+function findDeclaredStore(project: Project, { all, inEnvFiles }: ProjectVariables): Store | undefined {
   const files = project.find(
     /(?:^|\/)(?:migration_lock\.toml|schema\.prisma|_journal\.json|drizzle\.config\.\w+)$/,
   );
-  const dialects = files.map((source) => ({ scheme: readDialect(project.read(source)), source }));
-  const schemes = variables.map(({ value, source }) => ({ scheme: readScheme(value), source }));
+  const dialects = files.map((source) => ({ word: readDialect(project.read(source)), source }));
+  if (dialects.some(({ word }) => word !== null)) return pickNamedEngine(dialects);
 
+  // Doctrine has one scheme for MySQL and MariaDB, and names the product in a parameter.
+  const schemes = all.map(({ value, source }) => ({
+    word: /[?&]serverVersion=[\d.-]*mariadb/i.test(value) ? 'mariadb' : readScheme(value),
+    source,
+  }));
+  // The first value of a variable is the user's own.
+  const drivers = [...Map.groupBy(listDriverChoices(inEnvFiles), ({ name }) => name).values()].map(
+    ([first]) => first!,
+  );
+  return pickNamedEngine(schemes) ?? pickNamedEngine(drivers);
+}
+
+/** Each word is a scheme or a driver. Those of other databases do not count. */
+function pickNamedEngine(
+  words: readonly { readonly word: string | null; readonly source: string }[],
+): Store | undefined {
   const stores: Store[] = [];
-  for (const { scheme, source } of dialects.some((one) => one.scheme !== null) ? dialects : schemes) {
-    const fitting = engines.filter((engine) => hasSql(engine) && isSchemeOf(scheme ?? '', engine));
+  for (const { word, source } of words) {
+    const fitting = engines.filter((engine) => hasSql(engine) && isSchemeOf(word ?? '', engine));
     // `mysql2://` suits MariaDB too, but is named after MySQL.
-    const engine = fitting.find(({ name }) => scheme!.startsWith(name)) ?? fitting[0];
+    const engine = fitting.find(({ name }) => word!.startsWith(name)) ?? fitting[0];
     if (engine !== undefined) stores.push({ word: engine.name, engine, source });
   }
   return pickIfSameEngine(stores);

@@ -6,7 +6,7 @@ export const initCommand = defineCommand({
   name: 'init',
   summary: 'write a replab.yaml for your project, or copy an example',
   notes: [
-    'init takes the stores and their versions from Compose, Prisma or Drizzle, the names of variables from .env files, and the schema and the commands from a migration directory, your framework, a Procfile or package.json. Anything that it cannot detect, or that could do harm, becomes a commented line for you to fill in. It runs none of your commands, copies no password, and overwrites nothing. See `replab help projects`.',
+    'init takes the stores and their versions from Compose, Prisma or Drizzle, the names of variables from .env files, and the schema and the commands from a migration directory, your framework, a Procfile or package.json. A line is active only if it rests on a clear fact. A guess becomes a comment with its reason. It runs none of your commands, copies no password, and overwrites nothing. See `replab help projects`.',
     `The example projects:\n${exampleNames.map((name) => `  ${name}\n      ${examples[name].summary}`).join('\n')}`,
   ],
   args: {},

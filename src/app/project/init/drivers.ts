@@ -1,0 +1,47 @@
+/** Sets each variable that chooses the program's driver, such as DB_CLIENT, or says why the commands would miss the cluster. */
+import { hasSql } from '../../../cluster/servers/engine-lists.ts';
+import type { EngineRow } from '../../../engines/engine-row.ts';
+import { choosesEngine, listDriverChoices } from '../driver-variables.ts';
+import type { ProjectVariable } from '../env-files.ts';
+import type { CommandDoubts } from './commands.ts';
+import type { FoundFramework } from './frameworks.ts';
+import type { Finding } from './project.ts';
+
+export interface DriverDetection {
+  readonly findings: readonly Finding[];
+  readonly doubts: CommandDoubts;
+}
+
+/** `engine` is undefined if the user has to choose it. */
+export function detectDrivers(
+  variables: readonly ProjectVariable[],
+  engine: EngineRow | undefined,
+  frameworks: readonly FoundFramework[],
+): DriverDetection {
+  if (engine !== undefined && !hasSql(engine)) return { findings: [], doubts: {} };
+  const ofFrameworks = frameworks.flatMap(({ driver, marker }) => {
+    const value = driver?.values[engine?.database!.schemes[0] ?? ''];
+    return value === undefined ? [] : { name: driver!.name, value, source: marker };
+  });
+
+  const findings: Finding[] = [];
+  const doubts: CommandDoubts = {};
+  for (const [name, choices] of Map.groupBy(
+    listDriverChoices([...variables, ...ofFrameworks]),
+    (one) => one.name,
+  )) {
+    // The word for an engine differs between libraries, so only one from the project is certain.
+    const fitting = engine && choices.find((choice) => choosesEngine(choice, engine));
+    if (fitting !== undefined) {
+      findings.push({ key: 'env', value: `${name}=${fitting.value}`, source: fitting.source });
+      continue;
+    }
+
+    const { value, source } = choices[0]!;
+    const doubt = `init does not know your program's word for ${engine?.title ?? 'the engine'}`;
+    findings.push({ key: 'env', value: `${name}=${engine?.name ?? 'postgres'}`, source, doubt });
+    const affected = /test/i.test(name) ? (['test'] as const) : (['setup', 'serve', 'test'] as const);
+    for (const key of affected) doubts[key] ??= `${name} in ${source} chooses the driver ${value}`;
+  }
+  return { findings, doubts };
+}

@@ -1,0 +1,132 @@
+import { expect, test } from 'vitest';
+import { parseNamedUrl } from '../../../src/app/commands/clusters/env-option.ts';
+import { findHazards, type Launch } from '../../../src/app/project/wrong-database.ts';
+import { findEngineOf } from '../../../src/engines/engine-names.ts';
+import { enterProject } from '../../support/project.ts';
+
+const url = 'postgres://me:hunter2@db.invalid/mine';
+const withScripts = (scripts: object, more = {}) => ({
+  'package.json': JSON.stringify({ scripts, ...more }),
+});
+
+function judge(command: string, files: Record<string, string> = {}, launch: Partial<Launch> = {}) {
+  enterProject({ '.env': `DATABASE_URL=${url}`, ...files });
+  const hazards = findHazards({
+    stores: [findEngineOf('postgres')],
+    isEngineChosen: true,
+    ignoresSecondStore: false,
+    isUpstream: false,
+    hasFixedPort: false,
+    env: [],
+    commands: [command],
+    optionsFile: undefined,
+    ...launch,
+  });
+  expect(JSON.stringify(hazards)).not.toMatch(/hunter2|db\.invalid/);
+  if (hazards.length === 0) return 'safe';
+  return hazards.some(({ isCertain }) => isCertain) ? 'refused' : 'warned';
+}
+
+const loaderScripts = withScripts({
+  'db:up': 'env-cmd knex',
+  postlint: 'npm run db:up',
+  loop: 'npm run loop',
+});
+
+test.for([
+  ['npm run -s db:up', 'refused'],
+  ['run-s db:*', 'refused'],
+  ['concurrently npm:db:up', 'refused'],
+  ['yarn lint', 'refused'],
+  ['npm run loop', 'safe'],
+  ['npm run build && npx lint db:up', 'safe'],
+  ['npm exec lint', 'safe'],
+  ['env-cmd a && env-cmd --no-override b', 'refused'],
+  ['env-cmd --no-override jest', 'safe'],
+  ['env-cmd -f .env.other jest', 'safe'],
+  ['env-cmd -f .env.$STAGE jest', 'refused'],
+  ['dotenv -o -- jest', 'refused'],
+  ['dotenvx run --overload -- jest', 'refused'],
+  ['dotenvx run -- jest', 'safe'],
+  ['npx dotenv -e .env -- jest -o', 'safe'],
+  ['dotenv --file .env run pytest', 'refused'],
+  ['dotenv run --no-override pytest', 'safe'],
+  ['dotenv -e .env pytest', 'warned'],
+  [`npx dotenv -v DATABASE_URL=${url} -- jest`, 'refused'],
+  ['DOTENV_OVERRIDE=true node -r dotenv/config .', 'refused'],
+  ['DOTENV_OVERRIDE=false node -r dotenv/config .', 'safe'],
+  ['node -r dotenv/config . dotenv_config_override=true', 'refused'],
+  ['set -a;. ./.env; pytest', 'refused'],
+  ['sh -c "source .env && pytest"', 'refused'],
+  ['source .env/bin/activate && pytest', 'safe'],
+  ['export `cat .env`; pytest', 'refused'],
+  [`export $(grep -E '^(DATABASE|PG)' .env | xargs) && pytest`, 'refused'],
+  ['foreman start web', 'refused'],
+  ['foreman start --env /dev/null', 'safe'],
+  ['foreman run -e /dev/null rake', 'safe'],
+  ['pipenv run pytest', 'refused'],
+  ['PIPENV_DONT_LOAD_ENV=1 pipenv run pytest', 'safe'],
+])('`%s` is %s', ([command, verdict]) => {
+  expect(judge(command!, { ...loaderScripts, '.env.other': 'A=1' })).toBe(verdict);
+});
+
+test.for([
+  [{}, 'refused'],
+  [{ dotenv: '18' }, 'safe'],
+] as const)('`dotenv run` in a script, with the packages %j, is %s', ([dependencies, verdict]) => {
+  expect(judge('npm test', withScripts({ test: 'dotenv run -- jest' }, { dependencies }))).toBe(verdict);
+});
+
+test.for(['cd api && npm test', 'npm test --prefix api'])('`%s` runs the script of api', (command) => {
+  const files = { '.env': '', 'api/package.json': '{"scripts": {"test": "env-cmd jest"}}' };
+  expect(judge(command, { ...files, 'api/.env': `DATABASE_URL=${url}` })).toBe('refused');
+});
+
+test.for([
+  [`DATABASE_URL=${url} jest`, 'refused'],
+  ['cross-env DATABASE_URL="postgres://localhost:5432/test?a=1&b=2" jest', 'refused'],
+  [`export DATABASE_URL=${url} && jest`, 'refused'],
+  // Only a build gets this URL.
+  [`DATABASE_URL=${url} prisma generate && jest`, 'warned'],
+  // With PGPORT, these may reach the cluster.
+  ['DATABASE_URL=postgres://localhost/test jest', 'warned'],
+  ['DB_HOST=localhost jest', 'warned'],
+  [`LEGACY_URL=${url} jest`, 'warned'],
+  [`DATABASE_URL=\${DATABASE_URL:-${url}} jest`, 'safe'],
+  ['DATABASE_URL=mysql://localhost:3306/test jest', 'safe'],
+])('the script `%s` is %s', ([script, verdict]) => {
+  expect(judge('npm test', withScripts({ test: script }))).toBe(verdict);
+});
+
+test('a fixed address may be that of --port, and `keep` allows it', () => {
+  const command = 'DATABASE_URL=postgres://localhost:5433/replab jest';
+  expect(judge(command, {}, { hasFixedPort: true })).toBe('warned');
+  expect(judge(command, {}, { env: [parseNamedUrl('DATABASE_URL=keep')] })).toBe('safe');
+});
+
+test.for([
+  ['make test', 'include .env', 'refused'],
+  ['make test', 'ifneq (,$(wildcard .env))\n  -include .env\nendif', 'refused'],
+  ['make test', 'ifndef CI\ninclude .env\nendif', 'warned'],
+  ['make test DATABASE_URL=$DATABASE_URL', 'include .env', 'warned'],
+  ['make build && pytest', 'include .env', 'warned'],
+  ['make test', `DATABASE_URL := ${url}`, 'warned'],
+  ['make test', `DATABASE_URL ?= ${url}`, 'safe'],
+  ['make -e test', 'include .env', 'safe'],
+  ['make test', '# include .env\ninclude rules.mk', 'safe'],
+])('`%s` with the Makefile %j is %s', ([command, Makefile, verdict]) => {
+  expect(judge(command!, { Makefile: Makefile! })).toBe(verdict);
+});
+
+test.for([
+  [`DATABASE_URL=${url}\nVECTOR_DB_HOST=localhost`, [], 'warned'],
+  ['SHOP_DB_HOST=localhost', [], 'refused'],
+  [`DATABASE_URL=${url}\nDB_HOST=localhost`, [], 'refused'],
+  ['POSTGRES_HOST=db\nPGPORT=5432', ['POSTGRES_HOST=host'], 'safe'],
+  ['DB_DSN=pgsql:host=db.invalid', [], 'refused'],
+  ['DB_CLIENT=better-sqlite3', [], 'warned'],
+  ['DB_CLIENT=better-sqlite3', ['DB_CLIENT=pg'], 'safe'],
+  ['VECTOR_DB_TYPE=elasticsearch', [], 'safe'],
+] as const)('the variables %j, with the entries %j, are %s', ([text, entries, verdict]) => {
+  expect(judge('true', { '.env': text }, { env: entries.map(parseNamedUrl) })).toBe(verdict);
+});
