@@ -64,6 +64,13 @@ describe.skipIf(!hasClients())('--serve', () => {
     },
   );
 
+  test.for(['run', 'sweep'])('%s says so too of a server that ends at its first request', async (command) => {
+    const { stdout, stderr } = await own.run(serve(command, serveLine('kill -9 $PPID')));
+    expect(`${stdout}${stderr}`.replaceAll(/\s+/g, ' ')).toMatch(
+      /The server made no connection to the cluster\. .*`env`/,
+    );
+  });
+
   test('a server that has connected gets no advice on its address', async () => {
     const { stderr } = await own.run(serve('run', `${redisCli} ping; exit 3`));
     expect(stderr).toContain('replab: The command of --serve ended with exit 3');
@@ -134,7 +141,7 @@ describe.skipIf(!hasClients())('--serve', () => {
   );
 
   test('a clean run that fails names the crash of its server', async () => {
-    const { stdout } = await own.say(serve('sweep', serveLine('kill -9 $PPID')));
+    const { stdout } = await own.say(serve('sweep', serveLine(`${redisCli} ping; kill -9 $PPID`)));
     expect(stdout).toMatch(/in a clean run, and the server/);
   });
 

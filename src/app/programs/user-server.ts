@@ -176,7 +176,7 @@ export class UserServer implements RunServer {
       return `Correct the command, and keep the server in the foreground.${address}${jobs}`;
     const ready =
       this.#options.ready === null
-        ? 'Let the server listen at the port in the variable PORT, or give --ready a command that reaches it. For a worker, `--ready true` is often enough.'
+        ? 'Let the server listen at the port in the variable PORT, as with `APP_PORT=$PORT npm start`, or give --ready a command that reaches it. For a worker, `--ready true` is often enough.'
         : 'Check the shell command of --ready, which has to end with exit 0.';
     return `${ready} --timeout allows a slower start.${address}${jobs}`;
   }

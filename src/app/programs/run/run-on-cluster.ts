@@ -333,10 +333,17 @@ function judgeEnd({ timedOut, exit }: Ended): { readonly text: string; readonly 
   };
 }
 
-function describeServer({ exit, server }: Ended, style: Style): readonly string[] {
+function describeServer(
+  { exit, server, summary }: Ended & Pick<Review, 'summary'>,
+  style: Style,
+): readonly string[] {
   if (server === undefined || (exit === 0 && server.crash === null)) return [];
   const lines = excerptOutput(server, 10);
+  const isUnconnected = server.crash !== null && summary !== null && countOpened(summary.connections) === 0;
   return [
+    ...(isUnconnected
+      ? [style.caution('The server made no connection to the cluster. Map its variables with `env`.')]
+      : []),
     ...(server.crash === null ? [] : [style.caution(`${capitalize(server.crash)}.`)]),
     ...(lines.length === 0 ? [] : ['The server printed:', ...lines.map((line) => style.dim(line))]),
   ];
