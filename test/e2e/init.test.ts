@@ -239,7 +239,7 @@ test.for<[Record<string, string>, object, RegExp]>([
         '{"scripts": {"start": "npm run go", "go": "env-cmd node .", "test": "dotenv -- jest"}}',
     },
     { test: 'npm test' },
-    /override the variables[^]*commented out serve,/,
+    /commented out serve, because env-cmd/,
   ],
   [
     { 'mix.exs': '', 'config/dev.exs': 'hostname: "localhost"', 'config/test.exs': '' },
@@ -264,7 +264,7 @@ test.for<[Record<string, string>, object, RegExp]>([
     /^$/,
   ],
   [{ 'package.json': '{"scripts": {"migrate": "db reset"}}', '.env': 'DATABASE_URL=' }, {}, /drop tables/],
-  [{ '.env': 'DB_HOST=h' }, { env: { DB_HOST: 'host' } }, /commented out DB_PORT/],
+  [{ '.env': 'DB_HOST=h' }, { env: null }, /commented out DB_HOST and DB_PORT/],
   [{ 'compose.yml': compose('mongo', 'redis') }, { with: 'redis' }, /^replab cannot run mongo/],
   [
     { 'compose.yml': compose('nginx'), 'compose.ci.yml': compose('mysql') },
@@ -380,6 +380,16 @@ test('a file without an engine is refused until the user chooses one', async () 
   expect(await own.run(['run', ...flags, '--check', 'none', '--', 'true'])).toMatchObject({
     exit: 0,
   });
+});
+
+test('`next:` names the keys to fill in, and replab takes a file whose `env` has only guesses', async () => {
+  enterProject({
+    'compose.yml': compose('postgres', 'mysql', 'rabbitmq'),
+    '.env.example': 'DB_HOST=localhost',
+  });
+  expect((await own.run(['init'])).stderr).toContain('# fill in engine, env, serve and probe in replab.yaml');
+  const typed = parseWords(drillCommand, ['--engine', 'postgres']);
+  expect((await applyOptionsFile(drillCommand, typed, 'replab.yaml')).sentence).toMatch(/: check\.$/);
 });
 
 test('each commented line is valid when uncommented', async () => {

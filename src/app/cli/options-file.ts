@@ -125,6 +125,8 @@ function checkEntry(run: Command, readers: readonly Command[], path: string, ent
   );
   // `init` leaves the engine empty if it cannot tell, and a flag may still choose one.
   if (entry.value === '' && name === 'engine') return { ...entry, name, takers: having, words: [] };
+  // `init` also leaves `env` empty if all its entries are guesses.
+  if (entry.value === '' && name === 'env') return { ...entry, name, takers: [], words: [] };
   if (entry.value === '') throw refuse(`${name} has no value.`);
   if (run.options[name]!.placeholder === null) {
     const state = respellAs(entry.value, ['on', 'off']);

@@ -19,6 +19,8 @@ export interface UrlForm {
   readonly parameters?: readonly string[];
   /** The names of the other parameters, which may hold a login, or describe the user's own server. */
   readonly droppedParameters?: readonly string[];
+  /** It chooses another database of Redis than 0, which the cluster's URL has. */
+  readonly hasDatabaseNumber?: boolean;
 }
 
 /**
@@ -48,14 +50,17 @@ export function readUrlForm(value: string, engine: EngineRow): UrlForm | null {
   if (!hasKeywords || !hasSql(engine)) return null;
   // ADO.NET separates its keywords by semicolons, and takes no URL. libpq has spaces, and takes a URL too.
   if (value.includes(';')) return { format: 'foreign' };
-  const keywords = value.split(/\s+/).filter((word) => !/^(?:host|port|user|password|dbname)=/.test(word));
+  const keywords = value
+    .replaceAll(/'[^']*'/g, '')
+    .split(/\s+/)
+    .filter((word) => !/^(?:host|port|user|password|dbname)=/.test(word));
   return sortParameters(keywords);
 }
 
 function readSchemeForm(scheme: string, value: string, engine: EngineRow): UrlForm {
   if (!value.toLowerCase().includes(`${scheme}://`)) return { format: 'foreign' };
   const parameters = readParameters(value);
-  if (!hasSql(engine)) return parameters;
+  if (!hasSql(engine)) return { ...parameters, hasDatabaseNumber: /\/[1-9]\d*(?:\?|$)/.test(value) };
   if (value.startsWith('jdbc:')) return { format: 'jdbc', scheme: `${scheme}://`, ...parameters };
   if (value.startsWith('r2dbc:'))
     return { scheme: `r2dbc:${value.startsWith('r2dbc:pool:') ? 'pool:' : ''}${scheme}://`, ...parameters };
@@ -66,32 +71,34 @@ function readSchemeForm(scheme: string, value: string, engine: EngineRow): UrlFo
   return isUsual ? parameters : { scheme: `${scheme}://`, ...parameters };
 }
 
-/** A password may contain a question mark, so the query begins after the last `@`. */
+/** The login ends before the first `?`, or there is none. Otherwise that `?` may be a part of the password. */
+const hasPlainLogin = /^(?:jdbc:|[^?@]*@[^?]*\/|[\w+:]+:\/\/[\w.-]*(?::\d+)?\/)/;
+
 export function readParameters(url: string): UrlForm {
-  const afterLogin = url.slice(url.lastIndexOf('@') + 1);
+  const afterLogin = hasPlainLogin.test(url) ? url : url.slice(url.lastIndexOf('@') + 1);
   const query = /\?([^#]*)/.exec(afterLogin)?.[1] ?? '';
   // In `${DATABASE_URL:-mysql://db/shop?charset=utf8}`, the brace belongs to the reference.
   return sortParameters((url.startsWith('${') ? query.replace(/\}$/, '') : query).split('&'));
 }
 
-/** These describe the user's server or login. The cluster has its own, and no TLS. */
-const serverParameter = /ssl|tls|host|port|sock|user|pass|pwd|secret|token|key|auth|name$|^db|^database/i;
-/** A switch, a count or a duration, which is no secret. */
-const settingValue = /^(?:true|false|\d{1,6}(?:ms|s|m)?)$/i;
-/** These take a word, which is no secret either. */
-const wordParameter = /schema|search_?path|charset|encoding|collation|^loc$|time_?zone|^serverVersion$/i;
-/** A parameter that turns TLS off asks for what the cluster does anyway. */
-const withoutTls = /^(?:ssl_?mode|ssl|tls|useSSL)=(?:disabled?|false|prefer(?:red)?)$/i;
+/** The kinds of parameters that only configure the client, and whose values are no secret. Any other is dropped. */
+const harmlessParameters: Readonly<Record<string, RegExp>> = {
+  // The cluster has no TLS, and a follower cannot create a database.
+  switch: /^(?!.*(?:ssl|tls|create))\w+=(?:true|false)$/i,
+  noTls: /^(?:ssl-?mode=disabled?|(?:tls|useSSL)=false)$/i,
+  countOrDuration:
+    /^\w*(?:timeout|limit|size|pool|conns?|retr|keepalive|max|min|interval|prepare)\w*=[\d.hms]{1,12}$/i,
+  word: /^(?:(?:current)?schema|search_?path|charset|\w*(?:encoding|collation)|loc|(?:server)?timezone|serverVersion|stringtype|target_session_attrs)=[\w.,:%+/-]{1,60}$/i,
+};
 
 function sortParameters(all: readonly string[]): UrlForm {
   const parameters: string[] = [];
   const droppedParameters: string[] = [];
   for (const parameter of all) {
-    const [, name, value = ''] = /^([\w.-]{1,60})=(.*)$/s.exec(parameter) ?? [];
+    const name = /^([\w.-]{1,60})=/.exec(parameter)?.[1];
     if (name === undefined) continue;
-    const isWord = wordParameter.test(name) && /^[\w.,%+/-]{1,60}$/.test(value);
-    const isSetting = !serverParameter.test(name) && settingValue.test(value);
-    if (isWord || isSetting || withoutTls.test(parameter)) parameters.push(parameter);
+    if (Object.values(harmlessParameters).some((pattern) => pattern.test(parameter)))
+      parameters.push(parameter);
     else droppedParameters.push(name);
   }
   return { parameters, droppedParameters };

@@ -39,7 +39,7 @@ export interface EnvEntry extends UrlForm {
 /** The variables with one prefix, such as DB_HOST, DB_PORT and DB_USER. */
 interface Connection {
   readonly entries: Map<string, EnvEntry>;
-  /** A connection string, the engine's default port, or a name without another word shows that it leads to the database. */
+  /** A connection string, the engine's name or default port as a value, or a name without another word shows that it leads to the database. */
   isClear: boolean;
 }
 
@@ -130,8 +130,13 @@ function findAddresses(variables: readonly ProjectVariable[], engine: EngineRow)
       isClear: isPlainlyNamedAfter(prefix, engine),
     };
     connections.set(prefix, connection);
+    // In Compose, the host is the name of the service, which is usually that of the engine.
+    const { words, defaultPort } = engine.variables;
     connection.isClear ||=
-      url !== null || value.startsWith('ecto://') || value.split(':').at(-1) === engine.variables.defaultPort;
+      url !== null ||
+      value.startsWith('ecto://') ||
+      words.includes(value) ||
+      value.split(':').at(-1) === defaultPort;
 
     // `DB_URL=${DATABASE_URL}` follows a variable that is checked itself.
     const reference = /^\$\{?(\w{1,200})\}?$/.exec(value)?.[1];

@@ -6,7 +6,7 @@ import { hasSql } from '../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../engines/engine-row.ts';
 import { engines } from '../../engines/engines.ts';
 import type { ProjectVariable } from './env-files.ts';
-import { foreignWords, isPlainlyNamedAfter } from './variable-names.ts';
+import { isPlainlyNamedAfter, sqlDatabaseWords } from './variable-names.ts';
 
 export interface DriverChoice extends ProjectVariable {
   /** The word of the value that names a database, such as `sqlite3`. */
@@ -16,25 +16,22 @@ export interface DriverChoice extends ProjectVariable {
 /** As in `DB_CONNECTION` or `DATABASE_TEST_ADAPTER`. A bare `DB` has none. */
 const driverSuffix = /_(?:connection|type|engine|driver|dialect|client|adapter)$/;
 
-const sqlEngines = engines.filter((engine) => engine.database !== null && hasSql(engine));
-const databaseWords = [...foreignWords, ...sqlEngines.flatMap(({ variables }) => variables.words)];
+/** `pg`, `pdo_mysql`, `postgresql+asyncpg` or `django.db.backends.mysql`, but no host or name of a database: `init` copies the value. */
+const driverValue = /^(?:pdo_|better-|django[a-z._]{1,30}\.)?([a-z\d]+)(?:\+\w{1,20}|_psycopg2)?$/;
 
-/** One for each value, in the order of `variables`. */
-export function listDriverChoices(variables: readonly ProjectVariable[]): readonly DriverChoice[] {
+/** The values of each variable, in the order of `variables`. */
+export function listDriverChoices(
+  variables: readonly ProjectVariable[],
+): ReadonlyMap<string, readonly DriverChoice[]> {
   const choices: DriverChoice[] = [];
   for (const variable of variables) {
     const name = variable.name.toLowerCase();
     const prefix = name.replace(driverSuffix, '');
-    if (name !== 'db' && (prefix === name || !isPlainlyNamedAfter(prefix, sqlEngines[0]!))) continue;
-    // `pdo_mysql` or `django.db.backends.postgresql`, but no URL: `init` copies the value.
-    if (!/^[\w.+-]{1,60}$/.test(variable.value)) continue;
-    const word = variable.value
-      .toLowerCase()
-      .split(/[^a-z\d]+/)
-      .find((one) => databaseWords.includes(one));
-    if (word !== undefined) choices.push({ ...variable, word });
+    if (name !== 'db' && (prefix === name || !isPlainlyNamedAfter(prefix, engines.find(hasSql)!))) continue;
+    const word = driverValue.exec(variable.value.toLowerCase())?.[1] ?? '';
+    if (sqlDatabaseWords.includes(word)) choices.push({ ...variable, word });
   }
-  return choices;
+  return Map.groupBy(choices, ({ name }) => name);
 }
 
 export function choosesEngine({ word }: DriverChoice, engine: EngineRow): boolean {

@@ -1,31 +1,28 @@
 /**
- * Finds the steps of a command that override replab's variables. Most loaders of `.env` leave a variable alone that is already
- * set. Some replace it, so `env-cmd typeorm migration:run` migrates the user's own database whatever replab sets. So does
- * `DATABASE_URL=postgres://localhost:5432/test jest`. `init` and the check `wrong-database` both ask this file.
+ * Most loaders of `.env` leave a variable alone that is already set. Some replace it, so `env-cmd typeorm migration:run` migrates
+ * the user's own database whatever replab sets. This file has the table of those, which `init` and the check `wrong-database` share.
  */
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { ProjectVariable } from './env-files.ts';
 import { readMakefile } from './makefile.ts';
 import { locate } from './project-paths.ts';
-import { listValues, type Step } from './scripts.ts';
+import { listValues, readManifest, type Step } from './scripts.ts';
 
 /** A use of a loader that lets its files win over the environment. */
 export interface Loader {
   /** It completes "A command uses …". */
   readonly title: string;
-  /** The paths that it loads; null if the command does not show them. */
-  readonly files: readonly string[] | null;
   /** An imperative clause that says how to let the environment win. */
   readonly advice: string;
-  /** False if the command looks the same with a loader that is safe. */
-  readonly isCertain: boolean;
-}
-
-/** `NAME=VALUE` in a step. */
-export interface Assignment extends ProjectVariable {
-  /** The main step gets it. */
-  readonly reachesMain: boolean;
+  /** The paths that it loads, or seems to load; null if the command does not show them. */
+  readonly files: readonly string[] | null;
+  /** The command names these files, and they exist. Otherwise the loader may take another, as by a setting of its own. */
+  readonly areFilesKnown: boolean;
+  /**
+   * `certain`: the file wins. `possible`: a safe command looks the same. `main-step`: the file wins in the user's program, but
+   * this form is so common in builds that only the address of another server in the file proves harm.
+   */
+  readonly certainty: 'certain' | 'possible' | 'main-step';
 }
 
 /** A step, split at the word that selects a row of `loaders`. */
@@ -35,16 +32,22 @@ interface Call {
   /** The words before it, such as `npx`, and after it. */
   readonly before: readonly string[];
   readonly args: readonly string[];
+  /** The environment, and what any step assigns. */
+  readonly variables: Readonly<Record<string, string | undefined>>;
 }
 
-/** The files are relative to the step. Null: this call is safe. */
-type Reading = (Omit<Loader, 'isCertain'> & { readonly isCertain?: boolean }) | null;
+/** A row returns null for a call that is safe. */
+interface Reading extends Pick<Loader, 'title' | 'advice'> {
+  /** Relative to the step. Empty if the command names none, so that the loader takes `.env`. */
+  readonly files: Loader['files'];
+  readonly certainty?: Loader['certainty'];
+}
 
 /** Each row has a pattern for the name of a program, or for a whole assignment. */
-const loaders: readonly (readonly [RegExp, (call: Call) => Reading])[] = [
+const loaders: readonly (readonly [RegExp, (call: Call) => Reading | null])[] = [
   [/^env-cmd(?:\.js|@.*)?$/, readEnvCmd],
   [/^dotenv(?:x|-cli)?(?:@.*)?$/, readDotenv],
-  [/^dotenv_(?:config_override=|override=(?:true|1)$)/i, readOverrideVariable],
+  [/^dotenv_(?:config_override=|override=(?!false$|0$))/i, readOverrideVariable],
   [/^(?:foreman|honcho)$/, readProcfileRunner],
   [/^pipenv$/, readPipenv],
   [/^(?:source|\.)$/, readSource],
@@ -52,150 +55,147 @@ const loaders: readonly (readonly [RegExp, (call: Call) => Reading])[] = [
   [/^g?make$/, readMake],
 ];
 
-/** A real step has a loader near its start, so this bounds only the time for an absurd one. */
-const maxWords = 100;
-
 export function findLoaders(steps: readonly Step[]): readonly Loader[] {
+  const assignments = steps.flatMap(({ words }) => words.filter((word) => /^\w+=/.test(word)));
+  const variables = {
+    ...process.env,
+    ...Object.fromEntries(assignments.map((word) => word.split('=', 2) as [string, string])),
+  };
+
   const found: Loader[] = [];
-  for (const step of steps) {
-    const words = step.words.slice(0, maxWords);
-    for (const [at, word] of words.entries()) {
+  for (const step of steps)
+    for (const [at, word] of step.words.entries()) {
+      const [before, args] = [step.words.slice(0, at), step.words.slice(at + 1)];
       const read = loaders.find(([pattern]) => pattern.test(word.includes('=') ? word : basename(word)))?.[1];
-      const loader = read?.({ step, word, before: words.slice(0, at), args: words.slice(at + 1) });
-      if (!loader) continue;
-      const files = locateFiles(loader.files, step.directory);
-      if (files?.length !== 0) found.push({ isCertain: true, ...loader, files });
+      const isInstalling = before.includes('install') || before.includes('add');
+      const reading = isInstalling ? null : read?.({ step, word, before, args, variables });
+      if (reading && reading.files?.join() !== '/dev/null') found.push(toLoader(reading, step));
     }
-  }
   return found;
 }
 
-/** The assignments with a fixed value. One that refers to a variable may take the cluster's address from it. */
-export function findAssignments(steps: readonly Step[]): readonly Assignment[] {
-  const withMain = new Set(steps.filter(({ isMain }) => isMain).map(({ script }) => script));
-  const found: Assignment[] = [];
-  for (const { words, directory, script, isMain } of steps) {
-    const source =
-      script === null
-        ? 'the command'
-        : `the script ${script.name} of ${join(script.manifest.directory, 'package.json')}`;
-    const reachesMain = isMain || (words[0] === 'export' && withMain.has(script));
-    for (const word of words) {
-      const [, name, value] = /^([A-Za-z_]\w{0,200})=([^$]+)$/.exec(word) ?? [];
-      if (name !== undefined) found.push({ name, value: value!, source, reachesMain });
-    }
-
-    // A target may not use such a variable.
-    const makefile = /^g?make$/.test(words[0]!) ? readMakefile(words.slice(1), directory) : null;
-    for (const variable of makefile?.variables ?? []) found.push({ ...variable, reachesMain: false });
-  }
-  return found;
+function toLoader({ files: named, certainty = 'certain', ...texts }: Reading, step: Step): Loader {
+  const isShown = named !== null && !named.some((file) => /[$~*]/.test(file)) && existsSync(step.directory);
+  const files = isShown
+    ? (named.length > 0 ? named : ['.env']).map((file) => locate(step.directory, file))
+    : null;
+  const isUnsure = step.isConditional || (certainty === 'main-step' && !step.isMain);
+  return {
+    ...texts,
+    files,
+    areFilesKnown: isShown && named.length > 0 && files!.every((path) => existsSync(path)),
+    certainty: isUnsure ? 'possible' : certainty,
+  };
 }
 
-function readEnvCmd({ args }: Call): Reading {
+function readEnvCmd({ args }: Call): Reading | null {
   const options = listOwnOptions(args);
   if (options.includes('--no-override')) return null;
   // With -e it reads JSON or JavaScript, and with --fallback more than the named file.
-  const isOther = options.some((word) => /^(?:-e|--environments|--fallback)$|\.(?:json|[cm]?js)$/.test(word));
-  const files = isOther ? null : listFiles(options, '-f', '--file');
-  return { title: 'env-cmd', files, advice: 'give env-cmd the option --no-override' };
+  const isOther = options.some((word) => /^(?:-e|--environments|--fallback)$/.test(word));
+  const files = listFiles(options, '-f', '--file');
+  const isReadable = !isOther && !files.some((file) => /\.(?:json|[cm]?js)$/.test(file));
+  return {
+    title: 'env-cmd',
+    files: isReadable ? files : null,
+    advice: 'give env-cmd the option --no-override',
+  };
 }
 
 /**
- * Five programs have this name:
+ * Five programs have this name. The safe ones, and dotenvx, override only with an option.
  *
- *     dotenv run      python-dotenv overrides, unless it has --no-override; npm's dotenv does not
- *     dotenv COMMAND  Python's dotenv-cli overrides; npm's dotenv-cli and Ruby's dotenv do not
- *
- * Those that do not have an option for it, as has dotenvx.
+ *     dotenv run      python-dotenv overrides, unless it has --no-override; npm's dotenv is safe
+ *     dotenv COMMAND  Python's dotenv-cli overrides; npm's dotenv-cli and Ruby's dotenv are safe
  */
-function readDotenv({ step, word, before, args }: Call): Reading {
+function readDotenv({ step, word, before, args }: Call): Reading | null {
   const options = listOwnOptions(args);
-  const files = listFiles(options, '-f', '--file', '-e', '--env-file', '--dotenv');
+  if (options.includes('--no-override')) return null;
+  const files = listFiles(options, '-f', '--file', '-e', '--env-file', '--dotenv').filter(
+    (file) => !/^true$|=/.test(file),
+  );
   const flag = options.find((one) => ['-o', '--override', '--overload', '--overwrite'].includes(one));
-  if (flag !== undefined) return { title: `\`dotenv ${flag}\``, files, advice: `leave out ${flag}` };
+  if (flag !== undefined) {
+    const certainty = flag === '--overwrite' ? 'main-step' : 'certain';
+    return { title: `\`dotenv ${flag}\``, files, advice: `leave out ${flag}`, certainty };
+  }
 
   const hasRunner = before.some((one) => ['npx', 'npm', 'pnpm', 'yarn', 'bunx', 'bundle'].includes(one));
-  const isOfNpmOrRuby = basename(word) !== 'dotenv' || word.includes('node_modules') || hasRunner;
-  if (isOfNpmOrRuby || options.includes('--no-override')) return null;
+  if (basename(word) !== 'dotenv' || word.includes('node_modules') || hasRunner) return null;
 
   if (options.includes('run')) {
-    if (step.script?.manifest.packages.has('dotenv') === true) return null;
-    return { title: "python-dotenv's `dotenv run`", files, advice: 'use `dotenv run --no-override`' };
+    // Only a script finds the programs of its packages.
+    const hasPackage = (step.script?.manifest ?? readManifest(step.directory)).packages.has('dotenv');
+    if (hasPackage && step.script !== null) return null;
+    const advice = "if it is python-dotenv's, use `dotenv run --no-override`";
+    return { title: '`dotenv run`', files, advice, certainty: hasPackage ? 'possible' : 'certain' };
   }
   const isProgram = before.every((one) => one.includes('=') || ['uv', 'poetry', 'run'].includes(one));
   if (step.script !== null || !isProgram || existsSync(join(step.directory, 'Gemfile'))) return null;
   const advice = "if it is Python's dotenv-cli, run the command without it";
-  return { title: 'dotenv', files, advice, isCertain: false };
+  return { title: 'dotenv', files, advice, certainty: 'possible' };
 }
 
 /** npm's dotenv takes its options from the environment, or from the arguments of `node -r dotenv/config`. */
-function readOverrideVariable({ step, word }: Call): Reading {
+function readOverrideVariable({ word, variables }: Call): Reading {
   const name = word.split('=')[0]!;
-  const path = step.words.find((one) => /^dotenv_(?:config_)?path=/i.test(one))?.split('=')[1];
-  return { title: name, files: (path ?? '.env').split(','), advice: `leave out ${name}` };
+  const path = variables['DOTENV_PATH'] ?? variables['DOTENV_CONFIG_PATH'] ?? variables['dotenv_config_path'];
+  // Versions before 18 ignore DOTENV_OVERRIDE.
+  const certainty = name === 'DOTENV_OVERRIDE' ? 'main-step' : 'certain';
+  return { title: name, files: path?.split(',') ?? [], advice: `leave out ${name}`, certainty };
 }
 
-function readProcfileRunner({ word, args }: Call): Reading {
+function readProcfileRunner({ word, args }: Call): Reading | null {
+  if (!args.includes('run') && !args.includes('start')) return null;
   // The words after `start` name processes, and no command with options of its own.
-  const options = args[0] === 'start' ? args : listOwnOptions(args);
-  if (!options.includes('run') && !options.includes('start')) return null;
-  const title = basename(word);
-  return { title, files: listFiles(options, '-e', '--env'), advice: `give ${title} \`-e /dev/null\`` };
+  const files = listFiles(args.includes('run') ? listOwnOptions(args) : args, '-e', '--env');
+  return { title: basename(word), files, advice: `give ${basename(word)} \`-e /dev/null\`` };
 }
 
-function readPipenv({ before, args }: Call): Reading {
-  const variable = 'PIPENV_DONT_LOAD_ENV';
-  if (args[0] !== 'run' || process.env[variable] || before.includes(`${variable}=1`)) return null;
-  return { title: '`pipenv run`', files: null, advice: `put ${variable}=1 before the command` };
+function readPipenv({ args, variables }: Call): Reading | null {
+  if (!args.includes('run') || variables['PIPENV_DONT_LOAD_ENV']) return null;
+  return { title: '`pipenv run`', files: [], advice: 'put PIPENV_DONT_LOAD_ENV=1 before the command' };
 }
 
 /** Only `.env` files count, because any other file is a script that may keep the environment. */
-function readSource({ before, args: [file = ''] }: Call): Reading {
-  const isProgram = /^(?:|-\w*c|then|do|else|\{)$/.test(before.at(-1) ?? '');
-  if (!isProgram || !isEnvFile(file)) return null;
-  return { title: `\`source ${basename(file)}\``, files: [file], advice: 'run the command without that' };
+function readSource({ before, args }: Call): Reading | null {
+  const file = args.find(isEnvFile);
+  if (before.length > 0 || file === undefined) return null;
+  const files = args[0] === '$(' ? null : [file];
+  return { title: `\`source ${basename(file)}\``, files, advice: 'run the command without that' };
 }
 
 /** `export $(cat .env | xargs)`. */
-function readSubstitution({ word, args }: Call): Reading {
-  const files = args[0] === '$(' ? args.filter(isEnvFile) : [];
-  return { title: `\`${word} $(…)\``, files, advice: 'run the command without that' };
+function readSubstitution({ word, args }: Call): Reading | null {
+  const files = args.filter(isEnvFile);
+  if (args[0] !== '$(' || files.length === 0) return null;
+  // A grep that does not just drop the comments may drop the address.
+  const isFiltered = args.includes('grep') && !args.some((one) => one.includes('#'));
+  const advice = 'run the command without that';
+  return { title: `\`${word} $(…)\``, files, advice, certainty: isFiltered ? 'possible' : 'certain' };
 }
 
-function readMake({ step, args }: Call): Reading {
-  const makefile = readMakefile(args, step.directory);
-  if (makefile === null) return null;
-  const { path, included, isConditional } = makefile;
-  const isCertain = step.isMain && !isConditional;
-  const files = included.filter(isEnvFile);
-  return { title: `the \`include\` in ${path}`, files, advice: 'run `make -e`', isCertain };
+function readMake({ step, variables }: Call): Reading | null {
+  const makefile = readMakefile(step, variables);
+  if (makefile === null || makefile.envFiles?.length === 0) return null;
+  const { path, envFiles: files, isConditional } = makefile;
+  const certainty = isConditional ? 'possible' : 'main-step';
+  return { title: `the \`include\` in ${path}`, files, advice: 'run `make -e`', certainty };
 }
 
-/** The words up to the command that the loader starts. An option may have a value, so one plain word after it stays. */
+/** The words before `--`, or else up to the command that the loader starts. The word after an option may be its value. */
 function listOwnOptions(args: readonly string[]): readonly string[] {
-  const takesValue = /^(?:-[cefmpv]|--(?:file|env|env-file|environments|dotenv|port|procfile|formation))$/;
-  const end = args.findIndex((word, at) => {
-    const isOption = word.startsWith('-') || takesValue.test(args[at - 1] ?? '');
-    return word === '--' || (!isOption && word !== 'run' && word !== 'start');
-  });
+  const isCommand = (word: string, at: number): boolean =>
+    word !== 'run' && !word.startsWith('-') && !args[at - 1]?.startsWith('-');
+  const end = args.includes('--') ? args.indexOf('--') : args.findIndex(isCommand);
   return end < 0 ? args : args.slice(0, end);
 }
 
 function listFiles(options: readonly string[], ...flags: readonly string[]): readonly string[] {
-  const named = listValues(options, ...flags).flatMap((value) => value.split(','));
-  return named.length > 0 ? named : ['.env'];
+  return listValues(options, ...flags).flatMap((value) => value.split(','));
 }
 
 /** `.env`, `.env.test` or `app.env`, but not `.env/bin/activate`. */
 function isEnvFile(path: string): boolean {
   return /\.env\b/.test(basename(path));
-}
-
-/** Null if a path depends on a variable, or on a directory that does not exist yet. */
-function locateFiles(files: Loader['files'], directory: string): Loader['files'] {
-  const named = files?.filter((file) => file !== '/dev/null');
-  if (named?.length === 0) return [];
-  if (named === undefined || named.some((file) => /[$~*]/.test(file)) || !existsSync(directory)) return null;
-  return named.map((file) => locate(directory, file));
 }

@@ -8,45 +8,57 @@ import { inputLimits } from '../../lib/input-limits.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import type { ProjectVariable } from './env-files.ts';
 import { locate } from './project-paths.ts';
-import { listValues } from './scripts.ts';
+import { listValues, type Step } from './scripts.ts';
 
 export interface Makefile {
   readonly path: string;
-  /** Relative to the directory in which make is started. */
-  readonly included: readonly string[];
-  /** Those with a fixed value. `NAME ?= VALUE` yields to the environment, and is not among them. */
+  /** The `.env` files that it includes, relative to the step; null if a variable names one. */
+  readonly envFiles: readonly string[] | null;
+  /** Those that it sets itself. `NAME ?= VALUE` yields to the environment, and is not among them. */
   readonly variables: readonly ProjectVariable[];
-  /** A condition such as `ifndef CI`, or an argument such as `NAME=VALUE`, may undo what the file sets. */
+  /** A condition such as `ifndef CI`, or an argument such as `NAME=VALUE`, may undo an `include`. */
   readonly isConditional: boolean;
 }
 
-/** `args` are the words after `make`. Null if there is no Makefile, or if the environment wins over it. */
-export function readMakefile(args: readonly string[], start: string): Makefile | null {
-  const flags = [...args, (process.env['MAKEFLAGS'] ?? '').replace(/^-?/, '-')];
+/** `NAME = VALUE` or `NAME := VALUE`, also after `export` or a target. A recipe begins with a tab. */
+const assignment = /^(?:[\w-]+: +)?(?:(?:export|override) +)*(\w{1,200}) *:{0,2}= *"?([^\s"]+)"?$/;
+
+/** Null if the step does not run make, if there is no Makefile, or if the environment wins over it. */
+export function readMakefile({ words, directory: start }: Step, env: NodeJS.ProcessEnv): Makefile | null {
+  const at = words.findIndex((word) => !word.includes('='));
+  if (!/^(?:.*\/)?g?make$/.test(words[at] ?? '')) return null;
+  // make takes `-Capi` for `-C api`.
+  const args = words.slice(at + 1).flatMap((word) => /^(-[Cf])(.+)/.exec(word)?.slice(1) ?? word);
+  const flags = [...args, (env['MAKEFLAGS'] ?? '').replace(/^-?/, '-')];
   if (flags.some((word) => /^-[a-z]*e|^--environment-overrides$/.test(word))) return null;
 
   const directory = listValues(args, '-C', '--directory')[0] ?? '.';
   const names = [...listValues(args, '-f', '--file'), 'GNUmakefile', 'Makefile', 'makefile'];
   const path = names.map((name) => locate(locate(start, directory), name)).find((one) => existsSync(one));
-  if (path === undefined) return null;
+  const text = path === undefined ? '' : tryOr(() => readUserFile(path, inputLimits.project), '');
+  if (path === undefined || /^MAKEFLAGS.* -e\b/m.test(text)) return null;
 
-  const included: string[] = [];
+  const included = new Set<string>();
   const variables: ProjectVariable[] = [];
   let isConditional = args.some((word) => word.includes('='));
-  /** For each open conditional, whether it tests more than that a file exists. */
+  /** For each open conditional, whether it does more than test that a file exists. */
   const open: boolean[] = [];
-  for (const line of tryOr(() => readUserFile(path, inputLimits.project), '').split('\n')) {
-    const [keyword = '', ...rest] = line.split('#')[0]!.trim().split(/\s+/);
+  for (const line of text.split('\n').map((one) => one.split('#')[0]!.trimEnd())) {
+    const [keyword = '', ...rest] = line.trim().split(/\s+/);
     if (/^ifn?(?:def|eq)/.test(keyword)) open.push(!line.includes('wildcard'));
+    else if (keyword === 'else') open.splice(-1, 1, true);
     else if (keyword === 'endif') open.pop();
     else if (/^[-s]?include$/.test(keyword)) {
-      for (const file of rest) included.push(locate(directory, file));
+      for (const file of rest) included.add(file);
       isConditional ||= open.includes(true);
     }
 
-    const [, name, value] =
-      /^(?:export )?(\w{1,200}) *:{0,2}= *([^$\s]+)\s*$/.exec(line.replaceAll('"', '')) ?? [];
+    const [, name, value] = assignment.exec(line) ?? [];
     if (name !== undefined && !open.includes(true)) variables.push({ name, value: value!, source: path });
   }
-  return { path, included, variables, isConditional };
+
+  if (included.values().some((file) => file.includes('$')) && /\.env\b/.test(text))
+    return { path, envFiles: null, variables, isConditional: true };
+  const envFiles = [...included].filter((file) => /\.env\b[^/]*$/.test(file));
+  return { path, envFiles: envFiles.map((file) => locate(directory, file)), variables, isConditional };
 }

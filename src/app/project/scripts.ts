@@ -9,7 +9,7 @@
  * This is no parser of the shell. It drops quotes, so that it also sees the commands in `sh -c "…"`.
  */
 import { existsSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { readUserFile } from '../../cluster/user-files/read.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { tryOr } from '../../lib/try-or.ts';
@@ -24,14 +24,24 @@ export interface Manifest {
 }
 
 export interface Step {
+  /** From the program on, or from the assignments before it. Words such as `then` and `sh -c` are dropped. */
   readonly words: readonly string[];
   /** Where it runs, after each `cd` before it. */
   readonly directory: string;
   /** The script that has it; null for the command itself. */
   readonly script: { readonly name: string; readonly manifest: Manifest } | null;
-  /** It is the last step of the command, or of the script that such a step names. Earlier steps may only build or lint. */
+  /**
+   * It is surely the user's program: the only step of the command, or of the script that such a step names. An `export` before it
+   * counts as a part of it. Of several steps, any may only build or lint.
+   */
   readonly isMain: boolean;
+  /** Its line tests whether a variable is set, as in `[ -n "$DATABASE_URL" ] || . ./.env`. */
+  readonly isConditional: boolean;
 }
+
+/** Only an absurd command has more. They bound the time, because each step may read a file. */
+const maxSteps = 200;
+const maxWords = 100;
 
 export function parseManifest(text: string, directory: string): Manifest {
   const json = tryOr(() => JSON.parse(text || '{}') as Record<string, object | undefined> | null, null);
@@ -41,60 +51,79 @@ export function parseManifest(text: string, directory: string): Manifest {
   return { directory, scripts: new Map(scripts), packages: new Set(packages) };
 }
 
+/** A file that is missing or invalid has no scripts. */
+export function readManifest(directory: string): Manifest {
+  const read = (): string => readUserFile(join(directory, 'package.json'), inputLimits.project);
+  return tryOr(() => parseManifest(read(), directory), parseManifest('', directory));
+}
+
 /** Each script is listed once, so a cycle ends. */
 export function listSteps(command: string, directory: string): readonly Step[] {
   const steps = splitSteps(command, { directory, script: null, isMain: true });
-  const packages = new Map<string, { manifest: Manifest; unseen: Map<string, string> }>();
+  const manifests = new Map<string, Manifest>();
+  const seen = new Set<string>();
 
   // The loop also visits the steps that it appends.
   for (const step of steps) {
-    const call = findRunnerCall(step);
-    if (call === null) continue;
-    if (!packages.has(call.directory)) {
-      const manifest = readManifest(call.directory);
-      packages.set(call.directory, { manifest, unseen: new Map(manifest.scripts) });
-    }
-    const { manifest, unseen } = packages.get(call.directory)!;
+    const calls = listRunnerCalls(step);
+    for (const { args, directory: home, selectsWorkspace } of calls) {
+      const manifest = manifests.get(home) ?? readManifest(home);
+      manifests.set(home, manifest);
 
-    const names = listScriptNames(call.args, unseen);
-    for (const name of names.flatMap((one) => [`pre${one}`, one, `post${one}`])) {
-      const isMain = step.isMain && name === names[0] && !call.selectsWorkspace;
-      const start = { directory: call.directory, script: { name, manifest }, isMain };
-      for (const inner of splitSteps(unseen.get(name) ?? '', start)) steps.push(inner);
-      unseen.delete(name);
+      const names = listScriptNames(args, manifest);
+      const runsOneScript = calls.length === 1 && names.length === 1 && !selectsWorkspace;
+      for (const name of names.flatMap((one) => [`pre${one}`, one, `post${one}`])) {
+        if (steps.length >= maxSteps) return steps;
+        const line = seen.has(join(home, name)) ? '' : (manifest.scripts.get(name) ?? '');
+        seen.add(join(home, name));
+        const isMain = step.isMain && runsOneScript && name === names[0];
+        steps.push(...splitSteps(line, { directory: home, script: { name, manifest }, isMain }));
+      }
     }
   }
   return steps;
-}
-
-/** The steps of one line, without the scripts that they run. */
-export function splitSteps(line: string, start: Omit<Step, 'words'>): Step[] {
-  // A command substitution stays in its step, as in `export $(cat .env | xargs)`.
-  const substitution = /\$\((?:[^()]|\([^()]*\))*\)|`[^`]*`/g;
-  const joined = line
-    .replaceAll('\\\n', ' ')
-    .replaceAll(substitution, (inner) => ` $( ${inner.replaceAll(/[$()`&;|<\n]/g, ' ')} `);
-  // `2>&1` and the `&` between two parameters of a URL end no command.
-  const commands = joined.split(/&&|&(?![\w-])|[;|\n]/);
-
-  const steps: Step[] = [];
-  let { directory } = start;
-  for (const command of commands) {
-    const words: readonly string[] = command.replaceAll(/["']/g, '').match(/\$\(|[^\s()]+/g) ?? [];
-    if (words[0] === 'cd') directory = locate(directory, words.slice(1).join(' '));
-    else if (words.length > 0 && !words[0]!.startsWith('#'))
-      steps.push({ ...start, words, directory, isMain: false });
-    // A `cd` ends with its subshell.
-    if (command.trimEnd().endsWith(')')) directory = start.directory;
-  }
-  const last = steps.pop();
-  return last === undefined ? [] : [...steps, { ...last, isMain: start.isMain }];
 }
 
 /** The values in `-f A` and `--file=B`. */
 export function listValues(words: readonly string[], ...flags: readonly string[]): readonly string[] {
   const split = words.flatMap((word) => (word.startsWith('--') ? word.split('=') : word));
   return split.filter((_, at) => flags.includes(split[at - 1] ?? ''));
+}
+
+/** The steps of one line, without the scripts that they run. */
+function splitSteps(line: string, start: Pick<Step, 'directory' | 'script' | 'isMain'>): Step[] {
+  // A command substitution stays in its step, as in `export $(cat .env | xargs)`.
+  const substitution = /\$\((?:[^()]|\([^()]*\))*\)|`[^`]*`/g;
+  const joined = line
+    .replaceAll(/(?:^|\s)#.*|\\\n/g, ' ')
+    .replaceAll(substitution, (inner) => ` $( ${inner.replaceAll(/[$()`&;|\n]/g, ' ')} `);
+  // `2>&1` and the `&` between two parameters of a URL end no command.
+  const commands = joined.split(/&&|&(?![\w-])|[;|\n]/, maxSteps);
+
+  const found: Pick<Step, 'words' | 'directory'>[] = [];
+  let { directory } = start;
+  for (const command of commands) {
+    const words = splitWords(command);
+    const path = words.slice(1).join(' ');
+    if (words[0] === 'cd') directory = path === '-' ? start.directory : locate(directory, path);
+    else if (words.length > 0) found.push({ words, directory });
+    // A `cd` ends with its subshell.
+    if (command.trimEnd().endsWith(')')) directory = start.directory;
+  }
+
+  const isConditional = /(?:\[|\btest) +-[nz] /.test(line);
+  const programs = found.filter(({ words }) => words[0] !== 'export');
+  const isMain = start.isMain && programs.length === 1 && !isConditional;
+  return found.map((step) => ({ ...step, script: start.script, isMain, isConditional }));
+}
+
+/** `if`, `exec` and `sh -c` only lead to the command after them. */
+const leadingWord = /^(?:if|then|else|do|exec|time|[!{]|(?:\S*\/)?(?:ba|z)?sh|-[a-z]*c)$/;
+
+function splitWords(command: string): readonly string[] {
+  const words: readonly string[] = command.replaceAll(/["']/g, '').match(/\$\(|[^\s()<>]+/g) ?? [];
+  const first = words.findIndex((word) => !leadingWord.test(word));
+  return first < 0 ? [] : words.slice(first, first + maxWords);
 }
 
 interface RunnerCall {
@@ -106,33 +135,40 @@ interface RunnerCall {
   readonly selectsWorkspace: boolean;
 }
 
-function findRunnerCall({ words, directory }: Step): RunnerCall | null {
-  const at = words.findIndex((word) => /^(?:npm|pnpm|yarn|bun|run-[sp]|npm-run-all)(?::|$)/.test(word));
-  if (at < 0 || ['exec', 'dlx'].includes(words[at + 1] ?? '')) return null;
-  const end = words.indexOf('--', at);
-  const args = words.slice(words[at]!.includes(':') ? at : at + 1, end < 0 ? undefined : end);
+/** `--run` is that of `node --run test`. */
+const runner = /^(?:npm|pnpm|yarn|bun|run-[sp]|npm-run-all|--run)(?:[:@]|$)/;
 
-  // npm takes the nearest package.json.
-  const start = locate(directory, listValues(args, '--prefix', '--cwd', '--dir', '-C')[0] ?? '.');
-  const home = listDirectoriesUpToRoot(start).find((one) => existsSync(join(one, 'package.json')));
-  const selectsWorkspace = args.some((word) => /^(?:-[wrF]$|--filter|(?:--)?workspace)/.test(word));
-  return { args, directory: relative('.', home ?? start) || '.', selectsWorkspace };
+/** A step has several in `concurrently "npm run a" "npm run b"`. */
+function listRunnerCalls({ words, directory }: Step): readonly RunnerCall[] {
+  const calls: RunnerCall[] = [];
+  for (const [at, word] of words.entries()) {
+    // `bun test` is a test runner, and no script.
+    const rest = words.slice(at + 1);
+    if (!runner.test(basename(word)) || ['exec', 'dlx', word === 'bun' && 'test'].includes(rest[0] ?? ''))
+      continue;
+    const end = rest.findIndex((one) => one === '--' || runner.test(one));
+    const args = word.startsWith('npm:')
+      ? [word.slice('npm:'.length)]
+      : rest.slice(0, end < 0 ? undefined : end);
+
+    // npm takes the nearest package.json.
+    const start = locate(directory, listValues(args, '--prefix', '--cwd', '--dir', '-C')[0] ?? '.');
+    const home = listDirectoriesUpToRoot(start).find((one) => existsSync(join(one, 'package.json')));
+    const selectsWorkspace = args.some((one) => /^(?:-[wrF]$|--filter|(?:--)?workspace)/.test(one));
+    calls.push({ args, directory: relative('.', home ?? start) || '.', selectsWorkspace });
+  }
+  return calls;
 }
 
-/** Runners have many forms, such as `npm run -s a`, `run-s a:*` and `concurrently npm:a`. So each word may be a script. */
-function listScriptNames(args: readonly string[], scripts: Manifest['scripts']): readonly string[] {
+/** Runners have many forms, such as `npm run -s a`, `npm t` and `run-s a:*`. So each word may be a script. */
+function listScriptNames(args: readonly string[], { scripts }: Manifest): readonly string[] {
   const names = new Set<string>();
   for (const word of args) {
-    const [name = '', afterStar] = word.replace(/^npm:/, '').split('*');
-    if (afterStar === undefined) {
-      if ([name, `pre${name}`, `post${name}`].some((one) => scripts.has(one))) names.add(name);
-    } else for (const one of scripts.keys()) if (one.startsWith(name)) names.add(one);
+    const name = word === 't' ? 'test' : word;
+    if ([name, `pre${name}`, `post${name}`].some((one) => scripts.has(one))) names.add(name);
+
+    const prefix = /^([\w:.-]+)\*/.exec(word)?.[1];
+    if (prefix !== undefined) for (const one of scripts.keys()) if (one.startsWith(prefix)) names.add(one);
   }
   return [...names];
-}
-
-/** A file that is missing or invalid has no scripts. */
-function readManifest(directory: string): Manifest {
-  const read = (): string => readUserFile(join(directory, 'package.json'), inputLimits.project);
-  return tryOr(() => parseManifest(read(), directory), parseManifest('', directory));
 }

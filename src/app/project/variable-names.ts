@@ -27,6 +27,12 @@ export const foreignServers: readonly string[] = [
   ),
 ];
 
+/** The words for an SQL engine of replab, and for the databases that it cannot run. */
+export const sqlDatabaseWords: readonly string[] = [
+  ...foreignWords,
+  ...engines.filter(hasSql).flatMap(({ variables }) => variables.words),
+];
+
 const sqlWords = ['db', 'database', 'datasource', 'sql', 'rds', 'typeorm'];
 /** These name a stage, a role or a library, and so no other service. */
 const neutralWords =

@@ -25,7 +25,8 @@ import {
 } from './database-variables.ts';
 import { choosesEngine, listDriverChoices } from './driver-variables.ts';
 import { listEnvFiles, readEnvFile, type ProjectVariable } from './env-files.ts';
-import { findAssignments, findLoaders } from './overrides.ts';
+import { findFixedAddresses, namesOtherServer } from './fixed-addresses.ts';
+import { findLoaders } from './loaders.ts';
 import { listSteps, type Step } from './scripts.ts';
 
 /** A parsed value of `--env`. */
@@ -89,7 +90,7 @@ export function findHazards(launch: Launch): readonly Hazard[] {
     ...findUnmapped(launch, seen),
     ...findMissingPorts(launch, inFiles),
     ...findOverridingLoaders(launch, steps, inFiles),
-    ...findFixedAddresses(launch, steps),
+    ...findOwnAddresses(launch, steps),
     ...findOtherDrivers(launch, seen),
   ];
 }
@@ -173,43 +174,55 @@ function findOverridingLoaders(
   steps: readonly Step[],
   inFiles: readonly ProjectVariable[],
 ): readonly Hazard[] {
-  // Many scripts may use one loader.
-  const loaders = new Map(findLoaders(steps).map((loader) => [JSON.stringify(loader), loader]));
-  const hazards: Hazard[] = [];
-  for (const { title, files, advice, isCertain } of loaders.values()) {
+  const hazards = new Map<string, Hazard>();
+  for (const { title, files, areFilesKnown, advice, certainty } of findLoaders(steps)) {
     // `findHazards` reports a `.env` that cannot be read.
     const loaded = files?.flatMap((path) => readEnvFile(path, () => {})) ?? inFiles;
-    const exposed = listExposed(launch, loaded);
+    const direct = listExposed(launch, loaded);
+    const exposed = direct.length > 0 || areFilesKnown ? direct : listExposed(launch, inFiles);
     if (exposed.length === 0) continue;
-    hazards.push({
-      detail: `A command uses ${title}, which ${isCertain ? 'prefers' : 'may prefer'} ${describeVariables(exposed)} to the cluster's address.`,
-      advice: `${capitalize(advice)}, or take the address out of that file. To allow it, pass \`--check none\`.`,
+
+    const isProven = certainty === 'certain' || (certainty === 'main-step' && leadsElsewhere(launch, loaded));
+    const isCertain = direct.length > 0 && isProven;
+    const detail = `A command uses ${title}, which ${isCertain ? 'prefers' : 'may prefer'} ${describeVariables(exposed)} to the cluster's address.`;
+    const toAllow = isCertain ? ' To allow it, pass `--check none`.' : '';
+    // Many scripts may use one loader.
+    hazards.set(detail, {
+      detail,
+      advice: `${capitalize(advice)}, or take the address out of that file.${toAllow}`,
       isCertain,
     });
   }
-  return hazards;
+  return [...hazards.values()];
 }
 
 /** `DATABASE_URL=postgres://db.example/test jest`, in a command or in a script that it runs. */
-function findFixedAddresses(launch: Launch, steps: readonly Step[]): readonly Hazard[] {
-  const assignments = findAssignments(steps);
-  const exposed = listExposed(launch, assignments);
-  if (exposed.length === 0) return [];
-
-  // A URL with neither its own port nor another host can still lead to the cluster, through a variable such as PGPORT.
-  const otherServer = /:\/\/(?:[^/]*@)?(?:[^/@]*:\d+(?:[/?]|$)|(?!localhost|127\.)[\w.-]+(?:[/?]|$))/;
-  const replaced = new Set([...listDefaultNames(launch.stores), ...launch.env.map(({ name }) => name)]);
-  const fixed = assignments.filter(
-    ({ name, value, reachesMain }) => reachesMain && replaced.has(name) && otherServer.test(value),
-  );
-  const isCertain = !launch.hasFixedPort && listExposed(launch, fixed).length > 0;
+function findOwnAddresses(launch: Launch, steps: readonly Step[]): readonly Hazard[] {
+  const fixed = findFixedAddresses(steps, launch.stores).filter(({ name }) => !isKept(launch, name));
+  if (fixed.length === 0) return [];
+  const { name } = fixed[0]!;
   return [
     {
-      detail: `A command sets a fixed address in ${describeVariables(exposed)}, which wins over the cluster's.`,
-      advice: `Make that address a default, as in \`${exposed[0]!.name}=\${${exposed[0]!.name}:-…}\`, or with \`?=\` in a Makefile.`,
-      isCertain,
+      detail: `A command sets a fixed address in ${describeVariables(fixed)}, which wins over the cluster's.`,
+      advice: `Make that address a default, as in \`${name}=\${${name}:-…}\`, or with \`?=\` in a Makefile.`,
+      isCertain: leadsElsewhere(
+        launch,
+        fixed.filter(({ isMain }) => isMain),
+      ),
     },
   ];
+}
+
+/** Whether one of these values replaces a part of the cluster's address with that of another server. */
+function leadsElsewhere(launch: Launch, variables: readonly ProjectVariable[]): boolean {
+  if (launch.hasFixedPort) return false;
+  const replaced = new Set([...listDefaultNames(launch.stores), ...launch.env.map(({ name }) => name)]);
+  const elsewhere = variables.filter(
+    ({ name, value }) => replaced.has(name) && !isKept(launch, name) && namesOtherServer(value),
+  );
+  return mapStoreVariables(elsewhere, launch.stores).some(
+    (entry) => isAddress(entry) || entry.part === 'port',
+  );
 }
 
 /** `DB_CLIENT=sqlite3` beside `--engine postgres`. The first value of a name counts. The program may not load its file. */
@@ -217,7 +230,7 @@ function findOtherDrivers(launch: Launch, variables: readonly ProjectVariable[])
   const engine = launch.stores[0]!;
   if (!hasSql(engine)) return [];
   const hazards: Hazard[] = [];
-  for (const [name, [choice]] of Map.groupBy(listDriverChoices(variables), (one) => one.name)) {
+  for (const [name, [choice]] of listDriverChoices(variables)) {
     if (choosesEngine(choice!, engine) || isKept(launch, name)) continue;
     const [own, kept] = [engine.name, 'keep'].map((value) => formatEntry(launch, name, value));
     hazards.push({
@@ -231,7 +244,9 @@ function findOtherDrivers(launch: Launch, variables: readonly ProjectVariable[])
 
 /** Those of `variables` that hold an address, and that the user has not allowed. */
 function listExposed(launch: Launch, variables: readonly ProjectVariable[]): readonly EnvEntry[] {
-  const entries = mapStoreVariables(variables, launch.stores);
+  // `NAME=${NAME:-default}` keeps the environment.
+  const overriding = variables.filter(({ name, value }) => !value.startsWith(`\${${name}:-`));
+  const entries = mapStoreVariables(overriding, launch.stores);
   return entries.filter(({ name, hasAddress }) => hasAddress && !isKept(launch, name));
 }
 
@@ -256,7 +271,7 @@ function listSeenVariables(
 }
 
 /** `DB_HOST and DB_PORT (in .env)`. */
-function describeVariables(entries: readonly EnvEntry[]): string {
+function describeVariables(entries: readonly Pick<EnvEntry, 'name' | 'source'>[]): string {
   const groups: string[] = [];
   for (const [source, group] of Map.groupBy(entries, (entry) => entry.source))
     groups.push(`${joinWithAnd([...new Set(group.map(({ name }) => name))])} (in ${source})`);

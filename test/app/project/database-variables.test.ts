@@ -27,6 +27,21 @@ test.for([
     'SHOP_DB_HOST=host SHOP_DB_PORT=port SHOP_DB_NAME=database',
   ],
   ['postgres', 'VECTOR_DB_HOST=h VECTOR_DB_PORT=6333', '#VECTOR_DB_HOST=host #VECTOR_DB_PORT=port'],
+  [
+    'postgres',
+    'A=jdbc:postgresql://h/d?socketTimeout=2&password=p@ss&schema_password=a&pin=1234&readTimeout=1m30s',
+    'A=jdbc,postgresql://?socketTimeout=2&readTimeout=1m30s',
+  ],
+  [
+    'postgres',
+    'A=postgres://h/d?schema=shop&user=me@srv B=postgres://u:a?max=1@h/d',
+    'A=leader?schema=shop B=leader',
+  ],
+  [
+    'mariadb',
+    'DB_URL= MAIL_DB_HOST=mariadb MAIL_DB_PORT=1',
+    'DB_URL=leader MAIL_DB_HOST=host MAIL_DB_PORT=port',
+  ],
   ['postgres', 'POSTGRES_HOST=h PGPORT=1', 'POSTGRES_HOST=host PGPORT=port'],
   [
     'postgres',
@@ -127,6 +142,8 @@ test.for([
   ['=', ''],
   ['a=b, C', 'a=b, C'],
   ['https://a.example/?b=1', 'https://a.example/?b=1'],
+  ['sqlite://?mode=memory', 'sqlite://?mode=memory'],
+  ['postgresql://?host=/tmp', 'postgresql://?host=/tmp'],
   ['host?b=1', 'host?b=1'],
 ])('the value %s is a constant', ([which, constant]) => {
   expect(parseNamedUrl(`A=${which}`)).toMatchObject({ constant });

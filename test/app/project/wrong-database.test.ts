@@ -60,14 +60,29 @@ test.for([
   ['sh -c "source .env && pytest"', 'refused'],
   ['source .env/bin/activate && pytest', 'safe'],
   ['export `cat .env`; pytest', 'refused'],
-  [`export $(grep -E '^(DATABASE|PG)' .env | xargs) && pytest`, 'refused'],
+  [`export $(grep -vE '^(#|$)' .env | xargs) && pytest`, 'refused'],
   ['foreman start web', 'refused'],
   ['foreman start --env /dev/null', 'safe'],
   ['foreman run -e /dev/null rake', 'safe'],
   ['pipenv run pytest', 'refused'],
-  ['PIPENV_DONT_LOAD_ENV=1 pipenv run pytest', 'safe'],
+  ['export PIPENV_DONT_LOAD_ENV=true; pipenv run pytest', 'safe'],
+  ['yarn loop "**/*.spec.ts"', 'safe'],
+  ['npm install env-cmd && jest', 'safe'],
+  ['/usr/bin/npm run db:up', 'refused'],
+  ['node --run db:up', 'refused'],
+  ['concurrently "npm run loop -- -w" "npm run db:up"', 'refused'],
+  ['bash -c cd api && . ../.env && pytest', 'refused'],
+  ['cd api && true && cd - && env-cmd jest', 'refused'],
+  ['dotenvx run --log-level error --overload -- jest', 'refused'],
+  ['if source .env>/dev/null; then pytest; fi', 'refused'],
+  ['. "$(pwd)/.env"; pytest', 'refused'],
+  ['[ -n "$DATABASE_URL" ] || . ./.env; pytest', 'warned'],
+  ['export $(grep API_KEY .env); pytest', 'warned'],
+  ['DOTENV_OVERRIDE=true vite build && jest', 'warned'],
+  // The file is missing, so the loader may get another.
+  ['cp .env .env.ci && env-cmd -f .env.ci jest', 'warned'],
 ])('`%s` is %s', ([command, verdict]) => {
-  expect(judge(command!, { ...loaderScripts, '.env.other': 'A=1' })).toBe(verdict);
+  expect(judge(command!, { ...loaderScripts, 'api/a': '', '.env.other': 'A=1' })).toBe(verdict);
 });
 
 test.for([
@@ -93,7 +108,14 @@ test.for([
   ['DB_HOST=localhost jest', 'warned'],
   [`LEGACY_URL=${url} jest`, 'warned'],
   [`DATABASE_URL=\${DATABASE_URL:-${url}} jest`, 'safe'],
-  ['DATABASE_URL=mysql://localhost:3306/test jest', 'safe'],
+  ['DATABASE_URL=postgres://$PGUSER@$PGHOST:$PGPORT/test jest', 'safe'],
+  ['DATABASE_URL=postgres://$USER@localhost:5432/test jest', 'refused'],
+  ['PGPORT=5433 jest', 'refused'],
+  ['DATABASE_URL=file:test.db jest', 'warned'],
+  [`prisma migrate deploy && DATABASE_URL=${url} prisma generate`, 'warned'],
+  [`[ -n "$DATABASE_URL" ] || export DATABASE_URL=${url}; jest`, 'warned'],
+  [`jest # was DATABASE_URL=${url}`, 'safe'],
+  [`grep DATABASE_URL=${url} .`, 'safe'],
 ])('the script `%s` is %s', ([script, verdict]) => {
   expect(judge('npm test', withScripts({ test: script }))).toBe(verdict);
 });
@@ -112,10 +134,21 @@ test.for([
   ['make build && pytest', 'include .env', 'warned'],
   ['make test', `DATABASE_URL := ${url}`, 'warned'],
   ['make test', `DATABASE_URL ?= ${url}`, 'safe'],
+  ['make test', 'ifneq (,$(wildcard a.env))\ninclude a.env\nelse\ninclude .env\nendif', 'warned'],
+  ['make test', 'FILE ?= .env\ninclude $(FILE)', 'warned'],
+  ['make test', `test: export DATABASE_URL = ${url} # mine`, 'warned'],
+  ['pytest && make lint', 'include .env', 'warned'],
+  ['go test ./cmd/make', 'include .env', 'safe'],
+  ['MAKEFLAGS=e make test', 'include .env', 'safe'],
   ['make -e test', 'include .env', 'safe'],
   ['make test', '# include .env\ninclude rules.mk', 'safe'],
 ])('`%s` with the Makefile %j is %s', ([command, Makefile, verdict]) => {
   expect(judge(command!, { Makefile: Makefile! })).toBe(verdict);
+});
+
+test('make is not refused for a URL that is built from the variables of replab', () => {
+  const files = { Makefile: 'include .env', '.env': 'DATABASE_URL=postgres://${PGHOST}:${PGPORT}/shop' };
+  expect(judge('make test', files)).toBe('warned');
 });
 
 test.for([
@@ -126,6 +159,7 @@ test.for([
   ['DB_DSN=pgsql:host=db.invalid', [], 'refused'],
   ['DB_CLIENT=better-sqlite3', [], 'warned'],
   ['DB_CLIENT=better-sqlite3', ['DB_CLIENT=pg'], 'safe'],
+  ['DB=acme-mysql.internal', [], 'safe'],
   ['VECTOR_DB_TYPE=elasticsearch', [], 'safe'],
 ] as const)('the variables %j, with the entries %j, are %s', ([text, entries, verdict]) => {
   expect(judge('true', { '.env': text }, { env: entries.map(parseNamedUrl) })).toBe(verdict);

@@ -4,6 +4,7 @@ import { secondStoreWords } from '../../../engines/engine-names.ts';
 import { engines } from '../../../engines/engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
+import { isSchemeOf, readScheme } from '../../project/connection-strings.ts';
 import { parsedOption, repeated, UsageError } from '../params.ts';
 import { splitLogin, urlFormats, urlParts, type UrlPart } from './url-formats.ts';
 
@@ -121,9 +122,12 @@ export function parseNamedUrl(given: string): NamedUrl {
   if (which.toLowerCase() === 'keep') return { ...url, isKept: true };
   // `CACHE==redis` is the text `redis`, and not the keyword.
   if (which.startsWith('=')) return { ...url, constant: which.slice(1) };
-  // Parameters follow keywords only, so `https://example.com/?a=1` stays a constant.
+  // Parameters follow keywords only, so `https://example.com/?a=1` and `postgresql://?host=/tmp` stay constants.
   const [, head = which, query] = /^([^?]+)\?([\w.-]+=.*)$/s.exec(which) ?? [];
-  const hasParameters = query !== undefined && head.toLowerCase().split(',').every(isKeyword);
+  const hasParameters =
+    query !== undefined &&
+    !/(?:^|&)(?:host|service)=/.test(query) &&
+    head.toLowerCase().split(',').every(isKeyword);
   const selection = hasParameters ? head : which;
   const words = selection.toLowerCase().split(',');
   if (!words.some(resemblesKeyword)) return { ...url, constant: which };
@@ -153,7 +157,10 @@ export function parseNamedUrl(given: string): NamedUrl {
 /** A word that can select a whole URL. */
 function isKeyword(word: string): boolean {
   const meaning = meanings.get(otherWords.get(word) ?? word);
-  return meaning === undefined ? schemeWord.test(word) || isNodeId(word) : meaning.part === undefined;
+  if (meaning !== undefined) return meaning.part === undefined;
+  const isScheme =
+    schemeWord.test(word) && engines.some((engine) => isSchemeOf(readScheme(word) ?? '', engine));
+  return isScheme || isNodeId(word);
 }
 
 /** A typo such as `replcas` must not become a constant. */

@@ -16,7 +16,7 @@ type GuardedValues = StartValues & {
 };
 
 /** `cluster`: the name for the new cluster, whose kept data may decide the engine. `argv`: the user's command, if any. */
-export function guardVariables(
+export function guardDatabase(
   context: Context,
   cluster: string,
   options: GuardedValues,

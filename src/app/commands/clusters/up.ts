@@ -74,7 +74,7 @@ export const upCommand = defineCommand({
   async run(context, { options }): Promise<CommandResult> {
     const cluster = context.cluster ?? defaultName;
     if (options.setup !== null && context.startsPrograms)
-      (await import('./guard-database.ts')).guardVariables(context, cluster, options);
+      (await import('./guard-database.ts')).guardDatabase(context, cluster, options);
     const launched = await startCluster(context, cluster, options);
     const { kind, snapshot } = launched;
     const { name } = launched.spec;

@@ -32,7 +32,7 @@ import { asksForBaseline, endStarted, type StartedCluster } from '../clusters/st
 import type { StartValues } from '../clusters/up-options.ts';
 import { listStores } from '../clusters/second-store.ts';
 import { isChecked } from '../clusters/check-option.ts';
-import { guardVariables } from '../clusters/guard-database.ts';
+import { guardDatabase } from '../clusters/guard-database.ts';
 import { startStores } from './start-stores.ts';
 
 type ProgramValues = StartValues &
@@ -57,7 +57,7 @@ export async function hostProgram(
   const stores = requireStores(command, options);
   // REPLAB_CLUSTER names a cluster that exists, such as that of an outer `run`. Only `-c` names the new one.
   const cluster = context.typedCluster ?? nameNewCluster(command);
-  guardVariables(context, cluster, options, program.argv);
+  guardDatabase(context, cluster, options, program.argv);
   return {
     ...context,
     ...program,

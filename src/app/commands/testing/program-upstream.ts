@@ -19,7 +19,7 @@ import type { CheckName } from '../../programs/host.ts';
 import { isSchemeOf } from '../../project/connection-strings.ts';
 import { isChecked } from '../clusters/check-option.ts';
 import { addParameters, parseNamedUrl, type NamedUrl } from '../clusters/env-option.ts';
-import { guardVariables } from '../clusters/guard-database.ts';
+import { guardDatabase } from '../clusters/guard-database.ts';
 import type { Context } from '../command.ts';
 import { checkCommand, nameNewCluster, writePage, type CommandValues } from './program-cluster.ts';
 
@@ -40,7 +40,7 @@ export async function hostUpstream(
   const cluster = nameNewCluster('drill');
   const engine = findEngineOfScheme(address);
   if (engine !== undefined)
-    guardVariables(context, cluster, { ...options, engine: engine.name, env: named }, program.argv);
+    guardDatabase(context, cluster, { ...options, engine: engine.name, env: named }, program.argv);
 
   return {
     ...context,

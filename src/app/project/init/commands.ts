@@ -1,10 +1,11 @@
 /** Finds `setup`, `serve` and `test`: in a Procfile, else by the framework, else in package.json. */
 import { existsSync } from 'node:fs';
 import type { EngineRow } from '../../../engines/engine-row.ts';
-import { mapVariables } from '../database-variables.ts';
-import { findAssignments, findLoaders } from '../overrides.ts';
+import type { ProjectVariable } from '../env-files.ts';
+import { findFixedAddresses } from '../fixed-addresses.ts';
+import { findLoaders } from '../loaders.ts';
 import { locate } from '../project-paths.ts';
-import { listSteps, parseManifest, splitSteps, type Manifest, type Step } from '../scripts.ts';
+import { listSteps, parseManifest, type Manifest, type Step } from '../scripts.ts';
 import type { CommandKey, FoundFramework } from './frameworks.ts';
 import { addDoubt, type Finding, type Project } from './project.ts';
 import { isSensitiveCommand } from './sensitive-command.ts';
@@ -28,7 +29,6 @@ export interface ProjectCommands {
 
 export const commandKeys: readonly CommandKey[] = ['setup', 'serve', 'test'];
 
-const maxNamed = 8;
 const backEndMarker =
   /^(?:composer\.json|pyproject\.toml|requirements\.txt|Gemfile|go\.mod|Cargo\.toml|pom\.xml|build\.gradle(?:\.kts)?)$/;
 const databaseClient = /^(?:pg|postgres|mysql2?|mariadb|(?:io)?redis|prisma|@prisma\/client|drizzle-orm)$/;
@@ -46,7 +46,6 @@ export function detectCommands(
 ): ProjectCommands {
   const text = project.has('package.json') ? project.read('package.json') : '';
   const manifest = project.readOrWarn('package.json', () => parseManifest(text, '.'), parseManifest('', '.'));
-  warnOfOverrides(project, manifest, stores);
 
   const { release, processes } = readProcfile(project);
   const candidates = [
@@ -57,7 +56,9 @@ export function detectCommands(
   ];
 
   const commands: Command[] = [];
-  let serverMigrates = frameworks.some(({ migratesAtStartup }) => migratesAtStartup);
+  let serverMigrates = frameworks.some(({ migratesAtStartup, markerText }) =>
+    migratesAtStartup?.test(markerText),
+  );
   for (const [key, [first]] of Map.groupBy(candidates, (candidate) => candidate.key)) {
     const steps = listSteps(first!.value, '.');
     const migrates = steps.some(({ words }) =>
@@ -76,6 +77,26 @@ export function detectCommands(
   return { commands, serverMigrates };
 }
 
+/** A server that takes its port from APP_PORT would not listen at replab's PORT. */
+export function warnOfServerPort(
+  { warn }: Project,
+  variables: readonly ProjectVariable[],
+  commands: readonly Command[],
+): void {
+  const serve = commands.find(({ key }) => key === 'serve')?.value;
+  const own = variables.find(({ name }) => /^(?:APP|API|HTTP|SERVER)_PORT$/.test(name));
+  if (
+    serve === undefined ||
+    serve.includes('PORT') ||
+    own === undefined ||
+    variables.some(({ name }) => name === 'PORT')
+  )
+    return;
+  warn(
+    `${own.source} has ${own.name}. If that is your server's port, put \`${own.name}=$PORT\` before the command of serve.`,
+  );
+}
+
 /** A reason against the command that has nothing to do with the address of the database. */
 function findStepDoubt(key: CommandKey, steps: readonly Step[]): string | undefined {
   if (key === 'setup' && steps.some(({ words }) => words.some((word) => dropsTables.test(word))))
@@ -91,26 +112,10 @@ function findStepDoubt(key: CommandKey, steps: readonly Step[]): string | undefi
 /** Any loader counts, because the user may create its file later. Undefined if no step overrides replab's variables. */
 function describeOverride(steps: readonly Step[], stores: readonly EngineRow[]): string | undefined {
   const [loader] = findLoaders(steps);
-  if (loader !== undefined) return `${loader.title} lets a file override the variables of replab`;
-  const assignments = findAssignments(steps);
-  const fixed = stores
-    .flatMap((store) => mapVariables(assignments, store))
-    .find(({ hasAddress }) => hasAddress);
+  if (loader !== undefined)
+    return `${loader.title} may let a file override the variables of replab: ${loader.advice}`;
+  const [fixed] = findFixedAddresses(steps, stores);
   return fixed && `${fixed.source} sets ${fixed.name} to a fixed address`;
-}
-
-/** The user may choose any script for replab.yaml, so all of them count. */
-function warnOfOverrides({ warn }: Project, manifest: Manifest, stores: readonly EngineRow[]): void {
-  const names: string[] = [];
-  for (const [name, line] of manifest.scripts) {
-    const steps = splitSteps(line, { directory: '.', script: { name, manifest }, isMain: true });
-    if (names.length <= maxNamed && describeOverride(steps, stores) !== undefined) names.push(name);
-  }
-  const list = names.slice(0, maxNamed).join(', ') + (names.length > maxNamed ? ' and others' : '');
-  if (names.length > 0)
-    warn(
-      `These scripts of package.json override the variables of replab with .env or a fixed address, and would use your own database: ${list}.`,
-    );
 }
 
 function readProcfile(project: Project): Readonly<Record<'release' | 'processes', readonly Command[]>> {

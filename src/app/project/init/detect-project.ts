@@ -7,14 +7,14 @@
  */
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { engines } from '../../../engines/engines.ts';
-import { commandKeys, detectCommands, type CommandDoubts } from './commands.ts';
+import { commandKeys, detectCommands, warnOfServerPort, type CommandDoubts } from './commands.ts';
 import { hasDatabaseSign } from './database-signs.ts';
 import { detectDrivers } from './drivers.ts';
 import { anySqlEngine, detectEnv } from './env.ts';
 import { findConfigDoubt, findFrameworks } from './frameworks.ts';
 import { Project, type Finding } from './project.ts';
 import { chooseSchema } from './schema.ts';
-import { chooseStores, listForeignImages, readServiceTiers } from './stores.ts';
+import { chooseStores, hasSqlImage, listForeignImages, readServiceTiers } from './stores.ts';
 import { listProjectVariables } from './variables.ts';
 import { checkVersion } from './versions.ts';
 
@@ -64,6 +64,7 @@ export async function detectProject(): Promise<Detection> {
 
   const addressed = main === undefined ? engines.filter(hasSql) : stores;
   const commands = detectCommands(project, frameworks, addressed, doubts);
+  warnOfServerPort(project, variables.all, commands.commands);
   return {
     findings: [
       ...findings,
@@ -74,7 +75,7 @@ export async function detectProject(): Promise<Detection> {
     ],
     warnings: [...project.warnings],
     downloads,
-    needsUpstream: main === undefined && listForeignImages(tiers).length > 0,
+    needsUpstream: main === undefined && !hasSqlImage(tiers) && listForeignImages(tiers).length > 0,
     usesDatabase,
   };
 }

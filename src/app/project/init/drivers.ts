@@ -3,7 +3,7 @@ import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import { choosesEngine, listDriverChoices } from '../driver-variables.ts';
 import type { ProjectVariable } from '../env-files.ts';
-import type { CommandDoubts } from './commands.ts';
+import { commandKeys, type CommandDoubts } from './commands.ts';
 import type { FoundFramework } from './frameworks.ts';
 import type { Finding } from './project.ts';
 
@@ -26,10 +26,7 @@ export function detectDrivers(
 
   const findings: Finding[] = [];
   const doubts: CommandDoubts = {};
-  for (const [name, choices] of Map.groupBy(
-    listDriverChoices([...variables, ...ofFrameworks]),
-    (one) => one.name,
-  )) {
+  for (const [name, choices] of listDriverChoices([...variables, ...ofFrameworks])) {
     // The word for an engine differs between libraries, so only one from the project is certain.
     const fitting = engine && choices.find((choice) => choosesEngine(choice, engine));
     if (fitting !== undefined) {
@@ -40,7 +37,7 @@ export function detectDrivers(
     const { value, source } = choices[0]!;
     const doubt = `init does not know your program's word for ${engine?.title ?? 'the engine'}`;
     findings.push({ key: 'env', value: `${name}=${engine?.name ?? 'postgres'}`, source, doubt });
-    const affected = /test/i.test(name) ? (['test'] as const) : (['setup', 'serve', 'test'] as const);
+    const affected = /test/i.test(name) ? (['test'] as const) : commandKeys;
     for (const key of affected) doubts[key] ??= `${name} in ${source} chooses the driver ${value}`;
   }
   return { findings, doubts };

@@ -4,15 +4,13 @@
  *     the project names             env                                the commands
  *     DATABASE_URL                  nothing: replab sets it anyway     active
  *     DB_HOST and DB_PORT           DB_HOST: host, DB_PORT: port       active
- *     only DB_HOST                  DB_HOST: host, # DB_PORT: port     guesses: the port may be fixed
+ *     only DB_HOST                  # DB_HOST: host, # DB_PORT: port   guesses: the port may be fixed
  *     only VECTOR_DB_HOST           # VECTOR_DB_HOST: host             guesses
  *     no variable                   nothing                            guesses
  */
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { findEngineOf } from '../../../engines/engine-names.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
-import { engines } from '../../../engines/engines.ts';
-import { joinWithAnd } from '../../../lib/text.ts';
 import {
   formatMapping,
   isAddress,
@@ -20,7 +18,7 @@ import {
   mapVariables,
   type EnvEntry,
 } from '../database-variables.ts';
-import type { ProjectVariable } from '../env-files.ts';
+import { namePortOf } from '../variable-names.ts';
 import type { FoundFramework } from './frameworks.ts';
 import type { Finding, Project } from './project.ts';
 import type { SourceCode } from './source-code.ts';
@@ -53,15 +51,15 @@ export function detectEnv(
   const { source } = project;
   const byStore = stores.map((store, index) => {
     const entries = addSchemes(mapVariables(variables.all, store), store, frameworks);
-    return entries.map((entry) => judgeEntry({ ...entry, isSecond: index > 0 }, store, variables, source));
+    return doubtHostsWithoutPort(
+      entries.map((entry) => judgeEntry({ ...entry, isSecond: index > 0 }, store, variables, source)),
+    );
   });
   const doubts = stores.map((store, index) => findAddressDoubt(byStore[index]!, store, source));
 
   const defaults = listDefaultNames(stores);
   const written = byStore.flatMap((entries) => dropDefaults(entries, defaults));
-  if (stores[0] === anySqlEngine)
-    written.push(...listEngineGuesses(variables.all, [...defaults, ...written.map(({ name }) => name)]));
-  else written.push(...listUrlWithScheme(byStore[0]!, stores[0]!, frameworks));
+  written.push(...listUrlWithScheme(byStore[0]!, stores[0]!, frameworks));
 
   warnOfParameters(project, byStore.flat());
   if (stores.length === 1 && hasSql(stores[0]!)) warnOfRedis(project, variables);
@@ -131,8 +129,18 @@ function judgeEntry(
   if (reader !== undefined) return { ...entry, source: reader };
   if (guess === undefined)
     return { ...entry, doubt: 'the variable may belong to another program that Compose starts' };
-  const doubt = 'no file names a variable for the port, although replab refuses a host without one';
-  return { ...entry, doubt, source: 'a guess' };
+  return { ...entry, doubt: portDoubt, source: 'a guess' };
+}
+
+const portDoubt =
+  'no file names a variable for the port: check the name that init has made up, and uncomment the host with it';
+
+/** replab's host with the default port is the user's own server, so a host and its port are active only together. */
+function doubtHostsWithoutPort(entries: readonly JudgedEntry[]): readonly JudgedEntry[] {
+  const ports = new Set(entries.filter(({ doubt }) => doubt === portDoubt).map(({ name }) => name));
+  return entries.map((entry) =>
+    entry.part === 'host' && ports.has(namePortOf(entry.name)) ? { ...entry, doubt: portDoubt } : entry,
+  );
 }
 
 /** Undefined if the project clearly takes the whole address of the store from variables that replab sets. */
@@ -144,16 +152,13 @@ function findAddressDoubt(
   const foreign = entries.find(({ format }) => format === 'foreign');
   if (foreign !== undefined) return `your program would keep its own ${foreign.name}`;
 
-  const certain = entries.filter(({ doubt }) => doubt === undefined);
-  const addresses = certain.filter(isAddress);
-  if (addresses.some(({ part }) => part !== 'host')) return undefined;
-  if (addresses.length > 0 && certain.some(({ part }) => part === 'port')) return undefined;
+  if (entries.some((entry) => isAddress(entry) && entry.doubt === undefined)) return undefined;
 
   const defaults = listDefaultNames([store]).filter(
     (name) => name === store.variables.url || name.endsWith('PORT'),
   );
   if (defaults.some((name) => source.findReader(name) !== undefined)) return undefined;
-  const missing = addresses.length > 0 ? 'port' : 'address';
+  const missing = entries.some(({ doubt }) => doubt === portDoubt) ? 'port' : 'address';
   return `init has found no variable from which your program takes the ${missing} of ${store.title}, so it may use your own`;
 }
 
@@ -168,31 +173,22 @@ function dropDefaults(entries: readonly JudgedEntry[], defaults: readonly string
   });
 }
 
-/** Without an engine, the variables of each SQL engine are guesses, such as MYSQL_URL. */
-function listEngineGuesses(
-  variables: readonly ProjectVariable[],
-  known: readonly string[],
-): readonly JudgedEntry[] {
-  const seen = new Set(known);
-  const guesses: JudgedEntry[] = [];
-  for (const entry of engines.filter(hasSql).flatMap((engine) => mapVariables(variables, engine))) {
-    if (!seen.has(entry.name)) guesses.push({ ...entry, doubt: 'the engine is not known' });
-    seen.add(entry.name);
-  }
-  return guesses;
-}
-
 function toFinding(entry: JudgedEntry): Finding {
   const value = entry.format === 'foreign' ? 'keep' : formatMapping(entry);
   return { key: 'env', value: `${entry.name}=${value}`, source: entry.source, doubt: entry.doubt };
 }
 
 function warnOfParameters({ warn }: Project, entries: readonly JudgedEntry[]): void {
-  for (const { name, source, doubt, droppedParameters = [] } of entries)
-    if (doubt === undefined && droppedParameters.length > 0)
+  for (const entry of entries.filter(({ doubt }) => doubt === undefined)) {
+    const { name, source, parameters = [], droppedParameters = [] } = entry;
+    const extended = formatMapping({ ...entry, parameters: [...parameters, 'NAME=VALUE'] });
+    if (droppedParameters.length > 0)
       warn(
-        `init leaves out ${joinWithAnd(droppedParameters)} of the parameters of ${name} in ${source}, because such a value may be secret, or describe your own server. If your program needs one, add it under env, as in \`leader?NAME=VALUE\`.`,
+        `init leaves out these parameters of ${name} in ${source}, which may be secret or describe your own server: ${droppedParameters.join(', ')}. If your program needs one, write \`${name}: ${extended}\` under env.`,
       );
+    if (entry.hasDatabaseNumber)
+      warn(`${name} in ${source} chooses a numbered database of Redis, but gets database 0 of the cluster.`);
+  }
 }
 
 function warnOfRedis({ warn }: Project, { all, ofOtherImages }: ProjectVariables): void {

@@ -1,4 +1,6 @@
 /** A framework is known by a marker file, at the top of the project or one directory below. To add one, give it a row. */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import type { ProjectVariable } from '../env-files.ts';
 import type { Project } from './project.ts';
@@ -6,7 +8,7 @@ import { dropComments, listReadNames } from './source-code.ts';
 
 export type CommandKey = 'setup' | 'serve' | 'test';
 
-/** `NAME=VALUE`, where only the form of the value matters. */
+/** Only the form of a value matters. */
 type Variables = readonly (readonly [name: string, value?: string])[];
 
 interface Framework extends Readonly<Partial<Record<CommandKey, string>>> {
@@ -15,7 +17,10 @@ interface Framework extends Readonly<Partial<Record<CommandKey, string>>> {
   readonly sign?: RegExp;
   /** The files that say where the database is, relative to the framework's directory. The variables that they read go into `env`. */
   readonly config: RegExp;
-  /** The variables that the framework reads by itself, given the text of its configuration. */
+  /**
+   * The variables that the framework reads by itself, given the text of its configuration, which then need not read any.
+   * `../variable-names.ts` has to know their names.
+   */
   readonly listVariables?: (config: string) => Variables;
   /** Those variables win over an address in the configuration. */
   readonly prefersEnvironment?: true;
@@ -23,12 +28,14 @@ interface Framework extends Readonly<Partial<Record<CommandKey, string>>> {
   readonly schemes?: Readonly<Record<string, string>>;
   /** The variable that chooses its driver, and its value by the scheme that replab would give. */
   readonly driver?: { readonly name: string; readonly values: Readonly<Record<string, string>> };
+  /** Why the program may reach another database in spite of these variables. */
+  readonly findDoubt?: (framework: FoundFramework) => string | undefined;
   /** Why a command is only a guess, whatever the project. */
   readonly doubts?: Readonly<Partial<Record<CommandKey, string>>>;
   /** `setup` counts only if the project has no migrations that `init:` can load. */
   readonly isFallback?: true;
-  /** The server runs the migrations at startup. */
-  readonly migratesAtStartup?: true;
+  /** What the marker contains if the server runs the migrations at startup. */
+  readonly migratesAtStartup?: RegExp;
 }
 
 const pythonConfig =
@@ -37,18 +44,17 @@ const sqlAlchemy = { test: 'pytest', config: pythonConfig, schemes: { postgres: 
 const rails = {
   config: /^config\/database\.yml/,
   listVariables: listRailsVariables,
+  findDoubt: findRailsDoubt,
   schemes: { mysql: 'mysql2' },
 };
 const symfony = { config: /^config\/packages\/doctrine\.yaml$/ };
-const springDoubt =
-  'another Spring profile, or a second data source, may have an address that init does not know';
 const spring = {
   sign: /org\.springframework\.boot|spring[.-]boot/,
   config: /(?:^|\/)src\/main\/resources\/(?:config\/)?application[^/]*\.(?:ya?ml|properties)$/,
   listVariables: listSpringVariables,
   prefersEnvironment: true,
-  doubts: { serve: springDoubt, test: springDoubt },
-  migratesAtStartup: true,
+  findDoubt: findSpringDoubt,
+  migratesAtStartup: /flyway|liquibase/,
 } as const;
 const gradle = {
   ...spring,
@@ -90,6 +96,7 @@ const frameworks: readonly Framework[] = [
     test: 'php artisan test',
     config: /config\/database\.php$/i,
     listVariables: () => [['DB_HOST'], ['DB_PORT'], ['DB_DATABASE'], ['DB_USERNAME'], ['DB_PASSWORD']],
+    findDoubt: findLaravelDoubt,
     driver: { name: 'DB_CONNECTION', values: { postgres: 'pgsql', mysql: 'mysql' } },
   },
   {
@@ -125,6 +132,8 @@ const frameworks: readonly Framework[] = [
 ];
 
 export interface FoundFramework extends Omit<Framework, 'config'> {
+  /** Empty if the row has no `sign`. */
+  readonly markerText: string;
   /** The lines of each configuration file without its comments, by its path. */
   readonly configs: ReadonlyMap<string, string>;
 }
@@ -146,6 +155,7 @@ export function findFrameworks(project: Project): readonly FoundFramework[] {
     return {
       ...rest,
       marker: directory + marker,
+      markerText: rest.sign === undefined ? '' : project.read(directory + marker),
       configs: new Map(files.map((path) => [path, dropComments(project.read(path))])),
       ...(setup && { setup: enter + setup }),
       ...(serve && { serve: enter + serve }),
@@ -180,6 +190,30 @@ function listRailsVariables(config: string): Variables {
   return [...urls, ''].map((url) => ['DATABASE_URL', url]);
 }
 
+/** DATABASE_URL replaces only the primary database, and yields to a `url`. Production often has more, but does not run here. */
+function findRailsDoubt({ configs }: FoundFramework): string | undefined {
+  for (const [path, text] of configs) {
+    const local = text.split(/^(?=\w)/m).filter((section) => !/^(?:production|staging)/.test(section));
+    if (local.some((section) => /^ +(?:primary:|url:(?!.*DATABASE_URL))/m.test(section)))
+      return `${path} has several databases or a url, which DATABASE_URL does not replace`;
+  }
+  return undefined;
+}
+
+function findLaravelDoubt({ marker }: FoundFramework): string | undefined {
+  const cache = join(dirname(marker), 'bootstrap/cache/config.php');
+  return existsSync(cache) ? `${cache} hides the environment: run \`php artisan config:clear\`` : undefined;
+}
+
+function findSpringDoubt({ configs, marker, markerText }: FoundFramework): string | undefined {
+  if (/spring-boot-docker-compose|spring-boot-testcontainers/.test(markerText))
+    return `${marker} lets Spring start a container, whose address wins`;
+  const urls = [...configs.values()].flatMap((text) => text.match(/\b(?:jdbc|r2dbc):\w/g) ?? []);
+  return urls.length > 1
+    ? 'the configuration of Spring has several database URLs: choose a profile that has only that of spring.datasource'
+    : undefined;
+}
+
 /** These variables win over `spring.datasource.*` of any profile. */
 function listSpringVariables(config: string): Variables {
   if (!config.includes('datasource')) return [];
@@ -192,7 +226,8 @@ function listSpringVariables(config: string): Variables {
 }
 
 /** A URL or a host that is written out, as in `'HOST': 'localhost'`. */
-const literalAddress = /\b(?:postgres|mysql|mariadb|ecto)[\w+]*:\/\/\w|(?:["']HOST["']|\bhostname): *["']\w/;
+const literalAddress =
+  /\b(?:postgres|mysql|mariadb|ecto)[\w+]{0,30}:\/\/\w|(?:["']HOST["']|\bhostname): *["']\w/;
 /** Such a line only has a default, or a template. */
 const computedLine = /env|default|[$%{][({\w]|<%/i;
 
@@ -201,10 +236,13 @@ const computedLine = /env|default|[$%{][({\w]|<%/i;
  * `setNames`: the variables that the program will get.
  */
 export function findConfigDoubt(
-  { configs, listVariables, prefersEnvironment }: FoundFramework,
+  framework: FoundFramework,
   setNames: ReadonlySet<string>,
 ): string | undefined {
-  if (prefersEnvironment) return undefined;
+  const { configs, listVariables, prefersEnvironment, findDoubt } = framework;
+  const ownDoubt = findDoubt?.(framework);
+  if (ownDoubt !== undefined || prefersEnvironment) return ownDoubt;
+
   for (const [path, text] of configs)
     if (text.split('\n').some((line) => literalAddress.test(line) && !computedLine.test(line)))
       return `${path} has a fixed address, which may be your own database`;

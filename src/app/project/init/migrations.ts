@@ -5,19 +5,18 @@ import { MigrationRefusal } from '../../../cluster/init/migrations/folder.ts';
 import { findMigrationLayout } from '../../../cluster/init/migrations/layouts.ts';
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
-import { engines } from '../../../engines/engines.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
-import { foreignWords } from '../variable-names.ts';
+import { sqlDatabaseWords } from '../variable-names.ts';
 import { addDoubt, type Finding, type Project } from './project.ts';
 
-const databaseWords = [
-  ...foreignWords,
-  ...engines.filter(hasSql).flatMap(({ variables }) => variables.words),
-];
+export interface MigrationDirectory extends Finding {
+  /** Null for numbered SQL files, which any tool may have. */
+  readonly tool: string | null;
+}
 
 export interface Migrations {
   /** The values for `init:`. Several are guesses, because the user has to choose. */
-  readonly loadable: readonly Finding[];
+  readonly loadable: readonly MigrationDirectory[];
   /** The directories that only the project's own tool can run, such as those with migrations in code. */
   readonly unloadable: readonly string[];
 }
@@ -74,13 +73,13 @@ function suitsEngine(project: Project, path: string, engine: EngineRow): boolean
   const lock = [`${path}/migration_lock.toml`, `${path}/meta/_journal.json`].find((file) => existsSync(file));
   const dialect = lock && readDialect(project.read(lock));
   const pathWords = path.toLowerCase().split(/[^a-z\d]+/);
-  const named = dialect ? [dialect] : pathWords.filter((word) => databaseWords.includes(word));
+  const named = dialect ? [dialect] : pathWords.filter((word) => sqlDatabaseWords.includes(word));
   return (
     hasSql(engine) && (named.length === 0 || named.some((word) => engine.variables.words.includes(word)))
   );
 }
 
-function readMigrations(path: string): readonly Finding[] {
+function readMigrations(path: string): readonly MigrationDirectory[] {
   const names = readdirSync(path).filter((name) => !name.startsWith('.'));
   const layout = findMigrationLayout(path, names.toSorted());
   const [code] = layout?.unsupported ?? [];
@@ -96,6 +95,7 @@ function readMigrations(path: string): readonly Finding[] {
     /^\d.*\.(?:[cm]?[jt]s|py|rb|php|exs|go)$/i.test(name),
   );
   if (layout.isGuess === true && hasCode) return [];
-  const source = layout.isGuess === true ? 'numbered SQL files' : `${layout.tool} migrations`;
-  return [{ key: 'init', value: path.slice(0, -1), source }];
+  const tool = layout.isGuess === true ? null : layout.tool;
+  const source = tool === null ? 'numbered SQL files' : `${tool} migrations`;
+  return [{ key: 'init', value: path.slice(0, -1), source, tool }];
 }

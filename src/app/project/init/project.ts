@@ -2,7 +2,7 @@
 import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readUserFile } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
-import { messageOf } from '../../../lib/text.ts';
+import { joinWithAnd, messageOf } from '../../../lib/text.ts';
 import { listProjectPaths } from '../project-paths.ts';
 import { SourceCode } from './source-code.ts';
 
@@ -34,6 +34,13 @@ export interface Finding {
 export function addDoubt<T extends Finding>(finding: T, doubt: string | undefined): T {
   if (doubt === undefined) return finding;
   return { ...finding, doubt: finding.doubt === undefined ? doubt : `${finding.doubt}, and ${doubt}` };
+}
+
+const maxNamed = 6;
+
+/** `a, b and c`; of a long list, the first names `and others`. */
+export function joinSome(names: readonly string[]): string {
+  return joinWithAnd(names.length > maxNamed ? [...names.slice(0, maxNamed), 'others'] : names);
 }
 
 /** The project in the current directory. `init` only reads it. */

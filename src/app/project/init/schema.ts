@@ -6,16 +6,16 @@
  *     certain      setup, # init         setup, # init           setup
  *     a guess      # setup, # init       init, # setup           # setup
  *     a fallback   # setup, # init       init                    setup
- *     none         # init                init                    a sentence on migrations in code
+ *     none         # init                init                    nothing
+ *
+ * Migrations in code get a warning unless there is a `setup` to run them.
  */
 import type { EngineRow } from '../../../engines/engine-row.ts';
-import { joinWithAnd } from '../../../lib/text.ts';
 import type { EnvEntry } from '../database-variables.ts';
 import type { ProjectCommands } from './commands.ts';
-import { findMigrations } from './migrations.ts';
-import { addDoubt, type Finding, type Project } from './project.ts';
+import { findMigrations, type MigrationDirectory } from './migrations.ts';
+import { addDoubt, joinSome, type Finding, type Project } from './project.ts';
 
-const maxNamed = 3;
 /** replab does not record the migrations that it loads, so the server would run them again. */
 const startupDoubt = 'the server may run the migrations itself, at startup';
 
@@ -28,23 +28,30 @@ export function chooseSchema(
 ): readonly Finding[] {
   const setup = commands.find(({ key }) => key === 'setup');
   const { loadable, unloadable } = findMigrations(project, engine);
-  if (setup === undefined && unloadable.length > 0) warnOfUnloadable(project, unloadable);
-
   if (setup !== undefined && setup.doubt === undefined && setup.isFallback !== true)
     return [setup, ...loadable.map((finding) => addDoubt(finding, 'setup already creates the schema'))];
 
-  const migrations = loadable.map((finding) =>
-    addDoubt(
-      finding,
-      serverMigrates ? startupDoubt : (findSchemaDoubt(entries) ?? findMigratorDoubt(project, finding)),
-    ),
-  );
-  if (setup === undefined)
-    return migrations.length > 0 || serverMigrates ? migrations : guessSchemaFile(project);
-  if (setup.isFallback !== true) return [...migrations, setup];
+  const findDoubt = ({ tool }: MigrationDirectory): string | undefined => {
+    if (serverMigrates) return startupDoubt;
+    if (tool === null && unloadable.length > 0) return `the migrations may be those in ${unloadable[0]}`;
+    // Prisma has no function that runs its migrations.
+    const migrator = tool === 'Prisma' ? undefined : project.source.findMigrator();
+    return (
+      findSchemaDoubt(entries) ?? (migrator && `${migrator} may run the migrations when the server starts`)
+    );
+  };
+  const migrations = loadable.map((directory) => addDoubt(directory, findDoubt(directory)));
 
-  if (serverMigrates) return [...migrations, addDoubt(setup, startupDoubt)];
-  return migrations.some((finding) => finding.doubt === undefined) ? migrations : [...migrations, setup];
+  const isLoaded = migrations.some(({ doubt }) => doubt === undefined);
+  if (setup !== undefined && setup.isFallback !== true) return [...migrations, setup];
+  if (setup !== undefined && !isLoaded)
+    return [...migrations, addDoubt(setup, serverMigrates ? startupDoubt : undefined)];
+
+  if (unloadable.length > 0)
+    project.warn(
+      `init leaves out the migrations in ${joinSome(unloadable)}, which only your own tool can run.`,
+    );
+  return migrations.length > 0 || serverMigrates ? migrations : guessSchemaFile(project);
 }
 
 /** With `?schema=shop`, the program would not see the tables that replab has created in `public`. */
@@ -54,21 +61,10 @@ function findSchemaDoubt(entries: readonly EnvEntry[]): string | undefined {
   return entry && `${entry.name} chooses a schema, but replab would load the migrations into public`;
 }
 
-/** Prisma has no function that runs its migrations. */
-function findMigratorDoubt({ source }: Project, migrations: Finding): string | undefined {
-  const path = migrations.source.startsWith('Prisma') ? undefined : source.findMigrator();
-  return path && `${path} may run the migrations when the server starts`;
-}
-
 function guessSchemaFile(project: Project): readonly Finding[] {
   const [path, other] = project.find(/(?:^|\/)(?:schema|structure|init)\.sql$/);
   if (path === undefined || other !== undefined) return [];
   return [
     { key: 'init', value: path, source: path, doubt: 'only its name suggests that it is the whole schema' },
   ];
-}
-
-function warnOfUnloadable({ warn }: Project, paths: readonly string[]): void {
-  const named = paths.length > maxNamed ? [...paths.slice(0, maxNamed), 'others'] : paths;
-  warn(`init leaves out the migrations in ${joinWithAnd(named)}, which only your own tool can run.`);
 }

@@ -6,7 +6,7 @@ import { readUserFile } from '../../../cluster/user-files/read.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
-const sourceFile = /\.(?:[cm]?[jt]s|py|rb|go|php|exs?|rs|java|kt|cs|sh|prisma)$/;
+const sourceFile = /\.(?:[cm]?[jt]s|py|rb|go|php|exs?|rs|java|kt|cs|prisma)$/;
 /** Bounds the time in a large project. Configuration lies near the top, which is read first. */
 const maxFiles = 3000;
 
@@ -14,7 +14,9 @@ const maxFiles = 3000;
 const migrationCall =
   /migrat(?:e|ions?|or)(?:\.\w+)?!?\(|["'/]migrations["'/]|go:embed .{0,200}(?:migrat|\.sql)/i;
 /** Such a file is no part of the server. */
-const toolFile = /test|spec|script|seed|\.config\.|file\.[jt]s$|\.sh$/;
+const toolFile = /(?:^|[/._-])(?:tests?|specs?|e2e|scripts?|seeds?|docs?)[/._-]/;
+/** The configuration of a tool, such as drizzle.config.ts or knexfile.js, names the migrations, but does not run them. */
+const toolConfig = /(?:\.config|file)\.[cm]?[jt]s$/;
 
 interface Index {
   /** The first file that reads each variable. */
@@ -28,7 +30,7 @@ export class SourceCode {
   #index: Index | undefined;
 
   constructor(paths: readonly string[]) {
-    this.#paths = paths.filter((path) => sourceFile.test(path)).slice(0, maxFiles);
+    this.#paths = paths.filter((path) => sourceFile.test(path) && !toolFile.test(path)).slice(0, maxFiles);
   }
 
   /** The first file that reads the variable. */
@@ -46,11 +48,9 @@ export class SourceCode {
     const index: Index = { readers: new Map() };
     for (const path of this.#paths) {
       const text = tryOr(() => readUserFile(path, inputLimits.project), '');
-      if (!toolFile.test(path) && migrationCall.test(text)) index.migrator ??= path;
-
-      // In a shell script, `$DB_HOST` reads the variable.
-      const code = dropComments(path.endsWith('.sh') ? text.replaceAll(/\$\{?/g, '"') : text);
-      for (const name of listReadNames(code)) if (!index.readers.has(name)) index.readers.set(name, path);
+      if (!toolConfig.test(path) && migrationCall.test(text)) index.migrator ??= path;
+      for (const name of listReadNames(dropComments(text)))
+        if (!index.readers.has(name)) index.readers.set(name, path);
     }
     this.#index = index;
     return index;

@@ -159,6 +159,13 @@ export function listForeignImages(tiers: ServiceTiers): readonly string[] {
   return [...found];
 }
 
+export function hasSqlImage(tiers: ServiceTiers): boolean {
+  return tiers
+    .flat()
+    .flatMap((service) => parseImage(service) ?? [])
+    .some(isSql);
+}
+
 function suggestUpstream(images: readonly string[]): string {
   return `replab cannot run ${joinWithAnd(images)}. But \`replab drill --upstream\` breaks the connections to your own container: see \`replab help drill-upstream\`.`;
 }
@@ -177,9 +184,7 @@ function findDeclaredStore(project: Project, { all, inEnvFiles }: ProjectVariabl
     source,
   }));
   // The first value of a variable is the user's own.
-  const drivers = [...Map.groupBy(listDriverChoices(inEnvFiles), ({ name }) => name).values()].map(
-    ([first]) => first!,
-  );
+  const drivers = Array.from(listDriverChoices(inEnvFiles).values(), ([first]) => first!);
   return pickNamedEngine(schemes) ?? pickNamedEngine(drivers);
 }
 

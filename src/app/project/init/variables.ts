@@ -1,4 +1,5 @@
 /** Collects the variables of a project: from its `.env` files, their templates, Compose and the framework. */
+import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { listEnvFiles, readEnvFile, type ProjectVariable } from '../env-files.ts';
 import type { ComposeService } from './compose.ts';
@@ -43,7 +44,8 @@ export function listProjectVariables(
   };
 }
 
-/** It is built here, or its image is named after the project. */
+/** It is built here, or its image has the name of the repository. */
 function isOwnService({ image, isBuilt }: ComposeService): boolean {
-  return isBuilt === true || image === '' || image.includes(basename(resolve('.')).toLowerCase());
+  const repository = existsSync('.git') ? basename(resolve('.')).toLowerCase() : null;
+  return isBuilt === true || image === '' || basename(image).split(/[:@]/)[0] === repository;
 }

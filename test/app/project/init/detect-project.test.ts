@@ -36,7 +36,11 @@ const url = { '.env': 'DATABASE_URL=postgres://me:hunter2@localhost/shop' };
 test.for<[string, Record<string, string>, string[], RegExp]>([
   [
     'an address that is fixed in the source',
-    { ...server, 'src/db.js': 'const DATABASE_URL = "postgres://localhost/shop";' },
+    {
+      ...server,
+      'src/db.js': 'const DATABASE_URL = "postgres://localhost/shop";',
+      'scripts/dump.js': 'process.env.DATABASE_URL',
+    },
     ['# serve: npm start'],
     /no variable from which your program takes the address of PostgreSQL/,
   ],
@@ -49,7 +53,7 @@ test.for<[string, Record<string, string>, string[], RegExp]>([
   [
     'a host without a port',
     { ...server, '.env': 'DB_HOST=h' },
-    ['env: DB_HOST=host', '# env: DB_PORT=port', '# serve: npm start'],
+    ['# env: DB_HOST=host', '# env: DB_PORT=port', '# serve: npm start'],
     /takes the port of PostgreSQL/,
   ],
   [
@@ -91,7 +95,7 @@ test.for<[string, Record<string, string>, string[], RegExp]>([
     'parameters',
     { '.env': 'DATABASE_URL=postgres://h/a?schema=shop&options=hunter2', 'migrations/1_a.sql': '' },
     ['# init: migrations', 'env: DATABASE_URL=leader?schema=shop'],
-    /load the migrations into public[^]*leaves out options of the parameters of DATABASE_URL/,
+    /load the migrations into public[^]*parameters of DATABASE_URL in .env.*: options\..*`DATABASE_URL: leader\?schema=shop&NAME=VALUE`/,
   ],
   [
     'a driver variable that says SQLite',
@@ -122,6 +126,24 @@ test.for<[string, Record<string, string>, string[], RegExp]>([
     { 'src/migrations/17-a.ts': '' },
     [],
     /leaves out the migrations in src\/migrations,/,
+  ],
+  [
+    'SQL files beside migrations in code',
+    { ...scripts({ 'db:migrate': 'knex' }), ...url, 'migrations/1_a.js': '', 'reports/schema/1_a.sql': '' },
+    ['# init: reports/schema', 'setup: npm run db:migrate'],
+    /may be those in migrations/,
+  ],
+  [
+    'a port variable of its own',
+    { ...server, '.env': 'DATABASE_URL=\nAPP_PORT=3001' },
+    ['serve: npm start'],
+    /`APP_PORT=\$PORT`/,
+  ],
+  [
+    'a numbered database of Redis',
+    { ...compose('postgres', '  cache: { image: redis }'), '.env': 'REDIS_URL=redis://h/2' },
+    ['with: redis'],
+    /REDIS_URL in .env chooses a numbered database/,
   ],
   ['a schema file', { 'db/schema.sql': '' }, ['# init: db/schema.sql'], /only its name/],
   [
@@ -164,6 +186,39 @@ test.for<[string, Record<string, string>, string[]]>([
     { ...postgres, artisan: '', '.env.example': 'DB_CONNECTION=sqlite' },
     ['env: DB_CONNECTION=pgsql', 'setup: php artisan migrate --force'],
   ],
+  [
+    'Rails with two databases',
+    {
+      ...postgres,
+      'bin/rails': '',
+      'config/database.yml': 'test:\n  primary:\n    port: 1\n  queue:\n    port: 1',
+    },
+    ['# test: bin/rails test'],
+  ],
+  [
+    'Rails with two databases in production',
+    {
+      ...postgres,
+      'bin/rails': '',
+      'config/database.yml': 'test:\n  pool: 1\nproduction:\n  primary:\n    pool: 1',
+    },
+    ['test: bin/rails test'],
+  ],
+  [
+    'Laravel with a cached configuration',
+    { ...postgres, artisan: '', 'bootstrap/cache/config.php': '' },
+    ['# setup: php artisan migrate --force'],
+  ],
+  [
+    'Spring with a URL for Flyway',
+    {
+      'pom.xml': 'org.springframework.boot',
+      mvnw: '',
+      'src/main/resources/application.yml':
+        'datasource: { url: jdbc:mysql://h/a }\nflyway: { url: jdbc:mysql://h/a }',
+    },
+    ['# test: ./mvnw test'],
+  ],
   ['Laravel without Compose', { artisan: '', '.env': 'DB_CONNECTION=mysql' }, ['engine: mysql']],
   [
     'two variants of Compose and DB_CLIENT',
@@ -177,7 +232,7 @@ test.for<[string, Record<string, string>, string[]]>([
   [
     'Spring',
     {
-      'pom.xml': 'org.springframework.boot',
+      'pom.xml': 'org.springframework.boot flyway-core',
       mvnw: '',
       'src/main/resources/application.properties': 'spring.datasource.url=jdbc:mysql://h/a?password=hunter2',
       'src/main/resources/db/migration/V1__a.sql': '',
@@ -187,7 +242,7 @@ test.for<[string, Record<string, string>, string[]]>([
       '# init: src/main/resources/db/migration',
       'env: SPRING_DATASOURCE_URL=jdbc,mysql://',
       'env: SPRING_DATASOURCE_PASSWORD=password',
-      '# serve: SERVER_PORT=$PORT ./mvnw spring-boot:run',
+      'serve: SERVER_PORT=$PORT ./mvnw spring-boot:run',
     ],
   ],
   [

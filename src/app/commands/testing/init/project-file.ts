@@ -8,18 +8,17 @@ import { usageError } from '../../../../cluster/control/errors/errors.ts';
 import { matchExtension } from '../../../../cluster/user-files/read.ts';
 import { replaceUserFile } from '../../../../cluster/user-files/replace.ts';
 import { advise } from '../../../../lib/advice.ts';
-import { shortenToCells } from '../../../../lib/cells.ts';
+import { countCells, shortenToCells } from '../../../../lib/cells.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
 import type { DocumentResult } from '../../command.ts';
 import { table } from '../../shared/table.ts';
 import { detectProject, type Detection } from '../../../project/init/detect-project.ts';
-import type { Finding, ProjectKey } from '../../../project/init/project.ts';
+import { joinSome, type Finding, type ProjectKey } from '../../../project/init/project.ts';
 import { formatFile, projectKeys, splitEntry } from './template.ts';
 
 const path = 'replab.yaml';
-const maxNamed = 8;
 
 export async function writeProjectFile(): Promise<DocumentResult> {
   const existing = [path, 'replab.yml']
@@ -32,7 +31,7 @@ export async function writeProjectFile(): Promise<DocumentResult> {
     );
 
   const detection = await detectProject();
-  const { usesDatabase, needsUpstream, downloads } = detection;
+  const { usesDatabase, downloads } = detection;
   const findings = projectKeys.flatMap((key) => detection.findings.filter((finding) => finding.key === key));
   replaceUserFile('init', path, formatFile(findings, usesDatabase));
 
@@ -46,8 +45,6 @@ export async function writeProjectFile(): Promise<DocumentResult> {
     ...describeRest(detection, known),
   ];
 
-  // replab may have no engine for the project's database. `run` and `sweep` need one, but a drill can use the user's server.
-  const toFillIn = missing.map((key) => (key === 'engine' && needsUpstream ? 'upstream' : key));
   const next = downloads.map((engine) => advise('engines', null, ['install', engine]));
   next.push(advise('drill', null));
   // Suggests `--serve none`: most test suites start the application themselves, and would find its port taken.
@@ -65,9 +62,23 @@ export async function writeProjectFile(): Promise<DocumentResult> {
       for (const sentence of sentences) lines.push(...fold(sentence, textWidth(columns)));
       return lines.join('\n');
     },
-    firstStep: `fill in ${joinWithAnd(toFillIn)} in ${path}`,
+    firstStep: `fill in ${joinWithAnd(listOpenKeys(detection, known))} in ${path}`,
     next,
   };
+}
+
+/** The keys that a drill still needs, in the order of the file. */
+function listOpenKeys(
+  { findings, needsUpstream }: Detection,
+  known: ReadonlySet<ProjectKey>,
+): readonly ProjectKey[] {
+  // replab may have no engine for the project's database. `run` and `sweep` need one, but a drill can use the user's server.
+  const open: ProjectKey[] = known.has('engine') ? [] : [needsUpstream ? 'upstream' : 'engine'];
+  const isGuessed = (key: ProjectKey): boolean =>
+    findings.some((one) => one.key === key && one.doubt !== undefined);
+  if (isGuessed('setup') && !known.has('init')) open.push('setup');
+  if (isGuessed('env') && !known.has('serve')) open.push('env');
+  return [...open, ...(['serve', 'probe'] as const).filter((key) => !known.has(key))];
 }
 
 /** Only the fields that `--json` prints. */
@@ -75,22 +86,23 @@ function toJson({ key, value, source, doubt, migrates }: Finding): Finding {
   return { key, value, source, ...(doubt !== undefined && { doubt }), ...(migrates && { migrates }) };
 }
 
-/** A long value is truncated to fit a terminal, because the file has all of it. */
+/** A long value or path is truncated to fit a terminal. The file has the whole value, and `--json` has both. */
 function listRows(detected: readonly Finding[], columns = Infinity): readonly (readonly string[])[] {
-  const sourceWidth = detected.reduce((max, { source }) => Math.max(max, source.length), 0);
   const keyAndGapsWidth = 'engine'.length + 4;
+  const longestSource = detected.reduce((max, { source }) => Math.max(max, source.length), 'FROM'.length);
+  const sourceWidth = Math.min(longestSource, Math.max(20, Math.floor(columns / 3)));
   const valueWidth = Math.max(20, columns - sourceWidth - keyAndGapsWidth);
-  return detected.map(({ key, value, source }) => [key, shortenToCells(value, valueWidth), source]);
+  // The ellipsis takes a cell too.
+  const fit = (text: string, width: number): string =>
+    countCells(text) <= width ? text : shortenToCells(text, width - 1);
+  return detected.map(({ key, value, source }) => [key, fit(value, valueWidth), fit(source, sourceWidth)]);
 }
 
 /** One sentence for each doubt. */
 function describeGuesses(guesses: readonly Finding[]): readonly string[] {
   const sentences: string[] = [];
-  for (const [doubt, group] of Map.groupBy(guesses, (guess) => guess.doubt)) {
-    const names = group.map(nameGuess);
-    const named = names.length > maxNamed ? [...names.slice(0, maxNamed), 'others'] : names;
-    sentences.push(`init has commented out ${joinWithAnd(named)}, because ${doubt}.`);
-  }
+  for (const [doubt, group] of Map.groupBy(guesses, (guess) => guess.doubt))
+    sentences.push(`init has commented out ${joinSome(group.map(nameGuess))}, because ${doubt}.`);
   return sentences;
 }
 

@@ -105,17 +105,19 @@ function formatSetting(
   if (findings.length === 0)
     return usesDatabase && fallback !== undefined ? fallback : commentOut(`${key}: ${sample}`);
 
-  // The entries of `env` are indented below one key, which is a comment too if all of them are guesses.
   const indent = key === 'env' ? '  ' : '';
   const formatLine = ({ value }: Finding): string =>
     indent + stringify(new Map([key === 'env' ? splitEntry(value) : [key, value]]), { lineWidth: 0 });
   const certain = findings.filter(({ doubt }) => doubt === undefined);
   let text = certain.map(formatLine).join('');
-  if (key === 'env') text = certain.length > 0 ? `env:\n${text}` : commentOut('env:');
+  if (key === 'env') text = `env:\n${text}`;
+  const replaces = key !== 'env' && certain.length > 0 ? ' It would replace the line above.' : '';
 
   for (const [doubt, guesses] of Map.groupBy(findings, (finding) => finding.doubt)) {
     if (doubt === undefined) continue;
-    const reason = fold(`Commented out, because ${escapeControls(doubt)}.`, commentWidth).join('\n');
+    const reason = fold(`Commented out, because ${escapeControls(doubt)}.${replaces}`, commentWidth).join(
+      '\n',
+    );
     text += commentOut(reason) + commentOut(guesses.map(formatLine).join(''));
   }
   return text;
