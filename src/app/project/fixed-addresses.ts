@@ -11,19 +11,24 @@ export interface FixedAddress extends ProjectVariable {
   readonly isMain: boolean;
 }
 
-/** An assignment after any other word is an argument, as in `grep DB_HOST=localhost`. `-v` is that of dotenv-cli. */
-const beforeAssignment = /^(?:|export|env|cross-env(?:-shell)?|-v|\w+=.*)$/;
-
 export function findFixedAddresses(
   steps: readonly Step[],
   stores: readonly EngineRow[],
 ): readonly FixedAddress[] {
-  const fixed = steps.flatMap(listAssignments).filter(({ value }) => !readServer(value).includes('$'));
+  return pickAddresses(steps.flatMap(listAssignments), stores);
+}
+
+/** Those of `variables` that have a fixed value for a store's URL, host or port. */
+export function pickAddresses<T extends ProjectVariable>(
+  variables: readonly T[],
+  stores: readonly EngineRow[],
+): readonly T[] {
+  const fixed = variables.filter(({ value }) => value !== '' && !readServer(value).includes('$'));
 
   // A port alone is enough, because the host of the cluster is that of the user's own database too.
   const entries = stores.flatMap((store) => mapVariables(fixed, store));
   const parts = entries.filter((entry) => isAddress(entry) || entry.part === 'port');
-  const names = new Set([...stores.map(({ variables }) => variables.url), ...parts.map(({ name }) => name)]);
+  const names = new Set([...stores.map((store) => store.variables.url), ...parts.map(({ name }) => name)]);
   return fixed.filter(({ name }) => names.has(name));
 }
 
@@ -40,7 +45,7 @@ function readServer(value: string): string {
 }
 
 function listAssignments(step: Step): readonly FixedAddress[] {
-  const { words, script, isMain } = step;
+  const { words, programAt, script, isMain } = step;
   const source =
     script === null
       ? 'the command'
@@ -49,8 +54,9 @@ function listAssignments(step: Step): readonly FixedAddress[] {
   const found: FixedAddress[] = [];
   for (const [at, word] of words.entries()) {
     const [, name, value] = /^([A-Za-z_]\w{0,200})=(.+)$/.exec(word) ?? [];
-    if (name !== undefined && beforeAssignment.test(words[at - 1] ?? ''))
-      found.push({ name, value: value!, source, isMain });
+    // After the program, an assignment may be a mere argument, as for grep. `-v` is that of dotenv-cli.
+    const isAssignment = at < programAt || words[0] === 'export' || words[at - 1] === '-v';
+    if (name !== undefined) found.push({ name, value: value!, source, isMain: isMain && isAssignment });
   }
   const ofMakefile = readMakefile(step, process.env)?.variables ?? [];
   return [...found, ...ofMakefile.map((variable) => ({ ...variable, isMain: false }))];

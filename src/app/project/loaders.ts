@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { readMakefile } from './makefile.ts';
 import { locate } from './project-paths.ts';
-import { listValues, readManifest, type Step } from './scripts.ts';
+import { listValues, readManifest, runsScripts, type Step } from './scripts.ts';
 
 /** A use of a loader that lets its files win over the environment. */
 export interface Loader {
@@ -32,7 +32,7 @@ interface Call {
   /** The words before it, such as `npx`, and after it. */
   readonly before: readonly string[];
   readonly args: readonly string[];
-  /** The environment, and what any step assigns. */
+  /** The environment, with what the command assigns for this step. */
   readonly variables: Readonly<Record<string, string | undefined>>;
 }
 
@@ -56,14 +56,10 @@ const loaders: readonly (readonly [RegExp, (call: Call) => Reading | null])[] = 
 ];
 
 export function findLoaders(steps: readonly Step[]): readonly Loader[] {
-  const assignments = steps.flatMap(({ words }) => words.filter((word) => /^\w+=/.test(word)));
-  const variables = {
-    ...process.env,
-    ...Object.fromEntries(assignments.map((word) => word.split('=', 2) as [string, string])),
-  };
-
+  const inherited = listAssigned(steps.filter((step) => step.words[0] === 'export' || runsScripts(step)));
   const found: Loader[] = [];
-  for (const step of steps)
+  for (const step of steps) {
+    const variables = { ...process.env, ...inherited, ...listAssigned([step]) };
     for (const [at, word] of step.words.entries()) {
       const [before, args] = [step.words.slice(0, at), step.words.slice(at + 1)];
       const read = loaders.find(([pattern]) => pattern.test(word.includes('=') ? word : basename(word)))?.[1];
@@ -71,7 +67,13 @@ export function findLoaders(steps: readonly Step[]): readonly Loader[] {
       const reading = isInstalling ? null : read?.({ step, word, before, args, variables });
       if (reading && reading.files?.join() !== '/dev/null') found.push(toLoader(reading, step));
     }
+  }
   return found;
+}
+
+function listAssigned(steps: readonly Step[]): Call['variables'] {
+  const assignments = steps.flatMap(({ words }) => words.filter((word) => /^\w+=/.test(word)));
+  return Object.fromEntries(assignments.map((word) => word.split('=', 2) as [string, string]));
 }
 
 function toLoader({ files: named, certainty = 'certain', ...texts }: Reading, step: Step): Loader {
@@ -79,7 +81,9 @@ function toLoader({ files: named, certainty = 'certain', ...texts }: Reading, st
   const files = isShown
     ? (named.length > 0 ? named : ['.env']).map((file) => locate(step.directory, file))
     : null;
-  const isUnsure = step.isConditional || (certainty === 'main-step' && !step.isMain);
+  // The script of another package may only build the front end.
+  const needsMain = certainty === 'main-step' || step.script?.isOfOtherPackage === true;
+  const isUnsure = files === null || step.isConditional || (needsMain && !step.isMain);
   return {
     ...texts,
     files,
@@ -153,14 +157,15 @@ function readProcfileRunner({ word, args }: Call): Reading | null {
 }
 
 function readPipenv({ args, variables }: Call): Reading | null {
-  if (!args.includes('run') || variables['PIPENV_DONT_LOAD_ENV']) return null;
+  if (!args.includes('run') || /^(?:1|true|yes|on)$/i.test(variables['PIPENV_DONT_LOAD_ENV'] ?? ''))
+    return null;
   return { title: '`pipenv run`', files: [], advice: 'put PIPENV_DONT_LOAD_ENV=1 before the command' };
 }
 
 /** Only `.env` files count, because any other file is a script that may keep the environment. */
-function readSource({ before, args }: Call): Reading | null {
+function readSource({ step, before, args }: Call): Reading | null {
   const file = args.find(isEnvFile);
-  if (before.length > 0 || file === undefined) return null;
+  if (before.length !== step.programAt || file === undefined) return null;
   const files = args[0] === '$(' ? null : [file];
   return { title: `\`source ${basename(file)}\``, files, advice: 'run the command without that' };
 }

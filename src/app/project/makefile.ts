@@ -24,11 +24,13 @@ export interface Makefile {
 const assignment = /^(?:[\w-]+: +)?(?:(?:export|override) +)*(\w{1,200}) *:{0,2}= *"?([^\s"]+)"?$/;
 
 /** Null if the step does not run make, if there is no Makefile, or if the environment wins over it. */
-export function readMakefile({ words, directory: start }: Step, env: NodeJS.ProcessEnv): Makefile | null {
-  const at = words.findIndex((word) => !word.includes('='));
-  if (!/^(?:.*\/)?g?make$/.test(words[at] ?? '')) return null;
+export function readMakefile(
+  { words, programAt, directory: start }: Step,
+  env: NodeJS.ProcessEnv,
+): Makefile | null {
+  if (!/^(?:.*\/)?g?make$/.test(words[programAt] ?? '')) return null;
   // make takes `-Capi` for `-C api`.
-  const args = words.slice(at + 1).flatMap((word) => /^(-[Cf])(.+)/.exec(word)?.slice(1) ?? word);
+  const args = words.slice(programAt + 1).flatMap((word) => /^(-[Cf])(.+)/.exec(word)?.slice(1) ?? word);
   const flags = [...args, (env['MAKEFLAGS'] ?? '').replace(/^-?/, '-')];
   if (flags.some((word) => /^-[a-z]*e|^--environment-overrides$/.test(word))) return null;
 

@@ -24,12 +24,18 @@ export interface Manifest {
 }
 
 export interface Step {
-  /** From the program on, or from the assignments before it. Words such as `then` and `sh -c` are dropped. */
+  /** Words that only lead to a command, such as `then` and `sh -c`, are dropped. */
   readonly words: readonly string[];
+  /** The index of its program. The words before that set variables, as `cross-env A=1` does. */
+  readonly programAt: number;
   /** Where it runs, after each `cd` before it. */
   readonly directory: string;
   /** The script that has it; null for the command itself. */
-  readonly script: { readonly name: string; readonly manifest: Manifest } | null;
+  readonly script: {
+    readonly name: string;
+    readonly manifest: Manifest;
+    readonly isOfOtherPackage: boolean;
+  } | null;
   /**
    * It is surely the user's program: the only step of the command, or of the script that such a step names. An `export` before it
    * counts as a part of it. Of several steps, any may only build or lint.
@@ -71,17 +77,26 @@ export function listSteps(command: string, directory: string): readonly Step[] {
       manifests.set(home, manifest);
 
       const names = listScriptNames(args, manifest);
-      const runsOneScript = calls.length === 1 && names.length === 1 && !selectsWorkspace;
+      // In `pnpm prisma migrate`, the word migrate is an argument, even if a script has that name.
+      const first = args.find((word) => !/^(?:-|run$|run-script$)/.test(word));
+      const runsOneScript =
+        calls.length === 1 && names.length === 1 && names[0] === first && !selectsWorkspace;
       for (const name of names.flatMap((one) => [`pre${one}`, one, `post${one}`])) {
         if (steps.length >= maxSteps) return steps;
         const line = seen.has(join(home, name)) ? '' : (manifest.scripts.get(name) ?? '');
         seen.add(join(home, name));
         const isMain = step.isMain && runsOneScript && name === names[0];
-        steps.push(...splitSteps(line, { directory: home, script: { name, manifest }, isMain }));
+        const script = { name, manifest, isOfOtherPackage: relative(directory, home) !== '' };
+        steps.push(...splitSteps(line, { directory: home, script, isMain }));
       }
     }
   }
   return steps;
+}
+
+/** Whether the step may start a script, which then inherits its variables. */
+export function runsScripts({ words }: Step): boolean {
+  return words.some((word) => runner.test(basename(word)));
 }
 
 /** The values in `-f A` and `--file=B`. */
@@ -100,13 +115,14 @@ function splitSteps(line: string, start: Pick<Step, 'directory' | 'script' | 'is
   // `2>&1` and the `&` between two parameters of a URL end no command.
   const commands = joined.split(/&&|&(?![\w-])|[;|\n]/, maxSteps);
 
-  const found: Pick<Step, 'words' | 'directory'>[] = [];
+  const found: Pick<Step, 'words' | 'programAt' | 'directory'>[] = [];
   let { directory } = start;
   for (const command of commands) {
     const words = splitWords(command);
-    const path = words.slice(1).join(' ');
-    if (words[0] === 'cd') directory = path === '-' ? start.directory : locate(directory, path);
-    else if (words.length > 0) found.push({ words, directory });
+    const programAt = words.findIndex((word) => !/^(?:\w+=.*|env|cross-env(?:-shell)?)$/.test(word));
+    const path = words.slice(programAt + 1).join(' ');
+    if (words[programAt] === 'cd') directory = path === '-' ? start.directory : locate(directory, path);
+    else if (words.length > 0) found.push({ words, programAt, directory });
     // A `cd` ends with its subshell.
     if (command.trimEnd().endsWith(')')) directory = start.directory;
   }
@@ -117,11 +133,13 @@ function splitSteps(line: string, start: Pick<Step, 'directory' | 'script' | 'is
   return found.map((step) => ({ ...step, script: start.script, isMain, isConditional }));
 }
 
-/** `if`, `exec` and `sh -c` only lead to the command after them. */
-const leadingWord = /^(?:if|then|else|do|exec|time|[!{]|(?:\S*\/)?(?:ba|z)?sh|-[a-z]*c)$/;
+const leadingWord = /^(?:if|then|else|do|exec|time|[!{])$/;
+/** `sh -c` or `bash -euo pipefail -c`. */
+const shellCall = /(?<!\S)(?:[\w/]{0,30}\/)?(?:ba|z)?sh(?: +(?:-\w+|pipefail)){0,4} +-[a-z]*c /;
 
 function splitWords(command: string): readonly string[] {
-  const words: readonly string[] = command.replaceAll(/["']/g, '').match(/\$\(|[^\s()<>]+/g) ?? [];
+  const unquoted = command.replaceAll(/["']/g, '').replace(shellCall, '');
+  const words: readonly string[] = unquoted.match(/\$\(|[^\s()<>]+/g) ?? [];
   const first = words.findIndex((word) => !leadingWord.test(word));
   return first < 0 ? [] : words.slice(first, first + maxWords);
 }
@@ -147,13 +165,14 @@ function listRunnerCalls({ words, directory }: Step): readonly RunnerCall[] {
     if (!runner.test(basename(word)) || ['exec', 'dlx', word === 'bun' && 'test'].includes(rest[0] ?? ''))
       continue;
     const end = rest.findIndex((one) => one === '--' || runner.test(one));
-    const args = word.startsWith('npm:')
-      ? [word.slice('npm:'.length)]
+    const args = word.includes(':')
+      ? [word.slice(word.indexOf(':') + 1)]
       : rest.slice(0, end < 0 ? undefined : end);
 
     // npm takes the nearest package.json.
     const start = locate(directory, listValues(args, '--prefix', '--cwd', '--dir', '-C')[0] ?? '.');
-    const home = listDirectoriesUpToRoot(start).find((one) => existsSync(join(one, 'package.json')));
+    const candidates = [start, ...listDirectoriesUpToRoot(start), '.'];
+    const home = candidates.find((one) => existsSync(join(one, 'package.json')));
     const selectsWorkspace = args.some((one) => /^(?:-[wrF]$|--filter|(?:--)?workspace)/.test(one));
     calls.push({ args, directory: relative('.', home ?? start) || '.', selectsWorkspace });
   }

@@ -25,7 +25,7 @@ import {
 } from './database-variables.ts';
 import { choosesEngine, listDriverChoices } from './driver-variables.ts';
 import { listEnvFiles, readEnvFile, type ProjectVariable } from './env-files.ts';
-import { findFixedAddresses, namesOtherServer } from './fixed-addresses.ts';
+import { findFixedAddresses, namesOtherServer, pickAddresses } from './fixed-addresses.ts';
 import { findLoaders } from './loaders.ts';
 import { listSteps, type Step } from './scripts.ts';
 
@@ -179,7 +179,10 @@ function findOverridingLoaders(
     // `findHazards` reports a `.env` that cannot be read.
     const loaded = files?.flatMap((path) => readEnvFile(path, () => {})) ?? inFiles;
     const direct = listExposed(launch, loaded);
-    const exposed = direct.length > 0 || areFilesKnown ? direct : listExposed(launch, inFiles);
+    // Without an address, the file may still set a port or an SQLite file, and the loader may take another file.
+    const partial = pickAddresses(loaded, launch.stores).filter(({ name }) => isReplaced(launch, name));
+    const ofOtherFiles = areFilesKnown ? [] : listExposed(launch, inFiles);
+    const exposed = [direct, partial, ofOtherFiles].find(({ length }) => length > 0) ?? [];
     if (exposed.length === 0) continue;
 
     const isProven = certainty === 'certain' || (certainty === 'main-step' && leadsElsewhere(launch, loaded));
@@ -216,9 +219,8 @@ function findOwnAddresses(launch: Launch, steps: readonly Step[]): readonly Haza
 /** Whether one of these values replaces a part of the cluster's address with that of another server. */
 function leadsElsewhere(launch: Launch, variables: readonly ProjectVariable[]): boolean {
   if (launch.hasFixedPort) return false;
-  const replaced = new Set([...listDefaultNames(launch.stores), ...launch.env.map(({ name }) => name)]);
   const elsewhere = variables.filter(
-    ({ name, value }) => replaced.has(name) && !isKept(launch, name) && namesOtherServer(value),
+    ({ name, value }) => isReplaced(launch, name) && namesOtherServer(value),
   );
   return mapStoreVariables(elsewhere, launch.stores).some(
     (entry) => isAddress(entry) || entry.part === 'port',
@@ -248,6 +250,12 @@ function listExposed(launch: Launch, variables: readonly ProjectVariable[]): rea
   const overriding = variables.filter(({ name, value }) => !value.startsWith(`\${${name}:-`));
   const entries = mapStoreVariables(overriding, launch.stores);
   return entries.filter(({ name, hasAddress }) => hasAddress && !isKept(launch, name));
+}
+
+/** Whether the program surely reads the variable, and should get the cluster in it. PGPORT may be unused beside a URL. */
+function isReplaced(launch: Launch, name: string): boolean {
+  const isUrl = launch.stores.some(({ variables }) => variables.url === name);
+  return (isUrl || launch.env.some((mapping) => mapping.name === name)) && !isKept(launch, name);
 }
 
 function isKept({ env }: Launch, name: string): boolean {

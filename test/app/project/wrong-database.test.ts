@@ -44,7 +44,7 @@ test.for([
   ['env-cmd a && env-cmd --no-override b', 'refused'],
   ['env-cmd --no-override jest', 'safe'],
   ['env-cmd -f .env.other jest', 'safe'],
-  ['env-cmd -f .env.$STAGE jest', 'refused'],
+  ['env-cmd -f .env.$STAGE jest', 'warned'],
   ['dotenv -o -- jest', 'refused'],
   ['dotenvx run --overload -- jest', 'refused'],
   ['dotenvx run -- jest', 'safe'],
@@ -69,20 +69,31 @@ test.for([
   ['yarn loop "**/*.spec.ts"', 'safe'],
   ['npm install env-cmd && jest', 'safe'],
   ['/usr/bin/npm run db:up', 'refused'],
+  ['concurrently pnpm:db:up', 'refused'],
+  ['cross-env A=1 bash -euo pipefail -c "source .env && jest"', 'refused'],
+  ['PIPENV_DONT_LOAD_ENV=1 pipenv run migrate && pipenv run pytest', 'refused'],
+  ['env-cmd -f .env.sqlite jest', 'warned'],
   ['node --run db:up', 'refused'],
   ['concurrently "npm run loop -- -w" "npm run db:up"', 'refused'],
   ['bash -c cd api && . ../.env && pytest', 'refused'],
   ['cd api && true && cd - && env-cmd jest', 'refused'],
   ['dotenvx run --log-level error --overload -- jest', 'refused'],
   ['if source .env>/dev/null; then pytest; fi', 'refused'],
-  ['. "$(pwd)/.env"; pytest', 'refused'],
+  ['. "$(pwd)/.env"; pytest', 'warned'],
   ['[ -n "$DATABASE_URL" ] || . ./.env; pytest', 'warned'],
   ['export $(grep API_KEY .env); pytest', 'warned'],
   ['DOTENV_OVERRIDE=true vite build && jest', 'warned'],
   // The file is missing, so the loader may get another.
   ['cp .env .env.ci && env-cmd -f .env.ci jest', 'warned'],
 ])('`%s` is %s', ([command, verdict]) => {
-  expect(judge(command!, { ...loaderScripts, 'api/a': '', '.env.other': 'A=1' })).toBe(verdict);
+  expect(
+    judge(command!, {
+      ...loaderScripts,
+      'api/a': '',
+      '.env.sqlite': 'DATABASE_URL=file:a.db',
+      '.env.other': 'A=1',
+    }),
+  ).toBe(verdict);
 });
 
 test.for([
@@ -92,9 +103,13 @@ test.for([
   expect(judge('npm test', withScripts({ test: 'dotenv run -- jest' }, { dependencies }))).toBe(verdict);
 });
 
-test.for(['cd api && npm test', 'npm test --prefix api'])('`%s` runs the script of api', (command) => {
+test.for([
+  ['cd api && npm test', 'refused'],
+  ['npm test --prefix api', 'refused'],
+  ['npm test --prefix api && jest', 'warned'],
+])('`%s` runs the script of api, and is %s', ([command, verdict]) => {
   const files = { '.env': '', 'api/package.json': '{"scripts": {"test": "env-cmd jest"}}' };
-  expect(judge(command, { ...files, 'api/.env': `DATABASE_URL=${url}` })).toBe('refused');
+  expect(judge(command!, { ...files, 'api/.env': `DATABASE_URL=${url}` })).toBe(verdict);
 });
 
 test.for([
@@ -110,14 +125,23 @@ test.for([
   [`DATABASE_URL=\${DATABASE_URL:-${url}} jest`, 'safe'],
   ['DATABASE_URL=postgres://$PGUSER@$PGHOST:$PGPORT/test jest', 'safe'],
   ['DATABASE_URL=postgres://$USER@localhost:5432/test jest', 'refused'],
-  ['PGPORT=5433 jest', 'refused'],
+  ['PGPORT=5433 jest', 'warned'],
   ['DATABASE_URL=file:test.db jest', 'warned'],
   [`prisma migrate deploy && DATABASE_URL=${url} prisma generate`, 'warned'],
   [`[ -n "$DATABASE_URL" ] || export DATABASE_URL=${url}; jest`, 'warned'],
   [`jest # was DATABASE_URL=${url}`, 'safe'],
-  [`grep DATABASE_URL=${url} .`, 'safe'],
+  [`concurrently "DATABASE_URL=${url} node ."`, 'warned'],
 ])('the script `%s` is %s', ([script, verdict]) => {
   expect(judge('npm test', withScripts({ test: script }))).toBe(verdict);
+});
+
+test('a fixed port is refused if `env` maps its variable', () => {
+  expect(judge('DB_PORT=5433 jest', {}, { env: [parseNamedUrl('DB_PORT=port')] })).toBe('refused');
+});
+
+test('an argument that has the name of a script is not refused', () => {
+  const files = withScripts({ migrate: `DATABASE_URL=${url} prisma migrate dev` });
+  expect(judge('pnpm prisma migrate deploy', files)).toBe('warned');
 });
 
 test('a fixed address may be that of --port, and `keep` allows it', () => {
@@ -137,6 +161,7 @@ test.for([
   ['make test', 'ifneq (,$(wildcard a.env))\ninclude a.env\nelse\ninclude .env\nendif', 'warned'],
   ['make test', 'FILE ?= .env\ninclude $(FILE)', 'warned'],
   ['make test', `test: export DATABASE_URL = ${url} # mine`, 'warned'],
+  ['env CI=1 make test', 'include .env', 'refused'],
   ['pytest && make lint', 'include .env', 'warned'],
   ['go test ./cmd/make', 'include .env', 'safe'],
   ['MAKEFLAGS=e make test', 'include .env', 'safe'],
