@@ -131,11 +131,7 @@ const prisma = {
 
 test.for<[Record<string, string>, object, RegExp]>([
   [{ 'package.json': '{"scripts": {"test": "echo no test specified"}}' }, {}, /^$/],
-  [
-    { Procfile: 'web: ./server\ntest: KEY=1 pytest', server: '' },
-    { serve: './server' },
-    /for test in Procfile/,
-  ],
+  [{ Procfile: 'web: node .\ntest: KEY=1 pytest' }, { serve: 'node .' }, /for test in Procfile/],
   [
     {
       Procfile: 'web: npm start',
@@ -293,7 +289,7 @@ test.for<[Record<string, string>, object]>([
     },
   ],
   [
-    { 'alembic.ini': '', 'alembic/env.py': 'environ["DATABASE_URL"]' },
+    { 'alembic.ini': '', 'alembic/env.py': 'environ["DATABASE_URL"]', 'conftest.py': '' },
     { setup: 'alembic upgrade head', test: 'pytest' },
   ],
   [

@@ -5,8 +5,9 @@
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
 import type { EngineRow } from '../../engines/engine-row.ts';
 import { engines } from '../../engines/engines.ts';
+import { mapVariables } from './database-variables.ts';
 import type { ProjectVariable } from './env-files.ts';
-import { isPlainlyNamedAfter, sqlDatabaseWords } from './variable-names.ts';
+import { isPlainlyNamedAfter, splitName, sqlDatabaseWords } from './variable-names.ts';
 
 export interface DriverChoice extends ProjectVariable {
   /** The word of the value that names a database, such as `sqlite3`. */
@@ -23,11 +24,19 @@ const driverValue = /^(?:pdo_|better-|django[a-z._]{1,30}\.)?([a-z\d]+)(?:\+\w{1
 export function listDriverChoices(
   variables: readonly ProjectVariable[],
 ): ReadonlyMap<string, readonly DriverChoice[]> {
+  // SHOP_DB_TYPE belongs to the database if SHOP_DB_HOST does.
+  const sqlEngines = engines.filter(hasSql);
+  const entries = sqlEngines.flatMap((engine) => mapVariables(variables, engine));
+  const prefixes = new Set(
+    entries.filter(({ guess }) => guess !== 'by-name').map(({ name }) => splitName(name).prefix),
+  );
+
   const choices: DriverChoice[] = [];
   for (const variable of variables) {
     const name = variable.name.toLowerCase();
     const prefix = name.replace(driverSuffix, '');
-    if (name !== 'db' && (prefix === name || !isPlainlyNamedAfter(prefix, engines.find(hasSql)!))) continue;
+    const isOfDatabase = prefixes.has(prefix) || isPlainlyNamedAfter(prefix, sqlEngines[0]!);
+    if (name !== 'db' && (prefix === name || !isOfDatabase)) continue;
     const word = driverValue.exec(variable.value.toLowerCase())?.[1] ?? '';
     if (sqlDatabaseWords.includes(word)) choices.push({ ...variable, word });
   }

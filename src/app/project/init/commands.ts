@@ -1,5 +1,5 @@
 /** Finds `setup`, `serve` and `test`: in a Procfile, else by the framework, else in package.json. */
-import { existsSync } from 'node:fs';
+import { isProgram } from '../../../cluster/os/is-program.ts';
 import type { EngineRow } from '../../../engines/engine-row.ts';
 import type { ProjectVariable } from '../env-files.ts';
 import { findFixedAddresses } from '../fixed-addresses.ts';
@@ -32,6 +32,7 @@ export const commandKeys: readonly CommandKey[] = ['setup', 'serve', 'test'];
 const backEndMarker =
   /^(?:composer\.json|pyproject\.toml|requirements\.txt|Gemfile|go\.mod|Cargo\.toml|pom\.xml|build\.gradle(?:\.kts)?)$/;
 const databaseClient = /^(?:pg|postgres|mysql2?|mariadb|(?:io)?redis|prisma|@prisma\/client|drizzle-orm)$/;
+const pytestFile = /(?:^|\/)(?:conftest|test_\w+|\w+_test)\.py$/;
 /** `db:reset`, `dropdb` and `migrate:refresh`, but not `refresh-views.js` or `--preset`. */
 const dropsTables = /(?<![a-z])(?:reset|drop|fresh)|:refresh/;
 /** `--no-migrate`, `SKIP_MIGRATIONS=1` and `--migrate=false` turn migrations off. */
@@ -71,7 +72,10 @@ export function detectCommands(
       );
       continue;
     }
-    const command = addDoubt({ ...first!, ...(migrates && { migrates }) }, findStepDoubt(key, steps));
+    const command = addDoubt(
+      { ...first!, ...(migrates && { migrates }) },
+      findStepDoubt(project, key, steps),
+    );
     commands.push(addDoubt(command, describeOverride(steps, stores) ?? doubts[key]));
   }
   return { commands, serverMigrates };
@@ -98,14 +102,16 @@ export function warnOfServerPort(
 }
 
 /** A reason against the command that has nothing to do with the address of the database. */
-function findStepDoubt(key: CommandKey, steps: readonly Step[]): string | undefined {
+function findStepDoubt(project: Project, key: CommandKey, steps: readonly Step[]): string | undefined {
   if (key === 'setup' && steps.some(({ words }) => words.some((word) => dropsTables.test(word))))
     return 'it seems to drop tables';
   // A Procfile names the result of a build, and a project may lack the wrapper of its build tool.
   const [first] = steps;
   const program = first?.words.find((word) => !word.includes('=')) ?? '';
-  if (program.includes('/') && !existsSync(locate(first!.directory, program)))
-    return `${program} does not exist yet`;
+  if (program.includes('/') && !isProgram(locate(first!.directory, program)))
+    return `${program} does not exist yet, or is not executable`;
+  if (program === 'pytest' && project.find(pytestFile).length === 0)
+    return 'the project has no file that pytest would collect';
   return undefined;
 }
 

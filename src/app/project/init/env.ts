@@ -55,7 +55,7 @@ export function detectEnv(
       entries.map((entry) => judgeEntry({ ...entry, isSecond: index > 0 }, store, variables, source)),
     );
   });
-  const doubts = stores.map((store, index) => findAddressDoubt(byStore[index]!, store, source));
+  const doubts = stores.map((store, index) => findAddressDoubt(byStore[index]!, store, variables, source));
 
   const defaults = listDefaultNames(stores);
   const written = byStore.flatMap((entries) => dropDefaults(entries, defaults));
@@ -147,12 +147,16 @@ function doubtHostsWithoutPort(entries: readonly JudgedEntry[]): readonly Judged
 function findAddressDoubt(
   entries: readonly JudgedEntry[],
   store: EngineRow,
+  { inEnvFiles }: ProjectVariables,
   source: SourceCode,
 ): string | undefined {
   const foreign = entries.find(({ format }) => format === 'foreign');
   if (foreign !== undefined) return `your program would keep its own ${foreign.name}`;
 
   if (entries.some((entry) => isAddress(entry) && entry.doubt === undefined)) return undefined;
+
+  // replab also replaces a DATABASE_URL that names SQLite.
+  if (inEnvFiles.some(({ name }) => name === store.variables.url)) return undefined;
 
   const defaults = listDefaultNames([store]).filter(
     (name) => name === store.variables.url || name.endsWith('PORT'),

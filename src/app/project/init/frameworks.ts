@@ -105,10 +105,15 @@ const frameworks: readonly Framework[] = [
     ...symfony,
   },
   {
-    marker: 'bin/console',
-    sign: /Symfony/,
+    marker: 'public/index.php',
+    sign: /App\\Kernel/,
     // Without the E, PHP's own server hides the environment from Symfony, which then takes the values of .env.
     serve: 'php -d variables_order=EGPCS -S 127.0.0.1:$PORT -t public',
+    ...symfony,
+  },
+  {
+    marker: 'bin/console',
+    sign: /Symfony/,
     test: 'php vendor/bin/phpunit',
     doubts: { test: 'the tests of Symfony usually add _test to the name of the database' },
     ...symfony,

@@ -61,10 +61,10 @@ function findSchemaDoubt(entries: readonly EnvEntry[]): string | undefined {
   return entry && `${entry.name} chooses a schema, but replab would load the migrations into public`;
 }
 
+/** The one file that is named like a schema, or else the project's only SQL file. */
 function guessSchemaFile(project: Project): readonly Finding[] {
-  const [path, other] = project.find(/(?:^|\/)(?:schema|structure|init)\.sql$/);
+  const named = project.find(/(?:^|\/)(?:schema|structure|init)\.sql$/);
+  const [path, other] = named.length > 0 ? named : project.find(/\.sql$/);
   if (path === undefined || other !== undefined) return [];
-  return [
-    { key: 'init', value: path, source: path, doubt: 'only its name suggests that it is the whole schema' },
-  ];
+  return [{ key: 'init', value: path, source: path, doubt: 'that file may not be the whole schema' }];
 }

@@ -57,9 +57,9 @@ export class SourceCode {
   }
 }
 
-/** The names in `env("DB_HOST")` and `process.env.DB_HOST`, but not in `DB_HOST = "localhost"`. */
+/** The names in `env("DB_HOST")` and `process.env.DB_HOST`, but not in `DB_HOST = "localhost"`, or in Flask's `app.config["KEY"]`. */
 export function listReadNames(code: string): readonly string[] {
-  const matches = code.matchAll(/(?:["']|\benv\.)([A-Z][A-Z\d_]{1,200})\b/g);
+  const matches = code.matchAll(/(?:(?<!app\.config(?:\.get\(|\[))["']|\benv\.)([A-Z][A-Z\d_]{1,200})\b/g);
   return Array.from(matches, ([, name]) => name!);
 }
 

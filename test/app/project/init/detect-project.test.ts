@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { detectProject } from '../../../../src/app/project/init/detect-project.ts';
@@ -11,6 +11,7 @@ async function detect(
   env: Record<string, string> = { REPLAB_ENGINE_PATH: tempDir() },
 ) {
   enterProject(files);
+  for (const program of ['mvnw', 'bin/rails']) if (program in files) chmodSync(program, 0o755);
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   atEnd(() => void vi.unstubAllEnvs());
   const { findings, warnings, downloads } = await detectProject();
@@ -145,7 +146,28 @@ test.for<[string, Record<string, string>, string[], RegExp]>([
     ['with: redis'],
     /REDIS_URL in .env chooses a numbered database/,
   ],
-  ['a schema file', { 'db/schema.sql': '' }, ['# init: db/schema.sql'], /only its name/],
+  [
+    'a driver variable with the prefix of the connection',
+    { '.env': 'HD_DB_HOST=h\nHD_DB_PORT=5432\nHD_DB_TYPE=sqlite' },
+    ['env: HD_DB_HOST=host', 'env: HD_DB_PORT=port', '# env: HD_DB_TYPE=postgres'],
+    /your program's word/,
+  ],
+  [
+    'SQLite in DATABASE_URL',
+    { ...server, '.env': 'DATABASE_URL=sqlite:///a.db' },
+    ['serve: npm start'],
+    /^\s*$/,
+  ],
+  [
+    'a configuration key of Flask, and no tests for pytest',
+    {
+      'alembic.ini': '',
+      'env.py': 'environ["DATABASE_URL"]; current_app.config.get("SQLALCHEMY_DATABASE_URI")',
+    },
+    ['setup: alembic upgrade head', 'env: DATABASE_URL=postgresql://', '# test: pytest'],
+    /no file that pytest would collect/,
+  ],
+  ['a schema file', { 'db/schema.sql': '' }, ['# init: db/schema.sql'], /may not be the whole schema/],
   [
     'a script that refreshes views',
     { ...scripts({ migrate: 'knex migrate:latest && node refresh-views.js' }), ...url },
@@ -153,8 +175,8 @@ test.for<[string, Record<string, string>, string[], RegExp]>([
     /^\s*$/,
   ],
   [
-    'a program that is not built',
-    { Procfile: 'web: bin/shop', ...url },
+    'a program that is not executable',
+    { Procfile: 'web: bin/shop', 'bin/shop': '', ...url },
     ['# serve: bin/shop'],
     /bin\/shop does not exist yet/,
   ],
@@ -248,6 +270,7 @@ test.for<[string, Record<string, string>, string[]]>([
   [
     'Symfony',
     {
+      'public/index.php': 'use App\\Kernel;',
       'bin/console': 'use Symfony\\Bundle',
       'config/packages/doctrine.yaml': "url: '%env(resolve:DATABASE_URL)%'",
       'config/packages/doctrine_migrations.yaml': '',
