@@ -32,6 +32,9 @@ export const commandKeys: readonly CommandKey[] = ['setup', 'serve', 'test'];
 const backEndMarker =
   /^(?:composer\.json|pyproject\.toml|requirements\.txt|Gemfile|go\.mod|Cargo\.toml|pom\.xml|build\.gradle(?:\.kts)?)$/;
 const databaseClient = /^(?:pg|postgres|mysql2?|mariadb|(?:io)?redis|prisma|@prisma\/client|drizzle-orm)$/;
+/** Any other word in a Procfile may exist only on its platform, or hide the real command, as `make run` does. */
+const knownProgram =
+  /^(?:npm|npx|yarn|pnpm|bun|node|bundle|ruby|rails|puma|python3?|flask|alembic|gunicorn|uvicorn|daphne|hypercorn|pytest|java|php|mix)$/;
 const pytestFile = /(?:^|\/)(?:conftest|test_\w+|\w+_test)\.py$/;
 /** `db:reset`, `dropdb` and `migrate:refresh`, but not `refresh-views.js` or `--preset`. */
 const dropsTables = /(?<![a-z])(?:reset|drop|fresh)|:refresh/;
@@ -110,6 +113,7 @@ function findStepDoubt(project: Project, key: CommandKey, steps: readonly Step[]
   const program = first?.words.find((word) => !word.includes('=')) ?? '';
   if (program.includes('/') && !isProgram(locate(first!.directory, program)))
     return `${program} does not exist yet, or is not executable`;
+  if (!program.includes('/') && !knownProgram.test(program)) return `init cannot tell what ${program} runs`;
   if (program === 'pytest' && project.find(pytestFile).length === 0)
     return 'the project has no file that pytest would collect';
   return undefined;

@@ -37,7 +37,9 @@ export function detectDrivers(
     const { value, source } = choices[0]!;
     const doubt = `init does not know your program's word for ${engine?.title ?? 'the engine'}`;
     findings.push({ key: 'env', value: `${name}=${engine?.name ?? 'postgres'}`, source, doubt });
-    const affected = /test/i.test(name) ? (['test'] as const) : commandKeys;
+    const affected = choices.every((one) => /test/i.test(one.name + one.source))
+      ? (['test'] as const)
+      : commandKeys;
     for (const key of affected) doubts[key] ??= `${name} in ${source} chooses the driver ${value}`;
   }
   return { findings, doubts };

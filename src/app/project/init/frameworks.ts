@@ -68,6 +68,7 @@ const frameworks: readonly Framework[] = [
   {
     marker: 'manage.py',
     sign: /django/i,
+    findDoubt: findDjangoDoubt,
     setup: 'python3 manage.py migrate',
     serve: 'python3 manage.py runserver --noreload 127.0.0.1:$PORT',
     test: 'python3 manage.py test',
@@ -203,6 +204,26 @@ function findRailsDoubt({ configs }: FoundFramework): string | undefined {
       return `${path} has several databases or a url, which DATABASE_URL does not replace`;
   }
   return undefined;
+}
+
+/** With `settings/dev.py` as the default of manage.py, the variables that only `settings/docker.py` reads do nothing. */
+function findDjangoDoubt({ configs, markerText }: FoundFramework): string | undefined {
+  const name = /DJANGO_SETTINGS_MODULE["'], *["'][\w.]*settings\.(\w+)/.exec(markerText)?.[1];
+  const modules = new Map([...configs].map(([path, text]) => [/settings\/(\w+)\.py$/.exec(path)?.[1], text]));
+  if (name === undefined || !modules.has(name)) return undefined;
+
+  // The loop also visits the modules that it adds.
+  const used = new Set([name]);
+  for (const module of used)
+    for (const [, imported] of (modules.get(module) ?? '').matchAll(/^from [\w.]*\.(\w+) import/gm))
+      used.add(imported!);
+  const text = [...used].map((module) => modules.get(module) ?? '').join('\n');
+  const readsDatabase =
+    readsUrlWithoutQuotes.test(text) ||
+    listReadNames(text).some((one) => /(?:DB|DATABASE|SQL|POSTGRES|PG)\w*(?:HOST|URL)/.test(one));
+  return readsDatabase
+    ? undefined
+    : `the default settings, ${name}.py, read no variable for the database: set DJANGO_SETTINGS_MODULE under env`;
 }
 
 function findLaravelDoubt({ marker }: FoundFramework): string | undefined {

@@ -183,8 +183,9 @@ function findDeclaredStore(project: Project, { all, inEnvFiles }: ProjectVariabl
     word: /[?&]serverVersion=[\d.-]*mariadb/i.test(value) ? 'mariadb' : readScheme(value),
     source,
   }));
-  // The first value of a variable is the user's own.
-  const drivers = Array.from(listDriverChoices(inEnvFiles).values(), ([first]) => first!);
+  // The first value of a variable is the user's own, but tests often run on SQLite.
+  const ofServer = inEnvFiles.filter(({ source }) => !/test/i.test(source));
+  const drivers = Array.from(listDriverChoices(ofServer).values(), ([first]) => first!);
   return pickNamedEngine(schemes) ?? pickNamedEngine(drivers);
 }
 

@@ -32,6 +32,12 @@ const scripts = (all: object) => ({
   'package.json': JSON.stringify({ scripts: all, dependencies: { pg: '8' } }),
 });
 const server = scripts({ start: 'node .' });
+const django = (imported: string) => ({
+  ...postgres,
+  'manage.py': 'setdefault("DJANGO_SETTINGS_MODULE", "shop.settings.dev")',
+  'shop/settings/dev.py': `from .${imported} import *`,
+  'shop/settings/base.py': 'environ["DATABASE_URL"]',
+});
 const url = { '.env': 'DATABASE_URL=postgres://me:hunter2@localhost/shop' };
 
 test.for<[string, Record<string, string>, string[], RegExp]>([
@@ -167,6 +173,12 @@ test.for<[string, Record<string, string>, string[], RegExp]>([
     ['setup: alembic upgrade head', 'env: DATABASE_URL=postgresql://', '# test: pytest'],
     /no file that pytest would collect/,
   ],
+  [
+    'a Procfile that calls make',
+    { Procfile: 'web: make run', ...url },
+    ['# serve: make run'],
+    /cannot tell what make runs/,
+  ],
   ['a schema file', { 'db/schema.sql': '' }, ['# init: db/schema.sql'], /may not be the whole schema/],
   [
     'a script that refreshes views',
@@ -240,6 +252,13 @@ test.for<[string, Record<string, string>, string[]]>([
         'datasource: { url: jdbc:mysql://h/a }\nflyway: { url: jdbc:mysql://h/a }',
     },
     ['# test: ./mvnw test'],
+  ],
+  ['Django, whose default settings import the variables', django('base'), ['test: python3 manage.py test']],
+  ['Django, of which only other settings read them', django('secrets'), ['# test: python3 manage.py test']],
+  [
+    'a driver for the tests only',
+    { '.env.test': 'DB_TYPE=sqlite', '.env.example': 'DB_TYPE=mysql' },
+    ['engine: mysql'],
   ],
   ['Laravel without Compose', { artisan: '', '.env': 'DB_CONNECTION=mysql' }, ['engine: mysql']],
   [
