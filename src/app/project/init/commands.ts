@@ -14,8 +14,6 @@ export interface Command extends Finding {
   readonly key: CommandKey;
   /** A `setup` that counts only if the project has no migrations that `init:` can load. */
   readonly isFallback?: boolean | undefined;
-  /** The value may contain a password or an address, so it must be neither written nor printed. */
-  readonly isSensitive?: boolean;
 }
 
 /** For each command, why it may reach the user's own database, whatever its text is. */

@@ -26,6 +26,8 @@ export interface Finding {
   readonly source: string;
   /** Absent if the value is certain. Otherwise it is a guess, which becomes a comment, and this clause completes "because …". */
   readonly doubt?: string | undefined;
+  /** The value may contain a password or an address, so it must be neither written nor printed. */
+  readonly isSensitive?: boolean;
   /** The command runs migrations, itself or through the scripts of package.json. */
   readonly migrates?: true;
 }
