@@ -57,14 +57,16 @@ test('runs go side by side, and a signal ends the program, its children and the 
 
 test('the program reads the terminal, and gets Ctrl-C once', async () => {
   const file = join(tempDir(), 'count.cjs');
-  // replab passes signals on in their order, so a second SIGINT would arrive before SIGUSR2.
+  // replab starts its witness of signals just after the program. The forwarded SIGTERM shows that it has.
+  // A second SIGINT would arrive before the forwarded SIGUSR2.
   writeFileSync(
     file,
     `let n = 0;
     process.on('SIGINT', () => { n += 1; console.log('interrupted'); });
     process.stdin.on('data', () => process.kill(process.ppid, 'SIGUSR2'));
     process.on('SIGUSR2', () => process.exit(20 + n));
-    console.log('terminal', process.stdin.isTTY, process.stdout.isTTY);`,
+    process.on('SIGTERM', () => console.log('terminal', process.stdin.isTTY, process.stdout.isTTY));
+    process.kill(process.ppid, 'SIGTERM');`,
   );
   const terminal = openTerminal(`set -m\nreplab run --nodes 1 -- node ${file}\necho "code $?"`, {
     env: shell().env,

@@ -1,49 +1,68 @@
+/**
+ * Forwards the signals of replab to the user's program, each once. `kill -INT <pid of replab>` reaches only replab, so it is
+ * forwarded. Ctrl-C reaches the whole process group, so the program has it already, and a second SIGINT would interrupt its
+ * clean-up.
+ *
+ * Node.js does not say who sent a signal. A *witness* tells the two cases apart: an idle shell in the same process group,
+ * which dies of any signal that the group gets.
+ */
 import { spawn } from 'node:child_process';
 import type { ProgramHost } from '../host.ts';
 
-/** A process in replab's group that any signal ends. */
 interface Witness {
-  isAlive(): Promise<boolean>;
+  /** The signal that has ended it; null if it still answers. */
+  findFatalSignal(): Promise<NodeJS.Signals | null>;
   end(): void;
 }
 
-/**
- * Passes the signals of this process on, until the caller ends that. A terminal signals the whole process group, so the
- * program has such a signal already, and a second one would interrupt its clean-up. Node.js does not say who sent a
- * signal, so a witness in the group tells the two cases apart.
- */
-export function passSignals(host: ProgramHost, pass: (signal: NodeJS.Signals) => void): () => void {
-  let witness: Witness | null = startWitness();
-  let passing = Promise.resolve();
+/** Returns the function that ends the forwarding. */
+export function passSignals(
+  host: Pick<ProgramHost, 'takeSignals'>,
+  pass: (signal: NodeJS.Signals) => void,
+): () => void {
+  let witness = startWitness();
+  let hasEnded = false;
+  // Node.js can report two close signals in either order, so a dead witness accounts only for the signal that it died of.
+  const sentToGroup = new Set<NodeJS.Signals>();
+
   const passIfOwn = async (signal: NodeJS.Signals): Promise<void> => {
-    if (await witness?.isAlive()) pass(signal);
-    else witness &&= startWitness();
+    const fatal = await witness.findFatalSignal();
+    if (hasEnded) return;
+    if (fatal !== null) {
+      sentToGroup.add(fatal);
+      witness = startWitness();
+    }
+
+    if (sentToGroup.has(signal)) sentToGroup.delete(signal);
+    else pass(signal);
   };
+
+  let passing = Promise.resolve();
   const giveBack = host.takeSignals((signal) => {
     passing = passing.then(() => passIfOwn(signal));
   });
   return () => {
     giveBack();
-    witness?.end();
-    witness = null;
+    hasEnded = true;
+    witness.end();
   };
 }
 
 function startWitness(): Witness {
-  // The trap keeps SIGQUIT from leaving a core file.
+  // The trap keeps SIGQUIT from leaving a core file. So an ordinary exit stands for SIGQUIT.
   const script = 'trap exit QUIT; while read -r line; do echo; done';
   const child = spawn('/bin/sh', ['-c', script], { cwd: '/', stdio: ['pipe', 'pipe', 'ignore'] });
-  const ended = new Promise<boolean>((resolve) => {
-    child.once('exit', () => resolve(false));
+  const ended = new Promise<NodeJS.Signals | null>((resolve) => {
+    child.once('exit', (_, signal) => resolve(signal ?? 'SIGQUIT'));
     // Without a witness, a signal too many is better than none.
-    child.once('error', () => resolve(true));
+    child.once('error', () => resolve(null));
   });
   child.stdin.on('error', () => {});
   return {
-    isAlive() {
+    findFatalSignal() {
       child.stdin.write('\n');
-      const answered = new Promise<boolean>((resolve) => {
-        child.stdout.once('data', () => resolve(true));
+      const answered = new Promise<null>((resolve) => {
+        child.stdout.once('data', () => resolve(null));
       });
       return Promise.race([ended, answered]);
     },
