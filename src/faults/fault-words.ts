@@ -72,6 +72,8 @@ function describeEffect(fault: FaultParams): string {
 }
 
 function formatEnds({ from, to }: Readonly<Record<'from' | 'to', readonly LinkEndpoint[]>>): string {
+  // `cut n1,n2:n1,n2` is how one command cuts both directions.
+  if (from.length > 1 && from.join() === to.join()) return `between ${joinWithAnd(from)}`;
   return `from ${joinWithAnd(from)} to ${joinWithAnd(to)}`;
 }
 

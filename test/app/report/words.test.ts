@@ -10,6 +10,7 @@ test.for([
   ['link n1:n2,n3 --loss 100% --class append', 'copies from n1 to n2 and n3 are lost'],
   ['link n1:n2 --both --delay 2s --loss 5%', 'messages from n1 to n2 and back are 2s late and lost (5%)'],
   ['link n1:n2 --loss 100% --class ack', 'ack messages from n1 to n2 are lost'],
+  ['cut n1,n2:n1,n2', 'the link between n1 and n2 is cut'],
   ['partition n1/n2,n3', 'the network is split: n1 | n2, n3'],
   ['skew n1 --offset -5s', 'the clock of n1 is 5s behind'],
   ['lag @followers --pause', 'replication to the followers is paused'],
