@@ -1,8 +1,6 @@
 /** Builds the playground as one HTML file that loads nothing. src/app/play/README.md explains its parts. */
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import manifest from '../package.json' with { type: 'json' };
 import { tourLabs } from '../src/app/lab/course/syllabus.ts';
 import type { Lab } from '../src/app/lab/lab.ts';
 import { readLab } from '../src/app/lab/parse/read-lab.ts';
@@ -44,10 +42,8 @@ function assemblePage(body: string, script: string, style: string): string {
     tag('link', { rel: 'icon', href: 'data:,' }),
     tag('style', {}, { markup: style }),
   );
-  // Any change of the replicas can change how a story goes, also between two releases.
-  const version = `${manifest.version}-${createHash('sha256').update(script).digest('hex').slice(0, 6)}`;
   const parts = [{ markup: body }, tag('script', { type: 'module' }, { markup: script })];
-  return `<!doctype html>\n${tag('html', { lang: 'en' }, head, tag('body', { 'data-version': version }, parts)).markup}\n`;
+  return `<!doctype html>\n${tag('html', { lang: 'en' }, head, tag('body', {}, parts)).markup}\n`;
 }
 
 /** The "Your turn" stops of the tour. */

@@ -90,7 +90,7 @@ function drawDashboard(screens: readonly TimedScreen[]): void {
 async function drawPlayground(): Promise<void> {
   const browser = await launchBrowser();
   try {
-    const page = await browser.newPage({ viewport: { width: 1100, height: 680 } });
+    const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     await page.goto(`${pathToFileURL(join(root, 'dist/playground.html')).href}?end#example=split-brain`);
     await page.getByText('at rest', { exact: true }).waitFor();
     await page.screenshot({ path: join(root, 'docs/playground.png') });

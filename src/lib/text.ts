@@ -75,6 +75,10 @@ export function capitalize(text: string): string {
   return text.replace(/^./u, (letter) => letter.toUpperCase());
 }
 
+export function uncapitalize(text: string): string {
+  return text.replace(/^./u, (letter) => letter.toLowerCase());
+}
+
 /** Like `capitalize`, but names such as `n1` and `u3` keep their case. */
 export function beginSentence(text: string): string {
   return /^\p{Ll}+(?:-\p{Ll}+)?[,:]?(?: |$)/u.test(text) ? capitalize(text) : text;

@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { readTasks } from '../../.config/build-playground.ts';
-import { examples } from '../../src/app/play/examples.ts';
+import { examples, varyExample } from '../../src/app/play/examples.ts';
 import { writeRealScript } from '../../src/app/play/real-script.ts';
 import { recordStory } from '../../src/app/play/session.ts';
 import { listNodes } from '../../src/app/play/setup.ts';
 import { createStory, findKey, type Story } from '../../src/app/play/story.ts';
+import { splitWords } from '../../src/lib/shell-words.ts';
 import { judgeOrders } from '../app/play/orders.ts';
 import { listOutcomes } from '../app/play/outcomes.ts';
 import { root } from '../support/root.ts';
@@ -34,12 +35,13 @@ async function listLostValues(own: Shell, mode: string): Promise<string[]> {
 }
 
 /** Runs the script of "Run this for real" as it stands, including its waits, up to its `down`. */
-async function compareWithRealRun({ story }: { story: Story }) {
+async function expectSameOnRealCluster({ story }: { story: Story }) {
   const recording = recordStory(story);
   const own = shell();
   const calls: { written: string | undefined; answer: string }[] = [];
   for (const line of writeRealScript(recording).lines.slice(0, -1)) {
-    const [program, ...words] = line.split(' ');
+    const split = splitWords(line);
+    const [program, ...words] = split.type === 'words' ? split.words.map(({ text }) => text) : [];
     if (program === 'sleep') await execa('sleep', words);
     if (program !== 'replab') continue;
     const { exit, stdout, stderr } = await own.say([...words, '--json']);
@@ -68,19 +70,28 @@ async function compareWithRealRun({ story }: { story: Story }) {
 
 test.for(examples.filter(({ name }) => mainStories.includes(name)))(
   'the script of $name has the same outcome on a real cluster',
-  compareWithRealRun,
+  expectSameOnRealCluster,
 );
 
 test.for(examples.filter(({ name }) => !mainStories.includes(name)))(
   'the script of $name has the same outcome on a real cluster too',
   { tags: 'full' },
-  compareWithRealRun,
+  expectSameOnRealCluster,
 );
+
+test.for(examples)('so has the script of "Now try" after $name', { tags: 'full' }, (example) =>
+  expectSameOnRealCluster({ story: varyExample(example) }),
+);
+
+test('a typed value arrives whole on a real cluster', { tags: 'full' }, async () => {
+  const lines = ["put città 'São Tomé'\\''s $5' --at n1", 'get città --at n2', 'put città -5 --at n1'];
+  await expectSameOnRealCluster({ story: createStory('', lines) });
+});
 
 test('a refused write and one of unknown outcome end alike on a real cluster', { tags: 'full' }, async () => {
   const story = createStory('--sync 1', ['put a fig --at n2', 'isolate n1', 'put a kiwi', 'heal']);
   expect(listOutcomes(recordStory(story)).answers).toEqual(['refused', 'unknown']);
-  await compareWithRealRun({ story });
+  await expectSameOnRealCluster({ story });
 });
 
 /**

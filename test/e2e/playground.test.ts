@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { examples } from '../../src/app/play/examples.ts';
 import { playModes } from '../../src/app/play/setup.ts';
 import { createRng } from '../../src/lib/rng.ts';
 import { hasBrowser, launchBrowser } from '../support/browser.ts';
@@ -64,7 +65,8 @@ async function choose(page: Page, press: Press, ...choices: string[]) {
   for (const choice of choices) {
     const [node, action] = choice.split(' ');
     await press(page, new RegExp(`^${node},`));
-    await press(page, new RegExp(`^${action} (?!again)`));
+    // In a menu, the command follows the label.
+    await press(page, new RegExp(`^${action} .*(?:${node}|f\\d)`));
     await skipToRest(page);
   }
 }
@@ -82,7 +84,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
   afterAll(() => browser.close());
 
   /** The test fails if the page logs an error, or makes a request. */
-  async function open(url = written.url, options: BrowserContextOptions = {}) {
+  async function open(url = `${written.url}#up=`, options: BrowserContextOptions = {}) {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, offline: true, ...options });
     const problems: string[] = [];
     page.on('console', (message) => problems.push(message.text()));
@@ -156,6 +158,80 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
     });
   });
 
+  test('the first example plays by itself, except under reduced motion, and a click takes over', async () => {
+    const page = await open(written.url);
+    await page.locator('.caption', { hasText: 'n1 is cut off' }).waitFor();
+    await page.getByRole('button', { name: /^n1,/ }).click();
+    await click(page, /^Kill/);
+    await click(page, 'Promote a follower');
+    await page.locator('.health', { hasText: 'n2 is the leader' }).waitFor();
+    expect((await readStory(page)).slice(-2)).toEqual(['kill n1', 'failover']);
+
+    const still = await open(written.url, { reducedMotion: 'reduce' });
+    expect(await still.locator('.play').textContent()).toBe('Replay');
+    expect(await still.locator('.caption').textContent()).toBe(examples[0]!.lesson);
+  });
+
+  test('a card opens its example, and "Now try" ends with its own lesson', async () => {
+    const page = await open(written.url);
+    expect(await page.getByRole('link', { name: /\?$/ }).count()).toBe(12);
+    await page.getByRole('link', { name: 'Can a failover lose' }).click();
+    await skipToRest(page);
+    await click(page, 'Now try 1 synchronous follower');
+    await skipToRest(page);
+    expect(await page.locator('.caption').textContent()).toMatch(/^No acknowledged write was lost/);
+
+    // The same setting by hand has the same outcome.
+    await page.goBack();
+    await page.getByLabel('Synchronous').selectOption('1');
+    await skipToRest(page);
+    expect(await page.locator('.caption').textContent()).toMatch(/^No acknowledged write was lost/);
+  });
+
+  test('the caption names the messages of the protocol only under Step', async () => {
+    const page = await open(`${written.url}#up=&do=put+a+b`);
+    const sentence = 'n1 acknowledges "b" at once, and then replicates it.';
+    await page.getByRole('slider').press('Home');
+    await click(page, 'Step');
+    expect(await page.locator('.caption').textContent()).toBe(`${sentence}n1 sends "b" to n2 and n3.`);
+    await page.getByRole('slider').press('ArrowRight');
+    expect(await page.locator('.caption').textContent()).toBe(sentence);
+  });
+
+  test("a teacher's value, title and note stay text, also in the link", async () => {
+    const [value, title, note] = ['<i>東京</i> & $1', '<img src=x> "Урок"', 'Why?\n</p><script>1</script>'];
+    const page = await open();
+    await click(page, /^n1,/);
+    await page.getByLabel('Your own value').fill(value);
+    await page.keyboard.press('Enter');
+    await page.getByText('Title and note').click();
+    await page.getByLabel('Title').fill(title);
+    await page.getByLabel('Note').fill(note);
+
+    const shared = await open(`${page.url()}.`);
+    await skipToRest(shared);
+    await shared.getByRole('button', { name: `n3, follower, has ${value}` }).waitFor();
+    expect(await shared.locator('.heading > *').allTextContents()).toEqual([title, note]);
+    expect(await shared.locator('.real pre').textContent()).toContain(`# '${title}'\n`);
+    expect(await shared.getByRole('alert').count()).toBe(0);
+  });
+
+  test.for([
+    { width: 390, height: 844 },
+    { width: 844, height: 390 },
+    { width: 1280, height: 800 },
+  ])(
+    'at $width×$height, the drawing, the lesson and its button are on the first screen',
+    async (viewport) => {
+      const page = await open(`${written.url}?end#example=split-brain`, { viewport });
+      for (const selector of ['.stage', '.caption', '.next-steps']) {
+        const { y, height } = (await page.locator(selector).boundingBox())!;
+        expect(y + height, selector).toBeLessThanOrEqual(viewport.height);
+      }
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(viewport.width);
+    },
+  );
+
   test('on a phone, a visitor drops a message and cuts a link', async () => {
     const phone = { viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' } as const;
     const page = await open(`${written.url}#up=&do=put+fruit+fig`, phone);
@@ -201,7 +277,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
       slider.value = slider.max - time * 3000;
       slider.dispatchEvent(new Event('input'));
       pick('[data-node], [data-flight], .handle[data-link^=n1]', target).click();
-      pick('dialog button', action).click();
+      pick('dialog button[value]', action).click();
     }`);
     expect((await readStory(page)).length).toBeGreaterThan(3);
   });

@@ -144,6 +144,16 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
     },
   );
 
+  test('a click on the drawing of the first screen takes over, and the story goes on in the playground', async () => {
+    const page = await openSite(1280);
+    const drawing = page.frameLocator('iframe');
+    await drawing.getByRole('button', { name: /^n3,/ }).click();
+    await drawing.getByRole('button', { name: /^Kill/ }).click();
+    await drawing.getByRole('link', { name: 'Open in the playground' }).click();
+    await page.getByRole('button', { name: 'n3, down' }).waitFor();
+    expect(await page.locator('.steps code').last().textContent()).toBe('kill n3');
+  });
+
   test('holds back the point of a step without a verdict, for a time that the speed sets', async () => {
     const page = await openSite(390);
     await page.clock.install({ time: 0 });

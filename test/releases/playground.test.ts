@@ -4,18 +4,17 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readTasks } from '../../.config/build-playground.ts';
 import { examples } from '../../src/app/play/examples.ts';
+import { decodeLink, encodeLink, findLinkWarning } from '../../src/app/play/link.ts';
+import type { Recording } from '../../src/app/play/recording.ts';
 import { formatValues } from '../../src/app/play/reply.ts';
 import { recordStory } from '../../src/app/play/session.ts';
-import { decodeLink, encodeLink, type Story } from '../../src/app/play/story.ts';
 import { root } from '../support/root.ts';
 import { linksName, type PlayedLink } from './playground/links.ts';
 
 const releases = globSync(`*/${linksName}`, { cwd: import.meta.dirname }).map(dirname);
-const today = 'another-version';
 
 /** What the page shows at the end of a story. */
-function play(story: Story): Omit<PlayedLink, 'link'> {
-  const { steps, flights, frames } = recordStory(story);
+function readEnd({ steps, flights, frames }: Recording): Omit<PlayedLink, 'link'> {
   const { verdicts, data } = frames.at(-1)!;
   const lines = steps.map(({ line, command, node, reply }, i) => {
     const dropped = command.kind === 'drop' ? flights[command.flight] : undefined;
@@ -45,13 +44,16 @@ describe.for(releases)('the links of %s', (release) => {
     expect(named.filter((link) => !gallery.includes(link))).toEqual([]);
   });
 
-  test.for(written.map(({ link }) => link))('are read with all settings, commands and times: %s', (link) => {
-    const version = new URLSearchParams(link).get('v')!;
-    expect(encodeLink(decodeLink(link, version).story, version)).toBe(link);
-  });
-
-  test.for(written)('have the same outcome, without a notice: $link', ({ link, ...outcome }) => {
-    const { story, notice } = decodeLink(link, today);
-    expect({ ...play(story), notice }).toEqual({ ...outcome, notice: null });
-  });
+  test.for(written)(
+    'are read whole, and have the same outcome without a notice: $link',
+    ({ link, ...outcome }) => {
+      const decoded = decodeLink(link);
+      const recording = recordStory(decoded.story);
+      const listParts = (text: string) =>
+        [...new URLSearchParams(text)].filter(([name]) => name !== 'v' && name !== 'outcome');
+      expect(listParts(encodeLink(recording, decoded.annotation))).toEqual(listParts(link));
+      expect(readEnd(recording)).toEqual(outcome);
+      expect(findLinkWarning(decoded, recording)).toBeNull();
+    },
+  );
 });

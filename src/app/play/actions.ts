@@ -1,7 +1,7 @@
 /** What a click on a node or a link offers at one moment, and the story that follows from a choice. */
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { isDrop } from './command.ts';
+import { formatPut, isDrop } from './command.ts';
 import { findFrame, isAtRest, type Frame, type Recording } from './recording.ts';
 import { findKey, type Step, type Story } from './story.ts';
 
@@ -31,7 +31,7 @@ export function listNodeActions({ story, steps }: Recording, frame: Frame, id: N
   };
 
   const actions = [
-    { label: `Write ${value}`, line: `put ${key} ${value} --at ${id}` },
+    { label: `Write ${value}`, line: formatPut(key, value, id) },
     { label: 'Read', line: `get ${key} --at ${id}` },
     { label: 'Kill', line: `kill ${id}` },
     toggle(`isolate ${id}`, 'Isolate', 'Reconnect'),

@@ -2,14 +2,17 @@
 import { formatDot, labelDot } from '../../replication/causality/version-vector.ts';
 import { parseVersions, valuesOf } from '../../replication/leaderless/siblings.ts';
 import type { Entry } from '../../replication/log/entry.ts';
+import { formatPosition } from '../../replication/log/position.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import { changesIn } from '../../replication/multi-leader/data/change.ts';
 import type { ConflictRecord } from '../../replication/multi-leader/data/conflicts.ts';
+import { rowOfPolicy } from '../../replication/multi-leader/data/policies.ts';
 import { readRow, readStoredKey, rowNames, scanRows } from '../../replication/multi-leader/data/rows.ts';
 import { showKey } from '../../replication/multi-leader/data/views.ts';
 import { multiLeaderSettings } from '../../replication/multi-leader/settings.ts';
 import { asKeyChange, changesOf } from '../../replication/store/rows.ts';
 import type { Store } from '../../replication/store/store.ts';
+import { calendarStart } from '../../verify/sim/machine.ts';
 import type { World } from '../../verify/sim/world.ts';
 
 export interface NodeData {
@@ -20,38 +23,67 @@ export interface NodeData {
 }
 
 export interface LogCell {
+  /** The position of the write, which is the same on each node. */
+  readonly at: string;
   /** Null for the entry with which an epoch begins. */
   readonly value: string | null;
-  /** The epoch that begins, or the name of the version, such as `n1:2`. */
+  /** The epoch that begins, the name of the version, such as `n1:2`, or the timestamp that last-write-wins compares. */
   readonly mark: string;
+  /** This node has discarded the write in a conflict. */
+  readonly isLoser?: boolean;
 }
 
 export const readData: Readonly<Record<ModeName, (store: Store, key: string, world: World) => NodeData>> = {
   'single-leader'(store, key) {
     const value = readRow(store.state, key);
     const log = readLog(store).flatMap(({ at, body }): readonly LogCell[] => {
-      if (body.kind === 'epochStart') return [{ value: null, mark: `e${at.epoch.number}` }];
-      return changesOf(body).map((change) => ({ value: asKeyChange(change)!.new, mark: '' }));
+      if (body.kind === 'epochStart')
+        return [{ at: formatPosition(at), value: null, mark: `e${at.epoch.number}` }];
+      return changesOf(body).map((change) => ({
+        at: formatPosition(at),
+        value: asKeyChange(change)!.new,
+        mark: '',
+      }));
     });
     return { values: value === null ? [] : [value], log };
   },
   'multi-leader'(store, key, world) {
     const { options, layout } = world.configuration!;
-    const changes = readLog(store).flatMap(changesIn);
-    return {
-      values: showKey(readStoredKey(store.state, key), multiLeaderSettings(options, layout)),
-      log: changes.map(({ version }) => ({ value: version.value, mark: '' })),
-    };
+    const settings = multiLeaderSettings(options, layout);
+    const versions = readLog(store)
+      .flatMap(changesIn)
+      .map(({ version }) => version);
+    const policy = rowOfPolicy(settings.policy);
+    const timestamps = formatTimestamps(versions.flatMap((version) => policy.timeOf?.(version) ?? []));
+    const losers = readConflicts(store).flatMap((conflict) => conflict.versions.filter(({ lost }) => lost));
+    const log = versions.map((version, i) => {
+      const at = formatDot(version);
+      const isLoser = losers.some((loser) => loser.at === at);
+      return { at, value: version.value, mark: timestamps[i] ?? '', isLoser };
+    });
+    return { values: showKey(readStoredKey(store.state, key), settings), log };
   },
   leaderless(store, key) {
     const versions = parseVersions(store.versions.get(key));
-    const log = versions.siblings.map((one) => ({ value: one.value, mark: labelDot(one) }));
+    const log = versions.siblings.map((one) => ({
+      at: formatDot(one),
+      value: one.value,
+      mark: labelDot(one),
+    }));
     return { values: valuesOf(versions), log };
   },
 };
 
 function readLog({ log }: Store): readonly Entry[] {
   return log.read(log.base(), Infinity);
+}
+
+/** Times of day on a clock that shows 12:00:00 when the simulation begins. They get ms only if two share a second. */
+function formatTimestamps(timesMs: readonly number[]): readonly string[] {
+  const noonMs = 12 * 3_600_000;
+  const exact = timesMs.map((ms) => new Date(noonMs + ms - calendarStart).toISOString().slice(11, 23));
+  const seconds = exact.map((text) => text.slice(0, 8));
+  return new Set(seconds).size === seconds.length ? seconds : exact;
 }
 
 /** The writes of a conflict between leaders. `lost` means the same as in `replab conflicts`. */

@@ -1,30 +1,66 @@
+import { formatSetup, parseSetup } from './setup.ts';
 import { createStory, type Story } from './story.ts';
 
-/** A story that the page offers. `#example=NAME` opens it. */
+/** A story that the page offers on a card. `#example=NAME` opens it. */
 export interface Example {
   readonly name: string;
   readonly title: string;
-  /** Its point, and what to try next. The page shows it when the story has ended. */
+  /** The card has the chapter's term for the subject, and the question that the story answers. */
+  readonly topic: string;
+  readonly question: string;
+  /** The answer. The page shows it when the story has ended. */
   readonly lesson: string;
+  readonly nowTry: Variation;
   /** The stop of the tour whose situation it shows. The site links from that stop to it. */
   readonly lab?: string;
   readonly story: Story;
 }
 
+/** The story of an example with other settings, or with more commands. `#example=NAME&try` opens it. */
+export interface Variation {
+  /** It follows "Now try" on a button. */
+  readonly label: string;
+  /** Arguments of `up`. */
+  readonly up?: string;
+  readonly lines?: readonly string[];
+  /** The rule behind the outcome. The page first says what the outcome is, which `describeOutcome` computes. */
+  readonly rule: string;
+}
+
+export function varyExample({ story, nowTry: { up = '', lines = [] } }: Example): Story {
+  const more = lines.map((line) => ({ line, afterMs: null }));
+  return { setup: parseSetup(`${formatSetup(story.setup)} ${up}`), steps: [...story.steps, ...more] };
+}
+
+/** In the order of the chapter. */
 export const examples: readonly Example[] = [
   {
     name: 'replication',
     title: 'A follower catches up',
+    topic: 'Leader and followers',
+    question: 'Why does a follower return old data?',
     lesson:
-      'A follower that is cut off serves old data, and catches up when the cut ends. Now write again, and drop a copy on its way.',
+      'The leader does not wait for its followers. One that is cut off returns old data, until it catches up.',
+    nowTry: {
+      label: 'synchronous followers',
+      up: '--sync all',
+      rule: 'A synchronous leader acknowledges a write only when its followers have it, so a cut blocks writes.',
+    },
     lab: 'leader-follower',
     story: createStory('', ['put city Oslo', 'isolate n1', 'put city Lima', 'get city --at n2', 'heal']),
   },
   {
     name: 'lost-write',
     title: 'A failover loses a write',
+    topic: 'Failover',
+    question: 'Can a failover lose an acknowledged write?',
     lesson:
-      'n1 acknowledged "lamp" before a follower had it, so the failover lost it. Now try 1 synchronous follower.',
+      'n1 acknowledged "lamp" before any follower had it. So the new leader never got it, and the write is lost.',
+    nowTry: {
+      label: '1 synchronous follower',
+      up: '--sync 1',
+      rule: 'A leader that waits for a follower promises only what a failover can keep.',
+    },
     lab: 'failover-lost-writes',
     story: createStory('', [
       'put order book',
@@ -40,8 +76,15 @@ export const examples: readonly Example[] = [
   {
     name: 'split-brain',
     title: 'Split brain: two leaders sell one seat',
+    topic: 'Split brain',
+    question: 'What if two nodes both act as the leader?',
     lesson:
-      "Two leaders have sold the same seat, and only Bob's write can survive. Now reconnect n1: it hears of the newer epoch, and steps down.",
+      "n1 was cut off, and did not know that it had been replaced. So two leaders sold the same seat, and only Bob's write can survive.",
+    nowTry: {
+      label: 'reconnecting n1',
+      lines: ['heal'],
+      rule: 'An old leader that hears of a newer one steps down, and discards what it accepted meanwhile.',
+    },
     lab: 'split-brain',
     story: createStory('', [
       'put seat free',
@@ -54,15 +97,29 @@ export const examples: readonly Example[] = [
   {
     name: 'read-your-writes',
     title: 'A read misses your own write',
-    lesson: 'The client wrote "new", and then read "old" from a lagging follower. Now read at the leader.',
+    topic: 'Read your writes',
+    question: "Why can't I see my own write?",
+    lesson: 'The client wrote "new" at the leader, and then read "old" from a follower that lags behind.',
+    nowTry: {
+      label: 'reading at the leader',
+      lines: ['get profile --at n1'],
+      rule: 'To read your own writes, read what you have changed from the leader.',
+    },
     lab: 'read-your-writes',
     story: createStory('', ['put profile old', 'cut n1:n3', 'put profile new', 'get profile --at n3']),
   },
   {
     name: 'last-write-wins',
     title: 'The last write wins, and the milk is lost',
+    topic: 'Last write wins',
+    question: 'Two leaders write at once. Who wins?',
     lesson:
-      'Both writes were acknowledged, but last-write-wins silently discards one. Now try the conflict rule merge.',
+      'Both writes were acknowledged, but last-write-wins keeps only the later timestamp, and silently discards "milk".',
+    nowTry: {
+      label: 'merging the writes',
+      up: '--conflict merge',
+      rule: 'A merge keeps both writes, so the application must make sense of the result.',
+    },
     story: createStory('--mode multi-leader', [
       'isolate n2',
       'put drink milk --at n1',
@@ -74,8 +131,15 @@ export const examples: readonly Example[] = [
   {
     name: 'clock-skew',
     title: 'A wrong clock lets the older write win',
+    topic: 'Clock skew',
+    question: 'Can an older write beat a newer one?',
     lesson:
-      '"Final" came later, but the wrong clock of n1 gave "Draft" the later timestamp. Now try the conflict rule lww-hlc.',
+      '"Final" came later, but the wrong clock of n1 gave "Draft" the later timestamp, so "Final" is lost.',
+    nowTry: {
+      label: 'a hybrid clock',
+      up: '--conflict lww-hlc',
+      rule: 'A hybrid clock gives each write a later timestamp than all writes that its node has seen.',
+    },
     lab: 'convergence-lww',
     story: createStory('--mode multi-leader --nodes 2 --conflict lww-wall', [
       'skew n1 --offset 45m',
@@ -87,8 +151,15 @@ export const examples: readonly Example[] = [
   {
     name: 'read-repair',
     title: 'A stale read, and read repair',
+    topic: 'Read repair',
+    question: 'Without a leader, how does a node catch up?',
     lesson:
-      'The first read was stale, but it also fetched the newer value: read repair. Now turn read repair off.',
+      'n3 missed a write while it was down, so its first read was stale. But that read also fetched the newer value: read repair.',
+    nowTry: {
+      label: 'no read repair',
+      up: '--read-repair off',
+      rule: 'Without read repair, nothing brings n3 the write that it missed.',
+    },
     lab: 'read-repair',
     story: createStory('--mode leaderless --r 1', [
       'put color light --at n1',
@@ -102,8 +173,15 @@ export const examples: readonly Example[] = [
   {
     name: 'quorums',
     title: 'Quorums that do not overlap',
+    topic: 'Quorums',
+    question: 'Why must w + r be greater than n?',
     lesson:
-      'With w + r ≤ n, a read can miss all replicas that have a write. Now set w and r to 2: n3 refuses the read.',
+      'With w = 1 and r = 1 of 3 replicas, a read need not ask any replica that has the write, so it can be stale.',
+    nowTry: {
+      label: 'w = 2 and r = 2',
+      up: '--w 2 --r 2',
+      rule: 'With w + r > n, each read overlaps each write. A node that cannot reach a quorum refuses.',
+    },
     lab: 'quorums',
     story: createStory('--mode leaderless --w 1 --r 1 --read-repair off', [
       'put price 10 --at n1',
@@ -115,8 +193,15 @@ export const examples: readonly Example[] = [
   {
     name: 'siblings',
     title: 'Concurrent writes become siblings',
+    topic: 'Concurrent writes',
+    question: 'What if neither write knew the other?',
     lesson:
-      'Neither write knew the other, so the replicas keep both as siblings. Now write again, to replace them.',
+      'Neither write knew the other, so neither may replace the other. The replicas keep both as siblings, for the client to merge.',
+    nowTry: {
+      label: 'merging the siblings',
+      lines: ['put cart milk+eggs --at n2'],
+      rule: 'A write that has read both siblings happens after them, so it replaces them.',
+    },
     lab: 'happens-before',
     story: createStory('--mode leaderless --w 1 --r 1', [
       'isolate n3',

@@ -2,8 +2,9 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { runnableModes } from '../../replication/replicas.ts';
-import { findFrame, findReply, isAtRest, type Frame, type PlayedStep, type Recording } from './recording.ts';
+import { findFrame, findReply, type Frame, type PlayedStep, type Recording } from './recording.ts';
 import { locateFlight, type FlightPlace } from './route.ts';
+import type { Timeout } from './traffic.ts';
 
 export interface Moment {
   readonly recording: Recording;
@@ -22,6 +23,8 @@ export interface Countdown {
 
 /** Heartbeats and answers usually come sooner than this, so a timeout is drawn only once they are late. */
 const lateMs = 250;
+/** The most time from a timeout until a node has taken over, also on slow links. */
+const electionMs = 1500;
 
 export function viewMoment(recording: Recording, atMs: number, showsBackground: boolean): Moment {
   const frame = findFrame(recording, atMs);
@@ -47,9 +50,13 @@ export function findCountdown({ recording, atMs, steps }: Moment, node: NodeId):
   const timeout = recording.timeouts.find(
     (timer) => timer.node === node && timer.fromMs + lateMs < atMs && atMs < timer.endMs,
   );
-  // At rest, a timeout that still runs will have no effect.
-  if (timeout === undefined || isAtRest(recording, atMs)) return null;
-  const share = (atMs - timeout.fromMs) / (timeout.dueMs - timeout.fromMs);
-  // The timeout of an hour, with which a task turns suspicion off, never gets this far.
-  return share < 0.05 ? null : { name: 'election timeout', share };
+  if (timeout === undefined || !leadsToElection(recording, timeout)) return null;
+  return { name: 'election timeout', share: (atMs - timeout.fromMs) / (timeout.dueMs - timeout.fromMs) };
+}
+
+/** A follower's timeout also runs under manual failover, and in a minority. There it only ends in a suspicion. */
+function leadsToElection({ steps }: Recording, { fromMs, endMs }: Timeout): boolean {
+  return steps.some(({ events }) =>
+    events.some(({ name, atMs }) => name === 'failover-chosen' && fromMs < atMs && atMs < endMs + electionMs),
+  );
 }

@@ -1,8 +1,9 @@
 /** The state of the page: a recorded story, and the position of its playback. */
 import { branchStory } from './actions.ts';
-import { describeMoment } from './caption.ts';
+import { explainStep } from './explain-step.ts';
 import { viewMoment, type Moment } from './moment.ts';
 import { Pace } from './pace.ts';
+import { describeProtocol } from './protocol-caption.ts';
 import type { Recording } from './recording.ts';
 import { Session } from './session.ts';
 import { StoryError } from './setup.ts';
@@ -10,6 +11,8 @@ import { storyLimits, type Story } from './story.ts';
 
 export class Player {
   recording: Recording;
+  /** The caption of each step. */
+  sentences: readonly string[];
   pace: Pace;
   /** In the time of the playback. */
   positionMs = 0;
@@ -20,7 +23,8 @@ export class Player {
     this.#showsBackground = showsBackground;
     this.#session = new Session(story.setup);
     this.recording = this.#session.play(story.steps);
-    this.pace = new Pace(this.recording, showsBackground);
+    this.sentences = explainSteps(this.recording);
+    this.pace = new Pace(this.recording, this.sentences, showsBackground);
   }
 
   get moment(): Moment {
@@ -44,11 +48,12 @@ export class Player {
     this.seek(this.pace.toPlayback(this.recording.steps[index]!.atMs));
   }
 
-  /** Goes on to the next sentence of the caption, and a little further, so that its messages have left their nodes. */
+  /** Goes on to the next command, message or event, and a little further, so that a message has left its node. */
   seekNextSentence(): void {
-    const sentence = describeMoment(this.moment);
-    while (!this.isAtEnd && describeMoment(this.moment) === sentence) this.seek(this.positionMs + 100);
-    if (this.moment.flights.some(({ isHeld }) => !isHeld)) this.seek(this.positionMs + 400);
+    const readCaption = (): string => `${this.moment.steps.length} ${describeProtocol(this.moment)}`;
+    const caption = readCaption();
+    while (!this.isAtEnd && readCaption() === caption) this.seek(this.positionMs + 50);
+    if (this.moment.flights.some(({ isHeld }) => !isHeld)) this.seek(this.positionMs + 200);
   }
 
   showBackground(isShown: boolean): void {
@@ -77,9 +82,14 @@ export class Player {
 
   #show(recording: Recording, virtualMs: number): void {
     this.recording = recording;
-    this.pace = new Pace(recording, this.#showsBackground);
+    this.sentences = explainSteps(recording);
+    this.pace = new Pace(recording, this.sentences, this.#showsBackground);
     this.seek(this.pace.toPlayback(virtualMs));
   }
+}
+
+function explainSteps(recording: Recording): readonly string[] {
+  return recording.steps.map((_, i) => explainStep(recording, i));
 }
 
 function requireRoom(steps: number): void {

@@ -8,8 +8,11 @@
  *
  * What no script can repeat gets a comment, and counts as a caveat.
  */
+import { controls } from '../../lib/controls.ts';
+import { quoteLiterally } from '../../lib/shell-words.ts';
 import { findFrame, type PlayedStep, type Recording } from './recording.ts';
 import { formatSetup } from './setup.ts';
+import { noAnnotation, type Annotation } from './story.ts';
 
 export interface RealScript {
   readonly lines: readonly string[];
@@ -17,9 +20,9 @@ export interface RealScript {
   readonly caveats: number;
 }
 
-export function writeRealScript(recording: Recording): RealScript {
+export function writeRealScript(recording: Recording, annotation: Annotation = noAnnotation): RealScript {
   const { story, steps } = recording;
-  const lines = [formatCommand(`up ${formatSetup(story.setup)}`)];
+  const lines = [...listAnnotationComments(annotation), formatCommand(`up ${formatSetup(story.setup)}`)];
   let caveats = 0;
   for (const [i, step] of steps.entries()) {
     const found = listCaveats(recording, i);
@@ -34,6 +37,15 @@ export function writeRealScript(recording: Recording): RealScript {
   return { lines: [...lines, formatCommand('status'), formatCommand('down')], caveats };
 }
 
+/**
+ * A visitor's text is quoted also in a comment. An interactive zsh has no comments by default, and would run a pasted
+ * `# $(reboot)`.
+ */
+function listAnnotationComments({ title, note }: Annotation): readonly string[] {
+  const lines = `${title}\n${note}`.split('\n').map((line) => line.replace(controls, ' ').trim());
+  return lines.filter((line) => line !== '').map((line) => `# ${quoteLiterally(line)}`);
+}
+
 /** Each line names the script's own cluster. Without `-c`, it would act on any cluster that the user has up. */
 function formatCommand(line: string): string {
   return `replab ${line} -c playground`;
@@ -44,8 +56,9 @@ function listCaveats({ story, steps, flights }: Recording, index: number): reado
   if (command.kind === 'drop') {
     const flight = flights[command.flight];
     if (reply?.type !== 'ok' || flight === undefined) return [];
+    const { label, from, to } = flight;
     return [
-      `Not possible: no command drops one message ("${flight.label}" from ${flight.from} to ${flight.to}).`,
+      `Not possible: no command drops one message, here ${quoteLiterally(label)} from ${from} to ${to}.`,
     ];
   }
 

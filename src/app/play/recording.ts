@@ -43,8 +43,6 @@ interface PlayedEvent {
   readonly node: NodeId;
   readonly name: EventName;
   readonly text: string;
-  /** It is worth a caption, but no line in the story: each cut makes many nodes suspect each other. */
-  readonly isMinor: boolean;
 }
 
 /** The state of the cluster from `atMs` on. */
@@ -60,6 +58,11 @@ export interface Frame {
 
 export function findFrame({ frames }: Recording, atMs: number): Frame {
   return frames.findLast((frame) => frame.atMs <= atMs) ?? frames[0]!;
+}
+
+/** The state of the cluster just before a step. The index after the last step gives the end of the story. */
+export function findFrameBefore({ frames }: Recording, index: number): Frame {
+  return frames.findLast((frame) => frame.steps <= index)!;
 }
 
 /** Null while the client waits. */

@@ -5,7 +5,7 @@ import {
   unknownCodes,
   type ErrorCode,
 } from '../../cluster/control/errors/error-table.ts';
-import { beginSentence } from '../../lib/text.ts';
+import { joinWithAnd } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Outcome } from '../../replication/requests/request.ts';
 import type { Promoted } from '../../replication/single-leader/operator/promotion-plan.ts';
@@ -56,17 +56,15 @@ export function formatValues(values: readonly string[]): string {
   return values.join(' | ') || 'nothing';
 }
 
+/** Values as they stand in a sentence: `"milk" and "eggs"`. */
+export function quoteValues(values: readonly string[]): string {
+  return values.length === 0 ? 'no value' : joinWithAnd(values.map((value) => `"${value}"`));
+}
+
 export function replyToClient({ command, node, outcome, values }: ClientCall): Reply {
   const facts = { node, reads: command.kind === 'get' };
   if (outcome?.type === 'ok') return facts.reads ? { ...done, text: formatValues(values) } : done;
-  if (outcome?.type === 'refused') {
-    // The detail says whether w or r was missed, and which nodes are suspected.
-    if (outcome.code === 'unavailable' && outcome.detail !== undefined)
-      return refuse(`${beginSentence(outcome.detail)}.`);
-    // A node that is cut off cannot know whether the others have a leader.
-    if (outcome.code === 'no-leader') return refuse(`${node} knows no leader.`);
-    return refuse(quoteError(refusedCodes[outcome.code], facts));
-  }
+  if (outcome?.type === 'refused') return refuse(quoteError(refusedCodes[outcome.code], facts));
 
   const why = quoteError(outcome === null ? 'connection-lost' : unknownCodes[outcome.code], facts);
   return facts.reads ? refuse(why) : { type: 'unknown', text: 'unknown', why };

@@ -149,8 +149,7 @@ export class Session {
     const text = describeEvent(event);
     const events = this.#steps.at(-1)?.events;
     if (events === undefined || events.some((earlier) => earlier.text === text)) return;
-    const isMinor = isOneOf(event.name, 'suspected', 'unsuspected', 'following', 'failover-reconfigured');
-    events.push({ atMs: this.#now, node, name: event.name, text, isMinor });
+    events.push({ atMs: this.#now, node, name: event.name, text });
     this.#noteActivity();
   }
 

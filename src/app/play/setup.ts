@@ -50,6 +50,18 @@ export function listSettings({ mode, nodes }: Omit<Setup, 'options'>): readonly 
   return byMode[mode];
 }
 
+/** The value of a setting, be it the default or not. Undefined if the mode has no such setting. */
+export function readSetting(setup: Setup, name: string): string | undefined {
+  return setup.options[name] ?? listSettings(setup).find((setting) => setting.name === name)?.choices[0];
+}
+
+/** The number of replicas that a leaderless write or read waits for. `level`: the `--w` or `--r` of the command. */
+export function countQuorum(setup: Setup, name: 'w' | 'r', level: string | null = null): number {
+  const given = level ?? readSetting(setup, name);
+  if (given === 'quorum') return Math.floor(setup.nodes / 2) + 1;
+  return given === 'all' ? setup.nodes : Number(given);
+}
+
 /** The meaning of a setting, from the help of `replab up`. */
 export function explainSetting(mode: ModeName, { name, choices }: Setting): string {
   const { summary } = runnableModes[mode].options.find((option) => option.name === name)!;

@@ -28,8 +28,8 @@ export interface Flight {
   readonly to: NodeId;
   /** A word or two for the drawing, such as `lamp` or `vote?`. */
   readonly label: string;
-  /** What its sender does, with `$` for the receivers: `sends "lamp" to $`. */
-  readonly deed: string;
+  /** What its sender does, such as `sends "lamp" to n2 and n3`. */
+  readonly deed: (receivers: string) => string;
   /** The last value that it carries, which gives it its colour. */
   readonly value: string | null;
   readonly isBackground: boolean;
@@ -175,20 +175,29 @@ function describeMessage(
   isBackground: boolean,
 ): Pick<Flight, 'label' | 'deed' | 'value'> {
   if (isBackground && 'isRoutine' in messageClasses[name])
-    return { label: name, deed: `sends $ a routine "${name}" message`, value: null };
+    return { label: name, deed: (to) => `sends ${to} a routine "${name}" message`, value: null };
   if (gist?.kind === 'answer') {
     const held = formatValues(gist.values);
-    return { label: `has ${held}`, deed: `tells $ that it has ${held}`, value: gist.values.at(-1) ?? null };
+    return {
+      label: `has ${held}`,
+      deed: (to) => `tells ${to} that it has ${held}`,
+      value: gist.values.at(-1) ?? null,
+    };
   }
 
   const values = writes.flatMap(({ value }) => value ?? []);
   if (values.length > 0) {
     const [prefix, reason] = gist === undefined ? ['', ''] : ['repair: ', ` (${gist.kind})`];
     const carried = values.join(', ');
-    return { label: prefix + carried, deed: `sends "${carried}" to $${reason}`, value: values.at(-1)! };
+    return {
+      label: prefix + carried,
+      deed: (to) => `sends "${carried}" to ${to}${reason}`,
+      value: values.at(-1)!,
+    };
   }
-  if (writes.length > 0) return { label: 'log', deed: 'sends entries of its log to $', value: null };
+  if (writes.length > 0)
+    return { label: 'log', deed: (to) => `sends entries of its log to ${to}`, value: null };
 
   const [label, deed] = messageJobs[name] ?? [text || name, `tells $: ${text || name}`];
-  return { label, deed: rejections[text] ?? deed, value: null };
+  return { label, deed: (to) => (rejections[text] ?? deed).replace('$', to), value: null };
 }

@@ -12,11 +12,10 @@ import type { PlayCluster } from './cluster.ts';
 import { readConflicts, type Conflict } from './disks.ts';
 import type { ClientCall } from './reply.ts';
 
-export interface Verdict {
-  readonly mark: 'LOST' | 'STALE' | 'CONFLICT';
-  /** The reason, as a clause. */
-  readonly why: string;
-}
+export type Verdict =
+  | { readonly mark: 'LOST' | 'CONFLICT' }
+  /** `missed`: the value of the acknowledged write that the read has not seen. */
+  | { readonly mark: 'STALE'; readonly missed: string };
 
 /** By the index of the step. */
 export type Verdicts = ReadonlyMap<number, Verdict>;
@@ -40,15 +39,13 @@ export function judgeCalls(cluster: PlayCluster, calls: readonly ClientCall[]): 
   const isLost = ({ id }: Operation): boolean => verdicts.get(id)?.mark === 'LOST';
   const header = { siblings: cluster.mode.hasSiblings(cluster.world.options.modeOptions) };
   const stale = findStaleReads({ header, operations: calls.map(toOperation), keyed: false }, isLost) ?? [];
-  for (const { read, missed } of stale) {
-    const why = `it misses the acknowledged write of "${missed.input as string}"`;
-    if (!isLost(missed)) verdicts.set(read.id, { mark: 'STALE', why });
-  }
+  for (const { read, missed } of stale)
+    if (!isLost(missed)) verdicts.set(read.id, { mark: 'STALE', missed: missed.input as string });
   return verdicts;
 }
 
 function judgeSiblings(values: readonly string[]): Verdict | null {
-  return values.length > 1 ? { mark: 'CONFLICT', why: 'concurrent writes have left siblings' } : null;
+  return values.length > 1 ? { mark: 'CONFLICT' } : null;
 }
 
 function judgeWrite(
@@ -63,13 +60,12 @@ function judgeWrite(
       last: log.last(),
     }));
     const furthest = logs.toSorted((a, b) => comparePositions(b.last, a.last)).slice(0, 1);
-    if (survivalOf(at, furthest, true) !== 'lost') return null;
-    return { mark: 'LOST', why: 'it was acknowledged, but the newest leader does not have it' };
+    return survivalOf(at, furthest, true) === 'lost' ? { mark: 'LOST' } : null;
   }
 
   const own = conflicting.filter((version) => version.at === formatPosition(at));
-  if (own.some(({ lost }) => lost)) return { mark: 'LOST', why: 'it was acknowledged, but lost a conflict' };
-  return own.length === 0 ? null : { mark: 'CONFLICT', why: 'it has survived a conflict with another write' };
+  if (own.some(({ lost }) => lost)) return { mark: 'LOST' };
+  return own.length === 0 ? null : { mark: 'CONFLICT' };
 }
 
 function toOperation(call: ClientCall): Operation {

@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest';
 import { tourLabs } from '../../../src/app/lab/course/syllabus.ts';
-import { describeMoment } from '../../../src/app/play/caption.ts';
-import { examples } from '../../../src/app/play/examples.ts';
+import { examples, varyExample } from '../../../src/app/play/examples.ts';
 import { findCountdown } from '../../../src/app/play/moment.ts';
+import { estimateReadingMs } from '../../../src/app/play/pace.ts';
 import { Player } from '../../../src/app/play/player.ts';
+import { describeProtocol } from '../../../src/app/play/protocol-caption.ts';
 import { writeRealScript } from '../../../src/app/play/real-script.ts';
 import { recordStory } from '../../../src/app/play/session.ts';
 import { createStory } from '../../../src/app/play/story.ts';
+import { describeOutcome } from '../../../src/app/play/summary.ts';
 import { exampleOutcomes, listOutcomes } from './outcomes.ts';
 
 /** A player that shows the time `afterMs` after its last step. */
@@ -23,30 +25,50 @@ test('each example shows what its title says', () => {
   expect(examples.flatMap(({ lab }) => lab ?? []).toSorted()).toEqual(stops.toSorted());
 });
 
-test.for([
-  ['lost-write', { sync: '1' }, [], ['ok', 'unknown', 'book']],
-  ['last-write-wins', { conflict: 'merge' }, [], ['ok CONFLICT', 'ok CONFLICT', 'milk/tea']],
-  ['clock-skew', { conflict: 'lww-hlc' }, [], ['ok', 'ok', 'Final']],
-  ['read-repair', { 'read-repair': 'off' }, [], ['ok', 'ok', 'light STALE', 'light STALE']],
-  ['quorums', { w: '2', r: '2' }, [], ['ok', 'ok', 'refused']],
-  ['split-brain', {}, ['heal', 'get seat --at n1'], ['ok', 'ok LOST', 'ok', 'Bob']],
-  ['siblings', {}, ['put cart fig', 'get cart'], ['ok', 'ok', 'milk | eggs CONFLICT', 'ok', 'fig']],
-] as const)(
-  'the advice at the end of %s has the effect that it suggests',
-  ([name, options, lines, answers]) => {
-    const { setup, steps } = examples.find((example) => example.name === name)!.story;
-    const more = lines.map((line) => ({ line, afterMs: null }));
-    const story = {
-      setup: { ...setup, options: { ...setup.options, ...options } },
-      steps: [...steps, ...more],
-    };
-    expect(listOutcomes(recordStory(story)).answers).toEqual(answers);
-  },
-);
+test('each "Now try" ends with what has happened in it', () => {
+  const lessons = examples.map((example) => {
+    const firstStep = example.nowTry.lines === undefined ? 0 : example.story.steps.length;
+    return `${example.name}, ${example.nowTry.label}: ${describeOutcome(recordStory(varyExample(example)), firstStep)}`;
+  });
+  expect(lessons.join('\n')).toMatchInlineSnapshot(`
+    "replication, synchronous followers: No acknowledged write was lost, and "Lima" was never acknowledged. No read was stale. All nodes have "Lima".
+    lost-write, 1 synchronous follower: No acknowledged write was lost, and "lamp" was never acknowledged. No read was stale. All nodes have "book".
+    split-brain, reconnecting n1: The acknowledged "Alice" was lost. All nodes have "Bob".
+    read-your-writes, reading at the leader: No read was stale.
+    last-write-wins, merging the writes: No acknowledged write was lost. No read was stale. All nodes have "milk/tea".
+    clock-skew, a hybrid clock: No acknowledged write was lost. No read was stale. All nodes have "Final".
+    read-repair, no read repair: No acknowledged write is lost so far. 2 reads were stale.
+    quorums, w = 2 and r = 2: No acknowledged write is lost so far. No read was stale, and 1 read was refused.
+    siblings, merging the siblings: No acknowledged write was lost. All nodes have "milk+eggs"."
+  `);
+});
+
+test('an outcome does not say that nothing was lost while a write can still be lost', () => {
+  const describe = (up: string, lines: string[]) => describeOutcome(recordStory(createStory(up, lines)));
+  const pending = 'No acknowledged write is lost so far.';
+  expect(describe('', ['isolate n1', 'put a fig', 'kill n1'])).toBe(pending);
+  // The nodes agree on the value, but n1 has two writes that the others lack.
+  expect(describe('', ['put a fig', 'isolate n1', 'put a kiwi', 'put a fig'])).toContain(pending);
+  expect(describe('--mode multi-leader', ['isolate n1', 'put a fig --at n1', 'put a kiwi --at n2'])).toBe(
+    pending,
+  );
+});
+
+test('an example and its variation take at most 25 s, and each caption stays until it is read', () => {
+  for (const story of examples.flatMap((example) => [example.story, varyExample(example)])) {
+    const { pace, recording, sentences } = new Player(story);
+    const starts = [...recording.steps.map(({ atMs }) => pace.toPlayback(atMs)), pace.lengthMs];
+    const hurried = sentences.filter(
+      (sentence, i) => starts[i + 1]! - starts[i]! < estimateReadingMs(sentence) - 1,
+    );
+    expect(hurried).toEqual([]);
+    expect(pace.lengthMs, sentences.join(' ')).toBeLessThanOrEqual(25_000);
+  }
+});
 
 test('a lost write stays lost while only its old leader runs, and the caption names it when it is lost', () => {
   const lines = ['isolate n1', 'put a fig', 'promote n2 --force'];
-  expect(describeMoment(playUntil('', lines, 2000).moment)).toMatch(/^The write of "fig" is marked LOST/);
+  expect(new Player(createStory('', lines)).sentences.at(-1)).toContain('the acknowledged "fig" is lost');
   expect(listOutcomes(recordStory(createStory('', [...lines, 'kill n2', 'kill n3']))).answers).toEqual([
     'ok LOST',
   ]);
@@ -91,7 +113,7 @@ test('a write shows only its copies, and the confirmations if its client waits f
       .map(({ from, label }) => `${from} ${label}`);
   expect(listShown('')).toEqual(['n1 fig', 'n1 fig']);
   expect(listShown('--sync all')).toEqual(['n1 fig', 'n1 fig', 'n2 got it', 'n3 got it']);
-  expect(describeMoment(playUntil('', ['put a fig'], 10).moment)).toBe('n1 sends "fig" to n2 and n3.');
+  expect(describeProtocol(playUntil('', ["put a '$5'"], 10).moment)).toBe('n1 sends "$5" to n2 and n3.');
 });
 
 test('a dropped copy leaves its follower stale until the leader sends it again', () => {
@@ -103,7 +125,7 @@ test('a dropped copy leaves its follower stale until the leader sends it again',
   );
   expect(shown.map(({ to }) => to)).toEqual(['n2', 'n3', 'n3']);
   player.seek(player.pace.toPlayback(player.moment.atMs + 50));
-  expect(describeMoment(player.moment)).toBe('The message "fig" to n3 was dropped.');
+  expect(player.sentences.at(-1)).toMatch(/^The message "fig" from n1 to n3 is dropped/);
   player.act('get a --at n3');
 
   expect(listOutcomes(player.recording)).toEqual({
@@ -112,7 +134,7 @@ test('a dropped copy leaves its follower stale until the leader sends it again',
   });
   expect(writeRealScript(player.recording).lines.slice(1, -3)).toEqual([
     'replab put a fig -c playground',
-    '# Not possible: no command drops one message ("fig" from n1 to n3).',
+    '# Not possible: no command drops one message, here fig from n1 to n3.',
     '# May differ: this came 50 ms after the last step, before the cluster was at rest.',
     'replab get a --at n3 -c playground',
   ]);
@@ -130,10 +152,12 @@ test('a kill while the copies travel loses the write; a command in the past disc
 test('timeouts are drawn only while heartbeats or answers are late', () => {
   const name = (up: string, lines: string[], afterMs: number, node: string) =>
     findCountdown(playUntil(up, lines, afterMs).moment, node)?.name;
-  expect(name('', ['put a fig'], 1000, 'n2')).toBeUndefined();
-  expect(name('', ['isolate n1'], 1000, 'n2')).toBe('election timeout');
+  expect(name('--failover quorum', ['put a fig'], 1000, 'n2')).toBeUndefined();
+  expect(name('--failover quorum', ['isolate n1'], 1000, 'n2')).toBe('election timeout');
+  expect(name('--failover manual', ['isolate n1'], 1000, 'n2')).toBeUndefined();
+  expect(name('--failover quorum', ['isolate n2'], 1000, 'n2')).toBeUndefined();
   expect(name('--sync 1', ['isolate n1', 'put a fig'], 1000, 'n1')).toBe('request timeout');
-  expect(name('', ['isolate n2', 'kill n2', 'start n2'], 1000, 'n2')).toBeUndefined();
+  expect(name('--failover quorum', ['isolate n2', 'kill n2', 'start n2'], 1000, 'n2')).toBeUndefined();
 });
 
 test('a command that cannot be carried out is refused with the error of replab', () => {
@@ -154,4 +178,15 @@ test('a command that cannot be carried out is refused with the error of replab',
     'There is no leader.',
     'Node n3 is behind n2.',
   ]);
+});
+
+test('under last-write-wins each log has the timestamps, and marks the losers', () => {
+  const writes = ['put a fig --at n1', 'put a plum --at n3', 'put a pear --at n2'];
+  const story = createStory('--mode multi-leader', ['isolate n1', 'isolate n2', ...writes, 'heal']);
+  for (const { log } of Object.values(recordStory(story).frames.at(-1)!.data))
+    expect(log.map(({ mark, value, isLoser }) => `${mark} ${value} ${isLoser}`).toSorted()).toEqual([
+      '12:00:09 fig true',
+      '12:00:12 plum true',
+      '12:00:14 pear false',
+    ]);
 });

@@ -1,13 +1,16 @@
 import { expect, test } from 'vitest';
 import { listLinkActions, listNodeActions } from '../../../src/app/play/actions.ts';
-import { describeMoment } from '../../../src/app/play/caption.ts';
+import { decodeLink, encodeLink } from '../../../src/app/play/link.ts';
 import { findCountdown } from '../../../src/app/play/moment.ts';
+import { listNextSteps } from '../../../src/app/play/next-steps.ts';
 import { Player } from '../../../src/app/play/player.ts';
+import { describeProtocol } from '../../../src/app/play/protocol-caption.ts';
 import { writeRealScript } from '../../../src/app/play/real-script.ts';
 import type { Recording } from '../../../src/app/play/recording.ts';
 import { recordStory } from '../../../src/app/play/session.ts';
 import { listNodes, listSettings, playModes } from '../../../src/app/play/setup.ts';
-import { createStory, decodeLink, encodeLink } from '../../../src/app/play/story.ts';
+import { createStory, noAnnotation } from '../../../src/app/play/story.ts';
+import { describeCluster } from '../../../src/app/play/summary.ts';
 import { hash48 } from '../../../src/lib/hash.ts';
 import { createRng, type Rng } from '../../../src/lib/rng.ts';
 
@@ -33,7 +36,12 @@ function clickAtRandom(player: Player, rng: Rng) {
   const b = rng.pick(nodes.filter((id) => id > a));
   const share = findCountdown(moment, a)?.share ?? 0;
   expect(share).toBeLessThanOrEqual(1);
-  expect(describeMoment(moment)).not.toMatch(/undefined|null|\$/);
+  const sentences = [
+    ...player.sentences,
+    describeProtocol(moment),
+    describeCluster(moment.recording.story.setup, moment.frame),
+  ];
+  expect(sentences.join(' ')).not.toMatch(/undefined|null|NaN|[$@{]|of an error/);
 
   if (moment.flights.length > 0 && rng.chance(0.4))
     return player.act(`drop ${rng.pick(moment.flights).flight.number}`);
@@ -55,20 +63,33 @@ function expectExactReplay(seed: number) {
   const player = new Player(drawStory(rng), rng.chance(0.2));
   for (let i = 0; i < clicks; i += 1) clickAtRandom(player, rng);
 
-  const link = encodeLink(player.recording.story, 'v');
+  const link = encodeLink(player.recording, noAnnotation);
   const played = fingerprint(player.recording);
-  expect(fingerprint(recordStory(decodeLink(link, 'v').story)), link).toEqual(played);
+  expect(fingerprint(recordStory(decodeLink(link).story)), link).toEqual(played);
   expect(
     player.recording.steps.filter(({ reply }) => reply === null),
     link,
   ).toEqual([]);
-  expect(
-    played.steps.map(({ reply }) => reply!.why).filter((why) => why?.includes('undefined')),
-    link,
-  ).toEqual([]);
+  expect(followNextSteps(player), link).toBe('ok');
 }
 
-test('the links of 10 random stories replay them exactly, and no click throws', () => {
+/** Presses the first button below the caption until there is none, and then writes. */
+function followNextSteps(player: Player) {
+  for (let presses = 0; presses < 10; presses += 1) {
+    player.seek(Infinity);
+    const [next] = listNextSteps(player.recording);
+    if (next === undefined) {
+      player.act('put fruit last');
+      return player.recording.steps.at(-1)!.reply!.type;
+    }
+    // With another setting it is another story.
+    if ('setting' in next) return 'ok';
+    player.act(next.line);
+  }
+  return 'the buttons lead in a circle';
+}
+
+test('the links of 10 random stories replay them exactly, no click throws, and none is a dead end', () => {
   for (let seed = 1; seed <= 10; seed += 1) expectExactReplay(seed);
 });
 

@@ -1,29 +1,102 @@
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { formatPut } from '../../../src/app/play/command.ts';
+import { decodeLink, encodeLink, findLinkWarning } from '../../../src/app/play/link.ts';
+import { writeRealScript } from '../../../src/app/play/real-script.ts';
+import { recordStory } from '../../../src/app/play/session.ts';
 import { listSettings, playModes, StoryError } from '../../../src/app/play/setup.ts';
-import { createStory, decodeLink, encodeLink } from '../../../src/app/play/story.ts';
+import { createStory, storyLimits } from '../../../src/app/play/story.ts';
 import { runnableModes } from '../../../src/replication/replicas.ts';
 
 const story = {
   setup: createStory('--mode leaderless --nodes 5 --w 1').setup,
   steps: [
-    { line: 'put fruit fig --at n2', afterMs: null },
+    { line: "put fruit 'São Tomé' --at n2", afterMs: null },
     { line: 'drop 17', afterMs: 4 },
     { line: 'kill n2', afterMs: 12 },
   ],
 };
+const annotation = { title: 'Урок 1 & 2', note: 'Why?\n100% + <b>' };
+const link = encodeLink(recordStory(story), annotation);
 
-test('a link gives its story back; one of another version says so, and keeps only the commands', () => {
-  const link = encodeLink(story, 'a');
-  expect(decodeLink(link, 'a')).toEqual({ story, notice: null });
-  expect(decodeLink(link, 'b')).toEqual({
-    story: createStory('--mode leaderless --nodes 5 --w 1', ['put fruit fig --at n2', 'kill n2']),
-    notice: expect.stringContaining('another version'),
+function readWarning(text: string) {
+  const decoded = decodeLink(text);
+  return findLinkWarning(decoded, recordStory(decoded.story));
+}
+
+test.for(['', '.', ').', '%E3%80%82'])('a link that ends in "%s" gives its story back', (end) => {
+  expect(decodeLink(link + end)).toMatchObject({ story, annotation });
+  expect(readWarning(link + end)).toBeNull();
+});
+
+test('a link keeps its timing in any version, and warns only if its outcome differs', () => {
+  // This hash must stay as it is, or each link that was shared would warn.
+  const timed = 'v=2&up=&do=put+a+b&do=12~kill+n1&do=promote+n2&outcome=7934a2';
+  expect(readWarning(timed)).toBeNull();
+  expect(readWarning(timed.replace('12~', '25~'))).toContain('another outcome');
+  expect(decodeLink('v=0.5.0-aaaaaa&up=&do=put+a+b&do=12~kill+n1.').story.steps[1]).toEqual({
+    line: 'kill n1',
+    afterMs: 12,
   });
+});
+
+test('wherever a link is truncated, it says so, and has only whole commands', () => {
+  const recording = recordStory(story);
+  for (let length = 1; length < link.length; length += 1) {
+    const text = link.slice(0, length);
+    if (!/&up=.*&[^&]/.test(text)) expect(() => decodeLink(text), text).toThrow('truncated');
+    else {
+      const decoded = decodeLink(text);
+      expect(findLinkWarning(decoded, recording), text).toContain('truncated');
+      expect(decoded.story.steps).toEqual(story.steps.slice(0, decoded.story.steps.length));
+    }
+  }
+});
+
+test('the longest story fits into a link', () => {
+  const line = formatPut('𠀀'.repeat(24), '𠀁'.repeat(24), 'n1');
+  const longest = createStory(
+    '',
+    Array.from({ length: storyLimits.steps }, () => line),
+  );
+  const texts = { title: '語'.repeat(storyLimits.title), note: '語'.repeat(storyLimits.note) };
+  expect(decodeLink(encodeLink(recordStory(longest), texts)).story).toEqual(longest);
+});
+
+test("a visitor's texts stay text in a shell", async () => {
+  const values = [
+    'Köln',
+    'नमस्ते',
+    '👩‍👩‍👧 سلام',
+    "it's",
+    "''",
+    '$(echo x)',
+    '`echo x`;*',
+    'a\\',
+    '"!"',
+    '-5',
+    '~',
+    'a --at n2',
+  ];
+  const recording = recordStory(
+    createStory(
+      '',
+      values.map((value) => formatPut('k', value, 'n1')),
+    ),
+  );
+  expect(recording.calls.map(({ command }) => command.value)).toEqual(values);
+
+  const { lines } = writeRealScript(recording, { title: '$(echo run)', note: "it's\necho run\recho run\\" });
+  // Without comments, as in an interactive zsh, `#` is a command, and must get the text as one argument.
+  const script = lines.join('\n').replaceAll(/^#/gm, 'comment');
+  const stubs = `comment() { printf '%s\\n' "$1"; }; replab() { [ "$1" != put ] || printf '%s\\n' "$3"; }`;
+  const { stdout } = await execa('sh', ['-c', `${stubs}\n${script}`], { lines: true });
+  expect(stdout).toEqual(['$(echo run)', "it's", 'echo run echo run\\', ...values]);
 });
 
 test.for([
   ['section-2', 'names no cluster'],
-  [`up=&x=${'a'.repeat(8000)}`, 'more than 8000 characters'],
+  [`up=&x=${'a'.repeat(50_000)}`, 'more than 50000 characters'],
   [`up=${'&do=heal'.repeat(61)}`, 'more than 60 commands'],
   ['up=&do=15001~heal', 'more than 15 seconds'],
   ['up=--mode+constructor', 'no mode "constructor"'],
@@ -40,11 +113,16 @@ test.for([
   // "Run this for real" prints the lines for a shell.
   ['up=&do=put+a+1;reboot', 'no such command'],
   ['up=&do=heal%0Areboot', 'no such command'],
-  ['up=&do=put+a+--help', 'no such command'],
-  ['up=&do=put+a+<img>', 'no such command'],
-])('the link %.40s is refused', ([link, why]) => {
-  expect(() => decodeLink(link!, 'a')).toThrow(StoryError);
-  expect(() => decodeLink(link!, 'a')).toThrow(why);
+  ['up=&do=put+a+--help', 'only a number can begin with a dash'],
+  ['up=&do=put+a+<img>', 'needs quotes'],
+  ["up=&do=put+a+'b';reboot;'c'", 'no such command'],
+  ["up=&do=put+a+'b%0Ac'", 'control characters'],
+  ["up=&do=put+a+''", 'cannot be empty'],
+  [`up=&do=put+a+${'é'.repeat(25)}`, 'at most 24 characters'],
+  [`up=&title=${'a'.repeat(81)}`, 'title has more than 80'],
+])('the link %.40s is refused', ([text, why]) => {
+  expect(() => decodeLink(text!)).toThrow(StoryError);
+  expect(() => decodeLink(text!)).toThrow(why);
 });
 
 test.for(playModes)('the first choice of each setting of %s is the default of `up`', (mode) => {

@@ -52,7 +52,8 @@ async function openLink(browser: Browser, url: string, link: string): Promise<Pa
 async function listGallery(browser: Browser, url: string): Promise<string[]> {
   await using page = await openLink(browser, url, '');
   return await page.evaluate<string[]>(
-    `[...document.querySelectorAll('.gallery optgroup option')].map((option) => option.value)`,
+    // 0.5.0 has a select in place of the cards.
+    `[...document.querySelectorAll('.gallery :is(a, optgroup option)')].map((card) => card.dataset.open ?? card.value)`,
   );
 }
 
@@ -62,7 +63,8 @@ async function makeLink(browser: Browser, url: string, { opens, clicks }: Visit)
     await page.getByRole('slider').press(click.startsWith('Step') ? 'Home' : 'End');
     for (const name of click.split(' > '))
       await page
-        .getByRole('button', { name: new RegExp(`^${name}\\b(?! again)`) })
+        .locator('.stage, .timeline, dialog')
+        .getByRole('button', { name: new RegExp(`^${name}\\b`) })
         .first()
         .press('Enter');
   }

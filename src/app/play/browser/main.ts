@@ -1,37 +1,39 @@
 /** Opens what the address names, and changes the story at the visitor's commands. `page.html` has the elements. */
 import { messageOf } from '../../../lib/text.ts';
-import { tag, type MarkupChild } from '../../page/markup.ts';
-import { describeMoment } from '../caption.ts';
-import { examples, type Example } from '../examples.ts';
-import type { Moment } from '../moment.ts';
-import { formatSetup, parseSetup, StoryError } from '../setup.ts';
 import { isDrop } from '../command.ts';
-import { createStory, decodeLink, encodeLink, withoutTiming, type Story } from '../story.ts';
-import { judgeTask, startTask, type PlayTask } from '../task.ts';
+import { varyExample } from '../examples.ts';
+import { decodeLink, encodeLink, findLinkWarning, readParameters } from '../link.ts';
+import { formatSetup, parseSetup, StoryError } from '../setup.ts';
+import {
+  createStory,
+  noAnnotation,
+  storyLimits,
+  withoutTiming,
+  type Annotation,
+  type Story,
+} from '../story.ts';
+import { startTask, type PlayTask } from '../task.ts';
+import { drawCaption } from './caption.ts';
 import { fill, find } from './dom.ts';
+import { cards, drawGallery, findCard, markCard } from './gallery.ts';
 import { closeMenu, connectMenu } from './menu.ts';
-import { drawGoals, drawScript, drawSettings, drawSteps, drawTask, drawTaskVerdict } from './panels.ts';
+import type { Origin } from './origin.ts';
+import { drawScript, drawSettings, drawSteps, drawTask } from './panels.ts';
 import { Playback } from './playback.ts';
 
-/** The build takes them from the lab files. */
-declare const playTasks: readonly PlayTask[];
-
-const version = document.body.dataset['version']!;
 const query = new URLSearchParams(location.search);
-/** The first screen of the site shows only the drawing, and plays it again and again. */
+/** The first screen of the site shows only the drawing, and plays it again and again until the visitor takes over. */
 const isEmbedded = query.has('embed');
 const prefersStill = matchMedia('(prefers-reduced-motion: reduce)').matches;
-const gallery = find('.gallery') as HTMLSelectElement;
+const titleField = find('[name=title]') as HTMLInputElement;
+const noteField = find('[name=note]') as HTMLTextAreaElement;
 
-const playback = new Playback((moment) => {
-  if (task === null) fill(find('.caption'), drawCaption(moment));
-  else void drawTaskState(task, moment);
-});
-let task: PlayTask | null = null;
-/** The example that is shown, until the visitor changes it. */
-let example: Example | undefined;
+const playback: Playback = new Playback((moment) => drawCaption(playback, moment, origin));
+let origin: Origin = { kind: 'own' };
 
 document.body.classList.toggle('embedded', isEmbedded);
+titleField.maxLength = storyLimits.title;
+noteField.maxLength = storyLimits.note;
 drawGallery();
 openAddress();
 connectControls();
@@ -45,34 +47,54 @@ else if (isEmbedded) {
 function openAddress(): void {
   // The site has a copy of this page for each task.
   const text = location.hash.slice(1) || (document.body.dataset['opens'] ?? '');
-  const link = new URLSearchParams(text);
-  example = examples.find(({ name }) => name === link.get('example'));
-  const namedTask = playTasks.find(({ name }) => name === link.get('task'));
-  try {
-    if (namedTask !== undefined) open(startTask(namedTask), namedTask);
-    else if (example !== undefined || text === '') open(example?.story ?? createStory(''));
-    else {
-      const { story, notice } = decodeLink(text, version);
-      open(story);
-      tell(notice);
-    }
-  } catch (error) {
-    open(createStory(''));
-    tell(`This link cannot be played. ${messageOf(error)}`);
+  const parameters = readParameters(text || cards[0]!.link);
+  const named = ['example', 'task'].map((kind) => `${kind}=${parameters.get(kind)}`);
+  const opened = cards.find(({ link }) => named.includes(link))?.origin;
+  setAnnotation(noAnnotation);
+
+  if (opened?.kind === 'task') open(startTask(opened.task), opened);
+  else if (opened?.kind !== 'example') openLink(text);
+  else if (parameters.has('try')) {
+    const { example } = opened;
+    open(varyExample(example), { kind: 'variation', example });
+    // If the variation only adds commands, the visitor has just seen the others.
+    if (example.nowTry.lines !== undefined) playback.seekStep(example.story.steps.length);
+  } else {
+    open(opened.example.story, opened);
+    // The visitor has not asked for the first example, so it must not move against their wish.
+    if (text === '' && prefersStill) playback.seek(Infinity);
   }
-  gallery.value = namedTask === undefined && example === undefined ? '' : text;
 }
 
-function open(story: Story, openedTask: PlayTask | null = null): void {
+function openLink(text: string): void {
+  try {
+    const link = decodeLink(text);
+    setAnnotation(link.annotation);
+    open(link.story, { kind: 'own' });
+    tell(findLinkWarning(link, playback.player.recording));
+  } catch (error) {
+    open(createStory(''), { kind: 'own' });
+    tell(`This link cannot be played. ${messageOf(error)}`);
+  }
+}
+
+/** A card, or a button below the caption. It also opens the story that is shown already, from its beginning. */
+function navigate(link: string): void {
+  history.pushState(null, '', `${location.pathname}#${link}`);
+  openAddress();
+  scrollTo(0, 0);
+}
+
+function open(story: Story, opened: Origin): void {
   closeMenu();
   playback.load(story);
-  task = openedTask;
-  document.body.classList.toggle('has-task', task !== null);
+  origin = opened;
+  document.body.classList.toggle('has-task', opened.kind === 'task');
   // A task is about the order of its commands, so it offers no others.
-  find('.stage').inert = isEmbedded || task !== null;
+  find('.stage').inert = opened.kind === 'task';
   drawSettings(story.setup);
-  if (task !== null) {
-    drawTask(task);
+  if (opened.kind === 'task') {
+    drawTask(opened.task);
     playback.player.seek(Infinity);
   }
   showStory();
@@ -81,8 +103,28 @@ function open(story: Story, openedTask: PlayTask | null = null): void {
 function showStory(): void {
   tell(null);
   drawSteps(playback.player.recording);
-  drawScript(playback.player.recording);
+  drawAnnotated();
   playback.resume();
+}
+
+function readAnnotation(): Annotation {
+  return { title: titleField.value.trim(), note: noteField.value.trim() };
+}
+
+function setAnnotation({ title, note }: Annotation): void {
+  titleField.value = title;
+  noteField.value = note;
+}
+
+/** The parts of the page that have the title or the note. */
+function drawAnnotated(): void {
+  const annotation = readAnnotation();
+  const card = findCard(origin);
+  const variation = origin.kind === 'variation' && `Variation: ${origin.example.nowTry.label}`;
+  markCard(origin);
+  fill(find('.heading h2'), card?.question ?? annotation.title);
+  fill(find('.heading p'), card === undefined ? annotation.note : variation);
+  drawScript(playback.player.recording, annotation);
 }
 
 /**
@@ -90,10 +132,11 @@ function showStory(): void {
  * a task stays, so that a reload begins it again.
  */
 function saveAddress(how: 'pushState' | 'replaceState'): void {
-  if (task !== null) return;
-  example = undefined;
-  gallery.value = '';
-  history[how](null, '', `${location.pathname}#${encodeLink(playback.player.recording.story, version)}`);
+  if (origin.kind === 'task') return;
+  const address = `${location.pathname}#${encodeLink(playback.player.recording, readAnnotation())}`;
+  // The history of a frame is that of the page around it.
+  if (isEmbedded) find('.leave').setAttribute('href', address.replace('#', '?end#'));
+  else history[how](null, '', address);
 }
 
 function tell(notice: string | null): void {
@@ -110,15 +153,20 @@ function attempt(change: () => void): void {
   }
 }
 
+/** A dropped message, or a button below the caption, takes the focus with it when it goes. */
+function keepFocus(): void {
+  if (document.activeElement === document.body) find('.play').focus({ preventScroll: true });
+}
+
 function give(line: string): void {
   const { player } = playback;
   const before = player.recording.story.steps.length;
   player.act(line);
-  const hasDiscarded = player.recording.steps.length <= before;
-  saveAddress(hasDiscarded || example !== undefined ? 'pushState' : 'replaceState');
+  const replacesStory = player.recording.steps.length <= before || 'example' in origin;
+  origin = { kind: 'own' };
+  saveAddress(replacesStory ? 'pushState' : 'replaceState');
   showStory();
-  // A dropped message takes the focus with it.
-  if (document.activeElement === document.body) find('.play').focus({ preventScroll: true });
+  keepFocus();
 }
 
 function answerTask({ setUp, maxCommands }: PlayTask, line: string): void {
@@ -127,11 +175,20 @@ function answerTask({ setUp, maxCommands }: PlayTask, line: string): void {
     throw new StoryError(`This task allows ${maxCommands} commands. Start again.`);
   player.enqueue(line);
   showStory();
-  find('.view').scrollIntoView({ block: 'nearest' });
+  find('.stage').scrollIntoView({ block: 'nearest' });
+}
+
+/** With a title or a note, an example becomes the visitor's own story. */
+function annotate(): void {
+  const wasExample = 'example' in origin;
+  if (wasExample) origin = { kind: 'own' };
+  saveAddress(wasExample ? 'pushState' : 'replaceState');
+  drawAnnotated();
+  playback.seek(playback.player.positionMs);
 }
 
 /** Another mode or size begins a new story. Another setting plays the same commands again, to show what it changes. */
-function changeSetting({ name, value }: HTMLInputElement): void {
+function changeSetting({ name, value }: HTMLInputElement | HTMLButtonElement): void {
   const { setup, steps } = playback.player.recording.story;
   // If the change is refused, the controls show the old settings again.
   drawSettings(setup);
@@ -140,7 +197,7 @@ function changeSetting({ name, value }: HTMLInputElement): void {
   const story = { setup: parseSetup(`${kept} --${name} ${value}`), steps: isNewCluster ? [] : steps };
 
   const hasDrop = story.steps.some(({ line }) => isDrop(line, setup));
-  open(hasDrop ? withoutTiming(story) : story);
+  open(hasDrop ? withoutTiming(story) : story, { kind: 'replay' });
   saveAddress('pushState');
   if (hasDrop)
     tell(
@@ -149,52 +206,9 @@ function changeSetting({ name, value }: HTMLInputElement): void {
 }
 
 function startAgain(): void {
-  const { setup } = playback.player.recording.story;
-  open(task === null ? { setup, steps: [] } : startTask(task), task);
+  if (origin.kind === 'task') open(startTask(origin.task), origin);
+  else open({ setup: playback.player.recording.story.setup, steps: [] }, { kind: 'own' });
   saveAddress('pushState');
-}
-
-function drawCaption(moment: Moment): MarkupChild {
-  const { player } = playback;
-  const step = moment.steps.at(-1);
-  if (task !== null && player.recording.steps.length === task.setUp.length)
-    return 'Choose the first command.';
-  if (player.recording.steps.length === 0)
-    return 'Click a node to write, read or kill it, or a link to cut it.';
-  if (step === undefined) return tag('b', {}, example?.title ?? '');
-
-  if (player.isAtEnd && step.isCutShort)
-    return 'The cluster does not come to rest, so the playground has stopped its clock.';
-  // The first screen of the site has no controls with which to try anything.
-  if (player.isAtEnd && example !== undefined)
-    return isEmbedded ? example.lesson.replace(/ Now .*/, '') : example.lesson;
-  return [step.command.kind !== 'drop' && tag('code', {}, step.line), describeMoment(moment)];
-}
-
-async function drawTaskState(shown: PlayTask, moment: Moment): Promise<void> {
-  const { isAtEnd } = playback.player;
-  const caption = drawCaption(moment);
-  const goals = await judgeTask(shown, moment.recording, moment.frame);
-  if (shown !== task) return;
-
-  drawGoals(goals);
-  const hasUsedAll = moment.steps.length >= shown.setUp.length + shown.commands.length;
-  fill(find('.caption'), (isAtEnd ? drawTaskVerdict(goals, hasUsedAll) : null) ?? caption);
-}
-
-function drawGallery(): void {
-  const drawGroup = (label: string, kind: string, all: readonly Pick<PlayTask, 'name' | 'title'>[]) =>
-    tag(
-      'optgroup',
-      { label },
-      all.map(({ name, title }) => tag('option', { value: `${kind}=${name}` }, title)),
-    );
-  fill(
-    gallery,
-    tag('option', { value: '' }, 'Examples and tasks'),
-    drawGroup('Examples', 'example', examples),
-    drawGroup('Your turn', 'task', playTasks),
-  );
 }
 
 function connectControls(): void {
@@ -202,20 +216,34 @@ function connectControls(): void {
     () => playback.player.moment,
     (line) => attempt(() => give(line)),
   );
+  // A click anywhere on the drawing takes over from an example.
+  find('.stage').addEventListener('click', () => 'example' in origin && playback.stop());
   addEventListener('popstate', openAddress);
-  gallery.addEventListener('change', () => (location.hash = gallery.value));
   find('form.settings').addEventListener('change', ({ target }) =>
     attempt(() => changeSetting(target as HTMLInputElement)),
   );
-  find('aside').addEventListener('click', ({ target }) => {
-    const button = (target as Element).closest('button');
-    const { command, step } = button?.dataset ?? {};
-    if (command !== undefined) attempt(() => answerTask(task!, command));
-    if (button?.className === 'again') startAgain();
-    if (step !== undefined) playback.seekStep(Number(step));
-  });
+  find('.annotate').addEventListener('input', annotate);
+  find('main').addEventListener('click', pressControl);
   connectCopy('.share', () => location.href);
   connectCopy('.real button', () => find('.real pre').textContent);
+}
+
+/** The cards and the buttons beside the drawing say in a `data-` attribute what they do. */
+function pressControl(event: MouseEvent): void {
+  const control = (event.target as Element).closest<HTMLElement>('button, a');
+  const { open: link, give: line, command, step } = control?.dataset ?? {};
+  const opensTab = event.ctrlKey || event.metaKey || event.shiftKey;
+  if (link !== undefined && !opensTab) {
+    event.preventDefault();
+    navigate(link);
+  }
+  if (line !== undefined) attempt(() => give(line));
+  if (command !== undefined) attempt(() => origin.kind === 'task' && answerTask(origin.task, command));
+  if (step !== undefined) playback.seekStep(Number(step));
+  if (control?.matches('.next-steps [name]') === true)
+    attempt(() => changeSetting(control as HTMLButtonElement));
+  if (control?.className === 'again') startAgain();
+  if (control?.isConnected === false) keepFocus();
 }
 
 function connectCopy(selector: string, readText: () => string): void {

@@ -1,9 +1,12 @@
 /** The menu of a node, a link or a message. The clock stands still while it is open. */
-import { tag } from '../../page/markup.ts';
+import { beginSentence } from '../../../lib/text.ts';
+import { tag, type Markup } from '../../page/markup.ts';
 import { listLinkActions, listNodeActions, type Action } from '../actions.ts';
-import { isDrop } from '../command.ts';
+import { findTextMistake, formatPut, isDrop } from '../command.ts';
+import { listRunning } from '../frame-facts.ts';
 import type { Moment } from '../moment.ts';
-import { fill, find } from './dom.ts';
+import { findKey } from '../story.ts';
+import { find } from './dom.ts';
 
 const menu = find('dialog') as HTMLDialogElement;
 
@@ -25,7 +28,7 @@ export function connectMenu(readMoment: () => Moment, onChoice: (line: string) =
     // The second half of a double click on a node must not choose the entry that has opened under the pointer.
     if (detail > 1) return;
     // A click on the backdrop has the dialog as its target.
-    const line = (target as Element).closest('button')?.value;
+    const line = (target as Element).closest<HTMLButtonElement>('button[value]')?.value;
     if (target === menu || line !== undefined) menu.close();
     if (line !== undefined) onChoice(line);
   });
@@ -33,9 +36,32 @@ export function connectMenu(readMoment: () => Moment, onChoice: (line: string) =
     const move = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (move === undefined) return;
     event.preventDefault();
-    const buttons = [...menu.querySelectorAll('button')];
-    buttons.at((buttons.indexOf(event.target as HTMLButtonElement) + move) % buttons.length)!.focus();
+    const entries = [...menu.querySelectorAll<HTMLElement>('button[value], input')];
+    entries.at((entries.indexOf(event.target as HTMLElement) + move) % entries.length)!.focus();
   });
+  connectValueForm(readMoment, onChoice);
+}
+
+/** The menu of a running node has a field in which the visitor types a value to write. */
+function connectValueForm(readMoment: () => Moment, onChoice: (line: string) => void): void {
+  menu.addEventListener('input', ({ target }) => {
+    const field = target as HTMLInputElement;
+    const mistake = findTextMistake(field.value.trim());
+    field.setCustomValidity(mistake === null ? '' : `${beginSentence(mistake)}.`);
+  });
+  // The browser submits the form only if its field is valid.
+  menu.addEventListener('submit', (event) => {
+    event.preventDefault();
+    const { value, name: node } = menu.querySelector('input')!;
+    menu.close();
+    onChoice(formatPut(findKey(readMoment().recording.story), value.trim(), node));
+  });
+}
+
+function drawValueForm(node: string): Markup {
+  const label = 'Your own value';
+  const field = { name: node, required: true, autocomplete: 'off', placeholder: label, 'aria-label': label };
+  return tag('form', {}, tag('input', { ...field, dir: 'auto' }), tag('button', {}, 'Write'));
 }
 
 function listActions({ dataset }: HTMLElement, moment: Moment): readonly [title: string, readonly Action[]] {
@@ -46,7 +72,7 @@ function listActions({ dataset }: HTMLElement, moment: Moment): readonly [title:
     return [`The link between ${a} and ${b}`, listLinkActions(moment.frame, a, b)];
   }
   const { from, to, deed } = moment.recording.flights[Number(flight)]!;
-  return [`${from} ${deed.replace('$', to)}`, [{ label: 'Drop', line: `drop ${flight}` }]];
+  return [`${from} ${deed(to)}`, [{ label: 'Drop', line: `drop ${flight}` }]];
 }
 
 function openMenu(clicked: HTMLElement, moment: Moment): void {
@@ -55,7 +81,10 @@ function openMenu(clicked: HTMLElement, moment: Moment): void {
   const buttons = actions.map(({ label, line }) =>
     tag('button', { value: line }, tag('span', {}, label), !isDrop(line, setup) && tag('code', {}, line)),
   );
-  fill(menu, tag('div', {}, tag('h2', { id: 'menu-title' }, title), buttons));
+  const { node } = clicked.dataset;
+  if (node !== undefined && listRunning(moment.frame).includes(node))
+    buttons.splice(1, 0, drawValueForm(node));
+  menu.innerHTML = tag('div', {}, tag('h2', { id: 'menu-title' }, title), buttons).markup;
   menu.showModal();
 
   // It opens beside what was clicked, on the side with more room. On a phone, the style sheet puts it at the bottom.

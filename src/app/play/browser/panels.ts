@@ -5,8 +5,16 @@ import type { Moment } from '../moment.ts';
 import { writeRealScript } from '../real-script.ts';
 import { findReply, type Recording } from '../recording.ts';
 import { explainSetting, listSettings, playModes, type Setup } from '../setup.ts';
+import type { Annotation } from '../story.ts';
 import type { JudgedGoal, PlayTask } from '../task.ts';
 import { drawResult, fill, find } from './dom.ts';
+
+/** The values of `replab up` that a reader of the chapter would not know. */
+const choiceLabels: Readonly<Record<string, string>> = {
+  'lww-hlc': 'last write wins, hybrid clock',
+  'lww-wall': 'last write wins, wall clock',
+  record: 'keep all as siblings',
+};
 
 export function drawSettings(setup: Setup): void {
   const sizes = [...new Set([3, 5, setup.nodes])].toSorted((a, b) => a - b).map(String);
@@ -17,7 +25,11 @@ export function drawSettings(setup: Setup): void {
     if (label === null) continue;
     const meaning = explainSetting(setup.mode, setting);
     const options = choices.map((choice) =>
-      tag('option', { selected: choice === setup.options[name] }, choice),
+      tag(
+        'option',
+        { value: choice, selected: choice === setup.options[name] },
+        choiceLabels[choice] ?? choice,
+      ),
     );
     selects.push(tag('label', { title: meaning }, label, tag('select', { name }, options)));
     meanings.push(tag('dt', {}, label), tag('dd', {}, meaning));
@@ -58,29 +70,22 @@ export function drawSteps({ steps, flights }: Recording): void {
       tag('code', {}, text),
       tag('span'),
     );
-    return tag('li', {}, button, tag('div'));
+    return tag('li', {}, button, tag('p'));
   });
   fill(find('.steps'), items);
 }
 
-export function updateSteps(moment: Moment): void {
-  const { steps, atMs, frame } = moment;
+export function updateSteps(moment: Moment, sentences: readonly string[]): void {
+  const { steps, atMs } = moment;
   for (const [i, item] of [...find('.steps').children].entries()) {
     const step = steps[i];
+    const hasResult = step !== undefined && (step.node !== null || findReply(step, atMs)?.type !== 'ok');
+    fill(find('span', item), hasResult && drawResult(moment, i));
+    fill(find('p', item), step !== undefined && sentences[i]!);
+
     const state = step === undefined ? 'later' : i === steps.length - 1 ? 'current' : '';
     if (state === 'current' && item.className !== state) keepInView(item as HTMLElement);
     item.className = state;
-
-    const why = step && findReply(step, atMs)?.why;
-    const isNews = step !== undefined && (step.node !== null || why !== null);
-    fill(find('span', item), isNews && drawResult(moment, i));
-    const events = step?.events.filter((event) => event.atMs <= atMs && !event.isMinor) ?? [];
-    const verdict = frame.verdicts.get(i);
-    const notes = [why, verdict && `${verdict.mark}: ${verdict.why}`, ...events.map(({ text }) => text)];
-    fill(
-      find('div', item),
-      notes.map((text) => text != null && tag('p', {}, text)),
-    );
   }
 }
 
@@ -90,8 +95,8 @@ function keepInView(item: HTMLElement): void {
   list.scrollTop = item.offsetTop - list.clientHeight / 3;
 }
 
-export function drawScript(recording: Recording): void {
-  const { lines, caveats } = writeRealScript(recording);
+export function drawScript(recording: Recording, annotation: Annotation): void {
+  const { lines, caveats } = writeRealScript(recording, annotation);
   const drawn = lines.map((line) => (line.startsWith('#') ? tag('mark', {}, `${line}\n`) : `${line}\n`));
   fill(find('.real pre'), drawn);
   fill(

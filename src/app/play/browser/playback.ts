@@ -3,6 +3,7 @@ import { tag } from '../../page/markup.ts';
 import type { Moment } from '../moment.ts';
 import { Player } from '../player.ts';
 import { createStory, type Story } from '../story.ts';
+import { describeCluster } from '../summary.ts';
 import { fill, find } from './dom.ts';
 import { isMenuOpen } from './menu.ts';
 import { updateSteps } from './panels.ts';
@@ -22,6 +23,8 @@ export class Playback {
   readonly #drawCaption: (moment: Moment) => void;
   #stage = new Stage(this.player.recording.story.setup);
   #isPaused = false;
+  /** The visitor has come to this moment by the Step button. */
+  #isStepping = false;
   #lastTickMs = 0;
   #restedMs = 0;
 
@@ -31,6 +34,11 @@ export class Playback {
     requestAnimationFrame((nowMs) => this.#tick(nowMs));
   }
 
+  /** Whether the caption also names the messages of the protocol. */
+  get showsProtocol(): boolean {
+    return this.#isStepping || heartbeats.checked;
+  }
+
   load(story: Story): void {
     this.player = new Player(story, heartbeats.checked);
     this.#stage = new Stage(story.setup);
@@ -38,10 +46,18 @@ export class Playback {
 
   resume(): void {
     this.#isPaused = false;
+    this.seek(this.player.positionMs);
+  }
+
+  /** Stops a story that plays by itself, and ends its repetition. */
+  stop(): void {
+    this.repeatsFrom = null;
+    this.#isPaused = true;
     this.#draw();
   }
 
   seek(positionMs: number): void {
+    this.#isStepping = false;
     this.player.seek(positionMs);
     this.#draw();
   }
@@ -64,7 +80,8 @@ export class Playback {
     });
     find('.next').addEventListener('click', () => {
       this.player.seekNextSentence();
-      this.#pauseAt(this.player.positionMs);
+      this.#isStepping = true;
+      this.stop();
     });
     slider.addEventListener('input', () => this.#pauseAt(Number(slider.value)));
     slider.addEventListener('keydown', (event) => {
@@ -95,11 +112,12 @@ export class Playback {
   }
 
   #draw(): void {
-    const { moment, pace, isAtEnd, positionMs } = this.player;
+    const { moment, sentences, pace, isAtEnd, positionMs } = this.player;
     this.#stage.draw(moment);
     this.#drawCaption(moment);
-    updateSteps(moment);
-    const { level, summary } = moment.frame.snapshot.health;
+    updateSteps(moment, sentences);
+    const { level } = moment.frame.snapshot.health;
+    const summary = describeCluster(moment.recording.story.setup, moment.frame);
     fill(find('.health'), tag('b', { class: level }, { good: '●', caution: '▲', bad: '✕' }[level]), summary);
 
     const seconds = `${((moment.atMs - moment.recording.startMs) / 1000).toFixed(2)} s`;
@@ -107,6 +125,7 @@ export class Playback {
     slider.value = isAtEnd ? slider.max : String(positionMs);
     slider.ariaValueText = `${seconds}, after step ${moment.steps.length}`;
     fill(find('.clock'), isAtEnd && moment.steps.at(-1)?.isCutShort !== true ? 'at rest' : seconds);
+    (find('.play') as HTMLButtonElement).disabled = moment.recording.steps.length === 0;
     fill(find('.play'), isAtEnd ? 'Replay' : this.#isPaused ? 'Play' : 'Pause');
   }
 }

@@ -44,6 +44,7 @@ export class Stage {
       for (const other of ids.slice(i + 1)) this.#pairs.push([id, other]);
     }
     this.#board.dataset['nodes'] = String(setup.nodes);
+    this.#board.dataset['mode'] = setup.mode;
     this.#board.innerHTML = joinMarkup([this.#drawLines(), ids.map(drawNodeShell), this.#drawHandles()]);
 
     for (const [id, point] of this.#points) {
@@ -117,7 +118,7 @@ export class Stage {
     button.classList.toggle('background', isBackground);
     button.title = `Message "${label}" from ${from} to ${to}${isHeld ? ', held at the cut' : ''}`;
     button.ariaLabel = button.title;
-    fill(button, !isBackground && label, more > 0 && ` +${more}`);
+    fill(button, !isBackground && tag('bdi', {}, label), more > 0 && ` +${more}`);
     const [[x1, y1], [x2, y2]] = [this.#points.get(from)!, this.#points.get(to)!];
     const heading = Math.atan2((y2 - y1) * this.#board.clientHeight, (x2 - x1) * this.#board.clientWidth);
     button.style.setProperty('--heading', `${heading}rad`);
@@ -148,7 +149,9 @@ function place({ style }: HTMLElement, [x, y]: Point): void {
 function drawNodeShell(id: NodeId): Markup {
   const parts = [
     tag('i', { class: 'ring' }),
-    tag('button', { 'data-node': id }),
+    tag('button', { 'data-node': id }, tag('span', { class: 'name' }, id)),
+    // The label of the button has the role and the values too.
+    tag('div', { class: 'face', 'aria-hidden': 'true' }),
     tag('div', { class: 'beside' }),
   ];
   return tag('div', { class: `node ${id}` }, parts);
@@ -182,17 +185,22 @@ function drawDisc(moment: Moment, view: NodeView): void {
   button.ariaLabel = `${id}, ${role}, has ${formatValues(values)}`;
   const texts = values.length > 2 ? [`${values.length} values`] : values;
   // Long values, and siblings, get a smaller font.
-  const length = Math.max(1, texts.length * 4, ...texts.map((text) => text.length));
-  button.style.setProperty('--length', String(length));
+  const length = Math.max(1, texts.length * 4, ...texts.map(estimateWidth));
+  const face = find(`.${id} .face`);
+  face.style.setProperty('--length', String(length));
 
   const drawnValues = texts.map((text) => tag('b', { class: paintValue(moment, text) }, text));
   const sign = { leader: '★ ', down: '✕ ' }[role] ?? '';
   fill(
-    button,
-    tag('span', { class: 'name' }, id),
+    face,
     tag('span', { class: 'values' }, values.length === 0 ? '–' : drawnValues),
     tag('span', { class: 'role' }, sign, role, epoch !== undefined && ` e${epoch}`),
   );
+}
+
+/** In widths of a Latin letter. The scripts of East Asia and emoji are about twice as wide. */
+function estimateWidth(text: string): number {
+  return text.replaceAll(/[\u2E80-\u{10FFFF}]/gu, '--').length;
 }
 
 /** The ring of a timeout, the end of the log, and either a client's request or a note. */
@@ -204,9 +212,10 @@ function drawBeside(moment: Moment, { id, suspects }: NodeView, maxCells: number
 
   const { snapshot, data } = moment.frame;
   const { log } = data[id]!;
-  const cells = log.slice(-maxCells).map(({ value, mark }) => {
+  const cells = log.slice(-maxCells).map(({ value, mark, isLoser = false }) => {
     const paint = value === null ? 'epoch' : paintValue(moment, value);
-    return tag('span', { class: paint }, value, mark !== '' && tag('small', {}, mark));
+    const text = value !== null && tag(isLoser ? 's' : 'b', {}, value);
+    return tag('span', { class: paint }, text, mark !== '' && tag('small', {}, mark));
   });
 
   const isSkewed = snapshot.faults.some(({ params }) => params?.kind === 'skew' && params.node === id);
@@ -232,7 +241,7 @@ function drawClient(moment: Moment, id: NodeId): MarkupChild {
   return tag(
     'div',
     { class: 'client' },
-    value === null ? 'read →' : `write ${value} →`,
+    value === null ? 'read →' : ['write ', tag('bdi', {}, value), ' →'],
     drawResult(moment, index),
   );
 }

@@ -1,0 +1,100 @@
+/** What stands below the drawing: the sentence of the step or the lesson of the story, and the buttons that lead on. */
+import { tag, type MarkupChild } from '../../page/markup.ts';
+import type { Moment } from '../moment.ts';
+import { listNextSteps, type NextStep } from '../next-steps.ts';
+import { describeProtocol } from '../protocol-caption.ts';
+import { isAtRest } from '../recording.ts';
+import { describeOutcome } from '../summary.ts';
+import { judgeTask, type PlayTask } from '../task.ts';
+import { fill, find } from './dom.ts';
+import { cards, findCard } from './gallery.ts';
+import type { Origin } from './origin.ts';
+import { drawGoals, drawTaskVerdict } from './panels.ts';
+import type { Playback } from './playback.ts';
+
+/** The number of the last drawing. The goals of a task are judged asynchronously, and must not cover a later caption. */
+let drawings = 0;
+
+export function drawCaption(playback: Playback, moment: Moment, origin: Origin): void {
+  drawings += 1;
+  fill(find('.next-steps'), drawButtons(playback, moment, origin));
+  if (origin.kind === 'task') void drawTaskState(playback, moment, origin.task);
+  else fill(find('.caption'), drawLesson(playback, origin) ?? drawSentence(playback, moment));
+}
+
+function drawSentence({ player, showsProtocol }: Playback, moment: Moment): MarkupChild {
+  if (player.recording.steps.length === 0)
+    return 'Click a node to write, read or kill it, or a link to cut it.';
+  const step = moment.steps.at(-1);
+  if (step === undefined) return null;
+
+  const sentence = player.sentences[moment.steps.length - 1]!;
+  if (player.isAtEnd && step.isCutShort)
+    return [
+      sentence,
+      tag('small', {}, 'The cluster does not come to rest, so the playground has stopped its clock.'),
+    ];
+  return [sentence, showsProtocol && tag('small', {}, describeProtocol(moment))];
+}
+
+/** Null before the end, and for a story that ends with the sentence of its last step. */
+function drawLesson({ player }: Playback, origin: Origin): MarkupChild {
+  const { isAtEnd, recording, sentences } = player;
+  if (!isAtEnd) return null;
+  switch (origin.kind) {
+    case 'example':
+      return tag('b', {}, origin.example.lesson);
+    case 'variation': {
+      const { story, nowTry } = origin.example;
+      const firstStep = nowTry.lines === undefined ? 0 : story.steps.length;
+      return [tag('b', {}, describeOutcome(recording, firstStep)), ' ', nowTry.rule];
+    }
+    case 'replay':
+      if (recording.calls.length === 0) return null;
+      return [tag('b', {}, describeOutcome(recording)), tag('small', {}, sentences.at(-1)!)];
+    default:
+      return null;
+  }
+}
+
+function drawButtons({ player }: Playback, { recording, steps, atMs }: Moment, origin: Origin): MarkupChild {
+  if (origin.kind === 'task') return null;
+  if (!('example' in origin)) {
+    const hasEnded = player.isAtEnd || (steps.length === recording.steps.length && isAtRest(recording, atMs));
+    return hasEnded && listNextSteps(recording).map(drawNextStep);
+  }
+
+  const hint = tag(
+    'span',
+    { class: player.isAtEnd ? 'hint ended' : 'hint' },
+    'Click a node or a link to take over.',
+  );
+  if (!player.isAtEnd) return hint;
+  const card = findCard(origin)!;
+  const next = cards[cards.indexOf(card) + 1];
+  return [
+    origin.kind === 'example' &&
+      tag('button', { 'data-open': `${card.link}&try` }, `Now try ${origin.example.nowTry.label}`),
+    next !== undefined && tag('button', { 'data-open': next.link }, `Next: ${next.topic}`),
+    hint,
+  ];
+}
+
+function drawNextStep(next: NextStep): MarkupChild {
+  const action =
+    'line' in next ? { 'data-give': next.line } : { name: next.setting[0], value: next.setting[1] };
+  return tag('button', action, next.label);
+}
+
+async function drawTaskState(playback: Playback, moment: Moment, task: PlayTask): Promise<void> {
+  const drawing = drawings;
+  const { isAtEnd, recording } = playback.player;
+  const hasBegun = recording.steps.length > task.setUp.length;
+  const caption = hasBegun ? drawSentence(playback, moment) : 'Choose the first command.';
+  const goals = await judgeTask(task, moment.recording, moment.frame);
+  if (drawing !== drawings) return;
+
+  drawGoals(goals);
+  const hasUsedAll = moment.steps.length >= task.setUp.length + task.commands.length;
+  fill(find('.caption'), (isAtEnd ? drawTaskVerdict(goals, hasUsedAll) : null) ?? caption);
+}

@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest';
+import { listLinkActions, listNodeActions } from '../../../src/app/play/actions.ts';
+import { examples } from '../../../src/app/play/examples.ts';
+import { listNextSteps } from '../../../src/app/play/next-steps.ts';
+import { Player } from '../../../src/app/play/player.ts';
+import { playModes } from '../../../src/app/play/setup.ts';
+import { createStory } from '../../../src/app/play/story.ts';
+
+/** The caption of the last step, and the buttons below it. */
+function readEnd(up: string, lines: readonly string[]) {
+  const { sentences, recording } = new Player(createStory(up, lines));
+  return [sentences.at(-1), ...listNextSteps(recording).map(({ label }) => `[${label}]`)].join(' ');
+}
+
+/** Chooses each entry of the menus of n1, of n2 and of their link. Then it chooses each entry that the choice has added. */
+function readMenus(up: string) {
+  const listEntries = (lines: readonly string[]) => {
+    const { recording } = new Player(createStory(up, lines));
+    const end = recording.frames.at(-1)!;
+    const ofNodes = ['n1', 'n2'].flatMap((id) => listNodeActions(recording, end, id));
+    return [...ofNodes, ...listLinkActions(end, 'n1', 'n2')];
+  };
+  const first = listEntries(['put a fig']);
+  const known = new Set(first.map(({ label }) => label));
+  const captions = [];
+  for (const { line } of first) {
+    captions.push(`${line}: ${readEnd(up, ['put a fig', line])}`);
+    for (const next of listEntries(['put a fig', line])) {
+      if (known.has(next.label)) continue;
+      known.add(next.label);
+      captions.push(`  ${next.label}: ${readEnd(up, ['put a fig', line, next.line])}`);
+    }
+  }
+  return captions;
+}
+
+test('each entry of each menu has its caption, in each mode', async () => {
+  const captions = playModes.flatMap((mode) => [`# ${mode}`, ...readMenus(`--mode ${mode}`), '']);
+  await expect(captions.join('\n')).toMatchFileSnapshot('menu-captions.txt');
+});
+
+test('the captions of the examples say why', async () => {
+  const captions = examples.flatMap(({ name, story }) => [`# ${name}`, ...new Player(story).sentences, '']);
+  await expect(captions.join('\n')).toMatchFileSnapshot('example-captions.txt');
+});
+
+test('a step that is refused, or leaves the cluster stuck, says why and offers the next one', () => {
+  const ends = [
+    readEnd('', ['kill n1', 'put a fig --at n2']),
+    readEnd('', ['isolate n3', 'put a fig', 'kill n1', 'promote n3']),
+    readEnd('--sync all', ['kill n2']),
+    readEnd('--sync 1', ['isolate n1', 'put a fig']),
+    readEnd('--failover quorum', ['kill n2', 'kill n1']),
+    readEnd('--failover naive --fencing off', ['isolate n1', 'heal']),
+    readEnd('--mode leaderless', ['isolate n1', 'get a --at n1']),
+    readEnd('--mode leaderless --w 1 --r 3', ['kill n3', 'put a fig --at n1']),
+    readEnd('--mode multi-leader --nodes 2', ['kill n1', 'kill n2']),
+  ];
+  expect(ends.join('\n')).toMatchInlineSnapshot(`
+    "n2 refuses the write, because it is a follower, and hears from no leader. [Promote a follower] [Start n1]
+    The promotion is refused: node n3 is behind n2. [Promote a follower] [Reconnect n3] [Start n1]
+    n2 crashes, and writes must now wait for followers. [Start n2]
+    n1 cannot acknowledge "fig", because too few followers confirm it: the outcome is unknown. [Promote a follower] [Reconnect n1]
+    n1 crashes, and no node gets the majority that a new leader needs. [Start n1] [Start n2]
+    n1 is reconnected, and the split brain stays: without fencing, nothing stops it. [Replay with fencing]
+    n1 refuses the read, because it cannot reach r = 2 replicas. [Reconnect n1]
+    n1 refuses the write, because it must first read the key from r = 3 replicas, and cannot reach them. [Start n3]
+    n2 crashes. [Start n1] [Start n2]"
+  `);
+});
