@@ -39,6 +39,27 @@ test.for([
   expect(lines.find((line) => line.includes('│ seat'))!.match(/(Alice|Bob)( ≠)?/g)).toEqual(shown);
 });
 
+test.for([
+  [80, []],
+  [100, ['book by alice', 'lamp by bob']],
+] as const)('in %i columns, all keys name their authors or none does', ([columns, named]) => {
+  const operations = operationsOf('alice write order-1 book n1', 'bob write order-2 lamp n1');
+  const values = { 'order-1': ['book', null, null], 'order-2': ['lamp', null, null] };
+  const text = asText(draw(observationOf(behind(3, 9, 2, 0), operations, values), columns));
+  expect(text.match(/\w+ by \w+/g) ?? []).toEqual(named);
+});
+
+test.for([
+  ['oat-milk', ['oat-milk by ann', 'brown-eggs by bob']],
+  ['low-fat-buttermilk', []],
+] as const)('all siblings name their authors or none does: %s', ([first, named]) => {
+  const operations = operationsOf(`ann write cart ${first} n1`, 'bob write cart brown-eggs n1');
+  const seen = observationOf(healthy(3, 9, 0), operations, { cart: [] });
+  const copy = { state: 'stored', values: [first, 'brown-eggs'] } as const;
+  const keys = [{ ...seen.keys[0]!, copies: { n1: copy, n2: copy, n3: copy } }];
+  expect([...new Set(asText(draw({ ...seen, keys })).match(/[\w-]+ by \w+/g))]).toEqual(named);
+});
+
 test('a low picture counts the chosen keys that it has no room for', () => {
   const values = Object.fromEntries(['a', 'b', 'c', 'd', 'e', 'f'].map((key) => [`key-${key}`, ['1', '1']]));
   const seen = observationOf(healthy(2, 9, 0), [], values);

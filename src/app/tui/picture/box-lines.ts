@@ -17,13 +17,13 @@ export function firstFitting(width: number, ...forms: readonly Line[]): Line {
   return forms.find((form) => widthOfLine(form) <= width) ?? forms.at(-1)!;
 }
 
-/** The value of a key at a node, with a mark if it differs, and with its author if there is room. */
+/** The value of a key at a node, with a mark if it differs, and with its author if the picture names authors. */
 export function describeCopy(
   key: StoryKey,
   node: StoryNode,
   width: number,
   story: PictureStory,
-  isSibling = false,
+  { hasAuthors, isSibling }: { readonly hasAuthors: boolean; readonly isSibling: boolean },
 ): Line {
   const copy = key.copies[node.id];
   if (copy === undefined || copy.state === 'old') return describeLastKnown(key, node, width, story);
@@ -37,18 +37,36 @@ export function describeCopy(
     (copy.state === 'deleted' ? 'deleted' : showSiblings(copy.values, width - mark.length, story)) + mark;
   const value = paintCopy(text, key, node, isSibling);
   const tail: Line = label !== '' && widthOf(`${text}  ${label}`) <= width ? [['dim', `  ${label}`]] : [];
-  const nameAuthor = (values: readonly string[]): string => {
-    const client = findAuthor(story, key.key, values)?.client;
-    // A value such as "Bob" names its author already.
-    if (client == null || client.toLowerCase() === values[0]!.toLowerCase()) return '';
-    return ` by ${showText(client, 14, story)}`;
+  const isNamed = hasAuthors && (key.odd.length > 0 || isSibling);
+  return isNamed ? [value, ['dim', nameAuthor(key, copy.values, story)], ...tail] : [value, ...tail];
+}
+
+function nameAuthor({ key }: StoryKey, values: readonly string[], story: PictureStory): string {
+  const client = findAuthor(story, key, values)?.client;
+  // A value such as "Bob" names its author already.
+  if (client == null || client.toLowerCase() === values[0]!.toLowerCase()) return '';
+  return ` by ${showText(client, 14, story)}`;
+}
+
+/** True if each value of the key has room for its author. `isStacked`: each sibling has a row of its own. */
+export function hasRoomForAuthors(
+  key: StoryKey,
+  isStacked: boolean,
+  width: number,
+  story: PictureStory,
+): boolean {
+  const fits = (id: string, values: readonly string[], labels: readonly string[]): boolean => {
+    const author = nameAuthor(key, values, story);
+    const used = widthOf(showSiblings(values, width, story)) + (key.odd.includes(id) ? 2 : 0);
+    const tail = labels.length === 0 ? 0 : widthOf(`  ${labels.join(' ')}`);
+    return author === '' || used + widthOf(author) + (used + tail <= width ? tail : 0) <= width;
   };
-  // An author in only some of the boxes would look like a difference.
-  const fits = ([id, { values }]: readonly [string, SeenCopy]): boolean =>
-    widthOf(showSiblings(values, width, story) + nameAuthor(values)) + (key.odd.includes(id) ? 2 : 0) <=
-    width - widthOfLine(tail);
-  const hasAuthor = (key.odd.length > 0 || isSibling) && listHomeCopies(key).every(fits);
-  return hasAuthor ? [value, ['dim', nameAuthor(copy.values)], ...tail] : [value, ...tail];
+  return listHomeCopies(key).every(([id, { values }]) => {
+    const labels = key.labels[id] ?? [];
+    if (isStacked && values.length > 1)
+      return values.every((one, i) => fits(id, [one], labels.slice(i, i + 1)));
+    return key.odd.length === 0 || fits(id, values, labels);
+  });
 }
 
 /** For a node without a current value: the last one that was read there, or that a recorded write has left. */

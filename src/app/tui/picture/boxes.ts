@@ -2,7 +2,14 @@ import { count } from '../../../lib/text.ts';
 import type { Canvas } from '../canvas.ts';
 import { clipLine, fit, spanText, widthOf, widthOfLine, type Line, type Paint } from '../line.ts';
 import { showState } from '../node-words.ts';
-import { describeCopy, describeLog, firstFitting, listNodeNotes, wrapCopy } from './box-lines.ts';
+import {
+  describeCopy,
+  describeLog,
+  firstFitting,
+  hasRoomForAuthors,
+  listNodeNotes,
+  wrapCopy,
+} from './box-lines.ts';
 import type { BoxRow } from './box-row.ts';
 import type { PictureStory, StoryKey, StoryNode } from './story.ts';
 import { showSiblings, showText } from './words.ts';
@@ -17,6 +24,10 @@ export interface BoxLine {
 
 function innerWidth({ width, padding }: BoxRow): number {
   return width - 2 - 2 * padding;
+}
+
+function widthOfValues(row: BoxRow): number {
+  return innerWidth(row) - (row.hasMargin ? 0 : row.labelWidth + 2);
 }
 
 /** True if the top of each frame has room for the role. Otherwise the role takes the first row. */
@@ -36,7 +47,7 @@ export function countSiblingRows(
   isLive: boolean,
 ): number {
   if (key === undefined) return 0;
-  const width = innerWidth(row) - (row.hasMargin ? 0 : row.labelWidth + 2);
+  const width = widthOfValues(row);
   const all = row.boxes.map(({ node }) => key.copies[node.id]?.values ?? []);
   const hasLabels = Object.values(key.labels).some(({ length }) => length > 0);
   if (!hasLabels && all.every((values) => widthOf(showSiblings(values, 500, story)) <= width - 2)) return 0;
@@ -77,9 +88,14 @@ export function listBoxLines(
             { ...story, nodes },
           ),
   }));
+  const countFurther = (key: StoryKey): number => (key === stacked.key ? stacked.rows : 0);
+  // An author beside only some of the values would look like a difference.
+  const hasAuthors = keys.every((key) =>
+    hasRoomForAuthors(key, countFurther(key) > 0, widthOfValues(row), story),
+  );
   return [
     ...(hasRoleInTitle(row, story) ? [] : [role]),
-    ...keys.flatMap((key) => listKeyLines(key, key === stacked.key ? stacked.rows : 0, row, story)),
+    ...keys.flatMap((key) => listKeyLines(key, countFurther(key), hasAuthors, row, story)),
     ...[log, ...otherLogs].slice(0, logs),
     ...Array.from({ length: notes }, (_, i): BoxLine => ({
       label: '',
@@ -89,7 +105,13 @@ export function listBoxLines(
 }
 
 /** Long values go on in the further rows. If these are too few, each has one sibling, and the last one all that are left. */
-function listKeyLines(key: StoryKey, further: number, row: BoxRow, story: PictureStory): readonly BoxLine[] {
+function listKeyLines(
+  key: StoryKey,
+  further: number,
+  hasAuthors: boolean,
+  row: BoxRow,
+  story: PictureStory,
+): readonly BoxLine[] {
   const name = showText(
     key.key === '' || key.key === 'log' ? `"${key.key}"` : key.key,
     row.labelWidth,
@@ -103,19 +125,16 @@ function listKeyLines(key: StoryKey, further: number, row: BoxRow, story: Pictur
       if (wrapped !== null && wrapped.length > copy!.values.length && wrapped.length <= further + 1)
         return wrapped[i] ?? [];
       if (copy === undefined || copy.values.length < 2)
-        return i === 0 ? describeCopy(key, node, width, story) : [];
+        return i === 0 ? describeCopy(key, node, width, story, { hasAuthors, isSibling: false }) : [];
       const end = i === further ? undefined : i + 1;
       const values = copy.values.slice(i, end);
       const labels = { [node.id]: key.labels[node.id]?.slice(i, end) ?? [] };
       return values.length === 0
         ? []
-        : describeCopy(
-            { ...key, labels, copies: { [node.id]: { ...copy, values } } },
-            node,
-            width,
-            story,
-            true,
-          );
+        : describeCopy({ ...key, labels, copies: { [node.id]: { ...copy, values } } }, node, width, story, {
+            hasAuthors,
+            isSibling: true,
+          });
     },
   }));
 }
