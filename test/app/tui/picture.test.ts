@@ -216,6 +216,13 @@ test('a lost write is news again when its node gives it up, and keeps its row on
   expect(asText(draw(healed, 80, 19, { before: healed, isLive: true }))).toMatch(/✕ LOST.*= All nodes/);
 });
 
+test('a read shortens its mark before its key', () => {
+  const operations = operationsOf('carol write order-3 chair n1 lost', 'carol read order-3 - n2');
+  const seen = observationOf(healthy(3, 9, 0), operations, { 'order-3': [null, null, null] });
+  expect(asText(draw(seen, 80))).toContain('carol: get order-3 → nothing ! outdated');
+  expect(asText(draw(seen, 100))).toContain('carol: get order-3 → nothing ! newer write is lost');
+});
+
 test('a lost write says why its node still shows it', () => {
   const operations = operationsOf('al write x A n1 lost', 'bo write x B n2');
   const drawWith = (x: readonly string[]) =>

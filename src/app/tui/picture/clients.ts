@@ -135,7 +135,7 @@ function makePale(span: Span): Span {
   return [span[0] === 'alarm' ? 'bad' : 'dim', spanText(span)];
 }
 
-/** Shortens the texts of the user until the line fits, so that the answer and its mark stay. */
+/** Drops the explanations, and then truncates keys and values until the line fits, so that the answer and its mark stay. */
 function fitOperation(operation: SeenOperation, story: PictureStory, room: number, namesNode = false): Line {
   let line: Line = [];
   for (const [width, hasDetail] of [
@@ -195,7 +195,7 @@ function describeOperation(
     ];
   if (stale !== undefined) return [...told, ' ', ['alarm', ' ! STALE ']];
   if (!operation.missesLostWrite) return told;
-  return [...told, ['caution', namesNode && !hasDetail ? '  ! outdated' : '  ! newer write is lost']];
+  return [...told, ['caution', hasDetail ? '  ! newer write is lost' : '  ! outdated']];
 }
 
 function describeAnswer(operation: SeenOperation, width: number, story: PictureStory): Span {
