@@ -218,10 +218,16 @@ describe('output that a step leaves out', () => {
     for (const mark of ['', '# output: begin-3 begin-5\n', '# output: begin-1\n', '# output:\n']) {
       const shot = await showLog(mark, columns, rows);
       const [begun, ended] = [/(?<=begin-)\d+/g, /(?<=end-)\d+/g].map((side) => shot.match(side) ?? []);
-      const counts = shot.match(/\d+(?= more lines?)|(?<=… \+)\d+/g) ?? [];
+      const counts = shot.match(/\d+(?= more lines?| lines? hidden)|(?<=\(\+)\d+/g) ?? [];
       expect(ended, mark).toEqual(begun);
       expect(begun!.length + counts.reduce((sum, one) => sum + Number(one), 0), mark).toBe(24);
     }
+  });
+
+  test('the lines that `output:` hides are counted beside the command, and not after its list', async () => {
+    const shot = await showLog('# output: begin-3 begin-5\n', 80, 24);
+    expect(shot).toMatch(/\$ replab log {2}\(22 lines hidden\)$/m);
+    expect(shot).toMatch(/end-5\.$/m);
   });
 
   test('the mark `output:` chooses the whole of a folded sentence of an error', () => {

@@ -40,12 +40,14 @@ export function foldOutput(
 export function sentenceLines(model: PageSetting, text: string, mark: Span, paint?: Paint): readonly Line[] {
   const lines = paragraph(text, widthOfPage(model) - 2, model.ascii);
   return lines.map((line, i) => {
-    const painted =
-      paint === undefined
-        ? line
-        : line.map((span): Span => (typeof span === 'string' ? [paint, span] : span));
+    const painted = paint === undefined ? line : paintPlain(line, paint);
     return indented([i === 0 ? mark : ' ', ' ', ...painted]);
   });
+}
+
+/** Paints the spans that have no paint of their own. */
+export function paintPlain(line: Line, paint: Paint): Line {
+  return line.map((span): Span => (typeof span === 'string' ? [paint, span] : span));
 }
 
 /** A command as users can type it, with a mark before it. */

@@ -10,7 +10,7 @@ import {
 } from '../../lab/player/plain-command.ts';
 import type { CommandItem, StepScreen, StepScreenItem } from '../../lab/player/step-screen.ts';
 import { safe, widthOfLine, type Line, type Paint } from '../line.ts';
-import { commandLines, foldOutput, sentenceLines } from './command-lines.ts';
+import { commandLines, foldOutput, paintPlain, sentenceLines } from './command-lines.ts';
 import { indented, prose, spaced, textOfItem, widthOfPage } from './layout.ts';
 import type { LabModel } from './model.ts';
 import { paragraph } from './prose.ts';
@@ -84,8 +84,8 @@ function layOutItems(
 function itemLines(model: LabModel, item: StepScreenItem, paint: Paint, brevity: Brevity): readonly Line[] {
   if (item.kind === 'text') return prose(model, textOfItem(model, item));
   if (item.kind === 'command') return item.isFolded ? [] : answeredLines(model, item, paint, brevity);
-  if (item.kind === 'set-up') return sentenceLines(model, item.text, ['dim', model.glyphs.more], 'dim');
-  return paragraph(item.text, widthOfPage(model), model.ascii).map(indented);
+  const lines = paragraph(item.text, widthOfPage(model), model.ascii);
+  return lines.map((line) => indented(item.kind === 'set-up' ? paintPlain(line, 'dim') : line));
 }
 
 /** The lines of an answer. `isLesson`: the reader needs all of them, as of a table or of siblings. */
@@ -104,7 +104,8 @@ function answeredLines(model: LabModel, item: CommandItem, paint: Paint, brevity
   const { glyphs, ascii } = model;
   const typed = commandLines(model, `replab ${plainCommandText(item.command)}`, undefined, ['dim', '$']);
   const { lines, omitted, isLesson } = readAnswerOfItem(model, item);
-  if (isLesson) return markOmitted(model, [...typed, ...cutOutput(model, lines, brevity.maxOutput)], omitted);
+  // The count stands beside the command: after a list, it would say that the list goes on.
+  if (isLesson) return [...markOmitted(model, typed, omitted), ...cutOutput(model, lines, brevity.maxOutput)];
   const [head, ...notes] = lines;
   if (head === undefined) return markOmitted(model, typed, omitted);
 
@@ -138,15 +139,15 @@ function extendLastLine(model: LabModel, lines: readonly Line[], tail: Line): re
   return widthOfLine(extended) <= columns ? [...lines.slice(0, -1), extended] : null;
 }
 
-/** Adds a mark such as `… 3 more lines`. It takes a row of its own only if even `… +3` does not fit into the last one. */
+/** Adds a mark such as `(3 lines hidden)`. It takes a row of its own only if even `(+3)` does not fit into the last one. */
 function markOmitted(model: LabModel, lines: readonly Line[], omitted: number): readonly Line[] {
   if (omitted === 0) return lines;
-  const { more } = model.glyphs;
-  const mark: Line = [['dim', `  ${more} ${count(omitted, 'more line')}`]];
-  return (
-    extendLastLine(model, lines, mark) ??
-    extendLastLine(model, lines, [['dim', ` ${more} +${omitted}`]]) ?? [...lines, indented(mark)]
-  );
+  const mark = `  (${count(omitted, 'line')} hidden)`;
+  for (const form of [mark, ` (+${count(omitted, 'line')})`, ` (+${omitted})`]) {
+    const extended = extendLastLine(model, lines, [['dim', form]]);
+    if (extended !== null) return extended;
+  }
+  return [...lines, indented([['dim', mark]])];
 }
 
 /** Drops whole lines until about `maxRows` rows are left. Keeps the first line, and the last, which often has the verdict. */
