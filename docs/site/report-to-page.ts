@@ -53,7 +53,7 @@ function writeEnding(page: LabPage, pages: readonly LabPage[]): string {
     ...(example === undefined
       ? []
       : [
-          `<b>Break it yourself in the playground: <a href="../playground.html#example=${example.name}">${escapeMarkup(example.title)}</a></b>`,
+          `<b>Break it yourself in the playground: <a href="../playground.html#example=${example.name}">${escapeMarkup(example.question)}</a></b>`,
         ]),
     ...listOnwardLinks(page, pages),
     'This page is the recording of one run. To run the lab on a cluster of your own' +

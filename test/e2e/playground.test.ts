@@ -160,12 +160,14 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
 
   test('the first example plays by itself, except under reduced motion, and a click takes over', async () => {
     const page = await open(written.url);
-    await page.locator('.caption', { hasText: 'n1 is cut off' }).waitFor();
+    await page.locator('.steps', { hasText: 'n1 is cut off' }).waitFor();
     await page.getByRole('button', { name: /^n1,/ }).click();
     await click(page, /^Kill/);
     await click(page, 'Promote a follower');
     await page.locator('.health', { hasText: 'n2 is the leader' }).waitFor();
     expect((await readStory(page)).slice(-2)).toEqual(['kill n1', 'failover']);
+    await page.goBack();
+    await page.getByRole('heading', { name: examples[0]!.question }).waitFor();
 
     const still = await open(written.url, { reducedMotion: 'reduce' });
     expect(await still.locator('.play').textContent()).toBe('Replay');
@@ -174,7 +176,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
 
   test('a card opens its example, and "Now try" ends with its own lesson', async () => {
     const page = await open(written.url);
-    expect(await page.getByRole('link', { name: /\?$/ }).count()).toBe(12);
+    expect(await page.getByRole('link', { name: /\?$/ }).count()).toBe(examples.length + 3);
     await page.getByRole('link', { name: 'Can a failover lose' }).click();
     await skipToRest(page);
     await click(page, 'Now try 1 synchronous follower');

@@ -28,8 +28,8 @@ export interface LogCell {
   /** Null for the entry with which an epoch begins. */
   readonly value: string | null;
   /** The epoch that begins, the name of the version, such as `n1:2`, or the timestamp that last-write-wins compares. */
-  readonly mark: string;
-  /** This node has discarded the write in a conflict. */
+  readonly label: string;
+  /** The write has lost a conflict, and this node no longer shows it. */
   readonly isLoser?: boolean;
 }
 
@@ -38,11 +38,11 @@ export const readData: Readonly<Record<ModeName, (store: Store, key: string, wor
     const value = readRow(store.state, key);
     const log = readLog(store).flatMap(({ at, body }): readonly LogCell[] => {
       if (body.kind === 'epochStart')
-        return [{ at: formatPosition(at), value: null, mark: `e${at.epoch.number}` }];
+        return [{ at: formatPosition(at), value: null, label: `e${at.epoch.number}` }];
       return changesOf(body).map((change) => ({
         at: formatPosition(at),
         value: asKeyChange(change)!.new,
-        mark: '',
+        label: '',
       }));
     });
     return { values: value === null ? [] : [value], log };
@@ -55,20 +55,23 @@ export const readData: Readonly<Record<ModeName, (store: Store, key: string, wor
       .map(({ version }) => version);
     const policy = rowOfPolicy(settings.policy);
     const timestamps = formatTimestamps(versions.flatMap((version) => policy.timeOf?.(version) ?? []));
-    const losers = readConflicts(store).flatMap((conflict) => conflict.versions.filter(({ lost }) => lost));
+    const values = showKey(readStoredKey(store.state, key), settings);
+    // A node that has overwritten a write before the conflict has no record of its loss, so all nodes are asked.
+    const conflicts = [...world.nodes.values()].flatMap((node) => readConflicts(node.store));
+    const losers = conflicts.flatMap((conflict) => conflict.versions.filter(({ lost }) => lost));
     const log = versions.map((version, i) => {
       const at = formatDot(version);
-      const isLoser = losers.some((loser) => loser.at === at);
-      return { at, value: version.value, mark: timestamps[i] ?? '', isLoser };
+      const isLoser = losers.some((loser) => loser.at === at) && !values.includes(version.value!);
+      return { at, value: version.value, label: timestamps[i] ?? '', isLoser };
     });
-    return { values: showKey(readStoredKey(store.state, key), settings), log };
+    return { values, log };
   },
   leaderless(store, key) {
     const versions = parseVersions(store.versions.get(key));
     const log = versions.siblings.map((one) => ({
       at: formatDot(one),
       value: one.value,
-      mark: labelDot(one),
+      label: labelDot(one),
     }));
     return { values: valuesOf(versions), log };
   },

@@ -4,7 +4,6 @@ import { createStory, type Story } from './story.ts';
 /** A story that the page offers on a card. `#example=NAME` opens it. */
 export interface Example {
   readonly name: string;
-  readonly title: string;
   /** The card has the chapter's term for the subject, and the question that the story answers. */
   readonly topic: string;
   readonly question: string;
@@ -32,11 +31,15 @@ export function varyExample({ story, nowTry: { up = '', lines = [] } }: Example)
   return { setup: parseSetup(`${formatSetup(story.setup)} ${up}`), steps: [...story.steps, ...more] };
 }
 
+/** The first step of a variation that the visitor has not just seen in its example. */
+export function findFirstVariedStep({ story, nowTry }: Example): number {
+  return nowTry.lines === undefined ? 0 : story.steps.length;
+}
+
 /** In the order of the chapter. */
 export const examples: readonly Example[] = [
   {
     name: 'replication',
-    title: 'A follower catches up',
     topic: 'Leader and followers',
     question: 'Why does a follower return old data?',
     lesson:
@@ -44,14 +47,13 @@ export const examples: readonly Example[] = [
     nowTry: {
       label: 'synchronous followers',
       up: '--sync all',
-      rule: 'A synchronous leader acknowledges a write only when its followers have it, so a cut blocks writes.',
+      rule: 'A synchronous leader waits for its followers, so during a cut it can acknowledge nothing.',
     },
     lab: 'leader-follower',
     story: createStory('', ['put city Oslo', 'isolate n1', 'put city Lima', 'get city --at n2', 'heal']),
   },
   {
     name: 'lost-write',
-    title: 'A failover loses a write',
     topic: 'Failover',
     question: 'Can a failover lose an acknowledged write?',
     lesson:
@@ -59,7 +61,7 @@ export const examples: readonly Example[] = [
     nowTry: {
       label: '1 synchronous follower',
       up: '--sync 1',
-      rule: 'A leader that waits for a follower promises only what a failover can keep.',
+      rule: 'n1 acknowledges only what a follower has too, so such a write survives if that follower takes over.',
     },
     lab: 'failover-lost-writes',
     story: createStory('', [
@@ -75,7 +77,6 @@ export const examples: readonly Example[] = [
   },
   {
     name: 'split-brain',
-    title: 'Split brain: two leaders sell one seat',
     topic: 'Split brain',
     question: 'What if two nodes both act as the leader?',
     lesson:
@@ -96,7 +97,6 @@ export const examples: readonly Example[] = [
   },
   {
     name: 'read-your-writes',
-    title: 'A read misses your own write',
     topic: 'Read your writes',
     question: "Why can't I see my own write?",
     lesson: 'The client wrote "new" at the leader, and then read "old" from a follower that lags behind.',
@@ -110,7 +110,6 @@ export const examples: readonly Example[] = [
   },
   {
     name: 'last-write-wins',
-    title: 'The last write wins, and the milk is lost',
     topic: 'Last write wins',
     question: 'Two leaders write at once. Who wins?',
     lesson:
@@ -130,14 +129,13 @@ export const examples: readonly Example[] = [
   },
   {
     name: 'clock-skew',
-    title: 'A wrong clock lets the older write win',
     topic: 'Clock skew',
     question: 'Can an older write beat a newer one?',
     lesson:
       '"Final" came later, but the wrong clock of n1 gave "Draft" the later timestamp, so "Final" is lost.',
     nowTry: {
       label: 'a hybrid clock',
-      up: '--conflict lww-hlc',
+      up: '--conflict lww-hlc --max-skew 1h',
       rule: 'A hybrid clock gives each write a later timestamp than all writes that its node has seen.',
     },
     lab: 'convergence-lww',
@@ -150,7 +148,6 @@ export const examples: readonly Example[] = [
   },
   {
     name: 'read-repair',
-    title: 'A stale read, and read repair',
     topic: 'Read repair',
     question: 'Without a leader, how does a node catch up?',
     lesson:
@@ -172,7 +169,6 @@ export const examples: readonly Example[] = [
   },
   {
     name: 'quorums',
-    title: 'Quorums that do not overlap',
     topic: 'Quorums',
     question: 'Why must w + r be greater than n?',
     lesson:
@@ -192,7 +188,6 @@ export const examples: readonly Example[] = [
   },
   {
     name: 'siblings',
-    title: 'Concurrent writes become siblings',
     topic: 'Concurrent writes',
     question: 'What if neither write knew the other?',
     lesson:

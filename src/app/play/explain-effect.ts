@@ -1,12 +1,13 @@
 /**
- * The effect of a step on the cluster, as a clause such as `n2 and n3 catch up`. It comes from a comparison of the frames
- * before and after the step. A step can have several effects, and the caption names the first of `effects` that applies.
+ * The effect of a step on the cluster, as a clause such as `n2 gets the writes that it lacked`. It comes from a comparison
+ * of the frames before and after the step. A command can have several effects, and its caption names the first of `effects`
+ * that applies. The caption of a write or a read is about its answer, and `explain-request.ts` picks its own effects.
  */
 import { joinWithAnd } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { LogCell } from './disks.ts';
-import { listBlocked, listLeaders, listOrphans, listRunning } from './frame-facts.ts';
-import { quoteValues } from './reply.ts';
+import { hasWrite, lacksLeader, listBlocked, listLeaders, listRunning } from './frame-facts.ts';
+import { quoteValue, quoteValues } from './reply.ts';
 import { countQuorum, readSetting } from './setup.ts';
 import { findSubject, listUpdated, type StepView } from './step-view.ts';
 
@@ -15,9 +16,11 @@ type Effect = (view: StepView) => string | null;
 
 /** The most important first. */
 const effects: readonly Effect[] = [
+  describeOutage,
   describeConflict,
   describeLostWrites,
   describeElection,
+  describeDiscards,
   describeStepDown,
   describeSplitBrain,
   describeSiblings,
@@ -47,6 +50,10 @@ function listMarked({ recording, before, after }: StepView, mark: 'LOST' | 'CONF
   return recording.calls.flatMap(({ step, command }) => (isNew(step) ? (command.value ?? []) : []));
 }
 
+function describeOutage({ after }: StepView): string | null {
+  return listRunning(after).length === 0 ? 'no node is left to answer' : null;
+}
+
 export function describeConflict(view: StepView): string | null {
   const { setup, after } = view;
   const lost = listMarked(view, 'LOST');
@@ -60,7 +67,7 @@ export function describeConflict(view: StepView): string | null {
   if (rule === 'record')
     return `the concurrent writes ${quoteValues(values)} are kept for the client to merge`;
 
-  const formatCell = ({ value, mark }: LogCell): string => `"${value}" (${mark})`;
+  const formatCell = ({ value, label }: LogCell): string => `${quoteValue(value!)} (${label})`;
   const winner = log.findLast(({ value, isLoser }) => value === values[0] && isLoser !== true)!;
   const losers = log.filter(({ value, isLoser }) => isLoser === true && lost.includes(value!));
   if (losers.length === 0) return `the latest timestamp wins: ${formatCell(winner)}`;
@@ -70,12 +77,14 @@ export function describeConflict(view: StepView): string | null {
 
 function describeLostWrites(view: StepView): string | null {
   const lost = listMarked(view, 'LOST');
-  const leader = view.step.events.findLast(({ name }) => name === 'promoted')?.node;
   if (lost.length === 0) return null;
   const [verb, pronoun] = lost.length === 1 ? ['is', 'it'] : ['are', 'them'];
-  const loss = `the acknowledged ${quoteValues(lost)} ${verb} lost: ${leader ?? 'the new leader'} never got ${pronoun}`;
-  const election = describeElection(view);
-  return election === null ? loss : `${election}, so ${loss}`;
+  const loss = `the acknowledged ${quoteValues(lost)} ${verb} lost`;
+
+  const cause = describeElection(view) ?? describeSplitBrain(view);
+  if (cause !== null) return `${cause}, so ${loss}`;
+  const leader = view.step.events.findLast(({ name }) => name === 'promoted')?.node;
+  return `${loss}: ${leader ?? 'the new leader'} never got ${pronoun}`;
 }
 
 export function describeElection({ setup, step, after }: StepView): string | null {
@@ -86,12 +95,10 @@ export function describeElection({ setup, step, after }: StepView): string | nul
   return `after a timeout ${winner} takes over without a vote${isSplit ? ': a split brain' : ''}`;
 }
 
-/** A node gives up writes that the leader lacks, or an old leader learns of the new one. */
-function describeStepDown(view: StepView): string | null {
-  const { setup, step, before, after } = view;
-  const [leader] = listLeaders(after);
-  if (setup.mode !== 'single-leader' || leader === undefined) return null;
-
+/** A follower gives up writes that the new leader lacks. */
+function describeDiscards(view: StepView): string | null {
+  const { setup, before, after } = view;
+  if (setup.mode !== 'single-leader') return null;
   for (const id of listRunning(after)) {
     const kept = after.data[id]!.log.map(({ at }) => at);
     const discarded = before.data[id]!.log.flatMap(({ at, value }) =>
@@ -100,12 +107,22 @@ function describeStepDown(view: StepView): string | null {
     if (discarded.length > 0)
       return `${nameNodes(view, [id])} discards ${quoteValues(discarded)}, which the leader lacks`;
   }
-  const old = step.events.find(
-    ({ name, node }) => name === 'stepped-down' && !listLeaders(after).includes(node),
-  );
-  if (old === undefined) return null;
-  if (old.node === findSubject(view)) return `it steps down for the new leader ${leader}`;
-  return `the old leader ${old.node} steps down`;
+  return null;
+}
+
+function describeStepDown(view: StepView): string | null {
+  const { command, events } = view.step;
+  const leaders = listLeaders(view.after);
+  const old = events.find(({ name, node }) => name === 'stepped-down' && !leaders.includes(node))?.node;
+  if (old === undefined || leaders.length === 0) return null;
+
+  if (command.kind === 'promote' && command.node === old)
+    return 'it steps down again, because it reaches no majority';
+  // The operator reaches each node, also across a cut.
+  if (command.kind === 'promote' && !command.force)
+    return `the operator tells the old leader ${old} to step down`;
+  if (old === findSubject(view)) return `it steps down for the new leader ${leaders[0]}`;
+  return `the old leader ${old} steps down`;
 }
 
 function describeSplitBrain(view: StepView): string | null {
@@ -121,7 +138,7 @@ function describeSplitBrain(view: StepView): string | null {
     : null;
 }
 
-function describeSiblings({ setup, before, after }: StepView): string | null {
+export function describeSiblings({ setup, before, after }: StepView): string | null {
   if (setup.mode !== 'leaderless') return null;
   const node = listRunning(after).find(
     (id) => after.data[id]!.values.length > Math.max(1, before.data[id]!.values.length),
@@ -131,9 +148,9 @@ function describeSiblings({ setup, before, after }: StepView): string | null {
 }
 
 function describeMissingLeader({ setup, before, after, isInterrupted }: StepView): string | null {
-  if (setup.mode !== 'single-leader' || listOrphans(after).length === 0) return null;
+  if (!lacksLeader(setup, after)) return null;
   const failover = readSetting(setup, 'failover');
-  const isNew = listOrphans(before).length === 0 || listLeaders(before).length > listLeaders(after).length;
+  const isNew = !lacksLeader(setup, before) || listLeaders(before).length > listLeaders(after).length;
   if (failover === 'manual')
     return `${isNew ? 'no follower takes over' : 'the followers still have no leader'}: failover is manual`;
   const hasElections = failover === 'quorum' && readSetting(setup, 'election-timeout') !== '1h';
@@ -151,17 +168,25 @@ function describeMissingReplicas(view: StepView): string | null {
 }
 
 function describeCatchUp(view: StepView): string | null {
+  const {
+    recording,
+    step: { command },
+  } = view;
   const nodes = listUpdated(view);
-  if (nodes.length === 0) return null;
+  if (command.kind === 'drop') {
+    const { to, value } = recording.flights[command.flight]!;
+    return value !== null && nodes.includes(to) ? `a later message brings ${to} the write` : null;
+  }
+  // After a kill or a fault, only copies arrive that were under way already.
+  if (nodes.length === 0 || command.kind === 'kill' || command.kind === 'fault') return null;
   return `${nameNodes(view, nodes)} ${nodes.length === 1 ? 'gets the writes that it' : 'get the writes that they'} lacked`;
 }
 
 /** Without a leader and its log, a node that comes back does not catch up by itself. */
-function describeMissedWrite({ setup, step: { command }, after }: StepView): string | null {
+function describeMissedWrite({ recording, setup, index, step: { command }, after }: StepView): string | null {
   if (setup.mode !== 'leaderless' || command.kind !== 'start') return null;
-  const own = after.data[command.node]!.values;
-  const differs = listRunning(after).some((id) =>
-    after.data[id]!.values.some((value) => !own.includes(value)),
-  );
-  return differs ? `it still has ${quoteValues(own)}: there is no log from which to catch up` : null;
+  const writes = recording.calls.filter((call) => call.step < index && call.command.kind === 'put');
+  const newest = writes.findLast(({ outcome }) => outcome?.type !== 'refused')?.outcome;
+  if (newest?.type !== 'ok' || hasWrite(after, command.node, newest.at)) return null;
+  return `it still has ${quoteValues(after.data[command.node]!.values)}: there is no log from which to catch up`;
 }

@@ -2,16 +2,17 @@
  * The caption of a write or a read: the answer, and the rule of the mode that has led to it. A read at a leaderless node
  * that has missed a write gives:
  *
- *     n3 answers "light" from its own copy, because r = 1, and misses "dark"; read repair then updates n3
+ *     n3 answers "light" from its own copy, because r = 1, and misses "dark": a stale read; read repair then updates n3
  */
 import { count, joinWithAnd } from '../../lib/text.ts';
-import { formatPosition } from '../../replication/log/position.ts';
+import type { Position } from '../../replication/log/position.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import type { Outcome } from '../../replication/requests/request.ts';
 import type { ClientCommand } from './command.ts';
-import { describeConflict, describeElection } from './explain-effect.ts';
-import { listLeaders } from './frame-facts.ts';
+import { describeConflict, describeElection, describeSiblings } from './explain-effect.ts';
+import { hasWrite, listDown, listLeaders } from './frame-facts.ts';
 import { findFrame } from './recording.ts';
-import { quoteValues, type ClientCall } from './reply.ts';
+import { quoteValue, quoteValues, type ClientCall } from './reply.ts';
 import { countQuorum, listNodes, readSetting } from './setup.ts';
 import { listUpdated, type StepView } from './step-view.ts';
 
@@ -33,24 +34,24 @@ export function explainRequest(view: StepView, command: ClientCommand): string {
 function explainAnswer(view: StepView, call: ClientCall, request: 'write' | 'read'): string {
   const { node, outcome, command } = call;
   if (outcome?.type === 'ok')
-    return request === 'write'
-      ? explainWrite(view, call, formatPosition(outcome.at))
-      : explainRead(view, call);
+    return request === 'write' ? explainWrite(view, call, outcome.at) : explainRead(view, call);
 
   const cause = outcome === null ? 'it crashes first' : describeCause(view, call, outcome);
   if (outcome?.type === 'refused') return `${node} refuses the ${request}, because ${cause}`;
   if (request === 'read') return `${node} does not answer the read, because ${cause}`;
-  return `${node} cannot acknowledge "${command.value}", because ${cause}: the outcome is unknown`;
+  return `${node} cannot acknowledge ${quoteValue(command.value!)}, because ${cause}: the outcome is unknown`;
 }
 
-/** `at`: the position of the write. */
-function explainWrite(view: StepView, { node, command }: ClientCall, at: string): string {
+function explainWrite(view: StepView, { node, command }: ClientCall, at: Position): string {
   const { setup, index, after } = view;
-  const acknowledges = `acknowledges "${command.value}"`;
-  const conflict = describeConflict(view);
+  const acknowledges = `acknowledges ${quoteValue(command.value!)}`;
+  const conflict = describeConflict(view) ?? describeSiblings(view) ?? describeEarlierTimestamp(view, node);
   if (conflict !== null) return `${node} ${acknowledges}, and ${conflict}`;
-  if (setup.mode === 'single-leader' && after.verdicts.get(index)?.mark === 'LOST')
+  if (after.verdicts.get(index)?.mark === 'LOST') {
+    if (listLeaders(after)[0] === node)
+      return `${node} ${acknowledges}, but it counts as lost: another node has begun a newer epoch without it`;
     return `the old leader ${node} ${acknowledges}, but it is lost: a newer leader has taken over`;
+  }
 
   const sync = readSetting(setup, 'sync') ?? 'none';
   const w = countQuorum(setup, 'w', command.level);
@@ -59,13 +60,23 @@ function explainWrite(view: StepView, { node, command }: ClientCall, at: string)
   if (setup.mode === 'leaderless') when = `once w = ${count(w, 'replica')} ${w === 1 ? 'has' : 'have'} it`;
 
   const others = listNodes(setup).filter((id) => id !== node);
-  const lacking = others.filter((id) => after.data[id]!.log.every((cell) => cell.at !== at));
+  const lacking = others.filter((id) => !hasWrite(after, id, at));
   const start = `${node} ${acknowledges} ${when}`;
   if (lacking.length === 0) return when === 'at once' ? `${start}, and then replicates it` : start;
   // A write that was interrupted may get its confirmations during a later step.
   if (view.isInterrupted) return start;
   if (lacking.length === others.length) return `${start}, but no other node gets it`;
   return `${start}, but ${joinWithAnd(lacking)} ${lacking.length === 1 ? 'does' : 'do'} not get it`;
+}
+
+/** A hybrid clock does not follow one that is far ahead. The drawing then has a winner with the earlier timestamp. */
+function describeEarlierTimestamp({ setup, before, after }: StepView, node: NodeId): string | null {
+  if (readSetting(setup, 'conflict') !== 'lww-hlc') return null;
+  const { values, log } = before.data[node]!;
+  const cells = after.data[node]!.log;
+  const replaced = cells.slice(0, log.length).findLast(({ value }) => value === values[0]);
+  if (replaced === undefined || replaced.label <= cells[log.length]!.label) return null;
+  return `it replaces ${quoteValues(values)} despite its earlier timestamp, because ${node} had seen that write`;
 }
 
 function explainRead(view: StepView, { node, command, values }: ClientCall): string {
@@ -81,7 +92,7 @@ function explainRead(view: StepView, { node, command, values }: ClientCall): str
 
   const verdict = findFrame(recording, step.reply!.atMs).verdicts.get(index);
   const answer =
-    verdict?.mark === 'STALE' ? `${source}, and misses "${verdict.missed}": a stale read` : source;
+    verdict?.mark === 'STALE' ? `${source}, and misses ${quoteValue(verdict.missed)}: a stale read` : source;
   // If the read began before the cluster was at rest, an earlier write may have updated the nodes.
   const isAlone = recording.story.steps[index]!.afterMs === null;
   const repaired = setup.mode === 'leaderless' && isAlone ? listUpdated(view) : [];
@@ -90,7 +101,7 @@ function explainRead(view: StepView, { node, command, values }: ClientCall): str
 
 /** Why a node has not carried out a request, as a clause in which "it" is the node. */
 function describeCause(
-  { setup, step }: StepView,
+  { setup, step, before }: StepView,
   { command }: ClientCall,
   outcome: Exclude<Outcome, { type: 'ok' }>,
 ): string {
@@ -107,7 +118,9 @@ function describeCause(
 
   switch (outcome.code) {
     case 'not-leader':
-      return `it is a follower${outcome.leader == null ? '' : `; the leader is ${outcome.leader}`}`;
+      if (outcome.leader == null) return 'it is a follower';
+      if (listDown(before).includes(outcome.leader)) return `it still takes ${outcome.leader} for the leader`;
+      return `it is a follower; the leader is ${outcome.leader}`;
     case 'no-leader':
       return 'it is a follower, and hears from no leader';
     case 'not-replicated':

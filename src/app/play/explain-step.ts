@@ -8,30 +8,31 @@
  */
 import { describeFault, describeFaultEnd } from '../../faults/fault-words.ts';
 import { beginSentence, uncapitalize } from '../../lib/text.ts';
+import type { ClientCommand, PlayCommand } from './command.ts';
 import { describeEffect } from './explain-effect.ts';
 import { explainRequest } from './explain-request.ts';
 import { listLeaders } from './frame-facts.ts';
 import type { Recording } from './recording.ts';
+import { quoteValue } from './reply.ts';
 import { listNodes } from './setup.ts';
 import { findSubject, listHealed, viewStep, type StepView } from './step-view.ts';
 
 export function explainStep(recording: Recording, index: number): string {
   const view = viewStep(recording, index);
   const { command, reply } = view.step;
-  if (command.kind === 'put' || command.kind === 'get')
-    return `${beginSentence(explainRequest(view, command))}.`;
+  if ('key' in command) return `${beginSentence(explainRequest(view, command))}.`;
   if (reply?.why != null) {
     const isPromotion = command.kind === 'promote' || command.kind === 'failover';
     return isPromotion ? `The promotion is refused: ${uncapitalize(reply.why)}` : reply.why;
   }
 
-  const clauses = [describeCommand(view), describeEffect(view)].filter((clause) => clause !== null);
+  const clauses = [describeCommand(view, command), describeEffect(view)].filter((clause) => clause !== null);
   return `${beginSentence(clauses.join(', and '))}.`;
 }
 
-function describeCommand(view: StepView): string {
+function describeCommand(view: StepView, command: Exclude<PlayCommand, ClientCommand>): string {
   const { recording, setup, step, before } = view;
-  const { command, line, events } = step;
+  const { line, events } = step;
   const nodes = listNodes(setup);
   const subject = findSubject(view);
   switch (command.kind) {
@@ -57,9 +58,7 @@ function describeCommand(view: StepView): string {
     }
     case 'drop': {
       const { label, from, to } = recording.flights[command.flight]!;
-      return `the message "${label}" from ${from} to ${to} is dropped`;
+      return `the message ${quoteValue(label)} from ${from} to ${to} is dropped`;
     }
-    default:
-      return line;
   }
 }

@@ -1,6 +1,8 @@
 /** What sentences and buttons need to know about a frame: who runs, who leads, and who can reach whom. */
 import { connectivityOf } from '../../faults/connectivity.ts';
+import { formatPosition, type Position } from '../../replication/log/position.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { majorityOf } from '../../replication/quorum.ts';
 import type { Frame } from './recording.ts';
 import { countQuorum, readSetting, type Setup } from './setup.ts';
 
@@ -27,12 +29,19 @@ function listReachable(frame: Frame, node: NodeId): readonly NodeId[] {
   );
 }
 
-/** The followers that run, if none of them reaches a leader. Under manual failover, they wait for a promotion. */
-export function listOrphans(frame: Frame): readonly NodeId[] {
+/**
+ * True if the followers of a single leader have lost it: it is down, or it reaches none of them while they form a majority.
+ * Under manual failover, they then wait for a promotion.
+ */
+export function lacksLeader(setup: Setup, frame: Frame): boolean {
   const leaders = listLeaders(frame);
   const followers = listRunning(frame).filter((id) => !leaders.includes(id));
-  const isLed = leaders.some((leader) => listReachable(frame, leader).some((id) => followers.includes(id)));
-  return isLed ? [] : followers;
+  if (setup.mode !== 'single-leader' || followers.length === 0) return false;
+  if (leaders.length === 0) return true;
+
+  const groups = followers.map((id) => [id, ...listReachable(frame, id)]);
+  const isLed = groups.some((group) => group.some((id) => leaders.includes(id)));
+  return !isLed && groups.some((group) => group.length >= majorityOf(setup.nodes));
 }
 
 /** The values of the running nodes, if they all have the same. Null if they differ, or if no node runs. */
@@ -51,8 +60,12 @@ function countNeededReplicas(setup: Setup): number {
   if (setup.mode === 'leaderless') return Math.max(countQuorum(setup, 'w'), countQuorum(setup, 'r'));
   const bySync: Readonly<Record<string, number>> = {
     1: 2,
-    majority: Math.floor(setup.nodes / 2) + 1,
+    majority: majorityOf(setup.nodes),
     all: setup.nodes,
   };
   return bySync[readSetting(setup, 'sync') ?? 'none'] ?? 1;
+}
+
+export function hasWrite({ data }: Frame, node: NodeId, at: Position): boolean {
+  return data[node]!.log.some((cell) => cell.at === formatPosition(at));
 }

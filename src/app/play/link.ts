@@ -4,7 +4,7 @@
  *
  *     #v=2&up=--mode+single-leader+--nodes+3&title=Too+soon&do=put+fruit+fig&do=12~kill+n1&outcome=1f3a9c
  *
- * `outcome` is a hash of the answers, the marks and the last values. A later version of the replicas may need other
+ * `outcome` is a hash of the answers, the marks, and the last roles and values. A later version of the replicas may need other
  * times for the same work, and the hash shows whether that has changed the story. It comes last, so a link of format 2
  * without it was truncated. Links of 0.5.0 have their version in `v`, and no hash. A link written by hand needs neither.
  */
@@ -35,9 +35,12 @@ export function encodeLink(recording: Recording, { title, note }: Annotation): s
   return link.toString().replaceAll('%7E', '~');
 }
 
-/** A link at the end of a sentence, or in brackets, is often copied with the punctuation after it. */
+/** A link at the end of a sentence, or in brackets, is often copied with the punctuation after it. `%E3%80%82` is `。`. */
 export function readParameters(text: string): URLSearchParams {
-  return new URLSearchParams(text.replace(/[.,;:!?)\]]{1,3}$/, ''));
+  const endsInProse = /&(?:title|note)=[^&]*$/.test(text);
+  return new URLSearchParams(
+    endsInProse ? text : text.replace(/(?:[.,;:!?)\]]|%22|%3E|%E3%80%82){1,3}$/, ''),
+  );
 }
 
 /** Throws StoryError. */
@@ -81,11 +84,11 @@ export function findLinkWarning({ story, outcome, isTruncated }: Link, recording
 
 /** It has no sentence and no time, because these may change while the story keeps its point. */
 function hashOutcome({ steps, calls, frames }: Recording): string {
-  const { verdicts, data } = frames.at(-1)!;
+  const { verdicts, data, snapshot } = frames.at(-1)!;
   const facts = [
     steps.map(({ reply }, i) => [reply?.type, verdicts.get(i)?.mark]),
     calls.map(({ node, values }) => [node, values]),
-    Object.values(data).map(({ values }) => values),
+    snapshot.nodes.map(({ id, state, role }) => [state === 'running' ? role : null, data[id]!.values]),
   ];
   return formatHash(hash48(JSON.stringify(facts))).slice(-hashDigits);
 }

@@ -4,7 +4,7 @@
  */
 import type { Action } from './actions.ts';
 import { formatPut } from './command.ts';
-import { listBlocked, listDown, listLeaders, listOrphans, listRunning } from './frame-facts.ts';
+import { lacksLeader, listBlocked, listDown, listLeaders, listRunning } from './frame-facts.ts';
 import type { Frame, PlayedStep, Recording } from './recording.ts';
 import { readSetting } from './setup.ts';
 
@@ -21,25 +21,25 @@ export function listNextSteps({ story, steps, frames }: Recording): readonly Nex
   if (last === undefined) return [];
 
   const { setup } = story;
-  const isSingleLeader = setup.mode === 'single-leader';
-  const redirect = isSingleLeader ? findRedirect(last, end) : null;
+  const redirect = setup.mode === 'single-leader' ? findRedirect(last, end) : null;
   if (redirect !== null) return [redirect];
 
   // Without fencing, an old leader never steps down, so no command ends a split brain.
   if (readSetting(setup, 'fencing') === 'off' && listLeaders(end).length > 1)
     return [{ label: 'Replay with fencing', setting: ['fencing', 'on'] }];
 
-  const lacksLeader = isSingleLeader && listOrphans(end).length > 0;
   const isBlocked = listRunning(end).length === 0 || listBlocked(setup, end).length > 0;
-  const isStuck = lacksLeader || isBlocked || end.snapshot.health.level === 'bad';
+  const isStuck = lacksLeader(setup, end) || isBlocked || end.snapshot.health.level === 'bad';
   if (!isStuck && !last.isCutShort && last.reply?.type === 'ok') return [];
 
   const actions: Action[] = [];
   // A failover that was just refused would be refused again.
   const mayPromote = readSetting(setup, 'failover') === 'manual' && last.command.kind !== 'failover';
-  if (lacksLeader && mayPromote) actions.push({ label: 'Promote a follower', line: 'failover' });
+  if (lacksLeader(setup, end) && mayPromote) actions.push({ label: 'Promote a follower', line: 'failover' });
   actions.push(...listRepairs(end));
-
+  // A request can fail just after a heal, before the nodes have heard from each other again.
+  if (actions.length === 0 && !isStuck && last.reply?.type !== 'ok' && 'key' in last.command)
+    actions.push({ label: 'Try again', line: last.line });
   return actions.slice(0, maxButtons);
 }
 

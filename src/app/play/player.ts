@@ -49,7 +49,7 @@ export class Player {
   }
 
   /** Goes on to the next command, message or event, and a little further, so that a message has left its node. */
-  seekNextSentence(): void {
+  seekNextEvent(): void {
     const readCaption = (): string => `${this.moment.steps.length} ${describeProtocol(this.moment)}`;
     const caption = readCaption();
     while (!this.isAtEnd && readCaption() === caption) this.seek(this.positionMs + 50);

@@ -56,9 +56,17 @@ export function formatValues(values: readonly string[]): string {
   return values.join(' | ') || 'nothing';
 }
 
-/** Values as they stand in a sentence: `"milk" and "eggs"`. */
+/** Hebrew, Arabic and their neighbours in Unicode. */
+const rightToLeft = /[\u0590-\u08FF\uFB1D-\uFDFF\uFE70-\uFEFC]/;
+
+/** A value as it stands in a sentence. Without the isolates, right-to-left text would reorder the words around it. */
+export function quoteValue(value: string): string {
+  return rightToLeft.test(value) ? `"\u2068${value}\u2069"` : `"${value}"`;
+}
+
+/** `"milk" and "eggs"`. */
 export function quoteValues(values: readonly string[]): string {
-  return values.length === 0 ? 'no value' : joinWithAnd(values.map((value) => `"${value}"`));
+  return values.length === 0 ? 'no value' : joinWithAnd(values.map(quoteValue));
 }
 
 export function replyToClient({ command, node, outcome, values }: ClientCall): Reply {

@@ -2,6 +2,7 @@ import type { ModeName } from '../../replication/modes.ts';
 import { conflictPolicies, type PolicyName } from '../../replication/multi-leader/data/policies.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
+import { majorityOf } from '../../replication/quorum.ts';
 import { runnableModes } from '../../replication/replicas.ts';
 
 /** The cluster of a story, as `replab up` would start it. */
@@ -15,7 +16,7 @@ export interface Setup {
 /** An option of `up` that the playground offers. The first choice is its default. */
 export interface Setting {
   readonly name: string;
-  /** Null: it has no control, and only tasks use it. */
+  /** Null: it has no control, and only tasks and examples use it. */
   readonly label: string | null;
   readonly choices: readonly string[];
 }
@@ -40,6 +41,7 @@ export function listSettings({ mode, nodes }: Omit<Setup, 'options'>): readonly 
     ],
     'multi-leader': [
       { name: 'conflict', label: 'Conflict rule', choices: ['lww-hlc', 'lww-wall', 'merge', 'record'] },
+      { name: 'max-skew', label: null, choices: ['1m', '1h'] },
     ],
     leaderless: [
       { name: 'w', label: 'Write quorum w', choices: levels },
@@ -58,7 +60,7 @@ export function readSetting(setup: Setup, name: string): string | undefined {
 /** The number of replicas that a leaderless write or read waits for. `level`: the `--w` or `--r` of the command. */
 export function countQuorum(setup: Setup, name: 'w' | 'r', level: string | null = null): number {
   const given = level ?? readSetting(setup, name);
-  if (given === 'quorum') return Math.floor(setup.nodes / 2) + 1;
+  if (given === 'quorum') return majorityOf(setup.nodes);
   return given === 'all' ? setup.nodes : Number(given);
 }
 

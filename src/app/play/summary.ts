@@ -2,7 +2,7 @@
 import { connectivityOf } from '../../faults/connectivity.ts';
 import { count, joinWithAnd } from '../../lib/text.ts';
 import { findCommonValues, listDown, listLeaders, listRunning } from './frame-facts.ts';
-import type { Frame, Recording } from './recording.ts';
+import { findFrame, type Frame, type Recording } from './recording.ts';
 import { quoteValues } from './reply.ts';
 import { countQuorum, type Setup } from './setup.ts';
 
@@ -30,39 +30,47 @@ function describeRoles(setup: Setup, frame: Frame): string {
 /**
  * What the clients have got out of a story. With a synchronous follower, the example of the lost write gives:
  *
- *     No acknowledged write was lost, and "lamp" was never acknowledged. No read was stale. All nodes have "book".
+ *     No acknowledged write was lost. "lamp" was never acknowledged. No read was stale. All nodes have "book".
  *
- * The steps before `firstStep` are known to the visitor already, so of these only a lost write counts.
+ * A variation that adds commands is about these, so it reports only the requests from `firstStep` on, and each lost write.
  */
 export function describeOutcome(recording: Recording, firstStep = 0): string {
   const end = recording.frames.at(-1)!;
-  const common = listDown(end).length === 0 ? findCommonValues(end) : null;
+  const common = (listDown(end).length === 0 ? findCommonValues(end) : null) ?? [];
   const sentences = [
-    describeWrites(recording, firstStep),
-    describeReads(recording, firstStep),
-    common === null ? null : `All nodes have ${quoteValues(common)}.`,
+    ...describeWrites(recording, firstStep, common),
+    ...describeReads(recording, firstStep),
+    ...(common.length === 0 ? [] : [`All nodes have ${quoteValues(common)}`]),
   ];
-  return sentences.filter((sentence) => sentence !== null).join(' ');
+  return sentences.map((sentence) => `${sentence}.`).join(' ');
 }
 
-function describeWrites({ steps, frames }: Recording, firstStep: number): string | null {
-  const lost: string[] = [];
-  const failed: string[] = [];
-  let hasWritten = false;
-  for (const [i, { command, reply }] of steps.entries()) {
-    if (command.kind !== 'put') continue;
-    if (frames.at(-1)!.verdicts.get(i)?.mark === 'LOST') lost.push(command.value!);
-    if (i < firstStep) continue;
-    hasWritten = true;
-    if (reply?.type !== 'ok') failed.push(command.value!);
-  }
-  if (!hasWritten && lost.length === 0) return null;
+/** `common`: the values that all nodes have in the end. */
+function describeWrites(
+  { steps, frames }: Recording,
+  firstStep: number,
+  common: readonly string[],
+): readonly string[] {
+  const end = frames.at(-1)!;
+  const writes = steps.flatMap(({ command, reply }, index) =>
+    command.kind === 'put' ? { index, value: command.value!, isAcknowledged: reply?.type === 'ok' } : [],
+  );
+  const lost = writes
+    .filter(({ index }) => end.verdicts.get(index)?.mark === 'LOST')
+    .map(({ value }) => value);
+  const reported = writes.filter(({ index }) => index >= firstStep);
+  if (reported.length + lost.length === 0) return [];
 
-  const withVerb = (values: readonly string[]): string =>
-    `${quoteValues(values)} ${values.length === 1 ? 'was' : 'were'}`;
-  const noLoss = `No acknowledged write ${hasConverged(frames.at(-1)!) ? 'was lost' : 'is lost so far'}`;
-  const loss = lost.length === 0 ? noLoss : `The acknowledged ${withVerb(lost)} lost`;
-  return failed.length === 0 ? `${loss}.` : `${loss}, and ${withVerb(failed)} never acknowledged.`;
+  const noLoss = `No acknowledged write ${hasConverged(end) ? 'was lost' : 'is lost so far'}`;
+  const sentences = [lost.length === 0 ? noLoss : `The acknowledged ${quoteValues(lost)} ${toBe(lost)} lost`];
+
+  // A value that one node has refused may have been written at another one.
+  const acknowledged = new Set(writes.filter((write) => write.isAcknowledged).map(({ value }) => value));
+  const failed = [...new Set(reported.map(({ value }) => value)).difference(acknowledged)];
+  if (failed.length === 0) return sentences;
+  const tookEffect = failed.every((value) => common.includes(value));
+  const sequel = tookEffect ? ', but took effect later' : '';
+  return [...sentences, `${quoteValues(failed)} ${toBe(failed)} never acknowledged${sequel}`];
 }
 
 /** All nodes have the same writes, so no later failover or conflict can discard one. */
@@ -71,13 +79,23 @@ function hasConverged({ data }: Frame): boolean {
   return new Set(logs.map((positions) => positions.join())).size === 1;
 }
 
-function describeReads({ steps, frames }: Recording, firstStep: number): string | null {
-  const reads = [...steps.entries()].filter(([i, { command }]) => i >= firstStep && command.kind === 'get');
-  if (reads.length === 0) return null;
-  const stale = reads.filter(([i]) => frames.at(-1)!.verdicts.get(i)?.mark === 'STALE').length;
-  const refused = reads.filter(([, { reply }]) => reply?.type !== 'ok').length;
+function describeReads(recording: Recording, firstStep: number): readonly string[] {
+  const reads = [...recording.steps.entries()].filter(
+    ([i, { command }]) => i >= firstStep && command.kind === 'get',
+  );
+  // A read loses its mark if the write that it missed is lost later, but its client has got old data all the same.
+  const stale = reads.filter(
+    ([i, { reply }]) => reply !== null && findFrame(recording, reply.atMs).verdicts.get(i)?.mark === 'STALE',
+  );
+  const refused = reads.filter(([, { reply }]) => reply?.type !== 'ok');
 
-  const withVerb = (number: number): string => `${count(number, 'read')} ${number === 1 ? 'was' : 'were'}`;
-  const staleness = stale === 0 ? 'No read was stale' : `${withVerb(stale)} stale`;
-  return refused === 0 ? `${staleness}.` : `${staleness}, and ${withVerb(refused)} refused.`;
+  const sentences: string[] = [];
+  if (stale.length > 0) sentences.push(`${count(stale.length, 'read')} ${toBe(stale)} stale`);
+  else if (reads.length > 0) sentences.push('No read was stale');
+  if (refused.length > 0) sentences.push(`${count(refused.length, 'read')} ${toBe(refused)} refused`);
+  return sentences;
+}
+
+function toBe(subjects: readonly unknown[]): string {
+  return subjects.length === 1 ? 'was' : 'were';
 }

@@ -16,7 +16,7 @@ import type { SimNode } from '../../verify/sim/node.ts';
 import type { Turn } from '../../verify/sim/turn.ts';
 import type { Watcher } from '../../verify/sim/watcher.ts';
 import type { World } from '../../verify/sim/world.ts';
-import { formatValues } from './reply.ts';
+import { formatValues, quoteValue } from './reply.ts';
 
 /** The latency of every link, in virtual ms. */
 export const linkMs = 20;
@@ -191,7 +191,7 @@ function describeMessage(
     const carried = values.join(', ');
     return {
       label: prefix + carried,
-      deed: (to) => `sends "${carried}" to ${to}${reason}`,
+      deed: (to) => `sends ${quoteValue(carried)} to ${to}${reason}`,
       value: values.at(-1)!,
     };
   }

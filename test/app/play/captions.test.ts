@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { listLinkActions, listNodeActions } from '../../../src/app/play/actions.ts';
-import { examples } from '../../../src/app/play/examples.ts';
+import { examples, findFirstVariedStep, varyExample } from '../../../src/app/play/examples.ts';
 import { listNextSteps } from '../../../src/app/play/next-steps.ts';
 import { Player } from '../../../src/app/play/player.ts';
 import { playModes } from '../../../src/app/play/setup.ts';
 import { createStory } from '../../../src/app/play/story.ts';
+import { describeCluster, describeOutcome } from '../../../src/app/play/summary.ts';
 
 /** The caption of the last step, and the buttons below it. */
 function readEnd(up: string, lines: readonly string[]) {
@@ -39,9 +40,53 @@ test('each entry of each menu has its caption, in each mode', async () => {
   await expect(captions.join('\n')).toMatchFileSnapshot('menu-captions.txt');
 });
 
-test('the captions of the examples say why', async () => {
-  const captions = examples.flatMap(({ name, story }) => [`# ${name}`, ...new Player(story).sentences, '']);
-  await expect(captions.join('\n')).toMatchFileSnapshot('example-captions.txt');
+test('the captions of the examples say why, and each "Now try" ends with what has happened in it', async () => {
+  const lines = [];
+  for (const example of examples) {
+    const [original, varied] = [new Player(example.story), new Player(varyExample(example))];
+    const status = describeCluster(example.story.setup, original.recording.frames.at(-1)!);
+    const firstStep = findFirstVariedStep(example);
+    lines.push(`# ${example.name}`, ...original.sentences, `status: ${status}`);
+    lines.push(`## ${example.nowTry.label}`, ...varied.sentences.slice(firstStep));
+    lines.push(`outcome: ${describeOutcome(varied.recording, firstStep)}`, '');
+  }
+  await expect(lines.join('\n')).toMatchFileSnapshot('example-captions.txt');
+});
+
+test('a caption names the most important effect of its step', () => {
+  const concurrent = ['isolate n2', 'put a fig --at n1', 'put a kiwi --at n2', 'heal'];
+  const ends = [
+    readEnd('--failover quorum', ['kill n1']),
+    readEnd('--failover naive', ['isolate n1']),
+    readEnd('--failover quorum', ['isolate n2', 'promote n2 --force']),
+    readEnd('--sync majority', ['put a fig']),
+    readEnd('', ['isolate n1', 'put a fig', 'failover']),
+    readEnd('', ['kill n2', 'isolate n3']),
+    readEnd('--mode multi-leader --conflict record', concurrent),
+    readEnd('--mode multi-leader', ['skew n1 --offset 45m', 'put a fig --at n1', 'put a kiwi --at n2']),
+    readEnd('--mode leaderless --r 1', ['kill n3', 'put a fig', 'start n3', 'put a kiwi --at n3']),
+    readEnd('--mode leaderless --w 1 --r 1', [
+      'put a fig',
+      'kill n1',
+      'put a kiwi',
+      'kill n2',
+      'start n1',
+      'start n2',
+    ]),
+  ];
+  expect(ends.join('\n')).toMatchInlineSnapshot(`
+    "n1 crashes, and after a timeout a majority elects n2.
+    n1 is cut off, and after a timeout n2 takes over without a vote: a split brain. [Reconnect n1]
+    n2 becomes the leader, and it steps down again, because it reaches no majority. [Reconnect n2]
+    n1 acknowledges "fig" once a majority has it.
+    n2 becomes the leader, and n1 still acts as a leader too: a split brain, so the acknowledged "fig" is lost. [Reconnect n1]
+    n3 is cut off.
+    n2 is reconnected, and the concurrent writes "fig" and "kiwi" are kept for the client to merge.
+    n2 acknowledges "kiwi", and it replaces "fig" despite its earlier timestamp, because n2 had seen that write.
+    n3 acknowledges "kiwi" once w = 2 replicas have it.
+    n2 restarts."
+  `);
+  expect(readEnd('', ['put a שלום'])).toContain('"\u2068שלום\u2069"');
 });
 
 test('a step that is refused, or leaves the cluster stuck, says why and offers the next one', () => {
@@ -65,6 +110,6 @@ test('a step that is refused, or leaves the cluster stuck, says why and offers t
     n1 is reconnected, and the split brain stays: without fencing, nothing stops it. [Replay with fencing]
     n1 refuses the read, because it cannot reach r = 2 replicas. [Reconnect n1]
     n1 refuses the write, because it must first read the key from r = 3 replicas, and cannot reach them. [Start n3]
-    n2 crashes. [Start n1] [Start n2]"
+    n2 crashes, and no node is left to answer. [Start n1] [Start n2]"
   `);
 });

@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { tourLabs } from '../../../src/app/lab/course/syllabus.ts';
 import { examples, varyExample } from '../../../src/app/play/examples.ts';
 import { findCountdown } from '../../../src/app/play/moment.ts';
-import { estimateReadingMs } from '../../../src/app/play/pace.ts';
 import { Player } from '../../../src/app/play/player.ts';
 import { describeProtocol } from '../../../src/app/play/protocol-caption.ts';
 import { writeRealScript } from '../../../src/app/play/real-script.ts';
@@ -18,29 +17,11 @@ function playUntil(up: string, lines: readonly string[], afterMs: number) {
   return player;
 }
 
-test('each example shows what its title says', () => {
+test('each example has the outcome that its lesson is about', () => {
   const outcomes = examples.map(({ name, story }) => [name, listOutcomes(recordStory(story))]);
   expect(Object.fromEntries(outcomes)).toEqual(exampleOutcomes);
   const stops = tourLabs.filter((name) => !name.startsWith('try-'));
   expect(examples.flatMap(({ lab }) => lab ?? []).toSorted()).toEqual(stops.toSorted());
-});
-
-test('each "Now try" ends with what has happened in it', () => {
-  const lessons = examples.map((example) => {
-    const firstStep = example.nowTry.lines === undefined ? 0 : example.story.steps.length;
-    return `${example.name}, ${example.nowTry.label}: ${describeOutcome(recordStory(varyExample(example)), firstStep)}`;
-  });
-  expect(lessons.join('\n')).toMatchInlineSnapshot(`
-    "replication, synchronous followers: No acknowledged write was lost, and "Lima" was never acknowledged. No read was stale. All nodes have "Lima".
-    lost-write, 1 synchronous follower: No acknowledged write was lost, and "lamp" was never acknowledged. No read was stale. All nodes have "book".
-    split-brain, reconnecting n1: The acknowledged "Alice" was lost. All nodes have "Bob".
-    read-your-writes, reading at the leader: No read was stale.
-    last-write-wins, merging the writes: No acknowledged write was lost. No read was stale. All nodes have "milk/tea".
-    clock-skew, a hybrid clock: No acknowledged write was lost. No read was stale. All nodes have "Final".
-    read-repair, no read repair: No acknowledged write is lost so far. 2 reads were stale.
-    quorums, w = 2 and r = 2: No acknowledged write is lost so far. No read was stale, and 1 read was refused.
-    siblings, merging the siblings: No acknowledged write was lost. All nodes have "milk+eggs"."
-  `);
 });
 
 test('an outcome does not say that nothing was lost while a write can still be lost', () => {
@@ -54,12 +35,20 @@ test('an outcome does not say that nothing was lost while a write can still be l
   );
 });
 
+test('an outcome agrees with the captions of its story', () => {
+  const describe = (lines: string[]) => describeOutcome(recordStory(createStory('', lines)));
+  expect(describe(['put a fig --at n2', 'put a fig --at n1'])).not.toContain('never acknowledged');
+  expect(describe(['isolate n1', 'put a fig', 'get a --at n2', 'kill n1', 'promote n2'])).toBe(
+    'The acknowledged "fig" was lost. 1 read was stale.',
+  );
+});
+
 test('an example and its variation take at most 25 s, and each caption stays until it is read', () => {
   for (const story of examples.flatMap((example) => [example.story, varyExample(example)])) {
     const { pace, recording, sentences } = new Player(story);
     const starts = [...recording.steps.map(({ atMs }) => pace.toPlayback(atMs)), pace.lengthMs];
     const hurried = sentences.filter(
-      (sentence, i) => starts[i + 1]! - starts[i]! < estimateReadingMs(sentence) - 1,
+      (sentence, i) => starts[i + 1]! - starts[i]! < Math.max(1500, 50 * sentence.length),
     );
     expect(hurried).toEqual([]);
     expect(pace.lengthMs, sentences.join(' ')).toBeLessThanOrEqual(25_000);
@@ -125,7 +114,9 @@ test('a dropped copy leaves its follower stale until the leader sends it again',
   );
   expect(shown.map(({ to }) => to)).toEqual(['n2', 'n3', 'n3']);
   player.seek(player.pace.toPlayback(player.moment.atMs + 50));
-  expect(player.sentences.at(-1)).toMatch(/^The message "fig" from n1 to n3 is dropped/);
+  expect(player.sentences.at(-1)).toBe(
+    'The message "fig" from n1 to n3 is dropped, and a later message brings n3 the write.',
+  );
   player.act('get a --at n3');
 
   expect(listOutcomes(player.recording)).toEqual({
@@ -181,12 +172,13 @@ test('a command that cannot be carried out is refused with the error of replab',
 });
 
 test('under last-write-wins each log has the timestamps, and marks the losers', () => {
-  const writes = ['put a fig --at n1', 'put a plum --at n3', 'put a pear --at n2'];
+  const writes = ['put a lime --at n1', 'put a fig --at n1', 'put a plum --at n3', 'put a pear --at n2'];
   const story = createStory('--mode multi-leader', ['isolate n1', 'isolate n2', ...writes, 'heal']);
   for (const { log } of Object.values(recordStory(story).frames.at(-1)!.data))
-    expect(log.map(({ mark, value, isLoser }) => `${mark} ${value} ${isLoser}`).toSorted()).toEqual([
-      '12:00:09 fig true',
-      '12:00:12 plum true',
-      '12:00:14 pear false',
+    expect(log.map(({ label, value, isLoser }) => `${label} ${value} ${isLoser}`).toSorted()).toEqual([
+      '12:00:09 lime true',
+      '12:00:12 fig true',
+      '12:00:14 plum true',
+      '12:00:17 pear false',
     ]);
 });

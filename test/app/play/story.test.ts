@@ -31,9 +31,11 @@ test.for(['', '.', ').', '%E3%80%82'])('a link that ends in "%s" gives its story
 
 test('a link keeps its timing in any version, and warns only if its outcome differs', () => {
   // This hash must stay as it is, or each link that was shared would warn.
-  const timed = 'v=2&up=&do=put+a+b&do=12~kill+n1&do=promote+n2&outcome=7934a2';
+  const timed = 'v=2&up=&do=put+a+b&do=12~kill+n1&do=promote+n2&outcome=025379';
   expect(readWarning(timed)).toBeNull();
   expect(readWarning(timed.replace('12~', '25~'))).toContain('another outcome');
+  expect(readWarning(timed.replace('promote+n2', 'promote+n3'))).toContain('another outcome');
+  expect(decodeLink('up=&title=Who+wins?').annotation.title).toBe('Who wins?');
   expect(decodeLink('v=0.5.0-aaaaaa&up=&do=put+a+b&do=12~kill+n1.').story.steps[1]).toEqual({
     line: 'kill n1',
     afterMs: 12,

@@ -16,7 +16,7 @@ import { meantWord } from '../../../faults/meant.ts';
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
-import { count } from '../../../lib/text.ts';
+import { count, uncapitalize } from '../../../lib/text.ts';
 import {
   defineCommand,
   type Arg,
@@ -178,5 +178,5 @@ function linkVerb({ delayMs, jitterMs, bytesPerSecond, latency }: ParamsOf<'link
 }
 
 function lowerFirst(sentence: string): string {
-  return sentence.charAt(0).toLowerCase() + sentence.slice(1).replace(/\.$/, '');
+  return uncapitalize(sentence).replace(/\.$/, '');
 }

@@ -1,5 +1,6 @@
 /** What stands below the drawing: the sentence of the step or the lesson of the story, and the buttons that lead on. */
 import { tag, type MarkupChild } from '../../page/markup.ts';
+import { findFirstVariedStep } from '../examples.ts';
 import type { Moment } from '../moment.ts';
 import { listNextSteps, type NextStep } from '../next-steps.ts';
 import { describeProtocol } from '../protocol-caption.ts';
@@ -45,12 +46,11 @@ function drawLesson({ player }: Playback, origin: Origin): MarkupChild {
     case 'example':
       return tag('b', {}, origin.example.lesson);
     case 'variation': {
-      const { story, nowTry } = origin.example;
-      const firstStep = nowTry.lines === undefined ? 0 : story.steps.length;
-      return [tag('b', {}, describeOutcome(recording, firstStep)), ' ', nowTry.rule];
+      const outcome = describeOutcome(recording, findFirstVariedStep(origin.example));
+      return [tag('b', {}, outcome), ' ', origin.example.nowTry.rule];
     }
     case 'replay':
-      if (recording.calls.length === 0) return null;
+      if (recording.steps.every(({ command }) => !('key' in command))) return null;
       return [tag('b', {}, describeOutcome(recording)), tag('small', {}, sentences.at(-1)!)];
     default:
       return null;

@@ -1,7 +1,7 @@
 /** Opens what the address names, and changes the story at the visitor's commands. `page.html` has the elements. */
 import { messageOf } from '../../../lib/text.ts';
 import { isDrop } from '../command.ts';
-import { varyExample } from '../examples.ts';
+import { findFirstVariedStep, varyExample } from '../examples.ts';
 import { decodeLink, encodeLink, findLinkWarning, readParameters } from '../link.ts';
 import { formatSetup, parseSetup, StoryError } from '../setup.ts';
 import {
@@ -22,7 +22,7 @@ import { drawScript, drawSettings, drawSteps, drawTask } from './panels.ts';
 import { Playback } from './playback.ts';
 
 const query = new URLSearchParams(location.search);
-/** The first screen of the site shows only the drawing, and plays it again and again until the visitor takes over. */
+/** The first screen of the site has the page in a frame, where it repeats its example until the visitor takes over. */
 const isEmbedded = query.has('embed');
 const prefersStill = matchMedia('(prefers-reduced-motion: reduce)').matches;
 const titleField = find('[name=title]') as HTMLInputElement;
@@ -57,8 +57,7 @@ function openAddress(): void {
   else if (parameters.has('try')) {
     const { example } = opened;
     open(varyExample(example), { kind: 'variation', example });
-    // If the variation only adds commands, the visitor has just seen the others.
-    if (example.nowTry.lines !== undefined) playback.seekStep(example.story.steps.length);
+    playback.seekStep(findFirstVariedStep(example));
   } else {
     open(opened.example.story, opened);
     // The visitor has not asked for the first example, so it must not move against their wish.
@@ -128,15 +127,16 @@ function drawAnnotated(): void {
 }
 
 /**
- * Keeps the story in the address. After `pushState`, the browser's Back button returns to the story before. The address of
- * a task stays, so that a reload begins it again.
+ * Keeps the story in the address. The browser's Back button returns to a story that was opened, and with `keepsOld` to any
+ * story that was replaced. The address of a task stays, so that a reload begins it again.
  */
-function saveAddress(how: 'pushState' | 'replaceState'): void {
+function saveAddress({ keepsOld }: { readonly keepsOld: boolean }): void {
   if (origin.kind === 'task') return;
   const address = `${location.pathname}#${encodeLink(playback.player.recording, readAnnotation())}`;
   // The history of a frame is that of the page around it.
   if (isEmbedded) find('.leave').setAttribute('href', address.replace('#', '?end#'));
-  else history[how](null, '', address);
+  else if (keepsOld || history.state !== 'edited') history.pushState('edited', '', address);
+  else history.replaceState('edited', '', address);
 }
 
 function tell(notice: string | null): void {
@@ -162,9 +162,8 @@ function give(line: string): void {
   const { player } = playback;
   const before = player.recording.story.steps.length;
   player.act(line);
-  const replacesStory = player.recording.steps.length <= before || 'example' in origin;
   origin = { kind: 'own' };
-  saveAddress(replacesStory ? 'pushState' : 'replaceState');
+  saveAddress({ keepsOld: player.recording.steps.length <= before });
   showStory();
   keepFocus();
 }
@@ -180,11 +179,10 @@ function answerTask({ setUp, maxCommands }: PlayTask, line: string): void {
 
 /** With a title or a note, an example becomes the visitor's own story. */
 function annotate(): void {
-  const wasExample = 'example' in origin;
-  if (wasExample) origin = { kind: 'own' };
-  saveAddress(wasExample ? 'pushState' : 'replaceState');
+  if ('example' in origin) origin = { kind: 'own' };
+  saveAddress({ keepsOld: false });
   drawAnnotated();
-  playback.seek(playback.player.positionMs);
+  playback.draw();
 }
 
 /** Another mode or size begins a new story. Another setting plays the same commands again, to show what it changes. */
@@ -198,7 +196,7 @@ function changeSetting({ name, value }: HTMLInputElement | HTMLButtonElement): v
 
   const hasDrop = story.steps.some(({ line }) => isDrop(line, setup));
   open(hasDrop ? withoutTiming(story) : story, { kind: 'replay' });
-  saveAddress('pushState');
+  saveAddress({ keepsOld: true });
   if (hasDrop)
     tell(
       'Other settings cause other messages, so the commands now play without their timing and dropped messages.',
@@ -208,7 +206,7 @@ function changeSetting({ name, value }: HTMLInputElement | HTMLButtonElement): v
 function startAgain(): void {
   if (origin.kind === 'task') open(startTask(origin.task), origin);
   else open({ setup: playback.player.recording.story.setup, steps: [] }, { kind: 'own' });
-  saveAddress('pushState');
+  saveAddress({ keepsOld: true });
 }
 
 function connectControls(): void {

@@ -53,18 +53,18 @@ export class Playback {
   stop(): void {
     this.repeatsFrom = null;
     this.#isPaused = true;
-    this.#draw();
+    this.draw();
   }
 
   seek(positionMs: number): void {
     this.#isStepping = false;
     this.player.seek(positionMs);
-    this.#draw();
+    this.draw();
   }
 
   seekStep(index: number): void {
     this.player.seekStep(index);
-    this.#draw();
+    this.draw();
   }
 
   #pauseAt(positionMs: number): void {
@@ -79,7 +79,7 @@ export class Playback {
       this.seek(isAtEnd ? 0 : positionMs);
     });
     find('.next').addEventListener('click', () => {
-      this.player.seekNextSentence();
+      this.player.seekNextEvent();
       this.#isStepping = true;
       this.stop();
     });
@@ -92,7 +92,7 @@ export class Playback {
     });
     heartbeats.addEventListener('change', () => {
       this.player.showBackground(heartbeats.checked);
-      this.#draw();
+      this.draw();
     });
   }
 
@@ -111,7 +111,7 @@ export class Playback {
     else if (this.repeatsFrom !== null && this.#restedMs > repeatAfterMs) this.seekStep(this.repeatsFrom);
   }
 
-  #draw(): void {
+  draw(): void {
     const { moment, sentences, pace, isAtEnd, positionMs } = this.player;
     this.#stage.draw(moment);
     this.#drawCaption(moment);

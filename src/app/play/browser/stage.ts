@@ -212,10 +212,10 @@ function drawBeside(moment: Moment, { id, suspects }: NodeView, maxCells: number
 
   const { snapshot, data } = moment.frame;
   const { log } = data[id]!;
-  const cells = log.slice(-maxCells).map(({ value, mark, isLoser = false }) => {
+  const cells = log.slice(-maxCells).map(({ value, label, isLoser = false }) => {
     const paint = value === null ? 'epoch' : paintValue(moment, value);
     const text = value !== null && tag(isLoser ? 's' : 'b', {}, value);
-    return tag('span', { class: paint }, text, mark !== '' && tag('small', {}, mark));
+    return tag('span', { class: paint }, text, label !== '' && tag('small', {}, label));
   });
 
   const isSkewed = snapshot.faults.some(({ params }) => params?.kind === 'skew' && params.node === id);
