@@ -150,11 +150,12 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
       await skipToRest(page);
       await page.getByText('Not solved. No acknowledged write is lost yet.').waitFor();
 
-      await press(page, 'Start again');
+      await press(page, 'Try another order');
       for (const line of ['isolate n1', 'put order lamp', 'failover']) await press(page, line);
       await skipToRest(page);
       await page.getByText('✓ Solved.').waitFor();
       expect(await page.getByRole('img', { name: 'met', exact: true }).count()).toBe(3);
+      expect(await page.locator('.next-steps').textContent()).toBe('Next: Last write wins');
     });
   });
 
@@ -181,7 +182,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
     await skipToRest(page);
     await click(page, 'Now try 1 synchronous follower');
     await skipToRest(page);
-    expect(await page.locator('.caption').textContent()).toMatch(/^No acknowledged write was lost/);
+    expect(await page.locator('.caption').textContent()).toContain('No acknowledged write was lost.');
 
     // The same setting by hand has the same outcome.
     await page.goBack();
@@ -213,7 +214,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
     const shared = await open(`${page.url()}.`);
     await skipToRest(shared);
     await shared.getByRole('button', { name: `n3, follower, has ${value}` }).waitFor();
-    expect(await shared.locator('.heading > *').allTextContents()).toEqual([title, note]);
+    expect(await shared.locator('.heading h2, .story-note').allTextContents()).toEqual([title, note]);
     expect(await shared.locator('.real pre').textContent()).toContain(`# '${title}'\n`);
     expect(await shared.getByRole('alert').count()).toBe(0);
   });

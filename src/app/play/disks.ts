@@ -29,6 +29,7 @@ export interface LogCell {
   readonly value: string | null;
   /** The epoch that begins, the name of the version, such as `n1:2`, or the timestamp that last-write-wins compares. */
   readonly label: string;
+  readonly timestampMs?: number | undefined;
   /** The write has lost a conflict, and this node no longer shows it. */
   readonly isLoser?: boolean;
 }
@@ -37,8 +38,11 @@ export const readData: Readonly<Record<ModeName, (store: Store, key: string, wor
   'single-leader'(store, key) {
     const value = readRow(store.state, key);
     const log = readLog(store).flatMap(({ at, body }): readonly LogCell[] => {
+      // An epoch means nothing to a visitor until there is a second one.
       if (body.kind === 'epochStart')
-        return [{ at: formatPosition(at), value: null, label: `e${at.epoch.number}` }];
+        return at.epoch.number === 1
+          ? []
+          : [{ at: formatPosition(at), value: null, label: `e${at.epoch.number}` }];
       return changesOf(body).map((change) => ({
         at: formatPosition(at),
         value: asKeyChange(change)!.new,
@@ -62,7 +66,13 @@ export const readData: Readonly<Record<ModeName, (store: Store, key: string, wor
     const log = versions.map((version, i) => {
       const at = formatDot(version);
       const isLoser = losers.some((loser) => loser.at === at) && !values.includes(version.value!);
-      return { at, value: version.value, label: timestamps[i] ?? '', isLoser };
+      return {
+        at,
+        value: version.value,
+        label: timestamps[i] ?? '',
+        timestampMs: policy.timeOf?.(version),
+        isLoser,
+      };
     });
     return { values, log };
   },
@@ -81,12 +91,21 @@ function readLog({ log }: Store): readonly Entry[] {
   return log.read(log.base(), Infinity);
 }
 
-/** Times of day on a clock that shows 12:00:00 when the simulation begins. They get ms only if two share a second. */
+/**
+ * Times of day on a clock that shows 12:00:00 when the simulation begins. They get ms only if two share a second. A hybrid
+ * clock has its logical counter in the microseconds, and the write after `12:45:04` can have `12:45:04+1`.
+ */
 function formatTimestamps(timesMs: readonly number[]): readonly string[] {
   const noonMs = 12 * 3_600_000;
-  const exact = timesMs.map((ms) => new Date(noonMs + ms - calendarStart).toISOString().slice(11, 23));
+  const exact = timesMs.map((ms) =>
+    new Date(noonMs + Math.floor(ms) - calendarStart).toISOString().slice(11, 23),
+  );
   const seconds = exact.map((text) => text.slice(0, 8));
-  return new Set(seconds).size === seconds.length ? seconds : exact;
+  const physical = new Set(seconds).size === new Set(exact).size ? seconds : exact;
+  return timesMs.map((ms, i) => {
+    const counter = Math.round((ms % 1) * 1000);
+    return counter === 0 ? physical[i]! : `${physical[i]}+${counter}`;
+  });
 }
 
 /** The writes of a conflict between leaders. `lost` means the same as in `replab conflicts`. */

@@ -15,14 +15,14 @@ export interface Example {
   readonly story: Story;
 }
 
-/** The story of an example with other settings, or with more commands. `#example=NAME&try` opens it. */
+/** The story of an example with other settings, more commands, or both. `#example=NAME&try` opens it. */
 export interface Variation {
   /** It follows "Now try" on a button. */
   readonly label: string;
   /** Arguments of `up`. */
   readonly up?: string;
   readonly lines?: readonly string[];
-  /** The rule behind the outcome. The page first says what the outcome is, which `describeOutcome` computes. */
+  /** The rule that it shows. The page adds the outcome, which `describeOutcome` computes. */
   readonly rule: string;
 }
 
@@ -33,7 +33,7 @@ export function varyExample({ story, nowTry: { up = '', lines = [] } }: Example)
 
 /** The first step of a variation that the visitor has not just seen in its example. */
 export function findFirstVariedStep({ story, nowTry }: Example): number {
-  return nowTry.lines === undefined ? 0 : story.steps.length;
+  return nowTry.up === undefined ? story.steps.length : 0;
 }
 
 /** In the order of the chapter. */
@@ -176,6 +176,7 @@ export const examples: readonly Example[] = [
     nowTry: {
       label: 'w = 2 and r = 2',
       up: '--w 2 --r 2',
+      lines: ['get price --at n2'],
       rule: 'With w + r > n, each read overlaps each write. A node that cannot reach a quorum refuses.',
     },
     lab: 'quorums',

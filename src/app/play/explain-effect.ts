@@ -70,9 +70,9 @@ export function describeConflict(view: StepView): string | null {
   const formatCell = ({ value, label }: LogCell): string => `${quoteValue(value!)} (${label})`;
   const winner = log.findLast(({ value, isLoser }) => value === values[0] && isLoser !== true)!;
   const losers = log.filter(({ value, isLoser }) => isLoser === true && lost.includes(value!));
-  if (losers.length === 0) return `the latest timestamp wins: ${formatCell(winner)}`;
+  if (losers.length === 0) return `the latest timestamp wins the conflict: ${formatCell(winner)}`;
   const fate = losers.length === 1 ? 'which is lost' : 'which are lost';
-  return `the later timestamp wins: ${formatCell(winner)} beats ${joinWithAnd(losers.map(formatCell))}, ${fate}`;
+  return `the later timestamp wins the conflict: ${formatCell(winner)} beats ${joinWithAnd(losers.map(formatCell))}, ${fate}`;
 }
 
 function describeLostWrites(view: StepView): string | null {
@@ -162,7 +162,7 @@ function describeMissingReplicas(view: StepView): string | null {
   const { setup, before, after } = view;
   const blocked = listBlocked(setup, after);
   if (blocked.every((id) => listBlocked(setup, before).includes(id))) return null;
-  if (setup.mode !== 'leaderless') return 'writes must now wait for followers';
+  if (setup.mode !== 'leaderless') return 'synchronous writes are now blocked';
   const [w, r] = [countQuorum(setup, 'w'), countQuorum(setup, 'r')];
   return `${nameNodes(view, blocked)} cannot reach ${w >= r ? `w = ${w}` : `r = ${r}`} replicas`;
 }

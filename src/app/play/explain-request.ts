@@ -50,7 +50,7 @@ function explainWrite(view: StepView, { node, command }: ClientCall, at: Positio
   if (after.verdicts.get(index)?.mark === 'LOST') {
     if (listLeaders(after)[0] === node)
       return `${node} ${acknowledges}, but it counts as lost: another node has begun a newer epoch without it`;
-    return `the old leader ${node} ${acknowledges}, but it is lost: a newer leader has taken over`;
+    return `the old leader ${node} ${acknowledges}, but it cannot survive: a newer leader has taken over`;
   }
 
   const sync = readSetting(setup, 'sync') ?? 'none';
@@ -73,9 +73,9 @@ function explainWrite(view: StepView, { node, command }: ClientCall, at: Positio
 function describeEarlierTimestamp({ setup, before, after }: StepView, node: NodeId): string | null {
   if (readSetting(setup, 'conflict') !== 'lww-hlc') return null;
   const { values, log } = before.data[node]!;
-  const cells = after.data[node]!.log;
-  const replaced = cells.slice(0, log.length).findLast(({ value }) => value === values[0]);
-  if (replaced === undefined || replaced.label <= cells[log.length]!.label) return null;
+  const replaced = log.findLast(({ value }) => value === values[0]);
+  const written = after.data[node]!.log[log.length]!;
+  if (replaced === undefined || replaced.timestampMs! <= written.timestampMs!) return null;
   return `it replaces ${quoteValues(values)} despite its earlier timestamp, because ${node} had seen that write`;
 }
 

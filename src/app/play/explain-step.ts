@@ -43,7 +43,9 @@ function describeCommand(view: StepView, command: Exclude<PlayCommand, ClientCom
     case 'promote':
     case 'failover': {
       const promoted = events.find(({ name }) => name === 'promoted')?.node;
-      if (promoted !== undefined) return `${promoted} becomes the leader`;
+      const isForced = command.kind === 'promote' && command.force;
+      if (promoted !== undefined)
+        return `${promoted} becomes the leader${isForced ? ' without catching up first' : ''}`;
       const isLeading = command.kind === 'promote' && listLeaders(before).includes(command.node);
       return isLeading ? `${command.node} is the leader already` : 'a promotion begins';
     }

@@ -1,4 +1,5 @@
 /** The state of the page: a recorded story, and the position of its playback. */
+import { uncapitalize } from '../../lib/text.ts';
 import { branchStory } from './actions.ts';
 import { explainStep } from './explain-step.ts';
 import { viewMoment, type Moment } from './moment.ts';
@@ -89,7 +90,11 @@ export class Player {
 }
 
 function explainSteps(recording: Recording): readonly string[] {
-  return recording.steps.map((_, i) => explainStep(recording, i));
+  const sentences = recording.steps.map((_, i) => explainStep(recording, i));
+  // If a caption did not change, the story would seem to stand still.
+  return sentences.map((sentence, i) =>
+    sentence === sentences[i - 1] ? `Again, ${uncapitalize(sentence)}` : sentence,
+  );
 }
 
 function requireRoom(steps: number): void {

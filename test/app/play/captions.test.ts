@@ -64,7 +64,7 @@ test('a caption names the most important effect of its step', () => {
     readEnd('', ['kill n2', 'isolate n3']),
     readEnd('--mode multi-leader --conflict record', concurrent),
     readEnd('--mode multi-leader', ['skew n1 --offset 45m', 'put a fig --at n1', 'put a kiwi --at n2']),
-    readEnd('--mode leaderless --r 1', ['kill n3', 'put a fig', 'start n3', 'put a kiwi --at n3']),
+    readEnd('--mode leaderless --w 1 --r 1', ['kill n3', 'put a fig', 'start n3', 'put a kiwi --at n3']),
     readEnd('--mode leaderless --w 1 --r 1', [
       'put a fig',
       'kill n1',
@@ -77,13 +77,13 @@ test('a caption names the most important effect of its step', () => {
   expect(ends.join('\n')).toMatchInlineSnapshot(`
     "n1 crashes, and after a timeout a majority elects n2.
     n1 is cut off, and after a timeout n2 takes over without a vote: a split brain. [Reconnect n1]
-    n2 becomes the leader, and it steps down again, because it reaches no majority. [Reconnect n2]
+    n2 becomes the leader without catching up first, and it steps down again, because it reaches no majority. [Reconnect n2]
     n1 acknowledges "fig" once a majority has it.
     n2 becomes the leader, and n1 still acts as a leader too: a split brain, so the acknowledged "fig" is lost. [Reconnect n1]
     n3 is cut off.
     n2 is reconnected, and the concurrent writes "fig" and "kiwi" are kept for the client to merge.
     n2 acknowledges "kiwi", and it replaces "fig" despite its earlier timestamp, because n2 had seen that write.
-    n3 acknowledges "kiwi" once w = 2 replicas have it.
+    n3 acknowledges "kiwi", and "fig" and "kiwi" are kept as siblings, because no write knew the other.
     n2 restarts."
   `);
   expect(readEnd('', ['put a שלום'])).toContain('"\u2068שלום\u2069"');
@@ -104,7 +104,7 @@ test('a step that is refused, or leaves the cluster stuck, says why and offers t
   expect(ends.join('\n')).toMatchInlineSnapshot(`
     "n2 refuses the write, because it is a follower, and hears from no leader. [Promote a follower] [Start n1]
     The promotion is refused: node n3 is behind n2. [Promote a follower] [Reconnect n3] [Start n1]
-    n2 crashes, and writes must now wait for followers. [Start n2]
+    n2 crashes, and synchronous writes are now blocked. [Start n2]
     n1 cannot acknowledge "fig", because too few followers confirm it: the outcome is unknown. [Promote a follower] [Reconnect n1]
     n1 crashes, and no node gets the majority that a new leader needs. [Start n1] [Start n2]
     n1 is reconnected, and the split brain stays: without fencing, nothing stops it. [Replay with fencing]

@@ -182,3 +182,8 @@ test('under last-write-wins each log has the timestamps, and marks the losers', 
       '12:00:17 pear false',
     ]);
 });
+
+test('the timestamps of a hybrid clock show its counter', () => {
+  const { frames } = recordStory(varyExample(examples.find(({ name }) => name === 'clock-skew')!));
+  expect(frames.at(-1)!.data['n2']!.log.map(({ label }) => label)).toEqual(['12:45:04', '12:45:04+1']);
+});

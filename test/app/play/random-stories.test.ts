@@ -8,8 +8,8 @@ import { describeProtocol } from '../../../src/app/play/protocol-caption.ts';
 import { writeRealScript } from '../../../src/app/play/real-script.ts';
 import type { Recording } from '../../../src/app/play/recording.ts';
 import { recordStory } from '../../../src/app/play/session.ts';
-import { formatSetup, listNodes, listSettings, parseSetup, playModes } from '../../../src/app/play/setup.ts';
-import { createStory, noAnnotation, withoutTiming } from '../../../src/app/play/story.ts';
+import { listNodes, listSettings, playModes } from '../../../src/app/play/setup.ts';
+import { createStory, noAnnotation, withSetting } from '../../../src/app/play/story.ts';
 import { describeCluster } from '../../../src/app/play/summary.ts';
 import { hash48 } from '../../../src/lib/hash.ts';
 import { createRng, type Rng } from '../../../src/lib/rng.ts';
@@ -78,15 +78,13 @@ function followNextSteps(first: Player) {
   let player = first;
   for (let presses = 0; presses < 10; presses += 1) {
     player.seek(Infinity);
-    const { setup, steps } = withoutTiming(player.recording.story);
     const [next] = listNextSteps(player.recording);
     if (next === undefined) {
       player.act('put fruit last');
       return player.recording.steps.at(-1)!.reply!.type;
     }
     if ('line' in next) player.act(next.line);
-    else
-      player = new Player({ setup: parseSetup(`${formatSetup(setup)} --${next.setting.join(' ')}`), steps });
+    else player = new Player(withSetting(player.recording.story, ...next.setting).story);
   }
   return 'the buttons lead in a circle';
 }

@@ -5,7 +5,7 @@ import { decodeLink, encodeLink, findLinkWarning } from '../../../src/app/play/l
 import { writeRealScript } from '../../../src/app/play/real-script.ts';
 import { recordStory } from '../../../src/app/play/session.ts';
 import { listSettings, playModes, StoryError } from '../../../src/app/play/setup.ts';
-import { createStory, storyLimits } from '../../../src/app/play/story.ts';
+import { createStory, storyLimits, withSetting } from '../../../src/app/play/story.ts';
 import { runnableModes } from '../../../src/replication/replicas.ts';
 
 const story = {
@@ -133,4 +133,15 @@ test.for(playModes)('the first choice of each setting of %s is the default of `u
     ({ name }) => runnableModes[mode].options.find((option) => option.name === name)!.fallback,
   );
   expect(settings.map(({ choices }) => choices[0])).toEqual(defaults);
+});
+
+test('another size keeps a story that fits it, and says so if it begins a new one', () => {
+  const small = createStory('--mode leaderless --w 1', ['kill n3']);
+  const large = createStory('--mode leaderless --nodes 5 --w 1', ['kill n3']);
+  expect(withSetting(small, 'nodes', '5')).toEqual({ story: large, notice: null });
+  expect(withSetting(large, 'nodes', '3')).toEqual({ story: small, notice: null });
+  expect(withSetting(createStory('--nodes 5', ['kill n5']), 'nodes', '3')).toEqual({
+    story: createStory(''),
+    notice: expect.stringContaining('Back button'),
+  });
 });

@@ -18,9 +18,9 @@ let drawings = 0;
 
 export function drawCaption(playback: Playback, moment: Moment, origin: Origin): void {
   drawings += 1;
+  if (origin.kind === 'task') return void drawTaskState(playback, moment, origin.task);
+  fill(find('.caption'), drawLesson(playback, origin) ?? drawSentence(playback, moment));
   fill(find('.next-steps'), drawButtons(playback, moment, origin));
-  if (origin.kind === 'task') void drawTaskState(playback, moment, origin.task);
-  else fill(find('.caption'), drawLesson(playback, origin) ?? drawSentence(playback, moment));
 }
 
 function drawSentence({ player, showsProtocol }: Playback, moment: Moment): MarkupChild {
@@ -47,7 +47,7 @@ function drawLesson({ player }: Playback, origin: Origin): MarkupChild {
       return tag('b', {}, origin.example.lesson);
     case 'variation': {
       const outcome = describeOutcome(recording, findFirstVariedStep(origin.example));
-      return [tag('b', {}, outcome), ' ', origin.example.nowTry.rule];
+      return [tag('b', {}, origin.example.nowTry.rule), ' ', tag('small', {}, outcome)];
     }
     case 'replay':
       if (recording.steps.every(({ command }) => !('key' in command))) return null;
@@ -58,7 +58,6 @@ function drawLesson({ player }: Playback, origin: Origin): MarkupChild {
 }
 
 function drawButtons({ player }: Playback, { recording, steps, atMs }: Moment, origin: Origin): MarkupChild {
-  if (origin.kind === 'task') return null;
   if (!('example' in origin)) {
     const hasEnded = player.isAtEnd || (steps.length === recording.steps.length && isAtRest(recording, atMs));
     return hasEnded && listNextSteps(recording).map(drawNextStep);
@@ -70,14 +69,15 @@ function drawButtons({ player }: Playback, { recording, steps, atMs }: Moment, o
     'Click a node or a link to take over.',
   );
   if (!player.isAtEnd) return hint;
-  const card = findCard(origin)!;
-  const next = cards[cards.indexOf(card) + 1];
-  return [
-    origin.kind === 'example' &&
-      tag('button', { 'data-open': `${card.link}&try` }, `Now try ${origin.example.nowTry.label}`),
-    next !== undefined && tag('button', { 'data-open': next.link }, `Next: ${next.topic}`),
-    hint,
-  ];
+  const { label } = origin.example.nowTry;
+  const nowTry = tag('button', { 'data-open': `${findCard(origin)!.link}&try` }, `Now try ${label}`);
+  return [origin.kind === 'example' && nowTry, drawNextCard(origin), hint];
+}
+
+function drawNextCard(origin: Origin): MarkupChild {
+  const next = cards[cards.indexOf(findCard(origin)!) + 1];
+  if (next === undefined) return tag('button', { 'data-open': 'up=' }, 'Make your own story');
+  return tag('button', { 'data-open': next.link }, `Next: ${next.topic}`);
 }
 
 function drawNextStep(next: NextStep): MarkupChild {
@@ -90,11 +90,19 @@ async function drawTaskState(playback: Playback, moment: Moment, task: PlayTask)
   const drawing = drawings;
   const { isAtEnd, recording } = playback.player;
   const hasBegun = recording.steps.length > task.setUp.length;
-  const caption = hasBegun ? drawSentence(playback, moment) : 'Choose the first command.';
+  const caption = hasBegun
+    ? drawSentence(playback, moment)
+    : 'Choose the first command among the buttons of the task.';
   const goals = await judgeTask(task, moment.recording, moment.frame);
   if (drawing !== drawings) return;
 
   drawGoals(goals);
   const hasUsedAll = moment.steps.length >= task.setUp.length + task.commands.length;
-  fill(find('.caption'), (isAtEnd ? drawTaskVerdict(goals, hasUsedAll) : null) ?? caption);
+  const verdict = isAtEnd ? drawTaskVerdict(goals, hasUsedAll) : null;
+  const isSolved = goals.every(({ isMet }) => isMet);
+  const button = isSolved
+    ? drawNextCard({ kind: 'task', task })
+    : tag('button', { class: 'again' }, 'Try another order');
+  fill(find('.caption'), verdict ?? caption);
+  fill(find('.next-steps'), verdict !== null && button);
 }

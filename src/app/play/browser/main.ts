@@ -1,14 +1,13 @@
 /** Opens what the address names, and changes the story at the visitor's commands. `page.html` has the elements. */
 import { messageOf } from '../../../lib/text.ts';
-import { isDrop } from '../command.ts';
 import { findFirstVariedStep, varyExample } from '../examples.ts';
 import { decodeLink, encodeLink, findLinkWarning, readParameters } from '../link.ts';
-import { formatSetup, parseSetup, StoryError } from '../setup.ts';
+import { StoryError } from '../setup.ts';
 import {
   createStory,
   noAnnotation,
   storyLimits,
-  withoutTiming,
+  withSetting,
   type Annotation,
   type Story,
 } from '../story.ts';
@@ -122,7 +121,8 @@ function drawAnnotated(): void {
   const variation = origin.kind === 'variation' && `Variation: ${origin.example.nowTry.label}`;
   markCard(origin);
   fill(find('.heading h2'), card?.question ?? annotation.title);
-  fill(find('.heading p'), card === undefined ? annotation.note : variation);
+  fill(find('.heading p'), variation);
+  fill(find('.story-note'), annotation.note);
   drawScript(playback.player.recording, annotation);
 }
 
@@ -185,22 +185,15 @@ function annotate(): void {
   playback.draw();
 }
 
-/** Another mode or size begins a new story. Another setting plays the same commands again, to show what it changes. */
+/** Plays the same commands with another setting, to show what it changes. */
 function changeSetting({ name, value }: HTMLInputElement | HTMLButtonElement): void {
-  const { setup, steps } = playback.player.recording.story;
+  const old = playback.player.recording.story;
   // If the change is refused, the controls show the old settings again.
-  drawSettings(setup);
-  const isNewCluster = name === 'mode' || name === 'nodes';
-  const kept = isNewCluster ? `--mode ${setup.mode} --nodes ${setup.nodes}` : formatSetup(setup);
-  const story = { setup: parseSetup(`${kept} --${name} ${value}`), steps: isNewCluster ? [] : steps };
-
-  const hasDrop = story.steps.some(({ line }) => isDrop(line, setup));
-  open(hasDrop ? withoutTiming(story) : story, { kind: 'replay' });
+  drawSettings(old.setup);
+  const { story, notice } = withSetting(old, name, value);
+  open(story, { kind: 'replay' });
   saveAddress({ keepsOld: true });
-  if (hasDrop)
-    tell(
-      'Other settings cause other messages, so the commands now play without their timing and dropped messages.',
-    );
+  tell(notice);
 }
 
 function startAgain(): void {
@@ -221,6 +214,8 @@ function connectControls(): void {
     attempt(() => changeSetting(target as HTMLInputElement)),
   );
   find('.annotate').addEventListener('input', annotate);
+  for (const panel of document.querySelectorAll('aside > details'))
+    panel.addEventListener('toggle', () => panel.scrollIntoView({ block: 'nearest' }));
   find('main').addEventListener('click', pressControl);
   connectCopy('.share', () => location.href);
   connectCopy('.real button', () => find('.real pre').textContent);

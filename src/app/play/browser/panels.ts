@@ -97,7 +97,7 @@ function keepInView(item: HTMLElement): void {
 
 export function drawScript(recording: Recording, annotation: Annotation): void {
   const { lines, caveats } = writeRealScript(recording, annotation);
-  const drawn = lines.map((line) => (line.startsWith('#') ? tag('mark', {}, `${line}\n`) : `${line}\n`));
+  const drawn = lines.map((line) => tag(line.startsWith('#') ? 'mark' : 'span', {}, `${line}\n`));
   fill(find('.real pre'), drawn);
   fill(
     find('.real .caveats'),
@@ -133,9 +133,7 @@ export function drawGoals(goals: readonly JudgedGoal[]): void {
 export function drawTaskVerdict(goals: readonly JudgedGoal[], hasUsedAll: boolean): MarkupChild {
   const missed = goals.find(({ isMet }) => !isMet);
   if (missed === undefined) return [tag('b', { class: 'solved' }, '✓ Solved. '), goals.at(-1)!.sentence];
-  return hasUsedAll
-    ? [tag('b', {}, 'Not solved. '), missed.miss, ' Start again, and try another order.']
-    : null;
+  return hasUsedAll ? [tag('b', {}, 'Not solved. '), missed.miss] : null;
 }
 
 function drawCodeSpans(markdown: string): MarkupChild {

@@ -177,7 +177,9 @@ function drawDisc(moment: Moment, view: NodeView): void {
   const { values } = data[id]!;
   const role = state === 'running' ? view.role! : 'down';
   const { picture } = runnableModes[moment.recording.story.setup.mode].fields;
-  const epoch = role === 'leader' ? picture.sketch({ ...view }, snapshot.options).epoch : undefined;
+  const hasEpochs = Object.values(data).some(({ log }) => log.some(({ value }) => value === null));
+  const epoch =
+    role === 'leader' && hasEpochs ? picture.sketch({ ...view }, snapshot.options).epoch : undefined;
   find(`.node.${id}`).dataset['role'] = role;
 
   const button = find(`[data-node="${id}"]`);
