@@ -1,5 +1,5 @@
 /** Reads the data of a simulated node from its store, which works while the node is down too. Each mode has its own format. */
-import { formatDot, labelDot } from '../../replication/causality/version-vector.ts';
+import { formatDot, labelDot, sameDot } from '../../replication/causality/version-vector.ts';
 import { parseVersions, valuesOf } from '../../replication/leaderless/siblings.ts';
 import type { Entry } from '../../replication/log/entry.ts';
 import { formatPosition } from '../../replication/log/position.ts';
@@ -59,13 +59,14 @@ export const readData: Readonly<Record<ModeName, (store: Store, key: string, wor
       .map(({ version }) => version);
     const policy = rowOfPolicy(settings.policy);
     const timestamps = formatTimestamps(versions.flatMap((version) => policy.timeOf?.(version) ?? []));
-    const values = showKey(readStoredKey(store.state, key), settings);
+    const stored = readStoredKey(store.state, key);
     // A node that has overwritten a write before the conflict has no record of its loss, so all nodes are asked.
     const conflicts = [...world.nodes.values()].flatMap((node) => readConflicts(node.store));
     const losers = conflicts.flatMap((conflict) => conflict.versions.filter(({ lost }) => lost));
     const log = versions.map((version, i) => {
       const at = formatDot(version);
-      const isLoser = losers.some((loser) => loser.at === at) && !values.includes(version.value!);
+      const isShown = stored.winner !== undefined && sameDot(stored.winner, version);
+      const isLoser = !isShown && losers.some((loser) => loser.at === at);
       return {
         at,
         value: version.value,
@@ -74,7 +75,7 @@ export const readData: Readonly<Record<ModeName, (store: Store, key: string, wor
         isLoser,
       };
     });
-    return { values, log };
+    return { values: showKey(stored, settings), log };
   },
   leaderless(store, key) {
     const versions = parseVersions(store.versions.get(key));

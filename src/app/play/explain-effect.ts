@@ -134,7 +134,7 @@ function describeSplitBrain(view: StepView): string | null {
     return `the split brain stays: without fencing, nothing stops ${names}`;
   const isNew = listLeaders(before).length <= older.length;
   return isNew
-    ? `${names} still ${older.length === 1 ? 'acts' : 'act'} as a leader too: a split brain`
+    ? `${names} still ${older.length === 1 ? 'acts as a leader' : 'act as leaders'} too: a split brain`
     : null;
 }
 

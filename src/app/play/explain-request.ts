@@ -76,7 +76,7 @@ function describeEarlierTimestamp({ setup, before, after }: StepView, node: Node
   const replaced = log.findLast(({ value }) => value === values[0]);
   const written = after.data[node]!.log[log.length]!;
   if (replaced === undefined || replaced.timestampMs! <= written.timestampMs!) return null;
-  return `it replaces ${quoteValues(values)} despite its earlier timestamp, because ${node} had seen that write`;
+  return `it replaces ${quoteValues(values)} only because ${node} has seen that write: a hybrid clock ignores one that is over a minute ahead`;
 }
 
 function explainRead(view: StepView, { node, command, values }: ClientCall): string {

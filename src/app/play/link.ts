@@ -38,9 +38,7 @@ export function encodeLink(recording: Recording, { title, note }: Annotation): s
 /** A link at the end of a sentence, or in brackets, is often copied with the punctuation after it. `%E3%80%82` is `。`. */
 export function readParameters(text: string): URLSearchParams {
   const endsInProse = /&(?:title|note)=[^&]*$/.test(text);
-  return new URLSearchParams(
-    endsInProse ? text : text.replace(/(?:[.,;:!?)\]]|%22|%3E|%E3%80%82){1,3}$/, ''),
-  );
+  return new URLSearchParams(endsInProse ? text : text.replace(/(?:[.,;:!?)\]]|%E3%80%82){1,3}$/, ''));
 }
 
 /** Throws StoryError. */

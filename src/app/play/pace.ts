@@ -17,7 +17,7 @@ const showMs = { value: 1100, protocol: 500, slowMessage: 4000, background: 400,
 const waitingStretch = 0.7;
 
 /** The time for which a caption stays at least. 18 characters a second is a common speed of subtitles. */
-export function estimateReadingMs(sentence: string): number {
+function estimateReadingMs(sentence: string): number {
   return Math.max(1700, (sentence.length * 1000) / 18);
 }
 

@@ -108,3 +108,16 @@ export function parseSetup(text: string): Setup {
   if (mistake !== null) throw new StoryError(`The settings do not fit together: ${mistake}.`);
   return setup;
 }
+
+/** Another mode has its own settings, and another size keeps those that it offers. Throws StoryError as `parseSetup` does. */
+export function changeSetup(old: Setup, name: string, value: string): Setup {
+  if (name === 'mode') return parseSetup(`--mode ${value} --nodes ${old.nodes}`);
+  if (name !== 'nodes') return parseSetup(`${formatSetup(old)} --${name} ${value}`);
+
+  const size = { mode: old.mode, nodes: Number(value) };
+  const offered = listSettings(size).filter((setting) =>
+    setting.choices.includes(old.options[setting.name]!),
+  );
+  const options = Object.fromEntries(offered.map((setting) => [setting.name, old.options[setting.name]!]));
+  return parseSetup(formatSetup({ ...size, options }));
+}

@@ -1,6 +1,7 @@
 /** A story is a cluster and the commands that were given to it. `link.ts` writes it into the address. */
+import { tryOr } from '../../lib/try-or.ts';
 import { isDrop, parseCommand } from './command.ts';
-import { formatSetup, parseSetup, StoryError, type Setup } from './setup.ts';
+import { changeSetup, parseSetup, type Setup } from './setup.ts';
 
 export interface Step {
   readonly line: string;
@@ -56,37 +57,30 @@ function withoutTiming({ setup, steps }: Story): Story {
   return { setup, steps: commands.map(({ line }) => ({ line, afterMs: null })) };
 }
 
-/**
- * The story with one argument of `up` changed, and a notice if that costs the story something. Another mode begins a new
- * story, and so does a size that the commands or the quorums do not fit. Throws StoryError if the settings conflict.
- */
-export function withSetting(
-  old: Story,
-  name: string,
-  value: string,
-): { readonly story: Story; readonly notice: string | null } {
-  const startAnew = (): ReturnType<typeof withSetting> => ({
-    story: createStory(`--mode ${old.setup.mode} --nodes ${old.setup.nodes} --${name} ${value}`),
-    notice:
-      old.steps.length === 0
-        ? null
-        : "This cluster needs a new story. The browser's Back button returns to the old one.",
-  });
-  if (name === 'mode') return startAnew();
+/** A story after a change of its cluster. The notice says what the change has cost it. */
+export interface ChangedStory {
+  readonly story: Story;
+  readonly notice: string | null;
+}
 
-  const up =
-    name === 'nodes'
-      ? formatSetup({ ...old.setup, nodes: Number(value) })
-      : `${formatSetup(old.setup)} --${name} ${value}`;
-  try {
-    const story = { setup: parseSetup(up), steps: old.steps };
-    const untimed = withoutTiming(story);
-    if (untimed.steps.length === story.steps.length) return { story, notice: null };
-    const notice =
-      'Other settings cause other messages, so the commands now play without their timing and dropped messages.';
-    return { story: untimed, notice };
-  } catch (error) {
-    if (name === 'nodes' && error instanceof StoryError) return startAnew();
-    throw error;
+/**
+ * The story with one argument of `up` changed. Another mode begins a new story, and so does a size that the commands do not
+ * fit. Throws StoryError if the settings conflict.
+ */
+export function withSetting(old: Story, name: string, value: string): ChangedStory {
+  const story = { setup: changeSetup(old.setup, name, value), steps: old.steps };
+  if (old.steps.length > 0 && (name === 'mode' || !hasValidCommands(story))) {
+    const notice = "This cluster needs a new story. The browser's Back button returns to the old one.";
+    return { story: { setup: story.setup, steps: [] }, notice };
   }
+
+  const untimed = withoutTiming(story);
+  if (untimed.steps.length === story.steps.length) return { story, notice: null };
+  const notice =
+    'Other settings cause other messages, so the commands now play without their timing and dropped messages.';
+  return { story: untimed, notice };
+}
+
+function hasValidCommands(story: Story): boolean {
+  return tryOr(() => listKeys(story), null) !== null;
 }

@@ -82,7 +82,7 @@ test('a caption names the most important effect of its step', () => {
     n2 becomes the leader, and n1 still acts as a leader too: a split brain, so the acknowledged "fig" is lost. [Reconnect n1]
     n3 is cut off.
     n2 is reconnected, and the concurrent writes "fig" and "kiwi" are kept for the client to merge.
-    n2 acknowledges "kiwi", and it replaces "fig" despite its earlier timestamp, because n2 had seen that write.
+    n2 acknowledges "kiwi", and it replaces "fig" only because n2 has seen that write: a hybrid clock ignores one that is over a minute ahead.
     n3 acknowledges "kiwi", and "fig" and "kiwi" are kept as siblings, because no write knew the other.
     n2 restarts."
   `);

@@ -187,3 +187,9 @@ test('the timestamps of a hybrid clock show its counter', () => {
   const { frames } = recordStory(varyExample(examples.find(({ name }) => name === 'clock-skew')!));
   expect(frames.at(-1)!.data['n2']!.log.map(({ label }) => label)).toEqual(['12:45:04', '12:45:04+1']);
 });
+
+test('a loser stays struck out if its value is written again', () => {
+  const lines = ['isolate n2', 'put k a --at n1', 'put k b --at n2', 'heal', 'put k a --at n1'];
+  const { log } = recordStory(createStory('--mode multi-leader', lines)).frames.at(-1)!.data['n1']!;
+  expect(log.map(({ isLoser }) => isLoser)).toEqual([true, false, false]);
+});

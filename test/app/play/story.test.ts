@@ -140,8 +140,10 @@ test('another size keeps a story that fits it, and says so if it begins a new on
   const large = createStory('--mode leaderless --nodes 5 --w 1', ['kill n3']);
   expect(withSetting(small, 'nodes', '5')).toEqual({ story: large, notice: null });
   expect(withSetting(large, 'nodes', '3')).toEqual({ story: small, notice: null });
-  expect(withSetting(createStory('--nodes 5', ['kill n5']), 'nodes', '3')).toEqual({
-    story: createStory(''),
+  expect(
+    withSetting(createStory('--mode leaderless --nodes 5 --w 4 --r 1', ['kill n5']), 'nodes', '3'),
+  ).toEqual({
+    story: createStory('--mode leaderless --r 1'),
     notice: expect.stringContaining('Back button'),
   });
 });
