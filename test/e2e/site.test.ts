@@ -223,7 +223,7 @@ describe.skipIf(!hasGenerator || !hasBrowser())('the site', () => {
       'replab lab run failover-lost-writes',
       'replab challenge failover',
     ]);
-    await page.locator('.shown').getByRole('link', { name: 'A failover loses a write' }).click();
+    await page.locator('.shown').getByRole('link', { name: 'Can a failover lose' }).click();
     await page.getByRole('button', { name: 'put order lamp' }).waitFor();
   });
 
