@@ -71,6 +71,11 @@ async function choose(page: Page, press: Press, ...choices: string[]) {
   }
 }
 
+/** `page.url()` can still have the address from before the last `replaceState`. */
+function readAddress(page: Page) {
+  return page.evaluate<string>('location.href');
+}
+
 function readStory(page: Page) {
   return page.evaluate<string[]>(`[...document.querySelectorAll('.steps button')].map((step) =>
     [...step.querySelectorAll('code, b')].map((part) => part.textContent).join(' '))`);
@@ -115,7 +120,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
         'get fruit --at n2 apple',
       ]);
 
-      const shared = await open(page.url());
+      const shared = await open(await readAddress(page));
       await skipToRest(shared);
       expect(await readStory(shared)).toEqual(story);
       expect(await shared.getByRole('alert').count()).toBe(0);
@@ -211,7 +216,7 @@ describe.skipIf(!hasBrowser())('in Chromium', () => {
     await page.getByLabel('Title').fill(title);
     await page.getByLabel('Note').fill(note);
 
-    const shared = await open(`${page.url()}.`);
+    const shared = await open(`${await readAddress(page)}.`);
     await skipToRest(shared);
     await shared.getByRole('button', { name: `n3, follower, has ${value}` }).waitFor();
     expect(await shared.locator('.heading h2, .story-note').allTextContents()).toEqual([title, note]);

@@ -68,7 +68,7 @@ async function makeLink(browser: Browser, url: string, { opens, clicks }: Visit)
         .first()
         .press('Enter');
   }
-  return new URL(page.url()).hash.slice(1);
+  return await page.evaluate<string>('location.hash.slice(1)');
 }
 
 async function playLink(browser: Browser, url: string, link: string): Promise<PlayedLink> {
