@@ -2,7 +2,7 @@
 import { respVariables } from '../cluster/servers/client-variables.ts';
 import { listProducts, readChoice } from '../cluster/servers/server-choice.ts';
 import { defaultEngine } from '../model/spec.ts';
-import type { EngineRow } from './engine-row.ts';
+import type { EngineDescriptor } from './engine-descriptor.ts';
 import { engines } from './engines.ts';
 
 /** The name of the engine that a word such as `postgresql` means. */
@@ -11,14 +11,14 @@ export function findEngineByAlias(word: string): string | null {
 }
 
 /** The name of an engine, and that of its variant. */
-export function listEngineWords({ name, database }: EngineRow): readonly string[] {
+export function listEngineWords({ name, database }: EngineDescriptor): readonly string[] {
   return database === null ? [name] : listProducts(database).map((product) => product.name);
 }
 
 export const engineWords: readonly string[] = engines.flatMap(listEngineWords);
 
 /** The engine for a value of `--engine` that `parseEngineWord` has accepted. */
-export function findEngineOf(word: string | null): EngineRow {
+export function findEngineOf(word: string | null): EngineDescriptor {
   const { product } = readChoice(word ?? defaultEngine);
   return engines.find((engine) => listEngineWords(engine).includes(product))!;
 }

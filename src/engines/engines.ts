@@ -7,13 +7,13 @@ import { postgresEngine } from './postgres/postgres.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import { redisEngine } from './redis/redis.ts';
 import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
-import type { EngineRow } from './engine-row.ts';
+import type { EngineDescriptor } from './engine-descriptor.ts';
 import { replabEngine } from './replab/replab.ts';
 import { usageError, ReplabError } from '../cluster/control/errors/errors.ts';
 import { programEngine } from './program/program.ts';
 
 /** One row for each engine that `--engine` chooses. README.md says what a new one needs. */
-export const engines: readonly EngineRow[] = [
+export const engines: readonly EngineDescriptor[] = [
   replabEngine,
   postgresEngine,
   redisEngine,
@@ -25,23 +25,23 @@ export const engines: readonly EngineRow[] = [
 
 export const engineNames: readonly string[] = engines.map(({ name }) => name);
 
-export function findEngine(name: string): EngineRow | null {
+export function findEngine(name: string): EngineDescriptor | null {
   return [...engines, programEngine].find((engine) => engine.name === name) ?? null;
 }
 
-export function nameDefaultMode({ modes }: Pick<EngineRow, 'modes'>): string {
+export function nameDefaultMode({ modes }: Pick<EngineDescriptor, 'modes'>): string {
   return Object.keys(modes)[0]!;
 }
 
 /** Null if there is no such engine, or if it lacks the mode. */
-export function findKind(names: EngineAndMode): (ClusterKind & { readonly engine: EngineRow }) | null {
+export function findKind(names: EngineAndMode): (ClusterKind & { readonly engine: EngineDescriptor }) | null {
   const engine = findEngine(names.engine);
   if (engine === null || !Object.hasOwn(engine.modes, names.mode)) return null;
   return { ...engine.modes[names.mode as ModeName]!, engine };
 }
 
 /** Throws `usage` where `findKind` finds none. */
-export function requireKind(names: EngineAndMode): ClusterKind & { readonly engine: EngineRow } {
+export function requireKind(names: EngineAndMode): ClusterKind & { readonly engine: EngineDescriptor } {
   const kind = findKind(names);
   if (kind !== null) return kind;
   const missing = findEngine(names.engine) === null ? 'engine' : 'mode';

@@ -1,19 +1,19 @@
 import type { ClientKind, ClientRules } from '../cluster/client/client-rules.ts';
 import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
-import type { EngineRow } from '../engines/engine-row.ts';
+import type { EngineDescriptor } from '../engines/engine-descriptor.ts';
 import { engines, requireKind } from '../engines/engines.ts';
 import type { AnyModeName } from '../replication/modes.ts';
 import type { SupervisorKind } from '../cluster/supervisor/supervisor-kind.ts';
 import { assert } from '../lib/assert.ts';
 
-/** A process loads one side of one row. */
-interface ModeRow {
+/** A process loads one side of one descriptor. */
+interface ModeDescriptor {
   loadRules(kind: ClusterKind): Promise<ClientRules>;
   loadOperator(): Promise<SupervisorKind['createOperator']>;
 }
 
-/** A mode has one row for each contract through which it can steer nodes. */
-const modes: Readonly<Record<AnyModeName, Partial<Record<EngineRow['steering'], ModeRow>>>> = {
+/** A mode has one descriptor for each contract through which it can steer nodes. */
+const modes: Readonly<Record<AnyModeName, Partial<Record<EngineDescriptor['steering'], ModeDescriptor>>>> = {
   'single-leader': {
     replicas: {
       loadRules: async () => (await import('./single-leader/client/client-rules.ts')).singleLeaderClient,
@@ -56,20 +56,23 @@ const modes: Readonly<Record<AnyModeName, Partial<Record<EngineRow['steering'], 
 };
 
 export async function loadClientKind(names: EngineAndMode): Promise<ClientKind> {
-  const { kind, row } = findRows(names);
-  const [rules, access] = await Promise.all([row.loadRules(kind), kind.engine.loadAccess()]);
+  const { kind, descriptor } = findDescriptor(names);
+  const [rules, access] = await Promise.all([descriptor.loadRules(kind), kind.engine.loadAccess()]);
   return { ...kind, rules, access };
 }
 
 export async function loadSupervisorKind(names: EngineAndMode): Promise<SupervisorKind> {
-  const { kind, row } = findRows(names);
-  const [createOperator, hosting] = await Promise.all([row.loadOperator(), kind.engine.loadHosting()]);
+  const { kind, descriptor } = findDescriptor(names);
+  const [createOperator, hosting] = await Promise.all([descriptor.loadOperator(), kind.engine.loadHosting()]);
   return { ...kind, createOperator, hosting, allEngines: engines };
 }
 
-function findRows(names: EngineAndMode): { kind: ReturnType<typeof requireKind>; row: ModeRow } {
+function findDescriptor(names: EngineAndMode): {
+  kind: ReturnType<typeof requireKind>;
+  descriptor: ModeDescriptor;
+} {
   const kind = requireKind(names);
-  const row = modes[names.mode as AnyModeName][kind.engine.steering];
-  assert(row !== undefined, 'an engine has only modes that can steer its nodes', { mode: names.mode });
-  return { kind, row };
+  const descriptor = modes[names.mode as AnyModeName][kind.engine.steering];
+  assert(descriptor !== undefined, 'an engine has only modes that can steer its nodes', { mode: names.mode });
+  return { kind, descriptor };
 }

@@ -103,7 +103,7 @@ describe('facts of errors', () => {
   const files = Object.entries(uses).flatMap(([name, use]) =>
     ['key', 'kye', 'selector'].map((fact) => ({
       path: `src/${name}/${fact}.ts`,
-      code: `import { row } from '${source}/error-row.ts';
+      code: `import { row } from '${source}/error-definition.ts';
         import { errorOfOutcome, ReplabError } from '${source}/errors.ts';
         import type { ErrorFacts } from '${source}/facts.ts';
         export type Used = ErrorFacts;

@@ -8,7 +8,7 @@
  * A connection string is a secret. Only its scheme and its harmless parameters get into a result.
  */
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
-import type { EngineRow } from '../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../engines/engine-descriptor.ts';
 
 export interface UrlForm {
   /** Absent for a URL. `env` has no keyword for the format `foreign`. */
@@ -31,12 +31,12 @@ export function readScheme(value: string): string | null {
   return /^\S*?\b([a-z][\w+]{0,30}):(?:\/\/|host=|dbname=)/i.exec(value)?.[1]?.toLowerCase() ?? null;
 }
 
-export function isSchemeOf(scheme: string, engine: EngineRow): boolean {
+export function isSchemeOf(scheme: string, engine: EngineDescriptor): boolean {
   return scheme.split('+').some((word) => engine.variables.words.includes(word));
 }
 
 /** Null unless the value itself shows that it is a connection string for such a database. */
-export function readUrlForm(value: string, engine: EngineRow): UrlForm | null {
+export function readUrlForm(value: string, engine: EngineDescriptor): UrlForm | null {
   const scheme = readScheme(value);
   if (scheme !== null) return isSchemeOf(scheme, engine) ? readSchemeForm(scheme, value, engine) : null;
 
@@ -57,7 +57,7 @@ export function readUrlForm(value: string, engine: EngineRow): UrlForm | null {
   return sortParameters(keywords);
 }
 
-function readSchemeForm(scheme: string, value: string, engine: EngineRow): UrlForm {
+function readSchemeForm(scheme: string, value: string, engine: EngineDescriptor): UrlForm {
   if (!value.toLowerCase().includes(`${scheme}://`)) return { format: 'foreign' };
   const parameters = readParameters(value);
   if (!hasSql(engine)) return { ...parameters, hasDatabaseNumber: /\/[1-9]\d*(?:\?|$)/.test(value) };

@@ -9,7 +9,7 @@
  *     MONGO_DB_HOST=localhost                  nothing
  */
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
-import type { EngineRow } from '../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../engines/engine-descriptor.ts';
 import { readParameters, readScheme, readUrlForm, type UrlForm } from './connection-strings.ts';
 import type { ProjectVariable } from './env-files.ts';
 import {
@@ -44,7 +44,10 @@ interface Connection {
 }
 
 /** One entry for each name, also for those that replab sets anyway. Of several values, the first address counts. */
-export function mapVariables(variables: readonly ProjectVariable[], engine: EngineRow): readonly EnvEntry[] {
+export function mapVariables(
+  variables: readonly ProjectVariable[],
+  engine: EngineDescriptor,
+): readonly EnvEntry[] {
   const connections = findAddresses(variables, engine);
   addPorts(connections, variables, engine);
   addLogins(connections, variables, engine);
@@ -71,14 +74,14 @@ export function mapVariables(variables: readonly ProjectVariable[], engine: Engi
 /** The entries for the main store, and then for that of `--with`. */
 export function mapStoreVariables(
   variables: readonly ProjectVariable[],
-  [main, second]: readonly EngineRow[],
+  [main, second]: readonly EngineDescriptor[],
 ): readonly EnvEntry[] {
   const ofSecond = second === undefined ? [] : mapVariables(variables, second);
   return [...mapVariables(variables, main!), ...ofSecond.map((entry) => ({ ...entry, isSecond: true }))];
 }
 
 /** The variables that replab sets or unsets for these stores without `--env`. No cluster has to run. */
-export function listDefaultNames(stores: readonly EngineRow[]): readonly string[] {
+export function listDefaultNames(stores: readonly EngineDescriptor[]): readonly string[] {
   const noLogin = { url: '', host: '', port: '', user: '', password: '', database: '' };
   const names = stores.length > 1 ? ['REPLICA_URL', 'REDIS_REPLICA_URL'] : ['REPLICA_URL'];
   for (const { variables } of stores)
@@ -89,7 +92,7 @@ export function listDefaultNames(stores: readonly EngineRow[]): readonly string[
 /** PGPORT, which replab sets anyway. In a project that names it, it is the port for POSTGRES_HOST too. */
 export function findClientPort(
   variables: readonly ProjectVariable[],
-  engine: EngineRow,
+  engine: EngineDescriptor,
 ): ProjectVariable | undefined {
   const names = listDefaultNames([engine]).filter((name) => name.endsWith('PORT'));
   return variables.find(({ name }) => names.includes(name));
@@ -117,7 +120,10 @@ export function formatMapping({
 }
 
 /** The connections by their prefixes, with the variables that hold a part of an address. */
-function findAddresses(variables: readonly ProjectVariable[], engine: EngineRow): Map<string, Connection> {
+function findAddresses(
+  variables: readonly ProjectVariable[],
+  engine: EngineDescriptor,
+): Map<string, Connection> {
   const connections = new Map<string, Connection>();
   for (const { name, value, source } of variables) {
     const url = readUrlForm(value, engine);
@@ -160,7 +166,7 @@ function findAddresses(variables: readonly ProjectVariable[], engine: EngineRow)
 function chooseFormByName(
   name: string,
   value: string,
-  engine: EngineRow,
+  engine: EngineDescriptor,
 ): (UrlForm & { readonly part: AddressPart }) | null {
   const { prefix, part } = splitName(name);
   if (part === null || !isNamedAfter(prefix, engine)) return null;
@@ -181,7 +187,7 @@ function chooseFormByName(
 function addPorts(
   connections: ReadonlyMap<string, Connection>,
   variables: readonly ProjectVariable[],
-  engine: EngineRow,
+  engine: EngineDescriptor,
 ): void {
   const withValue = Map.groupBy(
     variables.filter(({ value }) => value !== ''),
@@ -205,7 +211,7 @@ function addPorts(
 function addLogins(
   connections: ReadonlyMap<string, Connection>,
   variables: readonly ProjectVariable[],
-  engine: EngineRow,
+  engine: EngineDescriptor,
 ): void {
   const needingLogin = new Map<string, Connection>();
   for (const [prefix, connection] of connections)

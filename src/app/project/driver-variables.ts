@@ -3,7 +3,7 @@
  * in DB_HOST, and migrates the user's own SQLite file.
  */
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
-import type { EngineRow } from '../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../engines/engine-descriptor.ts';
 import { engines } from '../../engines/engines.ts';
 import { mapVariables } from './database-variables.ts';
 import type { ProjectVariable } from './env-files.ts';
@@ -43,6 +43,6 @@ export function listDriverChoices(
   return Map.groupBy(choices, ({ name }) => name);
 }
 
-export function choosesEngine({ word }: DriverChoice, engine: EngineRow): boolean {
+export function choosesEngine({ word }: DriverChoice, engine: EngineDescriptor): boolean {
   return engine.variables.words.includes(word);
 }

@@ -1,6 +1,6 @@
 /** Finds the addresses that a command sets itself, as in `DATABASE_URL=postgres://localhost:5432/test jest`. They win over replab's. */
 import { join } from 'node:path';
-import type { EngineRow } from '../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../engines/engine-descriptor.ts';
 import { isAddress, mapVariables } from './database-variables.ts';
 import type { ProjectVariable } from './env-files.ts';
 import { readMakefile } from './makefile.ts';
@@ -13,7 +13,7 @@ export interface FixedAddress extends ProjectVariable {
 
 export function findFixedAddresses(
   steps: readonly Step[],
-  stores: readonly EngineRow[],
+  stores: readonly EngineDescriptor[],
 ): readonly FixedAddress[] {
   return pickAddresses(steps.flatMap(listAssignments), stores);
 }
@@ -21,7 +21,7 @@ export function findFixedAddresses(
 /** Those of `variables` that have a fixed value for a store's URL, host or port. */
 export function pickAddresses<T extends ProjectVariable>(
   variables: readonly T[],
-  stores: readonly EngineRow[],
+  stores: readonly EngineDescriptor[],
 ): readonly T[] {
   const fixed = variables.filter(({ value }) => value !== '' && !readServer(value).includes('$'));
 

@@ -8,7 +8,7 @@
  *     MONGO_DB_HOST         mongo_db     host       no
  */
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
-import type { EngineRow } from '../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../engines/engine-descriptor.ts';
 import { engines } from '../../engines/engines.ts';
 
 export type AddressPart = 'url' | 'host:port' | 'host' | 'socket' | 'port';
@@ -75,7 +75,7 @@ export function listLoginReadings(
 }
 
 /** `db` is named after each SQL engine, `postgres` after one, and `redis_db` only after Redis. */
-export function isNamedAfter(prefix: string, engine: EngineRow): boolean {
+export function isNamedAfter(prefix: string, engine: EngineDescriptor): boolean {
   const words = splitWords(prefix);
   const hasOneOf = (known: readonly string[]): boolean => words.some((word) => known.includes(word));
   if (hasOneOf(engine.variables.words)) return true;
@@ -84,13 +84,13 @@ export function isNamedAfter(prefix: string, engine: EngineRow): boolean {
 }
 
 /** True for `test_db`, and false for `vector_db` and `db_ssh`. */
-export function isPlainlyNamedAfter(prefix: string, engine: EngineRow): boolean {
+export function isPlainlyNamedAfter(prefix: string, engine: EngineDescriptor): boolean {
   const known = [...engine.variables.words, ...sqlWords, ...neutralWords];
   return isNamedAfter(prefix, engine) && splitWords(prefix).every((word) => known.includes(word));
 }
 
 /** A follower refuses writes, so doubt means the leader: `READ_MODEL_DB_URL` and `DB_READ_WRITE_URL` name no replica. */
-export function namesReplica(name: string, engine: EngineRow): boolean {
+export function namesReplica(name: string, engine: EngineDescriptor): boolean {
   const words = splitWords(name.toLowerCase().replace('read_only', 'readonly'));
   if (words.includes('write') || words.includes('rw')) return false;
   if (words.includes('replica') || words.includes('readonly')) return true;

@@ -10,7 +10,7 @@
 import { dirname } from 'node:path';
 import { hasSql } from '../../cluster/servers/engine-lists.ts';
 import { findEngineOf } from '../../engines/engine-names.ts';
-import type { EngineRow } from '../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../engines/engine-descriptor.ts';
 import { engines } from '../../engines/engines.ts';
 import { dropFolder, quoteWord } from '../../lib/shell-words.ts';
 import { capitalize, joinWithAnd } from '../../lib/text.ts';
@@ -41,7 +41,7 @@ interface Mapping {
 /** How replab is about to start a program. */
 export interface Launch {
   /** The main store, and that of `--with`. */
-  readonly stores: readonly EngineRow[];
+  readonly stores: readonly EngineDescriptor[];
   /** False if the built-in nodes are only the default. */
   readonly isEngineChosen: boolean;
   /** replab.yaml has `with`, but this command starts no second store. */

@@ -5,7 +5,7 @@ import { ReplabError, hasErrorCode } from '../control/errors/errors.ts';
 import { errorOfFailure, type Exchange } from './node-connection.ts';
 import type { ClusterKind } from '../servers/kind.ts';
 import { describeLimit, type ErrorFacts, type OnlyFacts, type RequestFact } from '../control/errors/facts.ts';
-import { replaceCluster } from '../control/errors/error-row.ts';
+import { replaceCluster } from '../control/errors/error-definition.ts';
 
 export function errorOfExchange<Given>(
   exchange: Exchange,

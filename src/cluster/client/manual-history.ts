@@ -20,8 +20,8 @@ import { makePrivateDir, manualHistory, paths } from '../state/state-dir.ts';
 import type { Header } from '../../verify/history/operation.ts';
 import { registerValue, type Value } from '../../verify/history/value.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { roundRecordingTime } from '../../node/process/recording/axis.ts';
-import { openAxisClock } from './axis-clock.ts';
+import { roundRecordingTime } from '../../node/process/recording/recording-clock.ts';
+import { openRecordingClock } from './recording-clock.ts';
 import type { KeyRules } from './mode-rules.ts';
 
 /** An operation in the form that histories use. */
@@ -81,7 +81,7 @@ export class ManualHistory {
   constructor({ dir, nodes, incarnation, rules, as, process }: RecordOptions) {
     this.#path = paths.history(dir, manualHistory);
     this.#as = as;
-    this.#axisMs = openAxisClock(dir);
+    this.#axisMs = openRecordingClock(dir);
     try {
       makePrivateDir(paths.histories(dir));
       if (!existsSync(this.#path))

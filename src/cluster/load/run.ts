@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../model/snapshot.ts';
-import { openAxisClock } from '../client/axis-clock.ts';
+import { openRecordingClock } from '../client/recording-clock.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { keyRulesOf } from '../client/mode-rules.ts';
 import { type ReplabError, toReplabError } from '../control/errors/errors.ts';
@@ -67,7 +67,7 @@ export async function runLoad(
   const opening = await cluster.freshSnapshot();
   const workload = await driveWorkload(cluster, opening, plan, id, options.generator);
   const header = createHeader(cluster, opening, plan, workload);
-  const axisMs = openAxisClock(cluster.dir);
+  const axisMs = openRecordingClock(cluster.dir);
   const beganMs = axisMs();
   const nowMs = (): number => axisMs() - beganMs;
   const path = paths.history(cluster.dir, id);

@@ -1,5 +1,5 @@
 import { tryOr } from '../../lib/try-or.ts';
-import { createAxisClock } from '../../node/process/recording/axis.ts';
+import { createRecordingClock } from '../../node/process/recording/recording-clock.ts';
 import { parseBatch, type Batch } from '../../node/process/recording/batch-journal.ts';
 import type { JournalFile } from '../../node/process/recording/journal.ts';
 import {
@@ -45,7 +45,12 @@ export class TrafficFollower {
     const read = readRecord(dir);
     if (read.type !== 'record' || read.record.recording === undefined) return null;
     const { spec, recording } = read.record;
-    return new TrafficFollower(dir, findMode(spec.mode)?.notes, createAxisClock(recording.zeroMs), maxBytes);
+    return new TrafficFollower(
+      dir,
+      findMode(spec.mode)?.notes,
+      createRecordingClock(recording.zeroMs),
+      maxBytes,
+    );
   }
 
   constructor(dir: string, notes: MessageNotes | undefined, nowMs: () => number, maxBytes: number) {

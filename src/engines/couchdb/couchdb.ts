@@ -9,7 +9,7 @@ import { defineQuorumEngineMode } from '../../replication/leaderless/servers/mod
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { durationFrom, electionTimeout } from '../../replication/options/shared-options.ts';
-import { defineServerEngine } from '../engine-row.ts';
+import { defineServerEngine } from '../engine-descriptor.ts';
 
 const defaultDatabase = 'replab';
 

@@ -1,7 +1,7 @@
 import { inspectLoneServer, listKegs } from '../../cluster/servers/process/find-program.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { opensOlderData } from '../../cluster/servers/server-choice.ts';
-import { defineServerEngine } from '../engine-row.ts';
+import { defineServerEngine } from '../engine-descriptor.ts';
 import { parseDuration } from '../../lib/duration.ts';
 import { electionTimeout, fixedWordOption, wordOption } from '../../replication/options/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';

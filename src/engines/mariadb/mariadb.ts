@@ -2,7 +2,7 @@ import { listKegs, readProgramVersion } from '../../cluster/servers/process/find
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/drivers/sql-operations.ts';
 import { opensOlderData } from '../../cluster/servers/server-choice.ts';
-import { defineServerEngine } from '../engine-row.ts';
+import { defineServerEngine } from '../engine-descriptor.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { electionTimeout } from '../../replication/options/shared-options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';

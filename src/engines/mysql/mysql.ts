@@ -6,7 +6,7 @@ import { isOlderVersion } from '../../cluster/servers/server-choice.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
-import { defineServerEngine } from '../engine-row.ts';
+import { defineServerEngine } from '../engine-descriptor.ts';
 import { defineFamilyDescriptor, familyFacts, findTools } from '../mysql-family/row.ts';
 
 const [sync] = pickLeaderOptions('sync');

@@ -1,7 +1,7 @@
 import { postgresSearch } from './find-postgres.ts';
 import { pgMeshMode } from './mesh-mode.ts';
 import { pgLeaderMode } from './mode.ts';
-import { defineServerEngine } from '../engine-row.ts';
+import { defineServerEngine } from '../engine-descriptor.ts';
 import { pgGrammar } from '../../lib/sql/postgres.ts';
 
 export const postgresEngine = defineServerEngine({

@@ -2,10 +2,10 @@ import { laggingByLink } from '../../cluster/servers/lagging.ts';
 import { engineMisfits } from '../../faults/on-engines.ts';
 import { programEngineName } from '../../model/spec.ts';
 import { customMode } from '../../replication/custom/mode.ts';
-import type { EngineRow } from '../engine-row.ts';
+import type { EngineDescriptor } from '../engine-descriptor.ts';
 
 /** Each node runs a program of the user, which speaks the JSON lines of Maelstrom. */
-export const programEngine: EngineRow = {
+export const programEngine: EngineDescriptor = {
   name: programEngineName,
   aliases: [],
   title: 'your program',

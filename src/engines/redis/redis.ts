@@ -4,7 +4,7 @@ import { respVariables } from '../../cluster/servers/client-variables.ts';
 import { inspectLoneServer, listKegs } from '../../cluster/servers/process/find-program.ts';
 import type { Installation, Product } from '../../cluster/servers/kind.ts';
 import { redisFilters, redisLeaderMode } from './mode.ts';
-import { defineServerEngine } from '../engine-row.ts';
+import { defineServerEngine } from '../engine-descriptor.ts';
 
 const valkey: Product = {
   name: 'valkey',

@@ -1,6 +1,6 @@
 import { respVariables } from '../../cluster/servers/client-variables.ts';
 import { replicationModes } from '../../replication/modes.ts';
-import type { EngineRow } from '../engine-row.ts';
+import type { EngineDescriptor } from '../engine-descriptor.ts';
 import { laggingByLink, type Lagging } from '../../cluster/servers/lagging.ts';
 
 const lagging: Lagging = {
@@ -9,7 +9,7 @@ const lagging: Lagging = {
   delaysChanges: ['members', 'settings'],
 };
 
-export const replabEngine: EngineRow = {
+export const replabEngine: EngineDescriptor = {
   name: 'replab',
   aliases: [],
   title: 'replab',

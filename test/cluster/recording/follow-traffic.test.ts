@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { maxWaiting, TrafficFollower } from '../../../src/cluster/recording/follow-traffic.ts';
 import { findAnswerMs } from '../../../src/cluster/recording/traffic.ts';
-import { createAxisClock, readMachineMs } from '../../../src/node/process/recording/axis.ts';
+import { createRecordingClock, readMachineMs } from '../../../src/node/process/recording/recording-clock.ts';
 import { MessageRecorder } from '../../../src/node/process/recording/message-recorder.ts';
 import type { MessageNotes } from '../../../src/replication/messages/message-notes.ts';
 import { tempDir } from '../../support/until.ts';
@@ -18,7 +18,7 @@ function open(mostRead: number) {
   const place = { dir: join(root, 'recording'), zeroMs: readMachineMs(), mostBytes: 1 << 16 };
   mkdirSync(place.dir);
   const [n1, n2] = ['n1', 'n2'].map((node) => new MessageRecorder(place, node, notes));
-  const follower = new TrafficFollower(root, notes, createAxisClock(place.zeroMs), mostRead);
+  const follower = new TrafficFollower(root, notes, createRecordingClock(place.zeroMs), mostRead);
   const flush = () => [n1, n2].forEach((one) => one!.noteAlive());
   const send = () => n1!.noteSent('n2', 'log', { class: 'append' }, 0);
   const pass = (times: number) => {

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readRecording } from '../../../src/cluster/recording/read-recording.ts';
-import { readMachineMs } from '../../../src/node/process/recording/axis.ts';
+import { readMachineMs } from '../../../src/node/process/recording/recording-clock.ts';
 import { LineJournal } from '../../../src/node/process/recording/journal.ts';
 import { MessageRecorder } from '../../../src/node/process/recording/message-recorder.ts';
 import { tempDir } from '../../support/until.ts';

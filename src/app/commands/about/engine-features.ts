@@ -1,6 +1,6 @@
 import type { EngineMode } from '../../../cluster/servers/kind.ts';
 import type { Lagging } from '../../../cluster/servers/lagging.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { urlFormats } from '../clusters/url-formats.ts';
 
 /** A feature for programs of the user. If the engine lacks it, `detail` says why. */
@@ -10,7 +10,7 @@ export interface EngineFeature {
   readonly detail: string;
 }
 
-export function listEngineFeatures(engine: EngineRow): readonly EngineFeature[] {
+export function listEngineFeatures(engine: EngineDescriptor): readonly EngineFeature[] {
   const { dumps, databaseNames: names, loadSettingTable, urlForms } = engine;
   const modes = Object.values(engine.modes);
   const hasJdbc = urlForms?.jdbc !== undefined;

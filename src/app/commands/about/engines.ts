@@ -1,6 +1,6 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { adviseInstall, nameServer } from '../../../cluster/control/errors/install-errors.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { engineNames, engines } from '../../../engines/engines.ts';
 import type { Installation, Database, Engine } from '../../../cluster/servers/kind.ts';
 import { isInDownload, listDownloads } from '../../../cluster/installations/downloads.ts';
@@ -137,7 +137,7 @@ interface FoundEngine {
   readonly serverSettings: readonly ChangedSetting[];
 }
 
-async function examineEngine(engine: EngineRow, asked: ServerChoice | null): Promise<FoundEngine> {
+async function examineEngine(engine: EngineDescriptor, asked: ServerChoice | null): Promise<FoundEngine> {
   const { name, database, modes } = engine;
   const choice = asked ?? readChoice(name);
   return {

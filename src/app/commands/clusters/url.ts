@@ -7,7 +7,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { regionWords } from '../shared/completes.ts';
 import { withCompletion, flag, oneOf, text, optionalNode } from '../params.ts';
-import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
+import { replaceCluster } from '../../../cluster/control/errors/error-definition.ts';
 import type { ClientEndpoint } from '../../../model/link-endpoint.ts';
 import { reformatUrl, urlFormats, type HostChoice } from './url-formats.ts';
 

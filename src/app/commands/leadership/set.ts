@@ -13,7 +13,7 @@ import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 import { table } from '../shared/table.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
+import { replaceCluster } from '../../../cluster/control/errors/error-definition.ts';
 import { modeNames } from '../../../replication/modes.ts';
 import { engines, findEngine } from '../../../engines/engines.ts';
 import { closestWord, didYouMean } from '../../../lib/closest-word.ts';

@@ -48,7 +48,7 @@ import { withCompletion, text, nodeOption } from '../params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { openClusterOf } from './with-cluster.ts';
-import { wordOf } from '../../../cluster/control/errors/error-row.ts';
+import { wordOf } from '../../../cluster/control/errors/error-definition.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { asAppOption, writeAmongTraps } from './as-app.ts';
 import { explainPosition } from './position-words.ts';

@@ -5,7 +5,7 @@ import type {
   HaltConflicts,
 } from '../../../cluster/client/listed-conflict.ts';
 import { withRegions } from '../../../modes/multi-leader/client/view.ts';
-import { wordOf } from '../../../cluster/control/errors/error-row.ts';
+import { wordOf } from '../../../cluster/control/errors/error-definition.ts';
 import { count } from '../../../lib/text.ts';
 import { type Snapshot, listNotes, listProbeErrors } from '../../../model/snapshot.ts';
 import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';

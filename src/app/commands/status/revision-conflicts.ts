@@ -1,5 +1,5 @@
 import type { RevisionConflict, RevisionConflicts } from '../../../cluster/client/listed-conflict.ts';
-import { wordOf } from '../../../cluster/control/errors/error-row.ts';
+import { wordOf } from '../../../cluster/control/errors/error-definition.ts';
 import { advise } from '../../../lib/advice.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import type { Style } from '../../../lib/style.ts';

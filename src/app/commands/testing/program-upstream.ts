@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Variables } from '../../../cluster/servers/client-variables.ts';
 import { reservePorts } from '../../../cluster/servers/process/reserve-ports.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { engines } from '../../../engines/engines.ts';
 import { capitalize } from '../../../lib/text.ts';
 import { DrilledUpstream, isAccepting, type UpstreamServer } from '../../programs/drill/drilled-upstream.ts';
@@ -82,7 +82,7 @@ function dropClusterChecks(context: Context, options: CommandValues): readonly C
   return checks;
 }
 
-function findEngineOfScheme({ scheme }: UpstreamAddress): EngineRow | undefined {
+function findEngineOfScheme({ scheme }: UpstreamAddress): EngineDescriptor | undefined {
   return engines.find((engine) => engine.database !== null && isSchemeOf(scheme ?? '', engine));
 }
 

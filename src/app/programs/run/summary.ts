@@ -1,4 +1,4 @@
-import { openAxisClock } from '../../../cluster/client/axis-clock.ts';
+import { openRecordingClock } from '../../../cluster/client/recording-clock.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { snapshotJournal } from '../../../cluster/state/recording-facts.ts';
 import { findJournals } from '../../../cluster/recording/files.ts';
@@ -57,7 +57,7 @@ export async function summarizeRun(
 ): Promise<ProgramSummary> {
   const { dir, spec, kind } = cluster;
   const after = await cluster.recentSnapshot();
-  const toMs = openAxisClock(dir)();
+  const toMs = openRecordingClock(dir)();
   const gaps: string[] = [];
   const events = readRecordedEvents(dir, gaps);
   if ((events.at(-1)?.seq ?? 0) < after.events) gaps.push('The last events are missing.');

@@ -1,6 +1,6 @@
 /** Finds `setup`, `serve` and `test`: in a Procfile, else by the framework, else in package.json. */
 import { isProgram } from '../../../cluster/os/is-program.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import type { ProjectVariable } from '../env-files.ts';
 import { findFixedAddresses } from '../fixed-addresses.ts';
 import { findLoaders } from '../loaders.ts';
@@ -43,7 +43,7 @@ const negation = /(?:\b|_)(?:no|skip|without|disable)[-_]|=(?:false|0|no|off)$/i
 export function detectCommands(
   project: Project,
   frameworks: readonly FoundFramework[],
-  stores: readonly EngineRow[],
+  stores: readonly EngineDescriptor[],
   doubts: CommandDoubts,
 ): ProjectCommands {
   const text = project.has('package.json') ? project.read('package.json') : '';
@@ -118,7 +118,7 @@ function findStepDoubt(project: Project, key: CommandKey, steps: readonly Step[]
 }
 
 /** Any loader counts, because the user may create its file later. Undefined if no step overrides replab's variables. */
-function describeOverride(steps: readonly Step[], stores: readonly EngineRow[]): string | undefined {
+function describeOverride(steps: readonly Step[], stores: readonly EngineDescriptor[]): string | undefined {
   const [loader] = findLoaders(steps);
   if (loader !== undefined)
     return `${loader.title} may let a file override the variables of replab: ${loader.advice}`;

@@ -1,6 +1,6 @@
 /** Sets each variable that chooses the program's driver, such as DB_CLIENT, or says why the commands would miss the cluster. */
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { choosesEngine, listDriverChoices } from '../driver-variables.ts';
 import type { ProjectVariable } from '../env-files.ts';
 import { commandKeys, type CommandDoubts } from './commands.ts';
@@ -15,7 +15,7 @@ export interface DriverDetection {
 /** `engine` is undefined if the user has to choose it. */
 export function detectDrivers(
   variables: readonly ProjectVariable[],
-  engine: EngineRow | undefined,
+  engine: EngineDescriptor | undefined,
   frameworks: readonly FoundFramework[],
 ): DriverDetection {
   if (engine !== undefined && !hasSql(engine)) return { findings: [], doubts: {} };

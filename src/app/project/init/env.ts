@@ -10,7 +10,7 @@
  */
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
 import { findEngineOf } from '../../../engines/engine-names.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import {
   formatMapping,
   isAddress,
@@ -35,7 +35,7 @@ export interface EnvDetection {
 type JudgedEntry = EnvEntry & Pick<Finding, 'doubt'>;
 
 /** Stands in until the user has chosen an engine. It has no words of its own, so only names such as DB_HOST match. */
-export const anySqlEngine: EngineRow = {
+export const anySqlEngine: EngineDescriptor = {
   ...findEngineOf('postgres'),
   title: 'the database',
   variables: { url: 'DATABASE_URL', words: [] },
@@ -45,7 +45,7 @@ export const anySqlEngine: EngineRow = {
 export function detectEnv(
   project: Project,
   variables: ProjectVariables,
-  stores: readonly EngineRow[],
+  stores: readonly EngineDescriptor[],
   frameworks: readonly FoundFramework[],
 ): EnvDetection {
   const { source } = project;
@@ -73,7 +73,7 @@ export function detectEnv(
 /** A URL whose value is not known needs the scheme of the project's other URLs, or else that of its framework. */
 function addSchemes(
   entries: readonly EnvEntry[],
-  store: EngineRow,
+  store: EngineDescriptor,
   frameworks: readonly FoundFramework[],
 ): readonly EnvEntry[] {
   const isUrl = ({ part, format }: EnvEntry): boolean => part === 'url' && format === undefined;
@@ -88,7 +88,7 @@ function addSchemes(
 /** The framework needs its scheme in DATABASE_URL, even if no file names that variable. */
 function listUrlWithScheme(
   entries: readonly EnvEntry[],
-  store: EngineRow,
+  store: EngineDescriptor,
   frameworks: readonly FoundFramework[],
 ): readonly EnvEntry[] {
   const needed = findFrameworkScheme(store, frameworks);
@@ -98,7 +98,7 @@ function listUrlWithScheme(
 }
 
 function findFrameworkScheme(
-  store: EngineRow,
+  store: EngineDescriptor,
   frameworks: readonly FoundFramework[],
 ): Readonly<Record<'scheme' | 'source', string>> | undefined {
   if (store === anySqlEngine) return undefined;
@@ -111,7 +111,7 @@ function findFrameworkScheme(
 
 function judgeEntry(
   entry: EnvEntry,
-  store: EngineRow,
+  store: EngineDescriptor,
   { ofOtherImages }: ProjectVariables,
   source: SourceCode,
 ): JudgedEntry {
@@ -146,7 +146,7 @@ function doubtHostsWithoutPort(entries: readonly JudgedEntry[]): readonly Judged
 /** Undefined if the project clearly takes the whole address of the store from variables that replab sets. */
 function findAddressDoubt(
   entries: readonly JudgedEntry[],
-  store: EngineRow,
+  store: EngineDescriptor,
   { inEnvFiles }: ProjectVariables,
   source: SourceCode,
 ): string | undefined {

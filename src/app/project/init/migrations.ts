@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { MigrationRefusal } from '../../../cluster/init/migrations/folder.ts';
 import { findMigrationLayout } from '../../../cluster/init/migrations/layouts.ts';
 import { hasSql } from '../../../cluster/servers/engine-lists.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import { sqlDatabaseWords } from '../variable-names.ts';
 import { addDoubt, type Finding, type Project } from './project.ts';
@@ -21,7 +21,7 @@ export interface Migrations {
   readonly unloadable: readonly string[];
 }
 
-export function findMigrations(project: Project, engine: EngineRow | undefined): Migrations {
+export function findMigrations(project: Project, engine: EngineDescriptor | undefined): Migrations {
   const directories = project.find(/(?:migrat[^/]*(?:\/[^/]+)?|drizzle|schema)\/$/i);
   // A file that breaks the rules of its tool gets its own sentence.
   const found = directories.flatMap((path) => project.readOrWarn(path, () => readMigrations(path), []));
@@ -69,7 +69,7 @@ export function readDialect(text: string): string | null {
 }
 
 /** A database in the path rules a directory out, as in `clickhouse/migrations`. It selects none: `postgres-exporter/migrations` is no schema. */
-function suitsEngine(project: Project, path: string, engine: EngineRow): boolean {
+function suitsEngine(project: Project, path: string, engine: EngineDescriptor): boolean {
   const lock = [`${path}/migration_lock.toml`, `${path}/meta/_journal.json`].find((file) => existsSync(file));
   const dialect = lock && readDialect(project.read(lock));
   const pathWords = path.toLowerCase().split(/[^a-z\d]+/);

@@ -10,7 +10,7 @@
  *
  * Migrations in code get a warning unless there is a `setup` to run them.
  */
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import type { EnvEntry } from '../database-variables.ts';
 import type { ProjectCommands } from './commands.ts';
 import { findMigrations, type MigrationDirectory } from './migrations.ts';
@@ -22,7 +22,7 @@ const startupDoubt = 'the server may run the migrations itself, at startup';
 /** `entries`: the variables of the main store. */
 export function chooseSchema(
   project: Project,
-  engine: EngineRow | undefined,
+  engine: EngineDescriptor | undefined,
   { commands, serverMigrates }: ProjectCommands,
   entries: readonly EnvEntry[],
 ): readonly Finding[] {

@@ -15,7 +15,7 @@ import {
   findEngineOf,
   secondStoreWords,
 } from '../../../engines/engine-names.ts';
-import type { EngineRow } from '../../../engines/engine-row.ts';
+import type { EngineDescriptor } from '../../../engines/engine-descriptor.ts';
 import { engines } from '../../../engines/engines.ts';
 import { joinWithAnd } from '../../../lib/text.ts';
 import { isSchemeOf, readScheme } from '../connection-strings.ts';
@@ -31,7 +31,7 @@ import type { ProjectVariables } from './variables.ts';
 export interface Store {
   /** As `--engine` takes it, such as `postgres@16`. */
   readonly word: string;
-  readonly engine: EngineRow;
+  readonly engine: EngineDescriptor;
   readonly source: string;
   /** An extension of the image, which a plain server lacks. */
   readonly extension?: string | undefined;

@@ -1,6 +1,6 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { endCause } from '../../control/errors/error-row.ts';
+import { endCause } from '../../control/errors/error-definition.ts';
 import { findingTrouble } from '../trouble.ts';
 import { capitalize } from '../../../lib/text.ts';
 

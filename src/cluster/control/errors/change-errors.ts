@@ -1,4 +1,4 @@
-import { c, row, replaceCluster } from './error-row.ts';
+import { c, row, replaceCluster } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { RowFacts } from './facts.ts';
 

@@ -13,7 +13,7 @@ import {
   whyLate,
   type AbortFact,
   replaceCluster,
-} from './error-row.ts';
+} from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { CauseFact, RequestFact, RowFacts } from './facts.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';

@@ -1,7 +1,7 @@
 import type { RefusedCode, UnknownCode } from '../../../replication/requests/request.ts';
 import { changeErrors } from './change-errors.ts';
 import { clusterErrors } from './cluster-errors.ts';
-import type { ErrorRow } from './error-row.ts';
+import type { ErrorDefinition } from './error-definition.ts';
 import { fileErrors } from './file-errors.ts';
 import { installErrors } from './install-errors.ts';
 import { labErrors } from './lab-errors.ts';
@@ -37,7 +37,7 @@ export type ErrorCode = keyof typeof errorTable;
 
 /** The names of the facts that an error takes. For several codes: the facts of any of them. */
 export type FactsOf<Code extends ErrorCode> = NamesOf<(typeof errorTable)[Code]>;
-type NamesOf<Row> = Row extends ErrorRow<infer Name> ? Name : never;
+type NamesOf<Row> = Row extends ErrorDefinition<infer Name> ? Name : never;
 
 /** The error for each outcome that a node can answer. A new outcome without a row here does not compile. */
 export const refusedCodes = {

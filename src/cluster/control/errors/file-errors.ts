@@ -1,5 +1,5 @@
 import packageJson from '../../../../package.json' with { type: 'json' };
-import { c, detail, row, seeStatus } from './error-row.ts';
+import { c, detail, row, seeStatus } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { refused, internal } = exitCodes;

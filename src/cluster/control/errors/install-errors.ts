@@ -1,4 +1,4 @@
-import { detail, row } from './error-row.ts';
+import { detail, row } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { RowFacts } from './facts.ts';
 

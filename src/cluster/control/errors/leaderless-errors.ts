@@ -1,4 +1,4 @@
-import { because, c, detail, endCause, row, seeStatus, wordOf } from './error-row.ts';
+import { because, c, detail, endCause, row, seeStatus, wordOf } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { RowFacts, CauseFact } from './facts.ts';
 

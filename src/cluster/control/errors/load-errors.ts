@@ -1,4 +1,4 @@
-import { c, detail, row } from './error-row.ts';
+import { c, detail, row } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { usage, notFound, refused, internal } = exitCodes;

@@ -1,4 +1,13 @@
-import { because, c, detail, endCause, afterRemedy, removesNode, row, seeStatus } from './error-row.ts';
+import {
+  because,
+  c,
+  detail,
+  endCause,
+  afterRemedy,
+  removesNode,
+  row,
+  seeStatus,
+} from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { CauseFact } from './facts.ts';
 

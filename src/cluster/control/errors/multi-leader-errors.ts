@@ -1,4 +1,4 @@
-import { c, detail, row, wordOf, because, endCause } from './error-row.ts';
+import { c, detail, row, wordOf, because, endCause } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { CauseFact } from './facts.ts';
 

@@ -12,7 +12,7 @@ import {
   whereWritten,
   wordOf,
   replaceCluster,
-} from './error-row.ts';
+} from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import { advise, formatAdvice } from '../../../lib/advice.ts';
 import type { RowFacts, CauseFact, RequestFact } from './facts.ts';

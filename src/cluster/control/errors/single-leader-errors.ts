@@ -1,4 +1,4 @@
-import { afterRemedy, because, c, detail, endCause, remedy, row, seeStatus } from './error-row.ts';
+import { afterRemedy, because, c, detail, endCause, remedy, row, seeStatus } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import { adviseCheckFirst } from './node-errors.ts';
 import type { RowFacts, CauseFact, RequestFact } from './facts.ts';

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { isStoredEvent, type ClusterEvent, type StoredEvent } from '../../../model/event.ts';
 import type { EventFields, EventName, Exact } from '../../../replication/events/event.ts';
-import { roundRecordingTime } from '../../../node/process/recording/axis.ts';
+import { roundRecordingTime } from '../../../node/process/recording/recording-clock.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 

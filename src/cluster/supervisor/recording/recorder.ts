@@ -2,7 +2,7 @@ import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
 import { snapshotJournal, type SnapshotLine } from '../../state/recording-facts.ts';
 import { makePrivateDir, paths } from '../../state/state-dir.ts';
 import { applyDelta, findDelta } from '../../../lib/json-delta.ts';
-import { createAxisClock, roundRecordingTime } from '../../../node/process/recording/axis.ts';
+import { createRecordingClock, roundRecordingTime } from '../../../node/process/recording/recording-clock.ts';
 import { LineJournal, type RecordingTarget } from '../../../node/process/recording/journal.ts';
 import type { RecordFile } from '../record-file.ts';
 import { buildWithCounters, takeSnapshot, type StatusDependencies } from '../status/status.ts';
@@ -43,7 +43,7 @@ export class ClusterRecorder {
     const { zeroMs } = record.now.recording!;
     this.isOn = isOn;
     this.#recordsMessages = isOn && engine.sendsFrames;
-    this.axisMs = createAxisClock(zeroMs);
+    this.axisMs = createRecordingClock(zeroMs);
     this.#isClosed = !isOn;
     this.#record = record;
     this.#target = { dir: paths.recording(dir), zeroMs, mostBytes: maxBytes.snapshots };

@@ -33,7 +33,7 @@ import { renewKeptOptions } from '../../../replication/options/check-options.ts'
 import { diskOf } from '../../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from '../nodes/node-disk.ts';
 import { openRecordFile, type RecordFile } from '../record-file.ts';
-import { continueAxis } from '../recording/recording-axis.ts';
+import { continueAxis } from '../recording/recording-origin.ts';
 import { cleanUpServers } from './clean-up-servers.ts';
 import { completeSpec } from './spec.ts';
 import type { Attachment } from '../../state/attachment.ts';

@@ -14,7 +14,7 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { VersionVector } from '../../../replication/causality/version-vector.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
+import { replaceCluster } from '../../../cluster/control/errors/error-definition.ts';
 
 export type RegionsSnapshot = Snapshot & RegionsReport;
 

@@ -18,7 +18,7 @@ import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { logsOf } from '../../single-leader/operator/logs.ts';
 import { promoteNode } from '../../single-leader/operator/promote.ts';
 import { findRunning } from '../../single-leader/operator/running-node.ts';
-import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
+import { replaceCluster } from '../../../cluster/control/errors/error-definition.ts';
 
 type Promotion = Methods['promote']['params'];
 

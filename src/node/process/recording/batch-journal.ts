@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { TokenBucket } from '../../../lib/token-bucket.ts';
-import { createAxisClock } from './axis.ts';
+import { createRecordingClock } from './recording-clock.ts';
 import { LineJournal, type RecordingTarget } from './journal.ts';
 import { JsonBytes } from './json-bytes.ts';
 
@@ -43,7 +43,7 @@ export class BatchJournal<R extends readonly unknown[]> {
   constructor(target: RecordingTarget, name: string, calmWaitMs = 0) {
     this.#calmWaitMs = Math.max(waitMs, calmWaitMs);
     this.#journal = new LineJournal(target, name);
-    this.#axisMs = createAxisClock(target.zeroMs);
+    this.#axisMs = createRecordingClock(target.zeroMs);
     this.#fromUs = this.nowUs();
     this.#urgentWrites = new TokenBucket(urgentWritesPerS, urgentWritesInRow, this.#fromUs / 1000);
     this.#write('begin');

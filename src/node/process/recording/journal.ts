@@ -5,7 +5,7 @@ import { join } from 'node:path';
 export interface RecordingTarget {
   /** The folder. It exists already: a writer never creates it, because the cluster may have been removed. */
   readonly dir: string;
-  /** See `createAxisClock`. */
+  /** See `createRecordingClock`. */
   readonly zeroMs: number;
   /** The limit for all files of this writer together. */
   readonly mostBytes: number;

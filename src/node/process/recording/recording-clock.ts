@@ -8,7 +8,7 @@ export function readMachineMs(): number {
 }
 
 /** Returns a clock for the time axis of a recording. `zeroMs` is the machine's clock at the beginning of the axis. */
-export function createAxisClock(zeroMs: number): () => number {
+export function createRecordingClock(zeroMs: number): () => number {
   // `performance.now` is the same clock with another zero, and is faster. A reading that is interrupted gives a smaller
   // difference, so the largest of several is the right one.
   const differences = Array.from({ length: 5 }, () => readMachineMs() - performance.now());

@@ -14,7 +14,7 @@ import type { EngineHosting } from '../cluster/supervisor/supervisor-kind.ts';
 import { engineMisfits } from '../faults/on-engines.ts';
 
 /** Every command imports all rows. So a row holds only facts, and a process loads just the code that it needs. */
-export interface EngineRow extends DumpEngine {
+export interface EngineDescriptor extends DumpEngine {
   /**
    * How replab controls the nodes, as to promote one. `replicas`: by commands to its built-in nodes. `servers`: through
    * the engine's `ServerControl`. `programs`: not at all, because the nodes are the user's own program.
@@ -34,8 +34,8 @@ const listTables = `select table_name as name from information_schema.tables
 
 /** Completes the facts of one database server to a row. `Engine` in `cluster/servers/kind.ts` describes each field. */
 export function defineServerEngine(
-  row: Omit<ServerEngine, 'find'> & Pick<EngineRow, 'dumps' | 'lacks' | 'shardedProduct'>,
-): EngineRow & ServerEngine {
+  row: Omit<ServerEngine, 'find'> & Pick<EngineDescriptor, 'dumps' | 'lacks' | 'shardedProduct'>,
+): EngineDescriptor & ServerEngine {
   const engine: ServerEngine = { ...row, find: (env) => findDefaultInstallation(row, env) };
   return {
     // Defaults, which the engine may override.

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { RecordingFacts } from '../../state/recording-facts.ts';
 import { manualHistory, paths } from '../../state/state-dir.ts';
-import { readMachineMs } from '../../../node/process/recording/axis.ts';
+import { readMachineMs } from '../../../node/process/recording/recording-clock.ts';
 import { readLastAxisMs } from './event-log.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import packageJson from '../../../../package.json' with { type: 'json' };

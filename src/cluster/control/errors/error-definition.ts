@@ -5,7 +5,7 @@ import { advise, formatAdvice, type Advice } from '../../../lib/advice.ts';
 import type { RowFacts } from './facts.ts';
 import { capitalize } from '../../../lib/text.ts';
 
-export interface ErrorRow<Name extends string> {
+export interface ErrorDefinition<Name extends string> {
   readonly exit: ExitCode;
   /** True: the requested operation certainly did not happen. False: it may have happened, or may still happen. */
   readonly definite: boolean;
@@ -24,7 +24,7 @@ export function row<Name extends string = never>(
   why: Text<NoInfer<Name>>,
   fix: Text<NoInfer<Name>>,
   definite: boolean = exit !== exitCodes.unknown,
-): ErrorRow<Name> {
+): ErrorDefinition<Name> {
   return { exit, definite, what: filled(what), why: filled(why), fix: filled(fix) };
 }
 
