@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { splitScript } from '../../src/app/cli/shell/script.ts';
 import { readTypedLines } from '../../src/app/cli/typed-lines.ts';
 import { readTextFile } from '../../src/cluster/user-files/input.ts';
-import { valueOfBytes } from '../../src/app/commands/data/values.ts';
+import { valueOfBytes } from '../../src/app/commands/shared/values.ts';
 import { openAll, openLab } from '../../src/app/lab/catalogue.ts';
 import { readAnswerFile } from '../../src/app/lab/exercises/answer-file.ts';
 import { digestLab, isDigestOf } from '../../src/app/lab/exercises/handout.ts';

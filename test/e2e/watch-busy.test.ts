@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { prepareReplay, type ReplayedRun } from '../../src/app/commands/status/replayed-run.ts';
+import { prepareReplay, type ReplayedRun } from '../../src/app/report/replayed-run.ts';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
 import { replayEvent, type NodeStates } from '../../src/model/node-states.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';

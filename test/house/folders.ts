@@ -42,7 +42,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
   },
   'app/cli': {
-    from: ['app/tui', 'app/lab', 'app/commands', 'engines', ...clusterBase, 'lib'],
+    from: ['app/tui', 'app/lab', 'app/commands', 'app/text', 'engines', ...clusterBase, 'lib'],
     packages: ['commander', 'chalk', 'marked', 'minisearch', 'stemmer', 'yaml'],
   },
   'app/tui': {
@@ -50,6 +50,8 @@ export const folders: Readonly<Record<string, Folder>> = {
       'app/lab',
       'app/observe',
       'app/commands',
+      'app/text',
+      'app/report',
       'app/page',
       'cluster/recording',
       'cluster/client',
@@ -65,6 +67,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     from: [
       'app/observe',
       'app/commands',
+      'app/text',
       'app/report',
       'app/page',
       'cluster/recording',
@@ -77,8 +80,8 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/observe': {
     from: [
-      'app/commands',
       'app/report',
+      'modes',
       'cluster/recording',
       'cluster/client',
       ...clusterBase,
@@ -89,6 +92,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/commands': {
     from: [
+      'app/text',
       'app/challenges',
       'app/programs',
       'app/project',
@@ -107,6 +111,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
     packages: ['valibot', 'yaml'],
   },
+  'app/text': { from: ['cluster/client', 'cluster/servers', 'cluster/control', ...model] },
   'app/challenges': {
     from: [
       'app/report',
@@ -137,7 +142,16 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/project': { from: ['cluster/init', ...kinds, ...clusterBase, 'lib'], packages: ['yaml'] },
   'app/report': {
-    from: ['app/page', 'cluster/recording', 'cluster/load', ...kinds, ...clusterBase, ...records, ...model],
+    from: [
+      'app/page',
+      'cluster/recording',
+      'cluster/load',
+      'cluster/client',
+      ...kinds,
+      ...clusterBase,
+      ...records,
+      ...model,
+    ],
   },
   'app/play': {
     from: ['app/page', 'cluster/control', 'verify/sim', 'verify/checkers', 'verify/history', ...model],

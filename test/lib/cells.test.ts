@@ -1,7 +1,7 @@
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { plain } from '../../src/lib/style.ts';
-import { table } from '../../src/app/commands/shared/table.ts';
+import { table } from '../../src/app/text/table.ts';
 import { countCells, shortenToCells } from '../../src/lib/cells.ts';
 import { fold } from '../../src/lib/fold.ts';
 

@@ -1,4 +1,4 @@
-import { table } from '../commands/shared/table.ts';
+import { table } from '../text/table.ts';
 import { summarizeClusters, type ClusterSummary } from '../../cluster/state/attach.ts';
 import { labRoots } from '../../cluster/state/lab-cluster.ts';
 import { fold } from '../../lib/fold.ts';

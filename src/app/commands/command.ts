@@ -4,7 +4,7 @@ import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import type { InputSource } from '../../cluster/user-files/input.ts';
 import type { ChoiceRng } from '../../lib/choice-rng.ts';
 import type { Completes } from './shared/completes.ts';
-import type { ReplayedRun } from './status/replayed-run.ts';
+import type { ReplayedRun } from '../report/replayed-run.ts';
 import type { Style } from '../../lib/style.ts';
 import type { Advice } from '../../lib/advice.ts';
 

@@ -17,7 +17,7 @@ import { positionView } from '../../replication/log/position-view.ts';
 import type { WriteOp } from '../../replication/requests/request.ts';
 import { onlyReads } from '../../replication/sql/statements.ts';
 import { refuseReplicaOptions } from '../commands/shared/replica-options.ts';
-import { checkWord } from '../commands/data/values.ts';
+import { checkWord } from '../commands/shared/values.ts';
 import type { Client, ClientOptions, Done, PutOptions, SqlDone, SqlOptions, WriteDone } from './client.ts';
 import { lowerAscii, respellWords } from '../../lib/spelling.ts';
 import { respellAs } from '../commands/spellings.ts';

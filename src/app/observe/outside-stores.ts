@@ -2,7 +2,7 @@ import type { ClusterConnection } from '../../cluster/client/cluster-connection.
 import { parseOrNull } from '../../cluster/recording/files.ts';
 import { isFields } from '../../verify/history/events.ts';
 import type { Value } from '../../verify/history/value.ts';
-import { readOwnStores } from '../commands/data/sink/own-stores.ts';
+import { readOwnStores } from '../../modes/single-leader/sink/own-stores.ts';
 import { listTexts } from './anomalies.ts';
 import { orUnknown } from './node-values.ts';
 import type { SeenStore } from './observation.ts';

@@ -4,7 +4,7 @@ import { manualHistory } from '../../cluster/state/state-dir.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import { shardCount } from '../../model/shard-view.ts';
 import { shardOf } from '../../replication/shard.ts';
-import { countUntil, type ReplayedRun } from '../commands/status/replayed-run.ts';
+import { countUntil, type ReplayedRun } from '../report/replayed-run.ts';
 import { cutEventKey, listEventVersions } from '../../replication/events/conflict-event.ts';
 import type { PlacedWrite } from '../../replication/status/mode-page.ts';
 import { isNamed } from '../../replication/events/event.ts';

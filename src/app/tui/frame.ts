@@ -1,5 +1,5 @@
-import { screenColumnsOf } from '../commands/shared/replica-columns.ts';
-import { viewNames } from '../commands/status/watch.ts';
+import { screenColumnsOf } from '../text/replica-columns.ts';
+import { viewNames } from '../text/view-names.ts';
 import { describeBytes } from '../../lib/size.ts';
 import { count } from '../../lib/text.ts';
 import { listClientOptions } from './client-keys.ts';
@@ -30,7 +30,7 @@ import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
 import { countsBytes, writesPerSecond } from './write-history.ts';
-import { listDatabase } from '../commands/shared/status-text.ts';
+import { listDatabase } from '../text/status-text.ts';
 import { decodeAdvice, encodeAdvice, formatAdvice } from '../../lib/advice.ts';
 
 export type ScreenFrame = Omit<ViewBody, 'note'>;

@@ -1,5 +1,5 @@
 import { listOverlookedShards } from '../../model/shard-view.ts';
-import { viewNames, type ViewName } from '../commands/status/watch.ts';
+import { viewNames, type ViewName } from '../text/view-names.ts';
 import { offerRead, offerWrite, readAgain } from './client-keys.ts';
 import { hasSteadyWrites } from './history.ts';
 import type { Scene } from './scene.ts';

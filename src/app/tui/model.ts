@@ -2,7 +2,7 @@ import { forcibleErrors } from '../../cluster/control/errors/single-leader-error
 import type { ClusterEvent } from '../../model/event.ts';
 import { eachShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { ViewName } from '../commands/status/watch.ts';
+import type { ViewName } from '../text/view-names.ts';
 import type { ErrorDescription } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { isSameEpisode, type Observation } from '../observe/observation.ts';

@@ -1,8 +1,8 @@
 import { wholeUnits } from '../../lib/duration.ts';
 import { isClientEndpoint } from '../../model/link-endpoint.ts';
 import type { LinkView, NodeView } from '../../model/snapshot.ts';
-import { judgeState, type ShownState } from '../commands/shared/replica-state.ts';
-import { textOfCell, type ReplicaColumn } from '../commands/shared/replica-columns.ts';
+import { judgeState, type ShownState } from '../text/replica-state.ts';
+import { textOfCell, type ReplicaColumn } from '../text/replica-columns.ts';
 import type { Cell } from '../../replication/status/observer.ts';
 import type { Span } from './line.ts';
 import type { Scene } from './scene.ts';

@@ -1,5 +1,5 @@
 import type { ReplayResult, ScreenResult } from '../commands/command.ts';
-import type { ViewName } from '../commands/status/watch.ts';
+import type { ViewName } from '../text/view-names.ts';
 import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import { observeCluster } from '../observe/observe-cluster.ts';
 import { ScreenModel } from './model.ts';

@@ -2,7 +2,7 @@ import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { Connectivity } from '../../faults/connectivity.ts';
-import type { ReplayedRun } from '../commands/status/replayed-run.ts';
+import type { ReplayedRun } from '../report/replayed-run.ts';
 import type { Observation } from '../observe/observation.ts';
 import type { TimelineMark } from './event-marks.ts';
 import type { Glyphs } from './glyphs.ts';

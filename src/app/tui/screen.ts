@@ -1,5 +1,5 @@
 import type { ScreenResult } from '../commands/command.ts';
-import type { ViewName } from '../commands/status/watch.ts';
+import type { ViewName } from '../text/view-names.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { LiveObserver } from '../observe/live-observer.ts';
 import { isUnchanged } from '../observe/motion/compare-snapshots.ts';
@@ -14,7 +14,7 @@ import { Renderer } from './renderer.ts';
 import type { KeyEffect } from './view-state.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { plain } from '../../lib/style.ts';
-import { formatEventNumber } from '../commands/shared/event-number.ts';
+import { formatEventNumber } from '../text/event-number.ts';
 
 /**
  * Shows a cluster until the user leaves, the cluster ends or the signal aborts. Returns a text that says why the screen

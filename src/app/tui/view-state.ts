@@ -1,4 +1,4 @@
-import type { ViewName } from '../commands/status/watch.ts';
+import type { ViewName } from '../text/view-names.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { PlaybackMove } from './replay/playback.ts';
 

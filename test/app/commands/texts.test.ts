@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { count } from '../../../src/lib/text.ts';
-import { diffJson, diffText } from '../../../src/app/commands/status/diff-text.ts';
+import { diffJson, diffText } from '../../../src/app/text/diff-text.ts';
 import { entryLine } from '../../../src/app/commands/shared/entry-line.ts';
 import { eventLine, eventsLine } from '../../../src/app/commands/shared/event-text.ts';
-import { effectText, hitText } from '../../../src/app/commands/shared/fault-text.ts';
+import { effectText, hitText } from '../../../src/app/text/fault-text.ts';
 import { plain } from '../../../src/lib/style.ts';
-import { table } from '../../../src/app/commands/shared/table.ts';
+import { table } from '../../../src/app/text/table.ts';
 import type { ClusterDiff } from '../../../src/cluster/client/diff-cluster.ts';
 import type { EntryBody, Entry } from '../../../src/replication/log/entry.ts';
 import { keyChange } from '../../../src/replication/store/rows.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { viewNames } from '../../../src/app/commands/status/watch.ts';
+import { viewNames } from '../../../src/app/text/view-names.ts';
 import { frameOf } from '../../../src/app/tui/frame.ts';
 import { lineText, widthOf } from '../../../src/app/tui/line.ts';
 import { painterOf } from '../../../src/app/tui/painter.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { commandNames, commands } from '../../../src/app/commands/commands.ts';
-import { viewNames } from '../../../src/app/commands/status/watch.ts';
+import { viewNames } from '../../../src/app/text/view-names.ts';
 import { keyNames } from '../../../src/app/tui/app.ts';
 import { splitTypedWords } from '../../../src/app/tui/input.ts';
 import { formatCommandLine } from '../../../src/app/tui/screen.ts';

@@ -1,4 +1,4 @@
-import { prepareReplay, type ReplayedRun } from '../../../src/app/commands/status/replayed-run.ts';
+import { prepareReplay, type ReplayedRun } from '../../../src/app/report/replayed-run.ts';
 import { plainPainter } from '../../../src/app/tui/line.ts';
 import { Player } from '../../../src/app/tui/replay/player.ts';
 import type { KeyEffect } from '../../../src/app/tui/view-state.ts';

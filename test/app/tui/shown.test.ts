@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeResult } from '../../../src/cluster/client/diff-cluster.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { ViewName } from '../../../src/app/commands/status/watch.ts';
+import type { ViewName } from '../../../src/app/text/view-names.ts';
 import { parsePosition } from '../../../src/replication/log/position.ts';
 import { findingsOf } from '../../../src/app/tui/headline.ts';
 import { widthOfLine, wrapLine } from '../../../src/app/tui/line.ts';

@@ -3,7 +3,7 @@ import type { NodeObservation } from '../../../src/snapshot/build-snapshot.ts';
 import type { FaultView, LinkView, Snapshot } from '../../../src/model/snapshot.ts';
 import { linksOf } from '../../../src/model/link-endpoint.ts';
 import { parsePosition } from '../../../src/replication/log/position.ts';
-import type { ViewName } from '../../../src/app/commands/status/watch.ts';
+import type { ViewName } from '../../../src/app/text/view-names.ts';
 import { plainPainter, type Painter } from '../../../src/app/tui/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';
 import type { DiffView, Size } from '../../../src/app/tui/scene.ts';

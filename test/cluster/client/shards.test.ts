@@ -3,8 +3,8 @@ import { expandSelectors, selectNodes } from '../../../src/cluster/client/select
 import { conditions } from '../../../src/modes/conditions.ts';
 import { eachShard, ofShard, shardCount } from '../../../src/model/shard-view.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { diffsJson, diffsText } from '../../../src/app/commands/status/diff-text.ts';
-import { statusText } from '../../../src/app/commands/shared/status-text.ts';
+import { diffsJson, diffsText } from '../../../src/app/text/diff-text.ts';
+import { statusText } from '../../../src/app/text/status-text.ts';
 import { plain } from '../../../src/lib/style.ts';
 import { createChoiceRng } from '../../../src/lib/choice-rng.ts';
 import { lagging as behind, ofSecond, sample, sharded, silent, inWords } from './sample.ts';

@@ -25,7 +25,7 @@ import { findModeMisfit, listDownloadWords, parseEngineWord } from '../shared/en
 import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { withCompletion, optional, UsageError } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 import { listEngineFeatures, type EngineFeature } from './engine-features.ts';
 import { describeChangedSettings, listChangedSettings, type ChangedSetting } from './server-settings.ts';
 

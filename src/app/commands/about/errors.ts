@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { withCompletion, optional } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 
 const codes = Object.keys(errorTable) as readonly ErrorCode[];
 

@@ -8,7 +8,7 @@ import { fixed } from '../shared/completes.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { withCompletion, optional } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 
 export const modesCommand = defineCommand({
   name: 'modes',

@@ -9,7 +9,7 @@ import {
 } from '../../../verify/checkers/check-report.ts';
 import { count, capitalize } from '../../../lib/text.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 import { listVisibility } from './visibility-text.ts';
 import { countCells, padCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';

@@ -8,7 +8,7 @@ import type { Context, DocumentResult } from '../command.ts';
 import { isLoadId } from '../shared/histories.ts';
 import { planFor, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
-import { table, type TableCell } from '../shared/table.ts';
+import { table, type TableCell } from '../../text/table.ts';
 import { advise } from '../../../lib/advice.ts';
 
 /** Starts a load that continues after the command has ended. */

@@ -13,7 +13,7 @@ import { isRegional, levelOf } from '../../../replication/requests/levels.ts';
 import { defineCommand } from '../command.ts';
 import { flag, integerOr, oneOf, text } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 import type { PbsMeasurement } from './pbs-measure.ts';
 
 const trials = 100_000;

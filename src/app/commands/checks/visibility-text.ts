@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
 import type { Style } from '../../../lib/style.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 
 /** Lines for `load` and `check`; none in a mode that does not measure this. */
 export function listVisibility(replicas: readonly ReplicaVisibility[], style: Style): readonly string[] {

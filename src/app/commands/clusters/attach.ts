@@ -11,7 +11,7 @@ import type { ClusterSpec } from '../../../model/spec.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { readText } from '../../../cluster/user-files/input.ts';
 import { flag, several, text } from '../params.ts';
-import { statusText } from '../shared/status-text.ts';
+import { statusText } from '../../text/status-text.ts';
 import { requireKind } from '../../../engines/engines.ts';
 import { advise } from '../../../lib/advice.ts';
 

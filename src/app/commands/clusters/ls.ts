@@ -3,7 +3,7 @@ import { labRoots } from '../../../cluster/state/lab-cluster.ts';
 import { defaultEngine } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
 import type { Style } from '../../../lib/style.ts';
-import { table, type TableCell } from '../shared/table.ts';
+import { table, type TableCell } from '../../text/table.ts';
 
 export const lsCommand = defineCommand({
   name: 'ls',

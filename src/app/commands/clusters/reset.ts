@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import { flag } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { keepDrops } from '../status/lost/drops.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 
 export const resetCommand = defineCommand({
   name: 'reset',

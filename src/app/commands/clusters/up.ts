@@ -7,7 +7,7 @@ import { withModeFlags } from '../shared/mode-options.ts';
 import { flag, text } from '../params.ts';
 import { modePresetNotes } from '../shared/presets.ts';
 import { presetsNote } from './regions.ts';
-import { statusText } from '../shared/status-text.ts';
+import { statusText } from '../../text/status-text.ts';
 import { pushed } from '../shared/streams.ts';
 import type { Style } from '../../../lib/style.ts';
 import { describeVerifiedLinks } from '../shared/verified-links.ts';

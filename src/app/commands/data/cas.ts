@@ -5,7 +5,7 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
-import { checkWord, keyArg } from './values.ts';
+import { checkWord, keyArg } from '../shared/values.ts';
 import { flag, mayBeEmpty, several } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 

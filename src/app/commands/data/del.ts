@@ -3,7 +3,7 @@ import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand } from '../command.ts';
 import { warnOfHints } from '../shared/holders.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
-import { checkWord } from './values.ts';
+import { checkWord } from '../shared/values.ts';
 import { several } from '../params.ts';
 import { writeLevel } from '../shared/replica-options.ts';
 import { escapeControls } from '../../../lib/controls.ts';

@@ -4,7 +4,7 @@ import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../repli
 import { defineCommand } from '../command.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { mayBeEmpty, several, requiredChoice } from '../params.ts';
-import { checkWord, keyArg } from './values.ts';
+import { checkWord, keyArg } from '../shared/values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 const verbs = Object.keys(editVerbs) as readonly ValueEdit['verb'][];

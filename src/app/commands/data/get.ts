@@ -25,7 +25,7 @@ import {
   listParticipants,
 } from '../shared/holders.ts';
 import { regionOption, withUser, viewAnswerPosition } from '../shared/key-value.ts';
-import { keyArg } from './values.ts';
+import { keyArg } from '../shared/values.ts';
 import { completesRead } from '../shared/completes.ts';
 import { withCompletion, text, nodeOption } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
@@ -33,8 +33,8 @@ import { refuseReplicaOptions, replicaOptions } from '../shared/replica-options.
 import { guaranteeNotes, sessionOptions } from '../shared/session-options.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
-import { quoted } from '../shared/quoted.ts';
-import { table, type TableCell } from '../shared/table.ts';
+import { quoted } from '../../text/quoted.ts';
+import { table, type TableCell } from '../../text/table.ts';
 import type { Session } from '../../../cluster/client/session.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 

@@ -7,8 +7,8 @@ import { describeHints, sumHints } from '../../../replication/leaderless/observe
 import { nodeList } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../params.ts';
-import { quoted } from '../shared/quoted.ts';
-import { table } from '../shared/table.ts';
+import { quoted } from '../../text/quoted.ts';
+import { table } from '../../text/table.ts';
 
 export const hintsCommand = defineCommand({
   name: 'hints',

@@ -2,7 +2,7 @@ import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand, type Arg } from '../command.ts';
 import { effectCheckOfKey, writeKeys, writeOptions } from '../shared/key-value.ts';
-import { keyArg } from './values.ts';
+import { keyArg } from '../shared/values.ts';
 import { UsageError } from '../params.ts';
 
 const by: Arg<string> = {

@@ -7,9 +7,9 @@ import { nodeList } from '../../../replication/node-id.ts';
 import { addRepairCounts, noRepairCounts } from '../../../replication/status/repair-counts.ts';
 import { defineCommand } from '../command.ts';
 import { severalNodes } from '../params.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 import { advise } from '../../../lib/advice.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 
 /** A repair of many keys may take long. A peer that stays silent ends it much earlier. */
 const longestRepairMs = 3_600_000;

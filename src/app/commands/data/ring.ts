@@ -1,6 +1,6 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { defineCommand } from '../command.ts';
-import { keyArg } from './values.ts';
+import { keyArg } from '../shared/values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 

@@ -24,7 +24,7 @@ import {
 } from '../../../cluster/init/dump-file.ts';
 import { nodeNamed, writtenText, type User } from '../shared/key-value.ts';
 import { withSmallHeap } from '../../../cluster/user-files/small-heap.ts';
-import { formatSqlWarnings } from '../shared/sql-text.ts';
+import { formatSqlWarnings } from '../../text/sql-text.ts';
 import { waitForSilentNodes, listSilentSoleWriters } from '../../../cluster/client/await-answers.ts';
 
 /** The parts of the command `sql` that a file needs too. */

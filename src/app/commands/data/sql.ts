@@ -32,8 +32,8 @@ import {
 import { withCompletion, flag, lasting, optional, text, nodeOption } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { sessionOptions } from '../shared/session-options.ts';
-import { formatResults, formatSqlWarnings } from '../shared/sql-text.ts';
-import { checkWord } from './values.ts';
+import { formatResults, formatSqlWarnings } from '../../text/sql-text.ts';
+import { checkWord } from '../shared/values.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { advise } from '../../../lib/advice.ts';
 import type { SessionWrite, SessionWriteOptions } from '../../../cluster/client/session/contract.ts';

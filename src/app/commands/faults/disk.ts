@@ -12,7 +12,7 @@ import { fixed, type Completes, wordFrom } from '../shared/completes.ts';
 import { withCompletion, optional, required, nodeArg } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { tryOr } from '../../../lib/try-or.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 
 const does: Readonly<Record<string, string>> = {
   slow: 'in force; the whole process waits at each commit, so its heartbeats are late too',

@@ -26,12 +26,12 @@ import {
   type DocumentResult,
 } from '../command.ts';
 import { endpointWords } from '../shared/completes.ts';
-import { replacedText } from '../shared/fault-text.ts';
+import { replacedText } from '../../text/fault-text.ts';
 import { flag, lasting } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { maxDelayMs } from '../../../faults/link.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 import { isBrief } from '../../../lib/style.ts';
 import type { Engine } from '../../../cluster/servers/kind.ts';
 

@@ -1,6 +1,6 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { defineCommand } from '../command.ts';
-import { faultTable, slowLinkTable } from '../shared/fault-text.ts';
+import { faultTable, slowLinkTable } from '../../text/fault-text.ts';
 
 export const faultsCommand = defineCommand({
   name: 'faults',

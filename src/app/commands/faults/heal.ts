@@ -6,9 +6,9 @@ import { someOf } from '../../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand } from '../command.ts';
 import { faultWords } from '../shared/completes.ts';
-import { effectText } from '../shared/fault-text.ts';
+import { effectText } from '../../text/fault-text.ts';
 import { withCompletion, several } from '../params.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 import { isBrief } from '../../../lib/style.ts';
 
 export const healCommand = defineCommand({

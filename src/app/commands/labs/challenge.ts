@@ -133,7 +133,7 @@ async function prepareFiles(report: string | null, junit: string | null): Promis
     throw usageError('challenge', `The name of the file of --junit ends in .xml, and ${junit} does not.`);
   if (junit !== null) beginJunitFile('challenge', junit);
   if (report !== null)
-    (await import('../status/report-file.ts')).requireReportFiles('challenge', [report], null);
+    (await import('../shared/report-file.ts')).requireReportFiles('challenge', [report], null);
 }
 
 function chooseWorkload(name: string, options: MaelstromValues): Challenge {

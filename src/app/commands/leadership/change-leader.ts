@@ -14,7 +14,7 @@ import type { Methods } from '../../../cluster/control/message.ts';
 import { listOverlookedShards, ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { advise } from '../../../lib/advice.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 import { isBrief } from '../../../lib/style.ts';
 import { waitForSilentNodes } from '../../../cluster/client/await-answers.ts';
 import { listSilent, type NodeView, type Snapshot } from '../../../model/snapshot.ts';

@@ -24,12 +24,12 @@ import {
 } from '../../../replication/causality/version-vector.ts';
 import { defineCommand, type Context, type DocumentResult, forCleanup } from '../command.ts';
 import { withCompletion, flag, optional } from '../params.ts';
-import { quoted } from '../shared/quoted.ts';
-import { table } from '../shared/table.ts';
+import { quoted } from '../../text/quoted.ts';
+import { table } from '../../text/table.ts';
 import { changeList } from '../shared/change-list.ts';
 import { regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
 import { advise } from '../../../lib/advice.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 
 export const homeCommand = defineCommand({
   name: 'home',

@@ -10,7 +10,7 @@ import { settingsNote, settingWords } from '../shared/mode-options.ts';
 import { withCompletion, several } from '../params.ts';
 import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
 import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { replaceCluster } from '../../../cluster/control/errors/error-definition.ts';

@@ -8,7 +8,7 @@ import { topologyKinds } from '../../../replication/multi-leader/topology.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { withCompletion, optional } from '../params.ts';
-import { table, type TableCell } from '../shared/table.ts';
+import { table, type TableCell } from '../../text/table.ts';
 import { advise } from '../../../lib/advice.ts';
 
 export const topologyCommand = defineCommand({

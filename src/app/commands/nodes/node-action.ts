@@ -15,7 +15,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { severalNodes } from '../params.ts';
 import type { Style } from '../../../lib/style.ts';
 import type { Advice } from '../../../lib/advice.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 
 interface ActionCommand {
   readonly action: NodeAction;

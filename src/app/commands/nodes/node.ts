@@ -30,7 +30,7 @@ const removableWords: Completes = wordFrom((known, before) =>
 import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
 import { describeBody } from '../shared/entry-line.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 import { waitForSilentNodes, listSilentSoleWriters } from '../../../cluster/client/await-answers.ts';
 
 export const nodeCommand = defineCommand({

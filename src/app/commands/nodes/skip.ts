@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import { nodeArg } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 
 export const skipCommand = defineCommand({
   name: 'skip',

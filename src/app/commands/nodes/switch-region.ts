@@ -14,7 +14,7 @@ import { withCompletion, required } from '../params.ts';
 import { changeList } from '../shared/change-list.ts';
 import { nameRegion, regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
 import { advise } from '../../../lib/advice.ts';
-import { formatEventNumber } from '../shared/event-number.ts';
+import { formatEventNumber } from '../../text/event-number.ts';
 
 export const regionArgs = {
   region: withCompletion(regionOrNodeWords, required('NODE|REGION', 'a region, or one of its nodes')),

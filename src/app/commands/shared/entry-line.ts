@@ -12,11 +12,11 @@ import { formatEpoch, formatPosition } from '../../../replication/log/position.t
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { KeyWriteOp } from '../../../replication/requests/request.ts';
 import { describeConfig } from '../../../replication/single-leader/observer/wording.ts';
-import { quoted } from './quoted.ts';
+import { quoted } from '../../text/quoted.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
 import { readKeyWrites, type KeyWrite } from '../../../modes/single-leader/client/key-writes.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import { formatLiteral } from './sql-text.ts';
+import { formatLiteral } from '../../text/sql-text.ts';
 
 /** An entry has one line, so longer lists and texts are shortened. `--json` shows everything. */
 const shown = { rows: 3, keys: 8, columns: 8, pages: 12, sqlChars: 200, stepChars: 400, blobBytes: 8 };

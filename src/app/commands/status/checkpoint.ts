@@ -9,7 +9,7 @@ import type { Checkpoint } from '../../../replication/store/store.ts';
 import { defineCommand } from '../command.ts';
 import { severalNodes } from '../params.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
-import { table } from '../shared/table.ts';
+import { table } from '../../text/table.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 
 /** A text says why the node has made no checkpoint. */

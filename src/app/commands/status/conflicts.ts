@@ -19,12 +19,12 @@ import {
   describeWritten,
   formatDecidingTime,
   formatTimestamp,
-} from './conflict-words.ts';
+} from '../../text/conflict-text.ts';
 import { showRevisionConflicts } from './revision-conflicts.ts';
 import { flag, integerOr, optional } from '../params.ts';
-import { quoted } from '../shared/quoted.ts';
+import { quoted } from '../../text/quoted.ts';
 import { isBrief, type Style } from '../../../lib/style.ts';
-import { table, type TableCell } from '../shared/table.ts';
+import { table, type TableCell } from '../../text/table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';
 

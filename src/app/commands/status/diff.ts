@@ -3,7 +3,7 @@ import { diffShards } from '../../../cluster/client/diff-cluster.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { withSmallHeap } from '../../../cluster/user-files/small-heap.ts';
 import { defineCommand } from '../command.ts';
-import { diffsJson, diffsText, explainDivergence, worstState } from './diff-text.ts';
+import { diffsJson, diffsText, explainDivergence, worstState } from '../../text/diff-text.ts';
 import { integerOr } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { hasFaultBesidesTraps } from '../../../faults/trap.ts';

@@ -3,7 +3,7 @@ import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand } from '../command.ts';
 import { files } from '../shared/completes.ts';
 import { withCompletion, span, integer, lasting, optional, text } from '../params.ts';
-import { adviseOnLab, findRun, runSummary, runWords } from './find-run.ts';
+import { adviseOnLab, findRun, runSummary, runWords } from '../shared/find-run.ts';
 
 export const reportCommand = defineCommand({
   name: 'report',
@@ -45,8 +45,8 @@ export const reportCommand = defineCommand({
       return adviseOnLab(word, `--report ${quoteWord(named)}${ofScene}`);
     });
     // Help and completion load this command too, and should not have to load the code that draws.
-    const { describeRecordedRun } = await import('./report-page.ts');
-    const { requireReportFiles, writeReportFile } = await import('./report-file.ts');
+    const { describeRecordedRun } = await import('../shared/report-page.ts');
+    const { requireReportFiles, writeReportFile } = await import('../shared/report-file.ts');
     requireReportFiles('report', options.output === null ? [] : [options.output], options.scene);
     // One line of progress is enough: in a pipe, each claim of each history would add another.
     const quiet = { ...context, progress() {} };

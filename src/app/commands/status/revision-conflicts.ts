@@ -7,8 +7,8 @@ import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { nodeList } from '../../../replication/node-id.ts';
 import type { DocumentResult } from '../command.ts';
-import { quoted } from '../shared/quoted.ts';
-import { table } from '../shared/table.ts';
+import { quoted } from '../../text/quoted.ts';
+import { table } from '../../text/table.ts';
 
 /** The result of `conflicts` for servers that keep revisions. They record no writer and no time. */
 export function showRevisionConflicts(

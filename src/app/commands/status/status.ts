@@ -1,8 +1,8 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { defineCommand } from '../command.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
-import { explainDivergence } from './diff-text.ts';
-import { statusText } from '../shared/status-text.ts';
+import { explainDivergence } from '../../text/diff-text.ts';
+import { statusText } from '../../text/status-text.ts';
 import { advise } from '../../../lib/advice.ts';
 
 export const statusCommand = defineCommand({

@@ -1,7 +1,7 @@
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Context, ReplayResult, StreamItem } from '../command.ts';
-import { countUntil, prepareReplay, type ReplayedRun } from './replayed-run.ts';
-import { findRun, openRun } from './find-run.ts';
+import { countUntil, prepareReplay, type ReplayedRun } from '../../report/replayed-run.ts';
+import { findRun, openRun } from '../shared/find-run.ts';
 import { pushed } from '../shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
 import { loadClientKind } from '../../../modes/modes.ts';

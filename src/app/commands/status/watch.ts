@@ -3,16 +3,13 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from '../command.ts';
 import { withCompletion, span, flag, oneOf, text, UsageError, parsedOption } from '../params.ts';
-import { runSummary, runWords } from './find-run.ts';
+import { runSummary, runWords } from '../shared/find-run.ts';
 import { files } from '../shared/completes.ts';
 import { pushed } from '../shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
 import { openReplay } from './watch-replay.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
-
-/** The views, in the order of their keys. */
-export const viewNames = ['map', 'overview', 'links', 'keys', 'events'] as const;
-export type ViewName = (typeof viewNames)[number];
+import { viewNames } from '../../text/view-names.ts';
 
 const atOption: Option<number | null> = parsedOption(
   'TIME',

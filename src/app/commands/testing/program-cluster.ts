@@ -145,7 +145,7 @@ async function checkProgram(
   if (options.serve !== null && options.env.some(({ name }) => name === 'PORT'))
     throw usageError(command, '--env cannot set PORT, because --serve puts the port of your server there.');
   if (options.report.length > 0)
-    (await import('../status/report-file.ts')).requireReportFiles(command, options.report, null);
+    (await import('../shared/report-file.ts')).requireReportFiles(command, options.report, null);
   // The set-up may build the program. A name with an option in it is no path, but a line in quotes.
   if (options.setup !== null && program.includes('/') && !/\s-/.test(program)) return;
   try {
@@ -258,7 +258,7 @@ export async function writePage(
   head: Partial<PageRun>,
   hide: (text: string) => string,
 ): Promise<void> {
-  const { writeReportFile } = await import('../status/report-file.ts');
+  const { writeReportFile } = await import('../shared/report-file.ts');
   context.progress('writing the page');
   const run = head.timelines === undefined ? await readRecordedRun(context, names) : emptyRun;
   await writeReportFile(command, file, [hideInJson({ ...run, ...head }, hide)], null);
@@ -267,7 +267,7 @@ export async function writePage(
 const emptyRun: PageRun = { title: '', verdict: null, facts: [], again: [], timelines: [], story: [] };
 
 async function readRecordedRun(context: Context, names: readonly string[]): Promise<PageRun> {
-  const { describeRecordedRun } = await import('../status/report-page.ts');
+  const { describeRecordedRun } = await import('../shared/report-page.ts');
   const recorded = await awaitAll(
     names.map((cluster) =>
       describeRecordedRun(

@@ -1,7 +1,7 @@
 import { countCells } from '../../../lib/cells.ts';
 import { fold } from '../../../lib/fold.ts';
 import { count } from '../../../lib/text.ts';
-import { table, type TableCell } from '../../commands/shared/table.ts';
+import { table, type TableCell } from '../../text/table.ts';
 import type { Style } from '../../../lib/style.ts';
 import { chaptersOf, type Lab } from '../lab.ts';
 import type { LabProgress } from './progress.ts';

@@ -1,6 +1,6 @@
 import type { DocumentResult } from '../../commands/command.ts';
 import type { Style } from '../../../lib/style.ts';
-import { table, type TableCell } from '../../commands/shared/table.ts';
+import { table, type TableCell } from '../../text/table.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../../lib/fold.ts';
 import { answerWords, type AnswerVerdict, type JudgedAnswer } from './task.ts';

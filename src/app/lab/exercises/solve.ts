@@ -6,7 +6,7 @@ import { inputLimits } from '../../../lib/input-limits.ts';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
 import { readText } from '../../../cluster/user-files/input.ts';
 import { isOwnLab } from '../../commands/shared/lab-names.ts';
-import { table } from '../../commands/shared/table.ts';
+import { table } from '../../text/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LabAid, PromptEnding, TypedLines } from '../aid.ts';

@@ -18,9 +18,9 @@ export async function openLabReport(
   scene: number | null = null,
 ): Promise<LabReport | null> {
   if (files.length === 0 && scene === null) return null;
-  const { describeRecordedRun } = await import('../../commands/status/report-page.ts');
+  const { describeRecordedRun } = await import('../../commands/shared/report-page.ts');
   const { isSlideFile, requireReportFiles, writeReportFile } =
-    await import('../../commands/status/report-file.ts');
+    await import('../../commands/shared/report-file.ts');
   requireReportFiles('lab', files, scene);
   const runs: PageRun[] = [];
   return {

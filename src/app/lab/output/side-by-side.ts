@@ -1,6 +1,6 @@
 import { fold } from '../../../lib/fold.ts';
 import type { Style } from '../../../lib/style.ts';
-import { table } from '../../commands/shared/table.ts';
+import { table } from '../../text/table.ts';
 import { valueText } from '../parse/placeholders.ts';
 import { verdictWord } from './report-text.ts';
 import type { LabResult } from '../run/run-lab.ts';

@@ -5,7 +5,7 @@ import { ofShard } from '../../../model/shard-view.ts';
 import type { FaultView, NodeView, ShardHealth, Snapshot } from '../../../model/snapshot.ts';
 import type { ReplicaSketch } from '../../../replication/status/mode-picture.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { judgeState, type ShownState } from '../../commands/shared/replica-state.ts';
+import { judgeState, type ShownState } from '../../text/replica-state.ts';
 import { findWritten, isAcknowledgedWrite, listPossibleWrites } from '../../observe/anomalies.ts';
 import {
   identifyCopy,

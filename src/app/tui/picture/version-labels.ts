@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import { formatTimestamp } from '../../commands/status/conflict-words.ts';
+import { formatTimestamp } from '../../text/conflict-text.ts';
 import { listPossibleWrites, findSeenPosition } from '../../observe/anomalies.ts';
 import {
   listHomeCopies,

@@ -1,4 +1,4 @@
-import { countUntil, describeOperationAt } from '../../commands/status/replayed-run.ts';
+import { countUntil, describeOperationAt } from '../../report/replayed-run.ts';
 import { clip, safe, type Line, type Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { ReplayView, Scene, Size } from '../scene.ts';

@@ -1,4 +1,4 @@
-import { countUntil } from '../../commands/status/replayed-run.ts';
+import { countUntil } from '../../report/replayed-run.ts';
 import type { Moment, ReplayTimeline } from './timeline.ts';
 
 export type Direction = 1 | -1;

@@ -1,5 +1,5 @@
 import type { ReplayResult } from '../../commands/command.ts';
-import type { ViewName } from '../../commands/status/watch.ts';
+import type { ViewName } from '../../text/view-names.ts';
 import { ScreenModel, type ModelOptions } from '../model.ts';
 import { ReplayTimeline } from './timeline.ts';
 import {

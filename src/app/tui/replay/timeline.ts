@@ -1,6 +1,6 @@
 import { eachShard, ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { countUntil, type ReplayedRun } from '../../commands/status/replayed-run.ts';
+import { countUntil, type ReplayedRun } from '../../report/replayed-run.ts';
 import { findLastCommand } from '../../observe/observation.ts';
 import { RecordedObserver } from '../../observe/recorded-observer.ts';
 import { findMark, type TimelineMark } from '../event-marks.ts';

@@ -4,8 +4,8 @@ import {
   describeWriter,
   describeWritten,
   formatDecidingTime,
-} from '../../commands/status/conflict-words.ts';
-import { quoted } from '../../commands/shared/quoted.ts';
+} from '../../text/conflict-text.ts';
+import { quoted } from '../../text/quoted.ts';
 import { clip, safe, type Line, type Span } from '../line.ts';
 import type { Scene } from '../scene.ts';
 import { padCells } from '../../../lib/cells.ts';

@@ -1,5 +1,5 @@
 import type { FaultView } from '../../../model/snapshot.ts';
-import { hitText } from '../../commands/shared/fault-text.ts';
+import { hitText } from '../../text/fault-text.ts';
 import { safe, widthOfLine, type Line, type Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { Scene } from '../scene.ts';

@@ -1,5 +1,5 @@
 import { fold } from '../../../lib/fold.ts';
-import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';
+import { screenColumnsOf } from '../../text/replica-columns.ts';
 import { listHiddenFindings } from '../headline.ts';
 import { keyGroups } from '../keys.ts';
 import { safe, type Line } from '../line.ts';

@@ -2,7 +2,7 @@ import type { KeyDiff, NodeResult } from '../../../cluster/client/diff-cluster.t
 import { compareText, count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
-import { countDifferences, describeReference } from '../../commands/status/diff-text.ts';
+import { countDifferences, describeReference } from '../../text/diff-text.ts';
 import { safe, type Line, type Span } from '../line.ts';
 import { listOperations } from '../replay/operations.ts';
 import type { Scene } from '../scene.ts';

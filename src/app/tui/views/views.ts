@@ -1,4 +1,4 @@
-import type { ViewName } from '../../commands/status/watch.ts';
+import type { ViewName } from '../../text/view-names.ts';
 import type { View } from '../view.ts';
 import { eventsView } from './events.ts';
 import { keysView } from './keys.ts';

@@ -6,7 +6,7 @@ import { epochView, positionView, type PositionView } from '../../../../replicat
 import { formatEpoch, formatPosition } from '../../../../replication/log/position.ts';
 import type { DocumentResult, StreamItem } from '../../command.ts';
 import { isBrief, type Style } from '../../../../lib/style.ts';
-import { table } from '../../shared/table.ts';
+import { table } from '../../../text/table.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 
 const listedConflicts = 10;

@@ -6,7 +6,7 @@ import { fold, textWidth } from '../../../../lib/fold.ts';
 import { courseChallenges, type CourseChallenge } from '../../../../verify/challenges/course.ts';
 import { maelstromWorkloads } from '../../../../verify/workloads/messages/message-workloads.ts';
 import type { Context, DocumentResult } from '../../command.ts';
-import { table, type TableCell } from '../../shared/table.ts';
+import { table, type TableCell } from '../../../text/table.ts';
 import { readPasses, savePass } from '../../../challenges/passes.ts';
 import type { FinishedChallenge } from '../../../challenges/text.ts';
 

@@ -35,9 +35,9 @@ export function createChallengeHost(
         },
       }),
     async writePage(dir, file, verdict) {
-      const { openRun } = await import('../../status/find-run.ts');
+      const { openRun } = await import('../../shared/find-run.ts');
       const { describeChallengeRun } = await import('../../../report/challenge-run.ts');
-      const { writeReportFile } = await import('../../status/report-file.ts');
+      const { writeReportFile } = await import('../../shared/report-file.ts');
       context.progress('drawing the page');
       const run = await describeChallengeRun({ ...openRun({ dir, load: null }), maxDrawn }, verdict);
       await writeReportFile('challenge', file, [run], null);

@@ -1,8 +1,8 @@
 import { count } from '../../../../lib/text.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../../text/quoted.ts';
 import type { Style } from '../../../../lib/style.ts';
-import { table, type TableCell } from '../../shared/table.ts';
+import { table, type TableCell } from '../../../text/table.ts';
 import { describeDrops } from '../../../../model/drops-text.ts';
 import type { FailoverDrop } from '../../../../model/dropped-rows.ts';
 

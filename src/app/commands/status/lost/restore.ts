@@ -7,7 +7,7 @@ import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { formatShardPosition } from '../../../../replication/log/token.ts';
 import type { CommandResult, Context } from '../../command.ts';
 import { withUser, type User } from '../../shared/key-value.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../../text/quoted.ts';
 import {
   explainUnrestorable,
   isRestorable,

@@ -13,7 +13,7 @@ import { escapeControls } from '../../../../lib/controls.ts';
 import { fold, textWidth } from '../../../../lib/fold.ts';
 import { joinWithAnd } from '../../../../lib/text.ts';
 import type { DocumentResult } from '../../command.ts';
-import { table } from '../../shared/table.ts';
+import { table } from '../../../text/table.ts';
 import { detectProject, type Detection } from '../../../project/init/detect-project.ts';
 import { joinSome, type Finding, type ProjectKey } from '../../../project/init/project.ts';
 import { formatFile, projectKeys, splitEntry } from './template.ts';

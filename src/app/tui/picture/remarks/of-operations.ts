@@ -2,7 +2,7 @@ import type { ConflictVersion } from '../../../../cluster/client/listed-conflict
 import { beginSentence, count } from '../../../../lib/text.ts';
 import { shortDuration } from '../../../../lib/duration.ts';
 import { staleNames } from '../../../../verify/checkers/staleness/stale-reads.ts';
-import { formatTimestamp } from '../../../commands/status/conflict-words.ts';
+import { formatTimestamp } from '../../../text/conflict-text.ts';
 import {
   findWritten,
   goesBack,

@@ -1,12 +1,12 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { decodeFileName } from '../../../../cluster/state/file-names.ts';
-import { paths } from '../../../../cluster/state/state-dir.ts';
-import { tryOr } from '../../../../lib/try-or.ts';
-import { openFolderStore } from '../../../../modes/single-leader/sink/folder-store.ts';
-import { ownPrefix } from '../../../../modes/single-leader/sink/store-transaction.ts';
-import type { StoredText } from '../../../../modes/single-leader/sink/store.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { decodeFileName } from '../../../cluster/state/file-names.ts';
+import { paths } from '../../../cluster/state/state-dir.ts';
+import { tryOr } from '../../../lib/try-or.ts';
+import { openFolderStore } from './folder-store.ts';
+import { ownPrefix } from './store-transaction.ts';
+import type { StoredText } from './store.ts';
 
 const lockWaitMs = 1000;
 

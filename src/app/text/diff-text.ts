@@ -4,17 +4,17 @@ import type {
   NodeDiff,
   NodeResult,
   TableDiff,
-} from '../../../cluster/client/diff-cluster.ts';
-import { positionView } from '../../../replication/log/position-view.ts';
-import { formatPosition } from '../../../replication/log/position.ts';
-import { count } from '../../../lib/text.ts';
-import { quoted } from '../shared/quoted.ts';
-import type { Style } from '../../../lib/style.ts';
-import { table, type TableCell } from '../shared/table.ts';
-import type { Row } from '../../../replication/log/entry.ts';
-import { formatLiteral } from '../shared/sql-text.ts';
-import { shortenToCells } from '../../../lib/cells.ts';
-import { escapeControls } from '../../../lib/controls.ts';
+} from '../../cluster/client/diff-cluster.ts';
+import { positionView } from '../../replication/log/position-view.ts';
+import { formatPosition } from '../../replication/log/position.ts';
+import { count } from '../../lib/text.ts';
+import { quoted } from './quoted.ts';
+import type { Style } from '../../lib/style.ts';
+import { table, type TableCell } from './table.ts';
+import type { Row } from '../../replication/log/entry.ts';
+import { formatLiteral } from './sql-text.ts';
+import { shortenToCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 const shownCells = 60;
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkWord, valueOfBytes } from '../../../../src/app/commands/data/values.ts';
+import { checkWord, valueOfBytes } from '../../../../src/app/commands/shared/values.ts';
 import { maxKeyBytes, maxValueBytes } from '../../../../src/replication/requests/limits.ts';
 
 describe('values are text', () => {

@@ -1,6 +1,6 @@
-import type { Style } from '../../../lib/style.ts';
-import { countCells } from '../../../lib/cells.ts';
-import { escapeControls } from '../../../lib/controls.ts';
+import type { Style } from '../../lib/style.ts';
+import { countCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** A cell of a table: its text, and the colour that it gets after it has been padded. */
 export type TableCell = string | { readonly text: string; readonly paint: keyof Style };

@@ -1,5 +1,5 @@
-import type { ConflictVersion } from '../../../cluster/client/listed-conflict.ts';
-import { quoted } from '../shared/quoted.ts';
+import type { ConflictVersion } from '../../cluster/client/listed-conflict.ts';
+import { quoted } from './quoted.ts';
 
 export const conflictPaints = {
   resolved: 'good',

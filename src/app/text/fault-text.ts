@@ -1,13 +1,13 @@
-import type { FaultView, HitView, LinkView } from '../../../model/snapshot.ts';
-import { linkName } from '../../../model/link-endpoint.ts';
-import type { EndedFault } from '../../../cluster/control/message.ts';
-import { formatDuration } from '../../../lib/duration.ts';
-import { count } from '../../../lib/text.ts';
-import type { Style } from '../../../lib/style.ts';
+import type { FaultView, HitView, LinkView } from '../../model/snapshot.ts';
+import { linkName } from '../../model/link-endpoint.ts';
+import type { EndedFault } from '../../cluster/control/message.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { count } from '../../lib/text.ts';
+import type { Style } from '../../lib/style.ts';
 import { table, type TableCell } from './table.ts';
-import { outlineFault } from '../../../faults/faults.ts';
-import type { TrapView } from '../../../model/commit.ts';
-import { describeTrapState, listTrapBlindSpots } from '../../../model/trap-words.ts';
+import { outlineFault } from '../../faults/faults.ts';
+import type { TrapView } from '../../model/commit.ts';
+import { describeTrapState, listTrapBlindSpots } from '../../model/trap-words.ts';
 
 /**
  * `54 messages, 14 with data, 2 lost`: the messages that a fault held back or slowed, and its other effects. If none of

@@ -1,6 +1,6 @@
-import type { ClusterKind } from '../../../cluster/servers/kind.ts';
-import { formatDuration } from '../../../lib/duration.ts';
-import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import type { ClusterKind } from '../../cluster/servers/kind.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 
 /** The role of a node that works normally, or else its problem. */
 export interface ShownState {

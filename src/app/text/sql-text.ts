@@ -1,8 +1,8 @@
-import type { ColumnValue } from '../../../replication/log/entry.ts';
-import type { StatementResult } from '../../../replication/sql/tables.ts';
-import type { Style } from '../../../lib/style.ts';
+import type { ColumnValue } from '../../replication/log/entry.ts';
+import type { StatementResult } from '../../replication/sql/tables.ts';
+import type { Style } from '../../lib/style.ts';
 import { table, type TableCell } from './table.ts';
-import { escapeControls } from '../../../lib/controls.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** A table for each statement that returns rows. */
 export function formatResults(statements: readonly StatementResult[], style: Style): readonly string[] {

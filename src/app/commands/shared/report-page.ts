@@ -10,7 +10,7 @@ import { describeClusterRun } from '../../report/cluster-run.ts';
 import type { CheckRecorded } from '../../report/judge-histories.ts';
 import { addLabPage, labPageFile, parseLabPage } from '../../report/lab-page.ts';
 import { buildTimeline, type CountedTimeline } from '../../report/timeline.ts';
-import { checkInThread } from '../shared/check-thread.ts';
+import { checkInThread } from './check-thread.ts';
 import type { Context } from '../command.ts';
 import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
 

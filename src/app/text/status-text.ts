@@ -4,20 +4,20 @@ import {
   measureComparisonAge,
   type NodeView,
   type Snapshot,
-} from '../../../model/snapshot.ts';
-import { clientAt } from '../../../model/link-endpoint.ts';
-import { eachShard, shardCount } from '../../../model/shard-view.ts';
-import { exactDuration, formatDuration } from '../../../lib/duration.ts';
-import { fold } from '../../../lib/fold.ts';
-import { count } from '../../../lib/text.ts';
+} from '../../model/snapshot.ts';
+import { clientAt } from '../../model/link-endpoint.ts';
+import { eachShard, shardCount } from '../../model/shard-view.ts';
+import { exactDuration, formatDuration } from '../../lib/duration.ts';
+import { fold } from '../../lib/fold.ts';
+import { count } from '../../lib/text.ts';
 import { faultTable } from './fault-text.ts';
 import { columnsOf } from './replica-columns.ts';
 import { judgeState, type ShownState } from './replica-state.ts';
-import { isBrief, type Style } from '../../../lib/style.ts';
+import { isBrief, type Style } from '../../lib/style.ts';
 import { table, type TableCell } from './table.ts';
-import { escapeControls } from '../../../lib/controls.ts';
-import type { ClusterKind, Engine } from '../../../cluster/servers/kind.ts';
-import { parseAddressBehaviour } from '../../../model/address.ts';
+import { escapeControls } from '../../lib/controls.ts';
+import type { ClusterKind, Engine } from '../../cluster/servers/kind.ts';
+import { parseAddressBehaviour } from '../../model/address.ts';
 
 /** The verdict, a line about the cluster, its nodes, and the faults in force. `?` means "not known". */
 export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, columns = Infinity): string {

@@ -1,6 +1,6 @@
-import type { NodeView } from '../../../model/snapshot.ts';
-import type { Cell, ShownReplica, ReplicaField, ScreenColumn } from '../../../replication/status/observer.ts';
-import type { ModeDescriptor } from '../../../replication/mode.ts';
+import type { NodeView } from '../../model/snapshot.ts';
+import type { Cell, ShownReplica, ReplicaField, ScreenColumn } from '../../replication/status/observer.ts';
+import type { ModeDescriptor } from '../../replication/mode.ts';
 
 export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaField, 'lasts'> {
   /** `?` while the node does not answer. */

@@ -10,10 +10,10 @@ import { hasRecording, readRecording } from '../../../cluster/recording/read-rec
 import type { Recording } from '../../../cluster/recording/recording.ts';
 import { clusterNamePattern } from '../../../model/spec.ts';
 import type { Context } from '../command.ts';
-import { type Candidate, type Completes, wordFrom } from '../shared/completes.ts';
-import { historyFile, isLoadId } from '../shared/histories.ts';
+import { type Candidate, type Completes, wordFrom } from './completes.ts';
+import { historyFile, isLoadId } from './histories.ts';
 import { labPageFile } from '../../report/lab-page.ts';
-import { findLabFile, isLab, labNames, ownLabs } from '../shared/lab-names.ts';
+import { findLabFile, isLab, labNames, ownLabs } from './lab-names.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { isNamed } from '../../../replication/events/event.ts';

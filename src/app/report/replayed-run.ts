@@ -1,13 +1,13 @@
-import { usageError } from '../../../cluster/control/errors/errors.ts';
-import type { Recording } from '../../../cluster/recording/recording.ts';
-import type { ClusterEvent } from '../../../model/event.ts';
-import type { Snapshot } from '../../../model/snapshot.ts';
-import type { Operation } from '../../../verify/history/operation.ts';
-import { printValue } from '../../../verify/history/value.ts';
-import { countBefore } from '../../../lib/sorted.ts';
-import { outcomeWords } from '../../report/operations.ts';
-import type { ClientKind } from '../../../cluster/client/client-rules.ts';
-import type { NodeTraffic } from '../../../cluster/recording/traffic.ts';
+import { usageError } from '../../cluster/control/errors/errors.ts';
+import type { Recording } from '../../cluster/recording/recording.ts';
+import type { ClusterEvent } from '../../model/event.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { Operation } from '../../verify/history/operation.ts';
+import { printValue } from '../../verify/history/value.ts';
+import { countBefore } from '../../lib/sorted.ts';
+import { outcomeWords } from './operations.ts';
+import type { ClientKind } from '../../cluster/client/client-rules.ts';
+import type { NodeTraffic } from '../../cluster/recording/traffic.ts';
 
 /** The part of a recording that `watch --replay` plays. All lists begin with the oldest, also before `fromMs`. */
 export interface ReplayedRun {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { statusText } from '../../../../src/app/commands/shared/status-text.ts';
-import { plain, type Style } from '../../../../src/lib/style.ts';
-import type { LinkView, Snapshot } from '../../../../src/model/snapshot.ts';
-import type { SingleLeaderStatus } from '../../../../src/replication/single-leader/status.ts';
+import { statusText } from '../../../src/app/text/status-text.ts';
+import { plain, type Style } from '../../../src/lib/style.ts';
+import type { LinkView, Snapshot } from '../../../src/model/snapshot.ts';
+import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import {
   at,
   node,
@@ -10,9 +10,9 @@ import {
   silent,
   type ClusterSample,
   type NodeSample,
-} from '../../../cluster/client/sample.ts';
-import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
-import { kindOf } from '../../../support/kinds.ts';
+} from '../../cluster/client/sample.ts';
+import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
+import { kindOf } from '../../support/kinds.ts';
 
 const withN3 = (over: NodeSample, rest: ClusterSample = {}): Snapshot =>
   sample({ nodes: [node('n1'), node('n2'), node('n3', over)], ...rest });

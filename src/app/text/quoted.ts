@@ -1,5 +1,5 @@
-import { takeCells } from '../../../lib/cells.ts';
-import { escapeControls } from '../../../lib/controls.ts';
+import { takeCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 const shownCells = 60;
 
