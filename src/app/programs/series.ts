@@ -27,6 +27,9 @@ export interface SeriesOptions extends HostedOptions, AcceptOptions {
   readonly junit: string | null;
 }
 
+/** As `PrepareData`, for the cluster of one job. */
+type PrepareJob = (jobIndex: number, ...data: Parameters<PrepareData>) => Promise<void>;
+
 interface SeriesResult {
   readonly runs: readonly unknown[];
   readonly doubts: Set<string>;
@@ -85,8 +88,8 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
     return { variables: { ...variables, REPLAB_JOB: String(at + 1) }, dir, signal: this.signal };
   }
 
-  /** Call `end` also if this fails. `prepareJob` gets the index of a job. */
-  start(prepareJob: (at: number) => PrepareData): Promise<void> {
+  /** Call `end` also if this fails. */
+  start(prepareJob: PrepareJob): Promise<void> {
     return this.#startTogether(Infinity, prepareJob);
   }
 
@@ -108,10 +111,10 @@ export class Series<Stores extends ProgramStores = ProgramCluster> {
     }
   }
 
-  async #startTogether(max: number, prepareJob?: (at: number) => PrepareData): Promise<void> {
+  async #startTogether(max: number, prepareJob?: PrepareJob): Promise<void> {
     const names = this.#clusterNames;
     const start = async (name: string, at: number): Promise<void> =>
-      void this.clusters.push(await this.#host.start(name, prepareJob?.(at)));
+      void this.clusters.push(await this.#host.start(name, prepareJob?.bind(null, at)));
     // A set-up may build the program, so it must run beside neither another nor a server.
     if (this.#options.setup === null) await awaitAll(names.slice(0, max).map(start));
     else for (const [at, name] of names.entries()) await start(name, at);

@@ -1,4 +1,12 @@
-/** A program has a main store, and with `--with` a second, which is always Redis. Each is a cluster, and options and results name it by its engine. */
+/**
+ * Names the *stores* of a user's program, which are its databases, in options, results and advice. A program has a main store,
+ * and with `--with` a second, which is always Redis. Each store is a cluster, and a user names it by its engine:
+ *
+ *     replab drill -c shop --engine postgres --with redis      store 0 is `postgres`, in the cluster shop
+ *                                                              store 1 is `redis`, in the cluster shop-redis
+ *
+ * `src/app/commands/testing/start-stores.ts` starts these clusters.
+ */
 import type { Engine } from '../../cluster/servers/kind.ts';
 import { findEngine } from '../../engines/engines.ts';
 import { advise, type Advice } from '../../lib/advice.ts';
@@ -12,8 +20,10 @@ export interface StoreRef {
   readonly store?: string | undefined;
 }
 
+/** The field `second` of the JSON results: the engine of the second store, and the name of its cluster. */
 export type SecondStore = Readonly<Record<'store' | 'cluster', string>>;
 
+/** `stores` has the engine of each store. */
 export function referToStore(stores: readonly string[], storeIndex: number): StoreRef {
   return { storeIndex, ...(stores.length > 1 && { store: stores[storeIndex]! }) };
 }
@@ -22,7 +32,7 @@ export function nameSecondCluster(main: string): string {
   return `${main}-redis`;
 }
 
-/** Such as `PostgreSQL`. */
+/** The product's name for a message, such as `PostgreSQL` for `postgres`. */
 export function titleStore(store: string): string {
   return findEngine(store)!.title;
 }
@@ -34,12 +44,12 @@ export function adviseOnConnecting(engine: Engine | null): string {
   return `let the program read ${engine.variables.url}, or map its own variables with \`env\`; look for an address in its configuration, and for a loader or task runner that overrides the environment`;
 }
 
-/** Such as `redis:crash`, which `--only` takes. */
+/** A value for `--only`: `crash` becomes `redis:crash` if the result names its store. */
 export function prefixStore(store: string | undefined, selection: string): string {
   return store === undefined ? selection : `${store}:${selection}`;
 }
 
-/** The field `second` of the JSON results; absent without `--with`. */
+/** Empty without `--with`. */
 export function listSecondStore(
   { stores: [, store] }: Pick<ProgramHost, 'stores'>,
   { names }: ProgramStores,

@@ -27,6 +27,10 @@ export interface ScenarioRun extends ScenarioJudgement {
   readonly accepted?: { readonly reason: string };
 }
 
+/**
+ * What a drill has found so far. It grows in place, so that a signal or an error loses nothing: `Driller` adds the runs,
+ * and both it and `Series` add doubts and warnings.
+ */
 export interface DrillResult {
   runs: ScenarioRun[];
   readonly doubts: Set<string>;

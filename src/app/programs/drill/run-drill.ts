@@ -68,11 +68,14 @@ export async function runDrill(host: DrillHost, options: DrillOptions): Promise<
   const storeFeatures = stores.map((engine) => ({ loading: answersLoading(engine) }));
   const scenarios = [...new Set(tasks.map(({ scenario }) => scenario))];
 
-  const serve = hidePassword(dropFolder(options.serve));
+  // `series` and `driller` write into `result` as they go, so that an interrupted drill still reports what it has found.
   const result: DrillResult = { runs: [], doubts: new Set(), warnings: [] };
   const canDropPackets = await checkSystem(scenarios, result);
   const jobs = Math.min(options.jobs, tasks.length);
   const series = new Series(host, 'drill', { ...options, jobs }, result);
+
+  // Accepted failures are filed under the two commands, without their passwords.
+  const serve = hidePassword(dropFolder(options.serve));
   const acceptor = await DrillAcceptor.open(host, serve, probe.map(hidePassword), options);
 
   // The driller calls `addRun` when a task has ended, so its result is printed at once.

@@ -4,13 +4,13 @@
  * clean-up.
  *
  * Node.js does not say who sent a signal. A *witness* tells the two cases apart: an idle shell in the same process group,
- * which dies of any signal that the group gets.
+ * which dies of any signal that the group gets. If the witness is still alive, only replab got the signal, and forwards it.
  */
 import { spawn } from 'node:child_process';
 import type { ProgramHost } from '../host.ts';
 
 interface Witness {
-  /** The signal that has ended it; null if it still answers. */
+  /** The signal that has killed the witness. Null if it still echoes a line, which proves that it is alive. */
   findFatalSignal(): Promise<NodeJS.Signals | null>;
   end(): void;
 }
@@ -25,11 +25,12 @@ export function passSignals(
   // Node.js can report two close signals in either order, so a dead witness accounts only for the signal that it died of.
   const sentToGroup = new Set<NodeJS.Signals>();
 
-  const passIfOwn = async (signal: NodeJS.Signals): Promise<void> => {
+  const passUnlessSentToGroup = async (signal: NodeJS.Signals): Promise<void> => {
     const fatal = await witness.findFatalSignal();
     if (hasEnded) return;
     if (fatal !== null) {
       sentToGroup.add(fatal);
+      // The next signal needs a living witness.
       witness = startWitness();
     }
 
@@ -37,12 +38,13 @@ export function passSignals(
     else pass(signal);
   };
 
-  let passing = Promise.resolve();
-  const giveBack = host.takeSignals((signal) => {
-    passing = passing.then(() => passIfOwn(signal));
+  // Signals are handled one at a time, in the order of their arrival.
+  let queue = Promise.resolve();
+  const releaseSignals = host.takeSignals((signal) => {
+    queue = queue.then(() => passUnlessSentToGroup(signal));
   });
   return () => {
-    giveBack();
+    releaseSignals();
     hasEnded = true;
     witness.end();
   };

@@ -6,6 +6,7 @@
  * another moment, so under load those values contradict each other and the log positions. The dashboard shows no values:
  * everything about the present comes from one snapshot, and the graphs from those before it.
  */
+import type { FaultView } from '../../../model/snapshot.ts';
 import type { Line } from '../line.ts';
 import type { Scene, Size } from '../scene.ts';
 import { body, type View } from '../view.ts';
@@ -38,37 +39,48 @@ export const dashboardView: View = (scene, { columns, rows }) => {
   const table = drawNodes(scene, { columns, rows: planned.nodes });
   const costs = [rule('what it costs', columns, glyphs), ...listCosts(scene)];
 
-  // On a crowded screen the present comes first, and the graphs give way after all.
-  const freeRows = rows - table.lines.length - costs.length;
+  // The other parts take their rows from the rest, by priority: graphs, faults, and then events.
+  let freeRows = rows - table.lines.length - costs.length;
+
+  // On a crowded screen the present comes first, so the graphs shrink or go.
   const graphRows = Math.min(planned.graphs, freeRows);
   const graphs = graphRows < minGraphRows ? [] : drawGraphs(scene, { columns, rows: graphRows });
+  freeRows = Math.max(0, freeRows - graphs.length);
 
   // The table already names a partition between its sides, so that is not repeated.
   const otherFaults = snapshot.faults.filter((fault) => !table.faults.includes(fault));
-  const restRows = Math.max(0, freeRows - graphs.length);
-  const faultRows = Math.min(maxFaultRows, restRows, Math.max(1, restRows - minEventRows));
-  const faults = faultLines({ ...scene, snapshot: { ...snapshot, faults: otherFaults } }, columns - 1)
-    .slice(0, faultRows)
-    .map((line): Line => [' ', ...line]);
+  const faults = drawFaults(scene, otherFaults, { columns, rows: freeRows });
+  freeRows -= faults.length;
 
-  const events = drawEvents(scene, { columns, rows: restRows - faults.length });
+  const events = drawEvents(scene, { columns, rows: freeRows });
   return body(
     [...table.lines, ...faults, ...costs, ...events, ...graphs],
     table.note || 'd: boxes with values',
   );
 };
 
-/** The most rows for the table of nodes, and the rows of the graphs. Nodes that need more are drawn side by side. */
+/** The most rows for the table of nodes, and the rows of the graphs. */
 function planRows(nodeCount: number, rows: number): { readonly nodes: number; readonly graphs: number } {
+  // The table may take its share of the screen, or all that the other parts do not need, whichever is more.
   const extraRows = rows >= tallScreen.minRows ? tallScreen.extraRows : 0;
   const reservedRows = usualRows.costs + minEventRows + minGraphRows + extraRows;
-  const nodes = Math.max(Math.ceil(rows * nodeShareOfScreen), rows - reservedRows);
+  const maxTableRows = Math.max(Math.ceil(rows * nodeShareOfScreen), rows - reservedRows);
 
-  // Each pane of the table has a row of titles.
-  const panes = Math.ceil(nodeCount / (nodes - 1));
-  const restRows = rows - (1 + Math.ceil(nodeCount / panes)) - usualRows.faults - usualRows.costs;
+  // Nodes that need more rows are drawn in several panes side by side. Each pane has a row of titles.
+  const panes = Math.ceil(nodeCount / (maxTableRows - 1));
+  const tableRows = 1 + Math.ceil(nodeCount / panes);
+
+  // Graphs and events share what is usually left.
+  const restRows = rows - tableRows - usualRows.faults - usualRows.costs;
   const wantedRows = Math.min(maxGraphRows, restRows - minEventRows, Math.ceil(restRows * graphShareOfRest));
-  return { nodes, graphs: Math.max(minGraphRows, wantedRows) };
+  return { nodes: maxTableRows, graphs: Math.max(minGraphRows, wantedRows) };
+}
+
+/** Faults share `rows` with the events, and leave them their minimum. Only the first fault goes before the events. */
+function drawFaults(scene: Scene, faults: readonly FaultView[], { columns, rows }: Size): readonly Line[] {
+  const faultRows = Math.min(maxFaultRows, rows, Math.max(1, rows - minEventRows));
+  const lines = faultLines({ ...scene, snapshot: { ...scene.snapshot, faults } }, columns - 1);
+  return lines.slice(0, faultRows).map((line): Line => [' ', ...line]);
 }
 
 /** Fills all of its rows, with blank lines if need be. */
