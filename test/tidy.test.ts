@@ -4,7 +4,7 @@ import { commandNames } from '../src/app/commands/commands.ts';
 import { faultKinds } from '../src/faults/faults.ts';
 import { replicationModes } from '../src/replication/modes.ts';
 import { parts } from './bench/parts.ts';
-import { folderBreaches, folders, importBreaches, tableBreaches } from './house/folders.ts';
+import { folderBreaches, folders, importBreaches, listLocalImports, tableBreaches } from './house/folders.ts';
 import { freshReadmes } from './house/generated.ts';
 import { foldersIn, read, sourcesIn } from './house/sources.ts';
 import { root } from './support/root.ts';
@@ -18,6 +18,18 @@ describe('folders', () => {
   test('import only what the table allows', () => {
     expect(source.size).toBeGreaterThan(50);
     expect(importBreaches(source)).toEqual([]);
+  });
+
+  test('only commands import from a group of commands, and a screen not even from shared/', () => {
+    const breaches = [];
+    for (const [path, imported] of listLocalImports(source)) {
+      const folder = /^src\/app\/commands\/([^/]+)\//.exec(imported)?.[1];
+      const isCommand = /^src\/app\/commands\/(?!shared\/)/.test(path);
+      const mayShare = folder === 'shared' && !path.startsWith('src/app/tui/');
+      if (folder !== undefined && !isCommand && !mayShare) breaches.push(`${path} -> ${imported}`);
+    }
+    expect(listLocalImports(source)).toContainEqual(['src/app/tui/keys.ts', 'src/app/text/view-names.ts']);
+    expect(breaches).toEqual([]);
   });
 
   test('the table goes downward only, and what is pure stays pure', () => {

@@ -232,6 +232,15 @@ export function importBreaches(
   );
 }
 
+/** Each relative import, as the paths of the importing and the imported file. */
+export function listLocalImports(sources: Sources): [string, string][] {
+  const imports: [string, string][] = [];
+  for (const [path, text] of sources)
+    for (const target of importsOf(text))
+      if (target.startsWith('.')) imports.push([path, posix.join(posix.dirname(path), target)]);
+  return imports;
+}
+
 /** Rows that import a folder not below them, unknown folders, and pure folders that import others. */
 export function tableBreaches(table: Readonly<Record<string, Folder>> = folders): string[] {
   const order = Object.keys(table);
