@@ -1,21 +1,13 @@
 import { commandNames, commands, groups } from '../../src/app/commands/commands.ts';
 import { readTopics } from '../../src/app/cli/topics.ts';
 
-/** The table of docs/commands.md, from the commands' own summaries. */
-export async function commandTable(): Promise<string> {
-  const rows = await Promise.all(
-    commandNames.map(async (name) => {
-      const { summary } = await commands[name].load();
-      return { group: commands[name].group, name, summary };
-    }),
-  );
-  const sections = Object.entries(groups).map(([group, title]) => {
-    const lines = rows
-      .filter((row) => row.group === group)
-      .map(({ name, summary }) => `| \`${name}\` | ${summary.replaceAll('|', String.raw`\|`)} |`);
-    return [`| **${title}** | |`, ...lines].join('\n');
+/** The table of docs/commands.md, with a row for each group of `replab help --all`. */
+export function commandTable(): string {
+  const rows = Object.entries(groups).map(([group, title]) => {
+    const names = commandNames.filter((name) => commands[name].group === group);
+    return `| ${title} | ${names.map((name) => `\`${name}\``).join(', ')} |`;
   });
-  return ['| command | does |', '| --- | --- |', ...sections].join('\n');
+  return ['| group | commands |', '| --- | --- |', ...rows].join('\n');
 }
 
 /** The index of the manual, in the order of `replab help --all`. */

@@ -19,7 +19,7 @@ export const trapCommand = defineCommand({
     `Effects:\n${trapEffects.map((effect) => `  ${effect}\n      ${trapEffectSummaries[effect]}`).join('\n')}`,
     "A trap fires once. It counts committed writes across all of your application's connections. Reads, failed writes and replab's own commands do not count, except a command with --as-app.",
     'PATTERN matches part of a statement or, on an SQL server, a table name. It is case-insensitive, and * is a wildcard.',
-    `\`replab faults\` shows the statement that a trap hit, and \`replab heal\` removes the trap. Traps work on ${nameEngines(engines, findsCommits)}. \`replab help traps-reference\` has the details.`,
+    `\`replab faults\` shows the statement that a trap hit, and \`replab heal\` removes the trap. Traps work on ${nameEngines(engines, findsCommits)}. \`replab help traps\` has the details.`,
   ],
   args: { effect: requiredChoice('EFFECT', trapEffects.join(', '), trapEffects) },
   options: {
