@@ -61,7 +61,7 @@ export function chooseSuite([name, ...args]: readonly string[]): Suite {
 }
 
 function chooseAreas(names: readonly string[]): Suite {
-  const usage = `Usage: npm run test:area -- NAME...\nThe areas are: ${areaNames.join(', ')}\ndocs/contributing.md says which to run after a change, and how to run a single test.`;
+  const usage = `Usage: npm run test:area -- NAME...\nThe areas are: ${areaNames.join(', ')}\ntest/README.md says which to run after a change, and how to run a single test.`;
   if (names.length === 0 || names.some((name) => name.startsWith('-'))) throw new UsageError(usage);
   const unknown = names.find((name) => !areaNames.includes(name));
   if (unknown !== undefined) throw new UsageError(`There is no area "${unknown}".\n${usage}`);
