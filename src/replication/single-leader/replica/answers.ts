@@ -1,3 +1,13 @@
+/**
+ * Runs the requests of a leader's clients, and holds each reply back until the settings allow it.
+ *
+ * A write waits until enough followers have it for the setting `sync`. With `sync 1`, a put that becomes entry 7 gets its
+ * `ok` when one follower has acknowledged entry 7. What a read waits for depends on the setting `read-level`:
+ *
+ *     local     nothing
+ *     durable   enough followers have the entries that the read saw, and the leader holds its lease, if it uses one
+ *     barrier   also, a majority has acked a heartbeat that was sent after the read; this depends on no clock
+ */
 import { containsAt, formatPosition, type Position } from '../../log/position.ts';
 import {
   isWrite,
@@ -9,12 +19,13 @@ import {
   type Result,
   type WriteOp,
 } from '../../requests/request.ts';
-import type { Backing } from './backing.ts';
+import type { QuorumWatch } from './backing.ts';
 import type { Core } from './core.ts';
 import type { Peers } from './peers.ts';
 import { PendingWrites, type PendingWrite } from './pending.ts';
 import { UnloggedDeletions } from './unlogged-deletions.ts';
 
+/** A request that waits until a given number of replicas have a position. */
 interface CopiesWait {
   readonly id: RequestId;
   readonly op: CopiesOp;
@@ -25,24 +36,24 @@ interface CopiesWait {
 interface PendingRead extends PendingWrite {
   /** A majority must answer a heartbeat with a higher number than this one. Null: the read needs no barrier. */
   readonly afterSeq: number | null;
+  /** True for a write, whose reply says how many replicas have the data. A read reports one copy. */
   readonly countsCopies: boolean;
 }
 
-/** Carries out the requests of a leader's clients, and holds each answer back until the settings allow it. */
 export class Answers {
   readonly #core: Core;
   readonly #peers: Peers;
-  readonly #backing: Backing;
+  readonly #quorum: QuorumWatch;
   readonly #unlogged: UnloggedDeletions;
   readonly #pending = new PendingWrites();
   /** In the order of arrival, so neither their positions nor their heartbeat numbers fall. */
   readonly #reads: PendingRead[] = [];
   #copiesWaits: CopiesWait[] = [];
 
-  constructor(core: Core, peers: Peers, backing: Backing) {
+  constructor(core: Core, peers: Peers, quorum: QuorumWatch) {
     this.#core = core;
     this.#peers = peers;
-    this.#backing = backing;
+    this.#quorum = quorum;
     this.#unlogged = new UnloggedDeletions(core);
   }
 
@@ -60,18 +71,22 @@ export class Answers {
     return this.#reads.at(-1)?.afterSeq === this.#peers.heartbeatSeq;
   }
 
-  /** Returns true if the answer waits for something other than a new entry, so that it may be due already. */
+  /** Runs a request. Returns true if its reply waits for no new entry, so that the caller must check whether it is due already. */
   take(id: RequestId, request: Request): boolean {
     const { op } = request;
     if (op.kind === 'copies') {
       this.#copiesWaits.push({ id, op, deadlineMs: this.#core.now + op.timeoutMs });
       return true;
     }
-    if (!isWrite(op) && this.#core.readLevelOf(request) === 'local')
+    if (!isWrite(op) && this.#core.readLevelOf(request) === 'local') {
       this.#core.reply(id, this.#core.read(op));
-    else if (this.#backing.hasLapsed) this.#core.reply(id, { type: 'refused', code: 'no-quorum' });
-    else return isWrite(op) ? this.#write(id, request, op) : this.#read(id, op);
-    return false;
+      return false;
+    }
+    if (this.#quorum.hasLeaseLapsed) {
+      this.#core.reply(id, { type: 'refused', code: 'no-quorum' });
+      return false;
+    }
+    return isWrite(op) ? this.#write(id, request, op) : this.#read(id, op);
   }
 
   /** Sends the answers that depend on no entry after `index`. */
@@ -81,16 +96,18 @@ export class Answers {
       this.#core.reply(write.id, { type: 'ok', at: write.at, copies, result: write.result });
     }
     if (this.#reads.length === 0) return;
-    const { confirmedSeq } = this.#backing;
+    const { confirmedSeq } = this.#quorum;
     const isDue = ({ at, afterSeq }: PendingRead): boolean =>
       at.index <= index && (afterSeq === null || confirmedSeq > afterSeq);
     for (const { id, at, result, countsCopies } of this.#takeReads(isDue))
       this.#core.reply(id, { type: 'ok', at, copies: countsCopies ? this.#copiesOf(at.index) : 1, result });
   }
 
+  /** Replies to each `copies` request whose count is reached, or whose time is over. */
   answerCopies(): void {
     const { now } = this.#core;
     this.#copiesWaits = this.#copiesWaits.filter(({ id, op, deadlineMs }) => {
+      // If the position is not in the leader's own log, the followers have another entry at its index.
       const own = containsAt(this.#core.store.log.epochs(), this.#core.durable, op.at) === 'yes';
       const copies = own ? this.#copiesOf(op.at.index) : 0;
       if (copies < op.count && now < deadlineMs) return true;
@@ -99,7 +116,7 @@ export class Answers {
     });
   }
 
-  /** Ends the requests that have waited for `write-timeout`. */
+  /** Ends the requests that have waited for `write-timeout`. The outcome of a write is then unknown: its entry stays in the log. */
   expire(): void {
     const { now, settings } = this.#core;
     for (const { id, at } of this.#pending.takeOlder(now - settings.writeTimeoutMs))
@@ -128,12 +145,15 @@ export class Answers {
   #write(id: RequestId, { client, seq }: Request, op: WriteOp): boolean {
     const { store, settings, wall } = this.#core;
     const { log, state } = store;
+
+    // A write whose idempotency key is already in the log gets its first result again.
     const identified = client !== undefined && seq !== undefined;
     const repeated = identified ? state.repeated(client, seq) : null;
     if (repeated !== null) {
       this.#wait(id, repeated.at, repeated.result);
       return true;
     }
+
     this.#unlogged.note(op);
     const executed = state.execute(op);
     if (!executed.ok) {
@@ -146,14 +166,19 @@ export class Answers {
       this.#wait(id, this.#core.append({ epoch: log.last().epoch, wall, writes, body }).at, result);
       return false;
     }
-    // The write makes no entry, so no follower would notice that a leader that has been replaced answers it.
+
+    // The write changed nothing, and waits for the entries that it saw. It makes no entry, so only a barrier can show that
+    // this leader has not been replaced.
     if (settings.readLevel === 'barrier')
       this.#waitAsRead({ id, at: log.last(), result, countsCopies: true });
     else this.#wait(id, log.last(), result);
     return true;
   }
 
-  /** An entry has the result of its write, for a repetition. Its rows may have data that followers must not get. */
+  /**
+   * An entry stores the result of its write, in case the client repeats it. Under `publish`, the rows of that result may
+   * have columns that followers must not get, so they are left out.
+   */
   #hideUnpublished(result: Result): Result {
     if (result.kind !== 'sql' || this.#core.format.publication === null) return result;
     const statements = result.statements.map(({ rows, changed }) => ({

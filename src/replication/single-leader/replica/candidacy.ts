@@ -1,3 +1,14 @@
+/**
+ * Makes a follower the leader when it hears none. It first polls the other members. The setting `failover` decides the rest:
+ *
+ * - `naive`: it takes over after 400 ms, unless a leader or a follower with a longer log has replied. It needs no reply at
+ *   all, so each side of a partition gets a leader, even during a switchover on the other side.
+ * - `quorum`: the poll is Raft's pre-vote. If a majority would vote, it picks a *ballot* (its future epoch) and asks for
+ *   votes.
+ *
+ * Example under `quorum`: n1 led the epoch 1@n1, and has died. n2 polls, and n3 replies that it would vote. n2 asks for
+ * votes for 2@n2, gets that of n3, and leads.
+ */
 import { compareNodes, nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import { compareEpochs, comparePositions, formatEpoch, sameEpoch, type Epoch } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
@@ -17,6 +28,7 @@ const orderedWaitMs = 2000;
 /** One attempt to become the leader. */
 interface Campaign {
   readonly by: Takeover['by'];
+  /** A random number that the replies to this poll repeat. */
   readonly round: number;
   /** The replica's vote and the time of the last heartbeat when the attempt began. It ends when either changes. */
   readonly voted: Epoch;
@@ -33,7 +45,6 @@ interface Campaign {
   readonly onEnd: ((hasWon: boolean) => void) | null;
 }
 
-/** Makes a follower the leader when it hears none: naively, or with the votes of a majority. */
 export class Candidacy {
   readonly #core: Core;
   readonly #roles: Roles;
@@ -50,12 +61,14 @@ export class Candidacy {
     return this.#campaign !== null;
   }
 
-  /** Called each time that a timeout passes without a heartbeat. */
+  /** Stands for election, unless failover is manual. Called each time that a timeout passes without a heartbeat. */
   stand(): void {
     const { settings, now, leaderHeardAtMs: heardAtMs, promised } = this.#core;
+    // An attempt with a deadline runs to its end. Any other attempt starts again.
     if (this.#campaign !== null && this.#campaign.untilMs !== null) return;
     this.#end(false);
     if (settings.failover === 'manual' || !mayStand(this.#core, this.#roles)) return;
+
     if (this.#silence.heardAtMs !== heardAtMs) {
       this.#silence = { heardAtMs, detectedAtMs: now };
       const ms = Math.round(now - heardAtMs);
@@ -65,6 +78,7 @@ export class Candidacy {
         ms,
       });
     }
+
     const untilMs = settings.failover === 'naive' ? now + naiveWaitMs : null;
     this.#begin({ by: settings.failover, asks: false, untilMs, polled: new Map(), onEnd: null });
   }
@@ -86,13 +100,13 @@ export class Candidacy {
     const campaign = this.#campaign;
     if (campaign === null || campaign.asks || message.round !== campaign.round) return;
     campaign.polled.set(from, message.voted);
-    if (campaign.by === 'quorum' && message.wouldVote) this.#count(campaign, disk);
+    if (campaign.by === 'quorum' && message.wouldVote) this.#countSupporter(campaign, disk);
     else if (campaign.by === 'naive' && this.#isBetter(from, message)) this.#end(false);
   }
 
   onVote({ disk }: MessageInput, { ballot }: Vote): void {
     const campaign = this.#campaign;
-    if (campaign?.asks === true && sameEpoch(ballot, campaign.voted)) this.#count(campaign, disk);
+    if (campaign?.asks === true && sameEpoch(ballot, campaign.voted)) this.#countSupporter(campaign, disk);
   }
 
   onTimer(): void {
@@ -117,7 +131,7 @@ export class Candidacy {
     const campaign = { ...plan, voted, heardAtMs, round: rng.below(2 ** 30), supporters: new Set<DiskId>() };
     this.#campaign = campaign;
     this.#send(campaign);
-    if (campaign.by === 'quorum') this.#count(campaign, disk);
+    if (campaign.by === 'quorum') this.#countSupporter(campaign, disk);
   }
 
   /** The question is repeated: it may get lost, and another node may miss the leader a little later than this one. */
@@ -131,17 +145,22 @@ export class Candidacy {
     this.#core.timer('campaign', Math.min(now + heartbeatMs, untilMs ?? Number.POSITIVE_INFINITY));
   }
 
-  #count(campaign: Campaign, disk: DiskId): void {
+  /** With a majority, a poll goes on to the real vote, and a vote is won. */
+  #countSupporter(campaign: Campaign, disk: DiskId): void {
     if (this.#core.counts(disk)) campaign.supporters.add(disk);
     if (campaign.supporters.size < majorityOf(this.#core.fullMembers.length)) return;
     if (campaign.asks) this.#win(campaign, campaign.voted);
     else if (this.#core.now >= this.#core.noVoteBeforeMs) {
+      // The candidate may vote for itself only once no lease of the old leader depends on it.
       this.#roles.vote(this.#drawBallot(campaign), 'it asks for votes');
       this.#begin({ ...campaign, asks: true });
     }
   }
 
-  /** A naive candidate gives way to a leader that it could follow, and to a follower with a longer log. */
+  /**
+   * A naive candidate gives way to a leader that it could follow, and to a follower with a longer log. If two logs are
+   * equal, the node with the lower number wins.
+   */
   #isBetter(node: NodeId, other: Polled): boolean {
     if (other.leads) return compareEpochs(other.voted, this.#core.voted) >= 0;
     const order =
@@ -149,6 +168,10 @@ export class Candidacy {
     return other.mayStand && order > 0;
   }
 
+  /**
+   * A ballot contains the candidate's disk, so no two are equal. If two nodes stand at once, the one with the lower ballot
+   * votes for the other: unlike in Raft, a vote is never split.
+   */
   #drawBallot({ polled, voted }: Campaign): Epoch {
     const numbers = [voted, ...polled.values()].map(({ number }) => number);
     return { number: Math.max(...numbers) + 1, disk: this.#core.disk };
@@ -158,9 +181,11 @@ export class Candidacy {
     const canLead = this.#roles.prepareToLead();
     this.#end(canLead);
     if (!canLead || onEnd !== null) return;
+
     const { now, promised: from } = this.#core;
     const { heardAtMs, detectedAtMs } = this.#silence;
-    const [detectionMs, choiceMs] = [Math.round(detectedAtMs - heardAtMs), Math.round(now - detectedAtMs)];
+    const detectionMs = Math.round(detectedAtMs - heardAtMs);
+    const choiceMs = Math.round(now - detectedAtMs);
     const votes = by === 'quorum' ? supporters.size : null;
     this.#core.trace('failover-chosen', {
       epoch: formatEpoch(epoch),

@@ -1,3 +1,10 @@
+/**
+ * The state that all parts of one replica share, in both roles: its store, the time, the settings in force, and the effects
+ * (messages, replies, timers) of the current step. A *turn* is a batch of steps in one transaction of the store.
+ *
+ * Settings and members come from the newest config entry of the log. For example, `set sync=1` makes the leader append such
+ * an entry. `settings.sync` changes on the leader at once, and on each follower when it receives the entry.
+ */
 import { assert } from '../../../lib/assert.ts';
 import { runsOf, type DiscardedEntry, type DiscardedRun } from '../../log/discarded.ts';
 import type { Entry } from '../../log/entry.ts';
@@ -39,7 +46,6 @@ interface Config {
   readonly peers: readonly NodeId[];
 }
 
-/** The data that both roles share: the node's name, its store, the time, and the effects of the current step. */
 export class Core extends Outbox<SingleLeaderMessage> {
   readonly self: NodeId;
   readonly disk: DiskId;
@@ -50,8 +56,8 @@ export class Core extends Outbox<SingleLeaderMessage> {
   readonly format: LogFormat;
   /** A rewind has failed to undo the entry with this index, so only a snapshot can remove it. */
   undoFloor = 0;
-  /** The last entry that did not fit the state. */
-  misfit: Entry | null = null;
+  /** The last entry that could not be applied. The command `skip` leaves it out. */
+  failedEntry: Entry | null = null;
   /** The nodes that the cluster should have. A leader changes the members in its log until they are these. */
   wantedMembers: readonly NodeId[];
   /** When this replica last heard a leader, or was one. */
@@ -87,15 +93,17 @@ export class Core extends Outbox<SingleLeaderMessage> {
     this.committed = boot.store.log.base();
   }
 
+  /** The epoch that this replica leads or follows. It never falls. */
   get promised(): Epoch {
     return this.store.local.get().promised;
   }
 
+  /** The highest epoch that it has voted for or promised. It leads and follows no lower one. */
   get voted(): Epoch {
     return this.store.local.get().voted;
   }
 
-  /** Under `publish`, only the node that led first has all tables. */
+  /** Under the option `publish`, followers get only some tables and columns. Only the node that led first has them all. */
   get hasSubset(): boolean {
     const first = this.store.log.epochs()[0];
     return (
@@ -135,7 +143,7 @@ export class Core extends Outbox<SingleLeaderMessage> {
     return this.#config().peers;
   }
 
-  /** It grows with the number of members, to limit the traffic, as long as three heartbeats fit into a timeout. */
+  /** The time between two heartbeats. It grows with the members, to limit the traffic, as long as three fit into a timeout. */
   get heartbeatMs(): number {
     return Math.max(100, Math.min(10 * this.peers.length, this.settings.electionTimeoutMs / 3));
   }
@@ -172,12 +180,17 @@ export class Core extends Outbox<SingleLeaderMessage> {
     return at;
   }
 
-  /** The high part of an id is the boot, and the low part the time in ms. So the ids ascend over a disk's life. */
+  /**
+   * An id for a stream or a snapshot. Its high part is the boot, and its low part the time in ms, so the ids of a disk
+   * ascend. A replica that is created again within a millisecond may repeat an id. That is harmless: it names the same
+   * stream of the same log.
+   */
   drawId(): number {
     this.#lastId = Math.max(this.boot * idsPerBoot + Math.floor(this.now), this.#lastId + 1);
     return this.#lastId;
   }
 
+  /** A lease of the leader may depend on the timeout in force now. So a lowered timeout applies only from the next heartbeat on. */
   noteLeaderHeard(): void {
     this.leaderHeardAtMs = this.now;
     this.noVoteBeforeMs = this.now + this.settings.electionTimeoutMs;
@@ -199,7 +212,10 @@ export class Core extends Outbox<SingleLeaderMessage> {
     return this.#discarded;
   }
 
-  /** For a leader: the rule covers its log up to `covered`, and writes are answered up to `answerable`. */
+  /**
+   * For a leader: enough followers have its log up to `covered`. Writes are acknowledged up to `answerable`, which is
+   * further if the leader goes on without its synchronous followers.
+   */
   cover(covered: Position, answerable: Position): void {
     if (covered.index > this.committed.index) this.committed = covered;
     if (sameEpoch(answerable.epoch, this.promised)) this.acknowledged.markUpTo(answerable);
@@ -245,7 +261,7 @@ export class Core extends Outbox<SingleLeaderMessage> {
 
   /**
    * True if the log has entries, but none of the promised epoch. Such a log may end in entries that the leader of that
-   * epoch never had, and reads could show what is about to be undone.
+   * epoch never had, and reads could show what is about to be undone. It depends only on the disk, so it survives a restart.
    */
   tailInDoubt(): boolean {
     const last = this.store.log.last();

@@ -1,3 +1,11 @@
+/**
+ * Fencing keeps a replaced leader from doing harm. Each message names its epoch (a leader's term), and this file decides
+ * what a replica does with a message of another epoch than its own.
+ *
+ * Example: n1 leads 1@n1, and is cut off while n2 begins 2@n2. When the network heals, n2 answers a heartbeat of n1 with
+ * `reject{stale-epoch}`, and n1 steps down. With `fencing off` both go on leading (a split brain), and followers silently
+ * drop the older epoch's messages. The setting `catch` can then shut leaders down, as STONITH does.
+ */
 import { compareEpochs, formatEpoch, type Epoch } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
 import type { Core } from './core.ts';
@@ -8,7 +16,6 @@ import type { Roles } from './roles.ts';
 /** An order to shut down the other leader takes this long, like a power switch. Its sender cannot take it back. */
 const shootMs = 200;
 
-/** Decides what a replica does when it learns of another epoch than its own. */
 export class Fencing {
   readonly #core: Core;
   readonly #roles: Roles;
@@ -36,41 +43,41 @@ export class Fencing {
     const { leader } = this.#roles;
     const isOlder = compareEpochs(message.epoch, voted) < 0;
     const isNewer = !isOlder && compareEpochs(message.epoch, promised) > 0;
-    const isFence = message.class === 'reject' && message.reason === 'stale-epoch';
-    if (!isOlder && !isNewer && !isFence) return true;
-    // Two leaders have two logs, and so two sets of settings. Fencing on either side is enough.
-    const fences = this.#isOn || isFence || (message.class === 'heartbeat' && message.fences);
+    const isStaleNotice = message.class === 'reject' && message.reason === 'stale-epoch';
+    if (!isOlder && !isNewer && !isStaleNotice) return true;
+
+    // Two leaders have two logs, and so two sets of settings. Fencing on either side ends the older leadership.
+    const fences = this.#isOn || isStaleNotice || (message.class === 'heartbeat' && message.fences);
     if (leader !== null && !fences) {
       if (message.class === 'heartbeat') this.#meetRival(leader, input, message.epoch);
       return false;
     }
-    const deposes = isFence && leader !== null && compareEpochs(message.voted, voted) > 0;
-    // A promise on a full disk would fail the turn, and the replica that is created then would lead again.
+
+    // The sender has voted for a later epoch, and takes nothing more from this leader.
+    const deposes = isStaleNotice && leader !== null && compareEpochs(message.voted, voted) > 0;
+
+    // A full disk cannot store the later epoch. The attempt would fail the turn, and the replica that is created then would
+    // lead again. So a leader only steps down.
     if ((isNewer || deposes) && this.#core.store.local.isFull()) {
       if (leader !== null) this.#roles.resign(`${input.from} knows a later epoch`);
       return false;
     }
-    if (isNewer)
-      this.#roles.follow(
-        message.epoch,
-        `${message.class} of ${formatEpoch(message.epoch)} from ${input.from}`,
-      );
-    else if (deposes)
+
+    if (isNewer) {
+      const why = `${message.class} of ${formatEpoch(message.epoch)} from ${input.from}`;
+      this.#roles.follow(message.epoch, why);
+    } else if (deposes) {
       this.#roles.vote(message.voted, `${input.from} has voted for ${formatEpoch(message.voted)}`);
-    else if (fences && (message.class === 'heartbeat' || message.class === 'append'))
-      this.#core.send(input.from, {
-        class: 'reject',
-        epoch: promised,
-        voted,
-        stream: null,
-        reason: 'stale-epoch',
-      });
+    } else if (fences && (message.class === 'heartbeat' || message.class === 'append')) {
+      const reason = 'stale-epoch';
+      this.#core.send(input.from, { class: 'reject', epoch: promised, voted, stream: null, reason });
+    }
     return isNewer;
   }
 
   /**
-   * False if the client has seen a later epoch than this replica. That ends the replica's own epoch. It only raises the
-   * vote, because a client that names an epoch that no node leads must not stop all reads.
+   * False if the client has seen a later epoch than this replica. That epoch counts as a vote, so a leader steps down and
+   * never leads a lower one. It does not count as a promise, because an epoch that no node leads would then stop all reads.
    */
   admitClient(epochSeen: Epoch | undefined): boolean {
     if (epochSeen === undefined || !this.#isOn || compareEpochs(epochSeen, this.#core.promised) <= 0)
@@ -83,16 +90,22 @@ export class Fencing {
     return this.#core.settings.fencing === 'on';
   }
 
+  /**
+   * A leader without fencing hears another leader. With `catch older`, the one with the lower epoch steps down and has
+   * itself shut down. With `catch shoot`, each has the other shut down after a delay, so usually both stop.
+   */
   #meetRival(leader: Leader, { from, boot }: MessageInput, epoch: Epoch): void {
     const { self, now, settings } = this.#core;
     if (this.#leader !== leader) this.#rivals.clear();
     this.#leader = leader;
+
     const other = formatEpoch(epoch);
     // The setting is part of the key, so that a catch that is switched on acts on a leader that is known already.
     const key = `${other} ${boot} ${settings.catch}`;
     const isKnown = this.#rivals.has(key);
     this.#rivals.set(key, { epoch, atMs: now });
     if (isKnown) return;
+
     this.#core.trace('split-brain-seen', { other });
     if (settings.catch === 'shoot') {
       this.#core.trace('safety-catch', { catch: 'shoot', other, stops: from });

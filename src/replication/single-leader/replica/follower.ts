@@ -26,7 +26,7 @@ import type { MessageInput } from '../../protocol.ts';
 import type { ReadOp, Request, RequestId } from '../../requests/request.ts';
 import type { Core } from './core.ts';
 import { findFollowerRefusal } from './follower-refusal.ts';
-import { divergedAt, misfitOf, otherPagesAt } from './halt-reasons.ts';
+import { cannotApply, divergedAt, otherPagesAt } from './halt-reasons.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import type {
   Append,
@@ -87,7 +87,7 @@ export class Follower {
     this.halt = start.halt;
   }
 
-  /** Also applies entries that an earlier boot received and did not apply. */
+  /** Also applies entries that an earlier boot received and did not apply. So a restart tries a failed entry again. */
   start(): void {
     this.#watch.arm();
     this.#apply();
@@ -237,11 +237,11 @@ export class Follower {
     this.#applyUpTo(this.#core.store.log.last());
   }
 
-  /** Ends a halt by skipping the entry that could not be applied (the misfit). The state lacks its changes for ever. */
+  /** Ends a halt: the entry that failed counts as applied, durably. The state lacks its changes for ever. */
   skip(entry: Entry): void {
     this.#core.store.state.skip(entry);
     this.#core.trace('skipped', { at: formatPosition(entry.at) });
-    this.#core.misfit = null;
+    this.#core.failedEntry = null;
     this.halt = null;
     this.#apply();
     this.#newStream();
@@ -286,7 +286,10 @@ export class Follower {
     this.#accepted = false;
   }
 
-  /** Repeats the subscription if `ms` have passed. A leader that already serves this stream answers with an empty append. */
+  /**
+   * Repeats the subscription if `ms` have passed. The id stays the same, so a slow link never causes one new stream after
+   * another. A leader that already serves this stream answers with an empty append.
+   */
   #subscribeAfter(ms: number): void {
     if (this.#core.now >= this.#subscribedAt + ms) this.#subscribe();
   }
@@ -303,10 +306,10 @@ export class Follower {
   }
 
   #applyUpTo({ index }: Position): void {
-    const misfit = this.halt === null ? applyLog(this.#core, index) : null;
-    if (misfit === null) return;
-    this.#core.misfit = misfit.entry;
-    this.#haltFor(misfitOf(misfit.entry, misfit.why));
+    const failure = this.halt === null ? applyLog(this.#core, index) : null;
+    if (failure === null) return;
+    this.#core.failedEntry = failure.entry;
+    this.#haltFor(cannotApply(failure.entry, failure.why));
   }
 
   /** Advances the commit position to `covered`, the leader's, but not beyond the entries that are durable here. */

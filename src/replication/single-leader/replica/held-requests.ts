@@ -1,3 +1,10 @@
+/**
+ * Holds clients' requests back during a switchover, the planned handover from one leader to the next.
+ *
+ * Example: n1 hands over to n2. A put that reaches n1 meanwhile waits here, so that the log of n1 stops growing. Once n1
+ * follows n2, the put is refused with the name n2, a definite reply that Redis clients know. If the handover fails, n1 runs
+ * the put itself. The wait has a deadline on the node's own clock, so writes resume even if the supervisor dies.
+ */
 import { sameEpoch, type Epoch } from '../../log/position.ts';
 import { isWrite, type Op, type Request, type RequestId } from '../../requests/request.ts';
 import type { Core } from './core.ts';
@@ -10,10 +17,6 @@ export interface WaitingRequest {
   readonly untilMs: number;
 }
 
-/**
- * Requests that wait during a switchover. The wait has its own deadline, so that a leader takes writes again even if
- * the supervisor dies.
- */
 export class HeldRequests {
   readonly #core: Core;
   /** The epoch that this node led when it began to hold requests back; null if it holds none back. */
@@ -38,7 +41,8 @@ export class HeldRequests {
     if (this.epoch === null) return false;
     if (this.#held.length > 0) return true;
     if (role instanceof Leader) return isWrite(op);
-    return isWrite(op) || op.kind === 'copies' ? role.knownLeader === null : role.rewinding;
+    const needsLeader = isWrite(op) || op.kind === 'copies';
+    return needsLeader ? role.knownLeader === null : role.rewinding;
   }
 
   /** True once this node follows the next leader, or is the next leader. */
@@ -54,7 +58,7 @@ export class HeldRequests {
     this.#core.timer('held', this.#untilMs);
   }
 
-  /** The host limits how many requests its clients have open, and with it how many wait here. */
+  /** The list needs no limit, because the node's process limits how many requests its clients have open. */
   add(held: WaitingRequest, isFirst: boolean): void {
     if (isFirst) this.#held.unshift(held);
     else this.#held.push(held);

@@ -1,17 +1,22 @@
+/**
+ * A follower's failure detector for the leader of one epoch. It suspects the leader after `election-timeout` without a new
+ * heartbeat, plus a random part of up to half of that: with 1500 ms, after 1500 to 2250 ms. A follower that suspects its
+ * leader does not name it to clients.
+ */
 import type { NodeId } from '../../node-id.ts';
 import { formatEpoch } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
 import type { Core } from './core.ts';
 import type { Echo, Heartbeat } from '../message.ts';
 
-/** A follower's failure detector for the leader of one epoch. */
 export class LeaderWatch {
   /** Null until the first heartbeat. */
   leader: NodeId | null = null;
   isSuspected = false;
-  /** The newest heartbeat. */
+  /** The newest heartbeat, which each ack repeats to the leader. */
   echo: Echo | null = null;
   readonly #core: Core;
+  /** When the running timeout began, and when it ends. */
   #sinceMs = 0;
   #dueMs = 0;
 
@@ -44,13 +49,19 @@ export class LeaderWatch {
     this.#core.timer('suspect', this.#dueMs);
   }
 
-  /** False if the timer is out of date, because a heartbeat came earlier in the same turn, or the timeout has grown. */
+  /** Called when the timer fires. Returns whether the leader has really been silent for a whole timeout. */
   suspectIfSilent(): boolean {
-    if (this.#dueMs - this.#core.now > this.#core.settings.electionTimeoutMs / 2) return false;
-    if (this.#dueMs < this.#sinceMs + this.#core.settings.electionTimeoutMs) {
+    const { now, settings } = this.#core;
+
+    // A heartbeat has moved the deadline after this timer had fired, earlier in the same batch of inputs.
+    if (this.#dueMs - now > settings.electionTimeoutMs / 2) return false;
+
+    // The setting has grown since the timeout began.
+    if (this.#dueMs < this.#sinceMs + settings.electionTimeoutMs) {
       this.arm(this.#sinceMs);
       return false;
     }
+
     if (this.leader !== null && !this.isSuspected) {
       this.isSuspected = true;
       this.#core.trace('suspected', { node: this.leader, epoch: formatEpoch(this.#core.promised) });

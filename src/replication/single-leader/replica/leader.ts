@@ -20,7 +20,7 @@ import type { MessageInput } from '../../protocol.ts';
 import type { Request, RequestId } from '../../requests/request.ts';
 import { coveredIndex } from '../ack-rule.ts';
 import { Answers } from './answers.ts';
-import { Backing } from './backing.ts';
+import { QuorumWatch } from './backing.ts';
 import type { Core } from './core.ts';
 import { findMemberChange } from './member-change.ts';
 import { withVoters } from '../membership.ts';
@@ -37,7 +37,7 @@ export class Leader {
   /** Notices that the synchronous followers are lost. */
   readonly sync: SyncWatch;
   /** Tells whether a majority still follows this leader, and whether it holds its lease. */
-  readonly backing: Backing;
+  readonly backing: QuorumWatch;
   readonly subscriptions: Subscriptions;
   readonly #core: Core;
   readonly #peers: Peers;
@@ -54,7 +54,7 @@ export class Leader {
     this.epoch = epoch;
     this.sync = new SyncWatch(core);
     this.#peers = new Peers(core);
-    this.backing = new Backing(core, this.#peers);
+    this.backing = new QuorumWatch(core, this.#peers);
     this.subscriptions = new Subscriptions(core, this.#peers, this.backing);
     this.#answers = new Answers(core, this.#peers, this.backing);
     this.#reconfiguration = reconfiguration;
@@ -151,7 +151,10 @@ export class Leader {
     this.#heartbeat();
   }
 
-  /** Followers that still hear a leader elect no other one. So a leader that no longer hears them must fall silent. */
+  /**
+   * Followers that still hear a leader elect no other one. So a leader that no longer hears them must fall silent, or it
+   * would prevent all elections.
+   */
   get mustResign(): boolean {
     return this.#core.settings.failover === 'quorum' && this.backing.isLost;
   }
@@ -208,7 +211,8 @@ export class Leader {
     };
 
     // Under quorum failover, a leader is established once a majority has the start of its epoch and the newest change of
-    // members. Until then a node with another history can win an election, so only `sync none` covers anything.
+    // members. Until then a node with another history can win an election, so only `sync none` covers anything. This makes
+    // `sync 1` as safe as `sync majority` with three or four nodes.
     const mayCover = this.backing.isEstablished || settings.sync.kind === 'none';
     const index = mayCover ? coveredIndex(settings, facts) : 0;
     return { epoch: epochAt(epochs, index), index };

@@ -1,3 +1,11 @@
+/**
+ * Finds the next membership change that a leader appends to its log, until the log names the nodes that the cluster has.
+ * Each change concerns one node, so that each majority before it shares a disk with each majority after it (as in Raft).
+ *
+ *     node add                      `added`: n4 is joining, and counts for nothing; `joined` once it has caught up
+ *     node rm n4                    `removed`
+ *     n3 returns with a new disk    under quorum failover: `disk-removed`, and `disk-added` once it has caught up
+ */
 import { nodeOfDisk, type NodeId } from '../../node-id.ts';
 import type { Core } from './core.ts';
 import { fullMembersOf, votingDiskOf, withJoining, withVoters, type Membership } from '../membership.ts';
@@ -13,15 +21,12 @@ export interface MemberChange {
 /** Under load a follower never has the leader's last entry. It has caught up if it lacks no more than these. */
 const nearEntries = 1024;
 
-/**
- * The next step from the members in the log to the nodes and disks that the cluster has; null if none is possible now.
- * A step changes one node, so that each majority before it shares a disk with each majority after it.
- */
+/** Null if no change is due or possible now. `peers` are the other members, so a leader never removes itself. */
 export function findMemberChange(core: Core, peers: Iterable<Peer>): MemberChange | null {
   const { membership, wantedMembers } = core;
   for (const peer of peers) {
-    const change =
-      (wantedMembers.includes(peer.id) ? null : findRemoval(core, peer.id)) ?? findDiskChange(core, peer);
+    const removal = wantedMembers.includes(peer.id) ? null : findRemoval(core, peer.id);
+    const change = removal ?? findDiskChange(core, peer);
     if (change !== null) return change;
   }
   const node = wantedMembers.find((wanted) => !membership.members.includes(wanted));
@@ -32,6 +37,8 @@ function findRemoval(core: Core, node: NodeId): MemberChange | null {
   const { members, joining, voters } = withoutVoter(core.membership, node);
   const isOther = (member: NodeId): boolean => member !== node;
   const membership = { members: members.filter(isOther), joining: joining.filter(isOther), voters };
+
+  // The node stays if the settings would be invalid without it, as when `sync` names it.
   const isNeeded =
     typeof parseSettings(formatSettings(core.settings), fullMembersOf(membership)) === 'string';
   return isNeeded ? null : { change: 'removed', node, membership };
@@ -39,18 +46,22 @@ function findRemoval(core: Core, node: NodeId): MemberChange | null {
 
 /**
  * A disk is replaced in two steps, and a majority without the node must take the first one. Otherwise a leader that was
- * replaced long ago could form a majority with the empty disk.
+ * replaced long ago could form a majority with the empty disk. The size of a majority stays the same meanwhile. If too few
+ * voting disks are left for it, also one of two, only a forced promotion helps.
  */
 function findDiskChange(core: Core, peer: Peer): MemberChange | null {
   const { membership, settings } = core;
   const { id: node, disk } = peer;
   const isJoining = membership.joining.includes(node);
   if (disk === null || (!isJoining && settings.failover !== 'quorum')) return null;
-  const voting = votingDiskOf(membership, node);
-  if (voting !== null)
-    return disk > voting
-      ? { change: 'disk-removed', node, membership: withoutVoter(membership, node) }
-      : null;
+
+  const votingDisk = votingDiskOf(membership, node);
+  if (votingDisk !== null) {
+    // The later disks of a node have higher ids.
+    const isReplaced = disk > votingDisk;
+    return isReplaced ? { change: 'disk-removed', node, membership: withoutVoter(membership, node) } : null;
+  }
+
   if (!hasCaughtUp(core, peer)) return null;
   return { change: isJoining ? 'joined' : 'disk-added', node, membership: withVoters(membership, [disk]) };
 }

@@ -1,3 +1,10 @@
+/**
+ * The transactions that a client keeps open for a while: `sql --hold 5s "UPDATE …"` commits after five seconds. Until then
+ * it is in neither the state nor the log, so a crash or a change of role leaves nothing of it.
+ *
+ * - Under `log-order execution`, the transaction runs only when it commits, and other writes wait behind it.
+ * - Under `log-order commit`, it runs at once as a *draft* that no other request sees, and other writes go on.
+ */
 import type { Request, RequestId } from '../../requests/request.ts';
 import { abridgeSql } from '../../sql/statements.ts';
 import type { SqlWriteOp } from '../../sql/tables.ts';
@@ -10,10 +17,6 @@ interface OpenTransaction {
   readonly commitAtMs: number;
 }
 
-/**
- * Transactions that a client has asked to keep open for a while (`sql --hold`). Neither the state nor the log contains
- * them before they commit, so a crash or a change of the role leaves nothing of them.
- */
 export class OpenTransactions {
   readonly #core: Core;
   #open: readonly OpenTransaction[] = [];
@@ -36,11 +39,11 @@ export class OpenTransactions {
     const drafted = format.order === 'commit' ? store.state.draft(op) : null;
     if (drafted?.ok === false) return this.#core.refuse(id, drafted);
     const commit = { ...request, op: drafted === null ? op : { ...op, draft: drafted.draft } };
-    this.#keep([...this.#open, { id, request: commit, commitAtMs: now + holdMs }]);
+    this.#setOpen([...this.#open, { id, request: commit, commitAtMs: now + holdMs }]);
     this.#core.trace('transaction-open', { forMs: holdMs, order: format.order, sql: abridgeSql(op.sql) });
   }
 
-  /** Makes the next transaction due now. The request `commit` then gets its outcome too. */
+  /** For a request that is only `COMMIT`: makes the next transaction due now. Both requests get the same reply. */
   endNext(commit: RequestId): void {
     const [next, ...rest] = this.#open;
     this.#core.shareReply(next!.id, commit);
@@ -50,11 +53,11 @@ export class OpenTransactions {
   takeDue(untilMs = this.#core.now): readonly OpenTransaction[] {
     const isDue = ({ commitAtMs }: OpenTransaction): boolean => commitAtMs <= untilMs;
     const due = this.#open.filter(isDue);
-    this.#keep(this.#open.filter((one) => !isDue(one)));
+    this.#setOpen(this.#open.filter((transaction) => !isDue(transaction)));
     return due;
   }
 
-  #keep(open: readonly OpenTransaction[]): void {
+  #setOpen(open: readonly OpenTransaction[]): void {
     this.#open = open.toSorted((a, b) => a.commitAtMs - b.commitAtMs);
     this.#core.timer('transaction', this.#open[0]?.commitAtMs ?? null);
   }

@@ -1,3 +1,9 @@
+/**
+ * Carries out the commands that the supervisor sends to one replica, such as `promote`, `set` and `skip`.
+ *
+ * A switchover from n1 to n2 is three of them. n1 gets `hold-writes`, and replies with the end of its log. Once n2 has
+ * caught up, n1 gets `promise`: it accepts the epoch of n2, which ends its own. Then n2 gets `promote`, and leads.
+ */
 import { unreachable } from '../../../lib/assert.ts';
 import { nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import {
@@ -62,9 +68,10 @@ function changeSettings({ core, roles }: ReplicaParts, changes: ModeOptions): Ou
   return typeof settings === 'string' ? unsupported(settings) : okAt(roles.leader.changeSettings(settings));
 }
 
+/** Only a single entry that failed can be skipped, and none with pages, because later pages depend on them. */
 function skipEntry({ core, roles }: ReplicaParts): Outcome {
   const { follower, stopped } = roles;
-  const entry = follower?.halt?.cause === 'misfit' ? core.misfit : null;
+  const entry = follower?.halt?.cause === 'misfit' ? core.failedEntry : null;
   if (follower === null || stopped === null) return unsupported('it has not halted');
   if (entry === null) return unsupported(`no single entry is the cause: it has ${stopped}`);
   follower.skip(entry);
@@ -82,8 +89,8 @@ function holdWrites({ core, roles, gate }: ReplicaParts, forMs: number): Outcome
 }
 
 /**
- * A leader refuses, and goes on leading, if it took a write after it said where its log ends, or if its time for
- * holding writes back is over.
+ * The replica promises to follow no epoch below `epoch`. A leader refuses, and goes on leading, if its log has grown beyond
+ * `at`, or if its time for holding writes back is over.
  */
 function promise({ core, roles, gate }: ReplicaParts, epoch: Epoch, at: Position | null): Outcome {
   const { promised, voted, store } = core;
@@ -98,6 +105,7 @@ function promise({ core, roles, gate }: ReplicaParts, epoch: Epoch, at: Position
   return okAt(last);
 }
 
+/** `imposedVoters` comes with the first promotion of a cluster, and with a forced one. Only these need no votes. */
 function promote(
   { core, roles, candidate }: ReplicaParts,
   id: RequestId,
@@ -105,20 +113,25 @@ function promote(
 ): Outcome | null {
   const refusal = findRefusal(core, roles, epoch);
   if (refusal !== null) return unsupported(refusal);
-  const hasVoters = core.settings.failover === 'quorum';
+
+  const usesQuorum = core.settings.failover === 'quorum';
   const membership = membershipAfter(core, imposedVoters);
-  const hasGiven = Object.keys(given).length > 0;
+  const hasNewSettings = Object.keys(given).length > 0;
   // An old `sync` may name a node that is gone. That must not stop a promotion, because only a leader can change it.
-  const settings = hasGiven
+  const settings = hasNewSettings
     ? parseSettings({ ...formatSettings(core.settings), ...given }, fullMembersOf(membership))
     : core.settings;
   if (typeof settings === 'string') return unsupported(settings);
-  const changesMembers = !core.counts(core.disk) || (hasVoters && imposedVoters !== undefined);
-  const needsConfig = core.configIndex === 0 || hasGiven || changesMembers;
+
+  // The new leader appends a config entry if its log has none, or if the settings or the members change.
+  const changesMembers = !core.counts(core.disk) || (usesQuorum && imposedVoters !== undefined);
+  const needsConfig = core.configIndex === 0 || hasNewSettings || changesMembers;
   const begin = (): Outcome =>
     okAt(roles.beginEpoch(epoch, { config: needsConfig ? { settings, membership } : undefined }));
-  if (!hasVoters || imposedVoters !== undefined)
+  if (!usesQuorum || imposedVoters !== undefined)
     return roles.prepareToLead() ? begin() : unsupported(`it has ${roles.stopped}`);
+
+  // Under quorum failover, the reply waits for an election.
   if (!core.counts(core.disk)) return unsupported('its disk does not vote yet');
   const detail = 'it did not get the votes of a majority';
   candidate.standAtOnce(epoch, (hasWon) =>
@@ -128,21 +141,22 @@ function promote(
 }
 
 /**
- * A leader is always a full member. Other nodes that are joining still have to catch up. A forced promotion also drops
- * the nodes that were removed after this log ends: they could keep the leader from ever having a majority.
+ * A leader is always a full member. Other nodes that are joining still have to catch up. A forced promotion also drops the
+ * nodes that were removed after this log ends: they could keep the leader from ever having a majority. A `sync` that names
+ * such a node blocks writes until it is changed.
  */
 function membershipAfter(
   { membership, fullMembers, wantedMembers, self, disk }: Core,
   imposedVoters: readonly DiskId[] | undefined,
 ): Membership {
-  const voters = (imposedVoters ?? []).filter((one) => fullMembers.includes(nodeOfDisk(one)));
+  const voters = (imposedVoters ?? []).filter((voter) => fullMembers.includes(nodeOfDisk(voter)));
   const stays = (node: NodeId): boolean => imposedVoters === undefined || wantedMembers.includes(node);
-  const left = {
+  const remaining = {
     ...membership,
     members: membership.members.filter(stays),
     joining: membership.joining.filter(stays),
   };
-  return withVoters(withJoining(left, self), [...voters, disk]);
+  return withVoters(withJoining(remaining, self), [...voters, disk]);
 }
 
 function findRefusal(

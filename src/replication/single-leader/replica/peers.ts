@@ -1,3 +1,7 @@
+/**
+ * What a leader knows about the other members: which of them answer its heartbeats, and how much of the log each has. A
+ * follower *echoes* the newest heartbeat in each ack, and gets the log on a *stream*, which it opens by subscribing.
+ */
 import type { DiskId, NodeId } from '../../node-id.ts';
 import { formatEpoch } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
@@ -25,12 +29,12 @@ export interface Peer {
   rttMs: number;
 }
 
+/** Releases the snapshot that the peer copies. `why` is null if the copy has succeeded. */
 export function endCopy(peer: Peer, why: string | null): void {
   peer.copy?.release(why);
   peer.copy = null;
 }
 
-/** The other members, as the leader sees them. */
 export class Peers {
   /** The number of the last heartbeat. */
   heartbeatSeq = 0;
@@ -94,15 +98,16 @@ export class Peers {
     return true;
   }
 
-  /** The highest value that a majority reaches. The leader reaches any value, and a disk that does not count none. */
+  /**
+   * The highest value that a majority reaches. The leader reaches any value, and a disk without a vote reaches none. With
+   * five nodes, and followers at the indexes 9, 7, 4 and 2, it is 7: the leader and two followers have that much.
+   */
   reachedByMajority(valueOf: (peer: Peer) => number): number {
     const values = [Number.POSITIVE_INFINITY];
     for (const peer of this.#peers.values())
       if (peer.disk !== null && this.#core.counts(peer.disk)) values.push(valueOf(peer));
-    return (
-      values.toSorted((a, b) => b - a)[majorityOf(this.#core.fullMembers.length) - 1] ??
-      Number.NEGATIVE_INFINITY
-    );
+    const majority = majorityOf(this.#core.fullMembers.length);
+    return values.toSorted((a, b) => b - a)[majority - 1] ?? Number.NEGATIVE_INFINITY;
   }
 
   all(): Iterable<Peer> {
@@ -150,13 +155,17 @@ export class Peers {
     return copies;
   }
 
-  /** The follower that replaces `lost`: of those that are not suspected, the one that durably has the most entries. */
+  /**
+   * The follower that replaces `lost` as the synchronous one: of those that are not suspected, the one that durably has the
+   * most entries.
+   */
   findReplacement(lost: NodeId | null): NodeId | null {
     let replacement: Stream | null = null;
     const isOnlySlow =
       lost === this.#core.self || (lost !== null && this.#peers.get(lost)?.suspected === false);
     for (const { stream, suspected, rttMs } of this.#peers.values()) {
-      // A follower that is too slow as well would be replaced in its turn, and no write would ever be acknowledged.
+      // While `lost` still answers, a follower that is too slow as well is no help: it would be replaced in its turn, and
+      // no write would ever be acknowledged.
       if (isOnlySlow && rttMs >= this.#core.settings.syncTimeoutMs) continue;
       if (stream === null || suspected || stream.id === lost || !this.#core.counts(stream.disk)) continue;
       if (replacement === null || stream.durable.index > replacement.durable.index) replacement = stream;

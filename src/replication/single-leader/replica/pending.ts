@@ -11,8 +11,8 @@ export interface PendingWrite {
 }
 
 /**
- * Writes that wait for their acknowledgement rule, ordered by index. The covered index never falls, so they leave from
- * the front.
+ * The writes that wait until enough followers have them, ordered by index. Followers get the log in order, so the writes
+ * leave from the front.
  */
 export class PendingWrites {
   readonly #writes: PendingWrite[] = [];
@@ -27,7 +27,7 @@ export class PendingWrites {
     this.#writes.splice(i, 0, write);
   }
 
-  /** Removes and returns those at or before `index`. */
+  /** Removes and returns the writes at or before `index`, up to which enough followers have the log. */
   takeCovered(index: number): readonly PendingWrite[] {
     let count = 0;
     while (count < this.#writes.length && this.#writes[count]!.at.index <= index) count += 1;

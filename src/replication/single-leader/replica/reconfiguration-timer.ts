@@ -18,6 +18,7 @@ export class ReconfigurationTimer {
     this.#sinceMs = core.now;
   }
 
+  /** Ends the phase once each awaited node has contacted the leader (its `disk` is known then), or is suspected. */
   check(peers: Iterable<Peer>): void {
     if (this.takeover.reconfigurationMs !== null) return;
     const followers: NodeId[] = [];

@@ -1,3 +1,11 @@
+/**
+ * Decides what happens to a follower's writes that its leader lacks, as when a deposed leader returns with entries that it
+ * never sent. Before a rewind or a snapshot removes such writes, the setting `rejoin` applies:
+ *
+ *     discard   the node records the writes, and follows
+ *     keep      the same, and it marks them for `lost --restore`
+ *     refuse    the node changes nothing and does not follow: it is *kept out*. It still votes
+ */
 import type { DiscardedEntry } from '../../log/discarded.ts';
 import { writeKinds, type Entry } from '../../log/entry.ts';
 import { formatPosition, type Position } from '../../log/position.ts';
@@ -5,11 +13,10 @@ import { minCopies } from '../ack-rule.ts';
 import type { Core } from './core.ts';
 import type { FailoverSettings } from '../failover-options.ts';
 
-/** Decides what happens to the entries of a follower that its leader lacks. */
 export class Rejoin {
-  /** The leader's setting, from its newest answer to a subscription. */
+  /** From the leader's newest reply to a subscription, because a node that returns has old settings in its own log. */
   setting: FailoverSettings['rejoin'] = 'discard';
-  /** The follower goes on subscribing meanwhile, so it joins as soon as the setting allows that. */
+  /** A node that is kept out goes on subscribing, so it joins as soon as the setting changes. */
   isKeptOut = false;
   readonly #core: Core;
 
@@ -38,8 +45,10 @@ export class Rejoin {
       entries.map((entry): DiscardedEntry => {
         const acknowledged = this.#core.acknowledged.wasAcknowledged(entry);
         if (acknowledged === true) return { ...entry, ...kept, acknowledged };
-        const denied = acknowledged === false && { acknowledged };
-        return { ...entry, ...kept, ...denied, ...(needs > 1 && entry.at.index > configIndex && { needs }) };
+
+        // A write with fewer copies than `needs` was never acknowledged. That holds only for writes after these settings.
+        const neededCopies = needs > 1 && entry.at.index > configIndex ? { needs } : {};
+        return { ...entry, ...kept, ...(acknowledged === false && { acknowledged }), ...neededCopies };
       }),
     );
   }

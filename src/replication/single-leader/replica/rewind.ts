@@ -1,3 +1,10 @@
+/**
+ * Takes a follower's log back to the *fork*, the last position that it shares with the leader's log, as `pg_rewind` does.
+ *
+ * Example: the log ends at entry 5, and the fork is at 3. The follower undoes 5 and then 4, by the old values that each
+ * entry has. It keeps both in node.db and reports each, so that no acknowledged write vanishes unseen. Then it cuts them
+ * off its log. All of this is one transaction.
+ */
 import { showEntry, writersOf, type Entry } from '../../log/entry.ts';
 import { formatPosition, samePosition, type Position } from '../../log/position.ts';
 import { keysWritten } from '../../store/rows.ts';
@@ -5,18 +12,23 @@ import type { Core } from './core.ts';
 import type { Rejoin } from './rejoin.ts';
 
 /**
- * Undoes the entries of this log after `fork`, newest first, by the old values that each entry has. Entries that are
- * cut are kept in node.db and reported one by one, so that no acknowledged write vanishes unseen. If an entry cannot be
- * undone, the log stays as it is, and the next subscription asks for a snapshot.
+ * Only entries of the kind `rows` have old values. If an entry cannot be undone, the whole log stays, and the next
+ * subscription names `undoFloor`, so that the leader offers a snapshot. The entries that were undone before are applied
+ * again if this node leads, or if a leader accepts its log.
  */
 export function rewind(core: Core, fork: Position, rejoin: Rejoin): void {
   const { log, state } = core.store;
   const cut = entriesAfter(core, fork);
   for (const entry of cut.toReversed()) {
-    if (entry.at.index > state.applied().index || state.undo(entry)) continue;
-    core.undoFloor = entry.at.index;
-    return;
+    const isApplied = entry.at.index <= state.applied().index;
+    if (!isApplied) continue;
+    const isUndone = state.undo(entry);
+    if (!isUndone) {
+      core.undoFloor = entry.at.index;
+      return;
+    }
   }
+
   discardEntries(core, cut, rejoin);
   log.cutAfter(fork);
   core.durable = log.last();

@@ -1,3 +1,13 @@
+/**
+ * Passes each request of a client to the replica's current role (leader or follower), or makes it wait in one of four places:
+ *
+ *     held      during a switchover, until it is certain which node leads
+ *     #lock     while an open transaction, or a copy under `--snapshot locking`, blocks writes
+ *     #tokens   a read, until the log has the positions that its client has seen (read-your-writes)
+ *     #open     a transaction of `sql --hold`, until its time to commit
+ *
+ * A request whose wait ends goes through `serve` again, because the role or the locks may have changed meanwhile.
+ */
 import { sameEpoch } from '../../log/position.ts';
 import { isWrite, type Request, type RequestId } from '../../requests/request.ts';
 import { isLoneCommit } from '../../sql/statements.ts';
@@ -8,7 +18,6 @@ import type { Roles } from './roles.ts';
 import { TokenWaits } from './token-waits.ts';
 import { WriteLock } from './write-lock.ts';
 
-/** Gives each request of a client to the current role, once it waits for no switchover, copy, transaction or entry. */
 export class RoleGate {
   readonly held: HeldRequests;
   readonly #core: Core;
@@ -30,51 +39,65 @@ export class RoleGate {
   }
 
   /**
-   * Only a log that contains the request's token may serve it. A read can wait for that. A write cannot: a leader's
-   * log gets no entries but its own, so it will never have the entries of an older epoch that it lacks.
-   * `hasLock`: the request commits the transaction for which others wait. It goes before them, and only a copy or a
-   * switchover can delay it.
+   * `untilMs`: how long a read may wait for the positions that its client has seen. `hasLock`: the request commits the
+   * transaction for which others wait, so it goes before them, also after a switchover that failed.
    */
   serve(id: RequestId, request: Request, untilMs: number, hasLock = false): void {
     const { op, after } = request;
     const role = this.#roles.current;
+
+    // A lone `COMMIT` ends the open transaction that is due next.
     if (op.kind === 'sql' && this.#open.count > 0 && isLoneCommit(op.sql)) {
       this.#open.endNext(id);
       return this.commitDue();
     }
+
     if (this.held.holds(op, role)) {
       this.held.add({ id, request, untilMs }, hasLock);
       return;
     }
-    const mayWait = hasLock ? this.#isLocked : this.#isLocked || !this.#lock.isEmpty;
-    if (mayWait && this.#lock.holds(request)) {
+
+    // A request also queues behind those that still wait for a lock, so that they keep their order.
+    const hasQueue = !hasLock && !this.#lock.isEmpty;
+    if ((this.#isLocked || hasQueue) && this.#lock.holds(request)) {
       this.#lock.add({ id, request, untilMs }, hasLock);
       return;
     }
-    const check = after === undefined || !this.#serves(request) ? null : this.#tokens.check(after);
+
+    // Only a log that contains the positions in `after` may serve the request. A read can wait for them. A write is refused
+    // at once: a leader's log gets no entries but its own, so it will never have those that it lacks.
+    const check = after === undefined || !this.#canRoleServe(request) ? null : this.#tokens.check(after);
     if (check === null || check.held === 'yes') this.#pass(id, request);
     else if (check.held === 'not-yet' && !isWrite(op) && this.#core.now < untilMs)
       this.#tokens.add({ id, request, untilMs });
     else this.#tokens.refuse(id, check);
   }
 
+  /** Checks the reads that wait for positions again. Called when entries arrive, and at the deadline of a read. */
   serveWaiting(): void {
     for (const { id, request, untilMs } of this.#tokens.takeAll()) this.serve(id, request, untilMs);
   }
 
-  /** A commit passes the gate again, because the role may have changed. It goes before the writes that waited for it. */
+  /**
+   * Commits the open transactions whose time has come. A commit is a write like any other: it waits during a switchover,
+   * and a node that does not lead refuses it.
+   */
   commitDue(): void {
     const hasLock = this.#open.locksWrites;
     for (const { id, request } of this.#open.takeDue()) this.serve(id, request, this.#core.now, hasLock);
   }
 
-  /** They must not wait for their time: this node could lead again by then, and commit what its clients have given up. */
+  /**
+   * A node that has stepped down refuses its open transactions at once. If they waited for their time, it could lead again
+   * by then, and commit what its clients have given up.
+   */
   endOpenUnlessLeading(): void {
     if (this.#open.count === 0 || this.#roles.leader !== null) return;
     for (const { id, request } of this.#open.takeDue(Number.POSITIVE_INFINITY))
       this.serve(id, request, this.#core.now, true);
   }
 
+  /** Ends the wait of a switchover. */
   serveHeld(): void {
     const { leader } = this.#roles;
     const stillLeads =
@@ -101,12 +124,8 @@ export class RoleGate {
 
   #pass(id: RequestId, request: Request): void {
     const { op } = request;
-    if (
-      op.kind === 'sql' &&
-      op.holdMs !== undefined &&
-      this.#roles.leader !== null &&
-      !this.#isRepeat(request)
-    )
+    const asksToHold = op.kind === 'sql' && op.holdMs !== undefined;
+    if (asksToHold && this.#roles.leader !== null && !this.#isRepeat(request))
       this.#open.begin(id, request, op);
     else this.#roles.current.onRequest(id, request);
   }
@@ -116,7 +135,8 @@ export class RoleGate {
     return client !== undefined && seq !== undefined && this.#core.store.state.repeated(client, seq) !== null;
   }
 
-  #serves(request: Request): boolean {
+  /** Whether the request's positions are worth checking: the role would serve it, and it shows data, which `copies` does not. */
+  #canRoleServe(request: Request): boolean {
     return this.#roles.follower?.serves(request) ?? request.op.kind !== 'copies';
   }
 }

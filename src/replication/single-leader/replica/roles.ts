@@ -1,3 +1,10 @@
+/**
+ * Holds the role of a replica, leader or follower, and makes every change of it. Two epochs (terms) on the disk go with the
+ * role. The *promised* one is the epoch that the replica leads or follows. The *voted* one is never lower, and the replica
+ * accepts nothing from a leader below it.
+ *
+ * Example: n3 follows 1@n1, and votes for 2@n2. It then rejects n1. At the first heartbeat of n2, it promises 2@n2.
+ */
 import {
   compareEpochs,
   formatEpoch,
@@ -20,7 +27,6 @@ export interface EpochBeginning {
   readonly reconfiguration?: ReconfigurationTimer;
 }
 
-/** Holds the role of a replica, and makes every change of it together with the promise or vote that causes it. */
 export class Roles {
   current: Leader | Follower;
   readonly #core: Core;
@@ -44,7 +50,10 @@ export class Roles {
     return halt === null ? null : describeHalt(halt);
   }
 
-  /** A restarted leader goes on leading if the newest epoch is its own, because no other node can lead that epoch. */
+  /**
+   * A restarted leader goes on leading if the newest epoch in its log is its own, and it has voted for no higher one. No
+   * other node can lead that epoch.
+   */
   start(): void {
     const { disk, voted, store } = this.#core;
     const newest = store.log.last().epoch;

@@ -1,3 +1,12 @@
+/**
+ * The follower's side of a snapshot, the full copy of a leader's data. The leader offers it, and sends numbered chunks. The
+ * follower acks how many it has, installs them when all have come, and then catches up from the snapshot's position.
+ *
+ * Example: after chunks 0 and 1, chunk 3 arrives. The ack says `next: 2` and reports a gap, so the leader goes back to 2.
+ *
+ * Until the install, the follower keeps its old state and log: it serves reads from that state, and votes by that log. It
+ * acknowledges no writes meanwhile, so a `sync` rule that needs this follower waits.
+ */
 import { nodeOfDisk } from '../../node-id.ts';
 import { formatPosition, type Position } from '../../log/position.ts';
 import type { SnapshotChunk, SnapshotWriter } from '../../store/snapshots.ts';
@@ -14,12 +23,13 @@ const caughtUpMs = 1000;
 interface Copy {
   readonly offer: SnapshotOffer;
   readonly writer: SnapshotWriter;
+  /** The number of the chunk that it needs next. */
   next: number;
+  /** The leader counts a new round each time that it goes back. This is the newest round in which `next` was skipped. */
   gapInRound: number | null;
   keys: number;
 }
 
-/** Takes a follower through the copy of a snapshot, and then watches it catch up. */
 export class SnapshotReceiver {
   status: CopyStatus | null = null;
   readonly #core: Core;
@@ -27,6 +37,7 @@ export class SnapshotReceiver {
   #copy: Copy | null = null;
   #phaseBeganMs = 0;
   #reportedAtMs = 0;
+  /** The end of the leader's log that the follower must reach to count as caught up. */
   #target: { readonly index: number; readonly heardAtMs: number } | null = null;
 
   constructor(core: Core, rejoin: Rejoin) {
@@ -38,7 +49,7 @@ export class SnapshotReceiver {
     return this.#copy !== null;
   }
 
-  /** With a full disk the receiver is silent, and the copy waits. A write would end the turn, and the copy with it. */
+  /** With a full disk the receiver stays silent, and the copy waits. A write would fail the transaction, and end the copy. */
   onOffer(offer: SnapshotOffer): void {
     const { store, promised, now } = this.#core;
     if (store.local.isFull() || offer.id < (this.#copy?.offer.id ?? 0)) return;
@@ -93,17 +104,17 @@ export class SnapshotReceiver {
     return copy.writer.add(chunk);
   }
 
-  /** The leader would have to read all values to know the total. They come first, so the receiver extrapolates. */
+  /** Estimates the total size from the keys so far, because the leader would have to read all values to know it. */
   #noteProgress({ offer, keys }: Copy, chunk: SnapshotChunk): void {
     const { head } = offer.header;
     const before = this.status!;
     const bytes = before.bytes + chunk.bytes;
-    const estimate =
-      chunk.pairs.length > 0
-        ? Math.round((bytes / keys) * head.keys) + head.lastTotal - head.baseTotal
-        : before.totalBytes;
+    const logBytes = head.lastTotal - head.baseTotal;
+    const hasKeys = chunk.pairs.length > 0;
+    const estimate = hasKeys ? Math.round((bytes / keys) * head.keys) + logBytes : before.totalBytes;
     const totalBytes = chunk.end === null ? Math.max(estimate, bytes) : bytes;
     this.status = { ...before, bytes, totalBytes };
+
     if (this.#core.now - this.#reportedAtMs < progressMs) return;
     this.#reportedAtMs = this.#core.now;
     this.#core.trace('snapshot-progress', {
@@ -137,8 +148,8 @@ export class SnapshotReceiver {
 }
 
 /**
- * Replaces state and log, and keeps the entries that the snapshot's history lacks, as a rewind does. Returns how many
- * more it lacks that cannot be listed, because they were trimmed.
+ * Replaces state and log. The old entries that the snapshot's history lacks are recorded as discarded, as in a rewind.
+ * Those that were trimmed can only be counted, and the result is their number.
  */
 function installSnapshot(core: Core, offer: SnapshotOffer, writer: SnapshotWriter, rejoin: Rejoin): number {
   const { log } = core.store;
@@ -148,7 +159,7 @@ function installSnapshot(core: Core, offer: SnapshotOffer, writer: SnapshotWrite
   discardEntries(core, entriesAfter(core, unlisted > 0 ? log.base() : fork), rejoin);
   writer.install();
   core.undoFloor = 0;
-  core.misfit = null;
+  core.failedEntry = null;
   core.noteCommit();
   core.forgetConfig();
   core.committed = log.base();

@@ -1,3 +1,10 @@
+/**
+ * Sends one snapshot, a full copy of the leader's data, to one follower. It is a sliding window with go-back-N: numbered
+ * chunks are in flight, and are sent again only if the follower reports a gap.
+ *
+ * Example: chunks 0 to 3 are sent, and 1 is lost. Both 2 and 3 make the follower report a gap in *round* 0. At the first
+ * report the sender goes back to chunk 1 and begins round 1, so it ignores the second.
+ */
 import type { DiskId, NodeId } from '../../node-id.ts';
 import { formatPosition, type Position } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
@@ -9,7 +16,10 @@ import type { SnapshotAck, StreamId } from '../message.ts';
 /** Limits the work of one step, because even an empty chunk takes time to read. */
 const windowChunks = 8;
 const probeMs = 200;
-/** A copy can resume after this much silence. Then the snapshot is released, because it keeps the log and old values. */
+/**
+ * A copy resumes after lost messages, a cut or a full disk, for up to this much silence. Then the snapshot is released,
+ * because it keeps the log and old values. The copy then starts again, as after a restart of either node or a new leader.
+ */
 const goneMs = 10_000;
 
 interface ReadChunk {
@@ -17,7 +27,6 @@ interface ReadChunk {
   sentAtMs: number;
 }
 
-/** Sends one snapshot to one follower. It sends chunks again only if the follower reports a gap. */
 export class SnapshotSender {
   readonly disk: DiskId;
   readonly stream: StreamId;
@@ -31,6 +40,7 @@ export class SnapshotSender {
   /** The chunks that were read and not acknowledged. The first one has the number `#acked`. */
   readonly #chunks: ReadChunk[] = [];
   readonly #window = new CopyWindow();
+  /** The numbers of chunks that were acknowledged, and sent. */
   #acked = 0;
   #sent = 0;
   #hasReadAll = false;
@@ -79,7 +89,7 @@ export class SnapshotSender {
       this.#window.noteAck(chunk.bytes, this.#core.now - sentAtMs);
     this.#acked = next;
     this.#sent = Math.max(this.#sent, next);
-    // Each chunk behind a gap reports it. The round makes them count once.
+
     if (gapInRound === this.#round) {
       this.#round += 1;
       this.#sent = next;
@@ -87,7 +97,10 @@ export class SnapshotSender {
     this.#pump();
   }
 
-  /** A probe follows the chunks on their lane. So it shows a gap only if they are lost, and not if they are slow. */
+  /**
+   * If the last chunks are lost, no later chunk shows the gap, so an empty message follows them. It uses the same
+   * connection (the `bulk` lane), so it shows a gap only if the chunks are lost, and not if they are slow.
+   */
   probe(rttMs: number): void {
     const isDue = this.#core.now - this.#sentAtMs >= Math.max(probeMs, 2 * rttMs);
     if (isDue && this.#sent > this.#acked && this.isAnswered) this.#send(null);
@@ -102,6 +115,10 @@ export class SnapshotSender {
     else this.#core.trace('snapshot-abandoned', { ...about, why });
   }
 
+  /**
+   * Sends chunks while they fit into the window. A chunk has whole rows, so one large value can exceed the window and delay
+   * heartbeats, as it can in the log.
+   */
   #pump(): void {
     let inFlight = this.#chunks
       .slice(0, this.#sent - this.#acked)

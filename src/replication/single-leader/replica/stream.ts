@@ -1,3 +1,9 @@
+/**
+ * Sends a leader's log to one follower, with flow control: at most 1 MiB or 1024 entries are unacknowledged (the *window*).
+ *
+ * Example: a follower subscribes at entry 0 of a log with 5,000 small entries. It gets the first 1,024. When it
+ * acknowledges entry 300, it gets 300 more. The rest waits in the log on disk, and takes no memory.
+ */
 import type { Hash48 } from '../../../lib/hash.ts';
 import { entryBytes, type Entry } from '../../log/entry.ts';
 import type { DiskId, NodeId } from '../../node-id.ts';
@@ -6,17 +12,17 @@ import type { FollowerStatus } from '../status.ts';
 import type { Core } from './core.ts';
 import type { Ack, StreamId, Subscribe } from '../message.ts';
 
-/** The limits for entries in flight to one follower. The log on disk is the queue; nothing else waits in memory. */
 const windowBytes = 1024 * 1024;
 const windowEntries = 1024;
 /** One read of the log. Entries that do not fit into the window are read again, so it is far smaller than that. */
 const readBytes = 128 * 1024;
 const probeMs = 500;
 
-/** A leader's stream to one follower: what was sent, and what the follower acknowledged. */
 export class Stream {
+  /** The follower. */
   readonly id: NodeId;
   readonly disk: DiskId;
+  /** The id that the follower gave its subscription. The three positions below are from its acks. */
   readonly stream: StreamId;
   received: Position;
   durable: Position;
@@ -48,8 +54,8 @@ export class Stream {
   }
 
   /**
-   * Sends as many entries as the window allows. `fresh` are those just committed, which need not be read back from the
-   * log.
+   * Sends as many entries as the window allows, and returns whether it sent any. `fresh` are the entries that have just
+   * become durable, which need not be read back from the log.
    */
   pump(fresh: readonly Entry[]): boolean {
     let sent = false;
@@ -75,7 +81,7 @@ export class Stream {
     return progress;
   }
 
-  /** Sends one empty append per period to a follower that owes an acknowledgement. Its answer says how far it is. */
+  /** Sends an empty append if the follower has owed an ack for too long. If entries were lost, that shows it the gap. */
   probe(rttMs: number): void {
     if (this.#unacked.length === 0) {
       this.#progressAt = this.#core.now;
@@ -115,8 +121,8 @@ export class Stream {
     let bytes = this.#unackedBytes;
     let count = 0;
     for (const entry of entries) {
-      const out = this.#unacked.length + count;
-      if (out > 0 && (out >= windowEntries || bytes + entryBytes(entry) > windowBytes)) break;
+      const inFlight = this.#unacked.length + count;
+      if (inFlight > 0 && (inFlight >= windowEntries || bytes + entryBytes(entry) > windowBytes)) break;
       bytes += entryBytes(entry);
       count += 1;
     }

@@ -1,6 +1,16 @@
+/**
+ * Answers the followers that subscribe to a leader's log, and decides how much of the log every node keeps for them.
+ *
+ * The answer depends on the *fork*, the highest position that both logs have (Kafka's KIP-101). For a log that ends at 5:
+ *
+ *     the fork is at 5                          a stream with exactly the entries after 5
+ *     the fork is at 3                          `reject{fork}`: the follower must undo 4 and 5 first
+ *     the leader has trimmed entry 6            `reject{needs-snapshot}`, which offers a full copy
+ *     both have 5, with different chain hashes  `reject{diverged}`: the follower halts
+ */
 import { epochAt, formatPosition, samePosition, type Position } from '../../log/position.ts';
 import type { MessageInput } from '../../protocol.ts';
-import type { Backing } from './backing.ts';
+import type { QuorumWatch } from './backing.ts';
 import type { Core } from './core.ts';
 import type { Subscribe } from '../message.ts';
 import { endCopy, type Peer, type Peers } from './peers.ts';
@@ -11,23 +21,22 @@ import { Trimmer } from './trimmer.ts';
 /** A new leader needs about this long to learn what its followers have. */
 const learnMs = 500;
 
-/** Decides whether a leader serves a follower from its log or with a snapshot, and how much log it keeps for that. */
 export class Subscriptions {
   readonly #core: Core;
   readonly #peers: Peers;
-  readonly #backing: Backing;
+  readonly #quorum: QuorumWatch;
   readonly #trimmer: Trimmer;
   readonly #startedAtMs: number;
 
-  constructor(core: Core, peers: Peers, backing: Backing) {
+  constructor(core: Core, peers: Peers, quorum: QuorumWatch) {
     this.#core = core;
     this.#peers = peers;
-    this.#backing = backing;
+    this.#quorum = quorum;
     this.#trimmer = new Trimmer(core);
     this.#startedAtMs = core.now;
   }
 
-  /** A receiver that has died must not stop the writes for longer than it takes to notice. */
+  /** Under `--snapshot locking`, writes wait while a follower copies. One that stops answering blocks them no longer. */
   get locksWrites(): boolean {
     if (this.#core.settings.snapshot !== 'locking') return false;
     return [...this.#peers.all()].some(({ copy }) => copy?.isAnswered === true);
@@ -36,6 +45,8 @@ export class Subscriptions {
   /** True if the follower has a new stream. */
   answer(peer: Peer, input: MessageInput, message: Subscribe): boolean {
     const { stream, copy } = peer;
+
+    // Stream ids ascend. So the same id is a repeated subscription, which gets its answer again, and a lower id is stale.
     if (stream !== null && stream.disk === input.disk && message.stream <= stream.stream) {
       if (message.stream === stream.stream) stream.open();
       return false;
@@ -44,6 +55,7 @@ export class Subscriptions {
       if (message.stream === copy.stream) copy.offer();
       return false;
     }
+
     if (copy !== null)
       endCopy(peer, samePosition(copy.at, message.last) ? null : 'the follower starts again');
     return this.#open(peer, input, message);
@@ -58,26 +70,29 @@ export class Subscriptions {
   }
 
   /**
-   * Every node may trim up to this index: a majority has the entries, and so has each member that answers. A silent
-   * member holds nothing back, or one dead node would fill the disks of all others.
+   * Every node may trim up to this index, and heartbeats tell it so. A majority has these entries, so has each member that
+   * answers, and no running copy needs them. A suspected member holds nothing back, or one dead node would fill the disks
+   * of all others.
    */
   get trimLimit(): number {
-    const needed = [...this.#peers.all()].map(
-      (peer) => peer.copy?.base.index ?? (peer.suspected ? Number.POSITIVE_INFINITY : heldIndex(peer)),
-    );
+    const needed: number[] = [];
+    for (const peer of this.#peers.all()) {
+      if (peer.copy !== null) needed.push(peer.copy.base.index);
+      else if (!peer.suspected) needed.push(heldIndex(peer));
+    }
     return Math.min(this.#majorityIndex, ...needed);
   }
 
   trim(): void {
     this.#trimmer.step(this.trimLimit);
     const base = this.#core.store.log.base();
-    // Its next heartbeat tells such a follower to subscribe again.
+    // A follower whose next entry is gone loses its stream. The next heartbeat tells it to subscribe again.
     for (const peer of this.#peers.all()) if (heldIndex(peer) < base.index) peer.stream = null;
   }
 
   /** Raft 5.4.2: a majority makes entries safe only once it also has one of this epoch. */
   get #majorityIndex(): number {
-    const { majorityIndex, isEstablished } = this.#backing;
+    const { majorityIndex, isEstablished } = this.#quorum;
     return isEstablished && majorityIndex >= this.#core.epochFirst ? majorityIndex : 0;
   }
 
@@ -89,6 +104,7 @@ export class Subscriptions {
       this.#core.send(input.from, { ...answer, reason: 'page-size', pageSize });
       return false;
     }
+
     const fork = log.fork(message.epochs, message.last);
     const why = this.#findSnapshotReason(message, fork);
     if (why !== null) {
@@ -117,10 +133,10 @@ export class Subscriptions {
   #takeSnapshot(peer: Peer, input: MessageInput, { stream }: Subscribe, why: string): void {
     const { store, settings } = this.#core;
     const index = Math.max(this.#findSafeIndex(peer), store.log.base().index);
-    // Otherwise a snapshot right after a failover would carry the whole log.
+    // A new leader first waits to learn what its followers have. Otherwise the snapshot would carry the whole log.
     if (index === store.log.base().index && this.#core.now < this.#startedAtMs + learnMs) return;
     const reader = store.snapshots.take({ epoch: epochAt(store.log.epochs(), index), index });
-    // The follower repeats its subscription.
+    // No snapshot can be taken after a write in the same transaction. The follower repeats its subscription.
     if (reader === null) return;
     peer.stream = null;
     peer.copy = new SnapshotSender(this.#core, input, stream, reader);
@@ -130,7 +146,10 @@ export class Subscriptions {
     peer.copy.offer();
   }
 
-  /** No failover can take back the entries up to here. The receiver gets the later ones, so that it can undo them. */
+  /**
+   * No failover can take back the entries up to this index: a majority has them under quorum failover, and otherwise every
+   * other member. A snapshot has the state at the end of the log and the later entries, so the receiver can list and undo them.
+   */
   #findSafeIndex(receiver: Peer): number {
     const { settings, committed, fullMembers } = this.#core;
     if (settings.failover === 'quorum') return Math.min(committed.index, this.#majorityIndex);

@@ -3,11 +3,12 @@ import type { Core } from './core.ts';
 import { formatSync, type OnSyncLost } from '../settings.ts';
 
 /**
- * Notices when the followers that writes wait for have gone silent, and always reports it. Then the operator's choice
- * applies: `block` keeps writes waiting until their timeout, `degrade` goes on without these followers, and `handover`
- * names another follower.
+ * Notices when the synchronous followers are lost: a write has waited for them for `sync-timeout` without progress. It
+ * always reports that. Then the setting `on-sync-lost` applies: `block` keeps writes waiting until their timeout, `degrade`
+ * goes on without these followers, and `handover` names another follower.
  */
 export class SyncWatch {
+  /** The leader acknowledges writes without its followers. Each reply still says how many copies there are. */
   degraded = false;
   readonly #core: Core;
   #lost = false;
@@ -23,10 +24,7 @@ export class SyncWatch {
     return this.#lost;
   }
 
-  /**
-   * Takes the position that the rule covers now. The rule counts as restored only when this is the end of the leader's
-   * log.
-   */
+  /** Takes the position up to which enough followers have the log. They count as restored only when it is the end of the log. */
   updateCovered(position: Position): void {
     if (position.index > this.#coveredIndex) {
       this.#coveredIndex = position.index;

@@ -1,13 +1,16 @@
+/**
+ * Reads that wait until the log contains their *tokens*: the positions that their client has seen (read-your-writes).
+ *
+ * Example: a client wrote entry 7, and reads at a follower that has 5 entries. The read waits for entry 7, and is refused
+ * with `behind` at its deadline. If a later leader has put another entry in that place, it is refused with `write-lost`.
+ * Reads go on waiting when the role changes, because a leader and a follower can both serve them.
+ */
 import { formatPosition, type Position } from '../../log/position.ts';
 import type { RequestId } from '../../requests/request.ts';
 import { checkToken, type TokenCheck } from '../../log/token.ts';
 import type { Core } from './core.ts';
 import type { WaitingRequest } from './held-requests.ts';
 
-/**
- * Reads that wait until the log contains what their client has seen. They go on waiting when the role changes, because
- * the log of a leader and that of a follower can both serve them.
- */
 export class TokenWaits {
   readonly #core: Core;
   #waiting: WaitingRequest[] = [];

@@ -1,16 +1,24 @@
+/**
+ * A node's side of another node's election: it answers the *poll* (Raft's pre-vote), and then the request for its vote.
+ *
+ * It votes if the candidate's epoch (the *ballot*) is not below its last vote, the candidate's log is not behind its own,
+ * and it has heard no leader for a whole timeout. For example, a node with 12 entries never votes for one with the first 11.
+ */
 import type { NodeId } from '../../node-id.ts';
 import { compareEpochs, comparePositions, formatEpoch, type Position } from '../../log/position.ts';
 import type { Core } from './core.ts';
 import type { AskVote, Poll } from '../message.ts';
 import type { Roles } from './roles.ts';
 
-/** Whether this replica may take over by itself. An empty log belongs to a new disk, or to a cluster that has not begun. */
+/** Whether this replica may stand for election by itself. */
 export function mayStand(core: Core, roles: Roles): boolean {
   if (roles.leader !== null || roles.stopped !== null || core.store.local.isFull()) return false;
-  // A naive candidate needs no votes, so it would bring back the writes that keep it out.
+  // A node that `rejoin refuse` keeps out has writes that the leader lacks. Without a vote to stop it, it would bring them
+  // back. An operator can still promote it.
   if (roles.follower?.rejoin.isKeptOut === true && core.settings.failover === 'naive') return false;
-  // The leader sends no heartbeats to a node that it has removed.
+  // A removed node hears no heartbeats, and must not take that for a failed leader.
   if (core.settings.failover === 'naive' && !core.wantedMembers.includes(core.self)) return false;
+  // A log without a config entry belongs to a new disk, or to a cluster that has not begun.
   return core.configIndex > 0 && core.counts(core.disk);
 }
 
@@ -36,7 +44,10 @@ export function answerCandidate(
 ): void {
   const order = compareEpochs(ballot, core.voted);
   if (order < 0 || !isUpToDate(core, last)) return;
+  // A promotion that an operator has ordered waits for no timeout and no lease.
   if (!ordered && hearsLeader(core, roles)) return;
+
+  // A repeated request gets the same vote again, with nothing new to store.
   if (order > 0) {
     if (core.store.local.isFull()) return;
     roles.vote(ballot, `it votes for ${formatEpoch(ballot)}`);

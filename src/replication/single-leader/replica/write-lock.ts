@@ -1,7 +1,13 @@
+/**
+ * The requests that wait while a leader's writes are blocked, by an open transaction or by a copy under
+ * `--snapshot locking`.
+ *
+ * A read waits only behind a write that it could see, because one client may have sent both. While `put x 1` waits, `get x`
+ * and a scan wait too, and `get y` does not. The node's process limits how many requests are open.
+ */
 import { isWrite, namedKeys, type Request } from '../../requests/request.ts';
 import type { WaitingRequest } from './held-requests.ts';
 
-/** The requests that wait for an open transaction, or for a copy under `--snapshot locking`. The host limits them. */
 export class WriteLock {
   readonly #waiting: WaitingRequest[] = [];
   readonly #keys = new Set<string>();
@@ -10,11 +16,13 @@ export class WriteLock {
     return this.#waiting.length === 0;
   }
 
-  /** Writes wait. A read waits only behind a write that it could see, because one client may have sent both. */
+  /** Whether the request must wait. `local` asks for the state of this node as it is. */
   holds({ op, local }: Request): boolean {
     if (isWrite(op)) return true;
     if (local === true || op.kind === 'copies') return false;
-    return namedKeys(op)?.some((key) => this.#keys.has(key)) ?? !this.isEmpty;
+    const keys = namedKeys(op);
+    const readsAllKeys = keys === null;
+    return readsAllKeys ? !this.isEmpty : keys.some((key) => this.#keys.has(key));
   }
 
   add(locked: WaitingRequest, isFirst: boolean): void {
