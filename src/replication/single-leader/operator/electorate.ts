@@ -11,7 +11,7 @@ export interface Electorate {
   readonly needed: number;
 }
 
-/** The furthest log has the newest settings and members. */
+/** Reads the settings and members from the furthest log, because that has the newest ones. */
 export function findElectorate(answered: readonly AnsweredNode[]): Electorate {
   const newest = furthestOf(answered)?.status;
   if (newest === undefined) return { present: [], needed: 0 };

@@ -68,7 +68,8 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   const refusal = (yield* refuseLaggard(node, seen, heirs)) ?? refuseMinority(plan, seen.answered, toKill);
   if (refusal !== null) return refusal;
 
-  // If the node needs the old leader's vote, or no other node has the data, the old leader hands over and is not killed.
+  // The old leader hands over, and is not killed, if no other node has the data, or if the node needs its vote: it would
+  // not vote for a shorter log.
   const withoutOld = seen.answered.filter(({ id }) => id !== old);
   const needsOldVote = refuseMinority(plan, seen.answered, old) !== null;
   if (needsOldVote || refuseNewcomers(plan, withoutOld) !== null) return yield* promotionSteps(plan);

@@ -1,3 +1,10 @@
+/**
+ * The types of a promotion, in which an operator makes a node the leader. A promotion is a generator that does no I/O: it
+ * yields a step, and its caller carries the step out and passes the result to `next`. The supervisor does that in real time
+ * and the simulator in virtual time, so the simulator tests the same code that clusters run.
+ *
+ * For example, `yield* pollNodes()` yields `{ do: 'look' }`, and returns the status of each node that has answered.
+ */
 import type { NodeId } from '../../node-id.ts';
 import type { Epoch, Position } from '../../log/position.ts';
 import type { ModeOptions, OperatorCommand } from '../../protocol.ts';
@@ -5,11 +12,6 @@ import type { Outcome } from '../../requests/request.ts';
 import type { Reaches } from './electorate.ts';
 import type { AnsweredNode } from './promotion.ts';
 
-/**
- * The steps by which an operator makes a node the leader. The supervisor takes them in real time and the simulator's
- * operator in virtual time, so the simulator tests the same code that clusters run. `next` gets the result of each
- * step.
- */
 export type PromotionStep =
   /** Ask every node for its status, leaders first. The result is `NodeAnswers`. */
   | { readonly do: 'look' }
@@ -37,9 +39,7 @@ export interface PromotionPlan {
   readonly settings?: ModeOptions;
   /** The cuts in the network, if the operator knows them. */
   readonly reaches?: Reaches;
-  /**
-   * Draws a new epoch for the node's disk, above all epochs in `answered`, and records it before any node hears of it.
-   */
+  /** Issues a new epoch for the node's disk, above all epochs in `answered`, and records it before any node hears of it. */
   draw(node: NodeId, answered: readonly AnsweredNode[]): Epoch;
   /** True when nothing waits for the result any more. */
   isCancelled(): boolean;
@@ -54,6 +54,7 @@ export interface Gap {
   readonly leaderHas: Position;
 }
 
+/** The result of a promotion: its success, or the reason why it was refused or has failed. */
 export type Promoted =
   /** `from` is the leader that handed over, or null if none did. */
   | { readonly type: 'promoted'; readonly epoch: Epoch; readonly from: NodeId | null }

@@ -1,3 +1,13 @@
+/**
+ * The procedure of `promote`, as a generator that yields steps: poll the nodes, send a command, wait. To promote n2:
+ *
+ * - If the leader n1 answers, it hands over, and no acknowledged write is lost (`switchOver`). n2 catches up, n1 holds new
+ *   writes back, n2 gets the rest, n1 steps down, and n2 leads.
+ * - If no leader answers, n2 leads unless another node has entries that it lacks (`takeOver`).
+ * - With `force`, n2 leads at once, and the entries that it lacks are lost.
+ *
+ * A part returns `again` if the cluster has changed under it. The procedure then starts over with a new poll.
+ */
 import type { NodeId } from '../../node-id.ts';
 import { compareEpochs, containsAt, type Epoch, type Position } from '../../log/position.ts';
 import { fullMembersOf } from '../membership.ts';
@@ -22,7 +32,7 @@ import type { Outcome } from '../../requests/request.ts';
 const near = { entries: 1024, bytes: 1024 * 1024 };
 /** A node that has caught up no further for this long will not get the rest. */
 const stalledMs = 3000;
-/** The longest time for which the leader holds writes back. Clients wait longer than this. */
+/** The longest time for which the leader holds writes back; clients wait longer. The node gets half of it to receive the rest. */
 const holdMs = 2000;
 /** Once the next leader has the writes that the old one took, they get this long to meet their acknowledgement rule. */
 const settleMs = 500;
@@ -37,19 +47,24 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
   for (let tries = 1; result === 'again'; tries += 1) {
     if (tries > 1) yield* pauseSteps(pauseMs.catchingUp);
     const seen = yield* pollNodes();
+    // The status of the node to promote.
     const own = findAnswer(seen, plan.node);
     if (own === null) return { type: 'silent' };
     const leader = currentLeader(seen.answered);
-    const refusal = isFirst(seen, own)
+    const refusal = isNewCluster(seen, own)
       ? null
       : (refuseNewcomers(plan, seen.answered) ?? refuseMinority(plan, seen.answered));
-    // Force also gives new voters to a leader that has lost its majority.
-    if (leader?.id === plan.node && (refusal === null || !plan.force))
-      return { type: 'led-already', epoch: own.status.epoch };
+
+    // A node that already leads is promoted again only by force, which gives it new voters if it has lost its majority.
+    const needsNewVoters = plan.force && refusal !== null;
+    if (leader?.id === plan.node && !needsNewVoters) return { type: 'led-already', epoch: own.status.epoch };
     if (plan.force) return yield* beginLeadership(plan, plan.draw(plan.node, seen.answered), null, seen);
+
     // The first leader needs the disks of all nodes, and a node that has just started may be slow to answer.
-    if (refusal !== null && plan.settings !== undefined && tries < maxFirstTries) continue;
+    const isFirstPromotion = plan.settings !== undefined;
+    if (refusal !== null && isFirstPromotion && tries < maxFirstTries) continue;
     if (refusal !== null) return refusal;
+
     if (leader === null && plan.needsHandover === true) return { type: 'no-leader' };
     if (leader === null) result = yield* takeOver(plan, seen, own, tries < maxTries);
     else if (tries <= maxTries) result = yield* switchOver(plan, seen, leader, own);
@@ -58,7 +73,7 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
   return result;
 }
 
-/** No acknowledgement has waited for a node that is empty or joining, so its promotion could lose all writes. */
+/** Refuses if only empty or joining nodes answer. No acknowledgement has waited for them, so all writes could be lost. */
 export function refuseNewcomers(
   { settings }: Pick<PromotionPlan, 'settings'>,
   answered: readonly AnsweredNode[],
@@ -66,13 +81,18 @@ export function refuseNewcomers(
   const hasData = ({ id, status }: AnsweredNode): boolean =>
     status.received.index > 0 && fullMembersOf(status.membership).includes(id);
   if (settings !== undefined || answered.some(hasData)) return null;
-  const absent = (answered[0]?.status.membership.members ?? []).filter((member) =>
-    answered.every(({ id, status }) => id !== member && status.membership.members.includes(member)),
-  );
+
+  const members = answered[0]?.status.membership.members ?? [];
+  const isAbsentMember = (member: NodeId): boolean =>
+    answered.every(({ id, status }) => id !== member && status.membership.members.includes(member));
+  const absent = members.filter(isAbsentMember);
   return absent.length === 0 ? null : { type: 'no-data', absent };
 }
 
-/** An attempt without enough votes would only depose the leader, so it is refused before anything changes. */
+/**
+ * Under quorum failover, counts the voting disks that answer and that no fault cuts off from the node. An attempt without a
+ * majority would only depose the leader, so it is refused before anything changes.
+ */
 export function refuseMinority(
   { node, reaches }: PromotionPlan,
   answered: readonly AnsweredNode[],
@@ -110,33 +130,38 @@ function shareEpoch(plan: PromotionPlan): PromotionPlan {
  */
 function* takeOver(
   plan: PromotionPlan,
-  seen: NodeAnswers,
-  own: AnsweredNode,
+  poll: NodeAnswers,
+  target: AnsweredNode,
   mayRepeat: boolean,
 ): OperatorSteps<Promoted | 'again'> {
-  const ahead = aheadOf(own, seen.answered);
-  if (ahead !== null) return { type: 'behind', ahead, own };
-  const epoch = plan.draw(plan.node, seen.answered);
-  const others = seen.answered.filter(({ id, status }) => id !== plan.node && status.role === 'follower');
-  if (others.length > 0 && seen.answered.some(({ status }) => status.received.index > 0)) {
-    const nodes = others.map(({ id }) => id);
-    yield* sendCommand(nodes, { kind: 'promise', epoch, at: null });
+  const ahead = aheadOf(target, poll.answered);
+  if (ahead !== null) return { type: 'behind', ahead, own: target };
+
+  const epoch = plan.draw(plan.node, poll.answered);
+  const isOtherFollower = ({ id, status }: AnsweredNode): boolean =>
+    id !== plan.node && status.role === 'follower';
+  const others = poll.answered.filter(isOtherFollower).map(({ id }) => id);
+  const hasEntries = poll.answered.some(({ status }) => status.received.index > 0);
+  if (others.length > 0 && hasEntries) {
+    yield* sendCommand(others, { kind: 'promise', epoch, at: null });
+
     const now = yield* pollNodes();
-    const ownNow = findAnswer(now, plan.node);
-    if (ownNow === null) return { type: 'silent' };
-    const aheadNow = aheadOf(ownNow, now.answered);
-    if (aheadNow !== null) return { type: 'behind', ahead: aheadNow, own: ownNow };
-    const hasNotPromised = ({ id, status }: AnsweredNode): boolean =>
-      id !== plan.node && status.role === 'follower' && compareEpochs(status.epoch, epoch) < 0;
-    const oneLeader = currentLeader(now.answered) !== null;
-    if (mayRepeat && (oneLeader || now.answered.some(hasNotPromised))) return 'again';
+    const targetNow = findAnswer(now, plan.node);
+    if (targetNow === null) return { type: 'silent' };
+    const aheadNow = aheadOf(targetNow, now.answered);
+    if (aheadNow !== null) return { type: 'behind', ahead: aheadNow, own: targetNow };
+
+    const hasLeader = currentLeader(now.answered) !== null;
+    const followers = now.answered.filter(isOtherFollower);
+    const haveAllPromised = followers.every(({ status }) => compareEpochs(status.epoch, epoch) >= 0);
+    if (mayRepeat && (hasLeader || !haveAllPromised)) return 'again';
   }
-  return yield* beginLeadership(plan, epoch, null, isFirst(seen, own) ? seen : null);
+  return yield* beginLeadership(plan, epoch, null, isNewCluster(poll, target) ? poll : null);
 }
 
 /** True if the cluster certainly has no log yet, and so no voters. */
-function isFirst(seen: NodeAnswers, own: AnsweredNode): boolean {
-  return own.status.membership.members.every((id) => findAnswer(seen, id)?.status.received.index === 0);
+function isNewCluster(poll: NodeAnswers, target: AnsweredNode): boolean {
+  return target.status.membership.members.every((id) => findAnswer(poll, id)?.status.received.index === 0);
 }
 
 /**
@@ -147,20 +172,25 @@ function* switchOver(
   plan: PromotionPlan,
   first: NodeAnswers,
   leader: AnsweredNode,
-  own: AnsweredNode,
+  target: AnsweredNode,
 ): OperatorSteps<Promoted | 'again'> {
-  const reached = yield* catchUp(plan, first, leader, own);
+  const reached = yield* catchUp(plan, first, leader, target);
   if (reached !== 'near') return reached;
+
   const epoch = plan.draw(plan.node, first.answered);
   const [held] = yield* sendCommand([leader.id], { kind: 'hold-writes', forMs: holdMs });
   if (held?.type !== 'ok') return 'again';
-  const missed = yield* awaitRest(plan, leader, own, held.at);
-  if (missed === null) {
+
+  // Once the node has the whole log, the leader promises to follow the new epoch, which ends its own.
+  const failure = yield* awaitRest(plan, leader, held.at);
+  if (failure === null) {
     const [promised] = yield* sendCommand([leader.id], { kind: 'promise', epoch, at: held.at });
     if (promised?.type === 'ok') return yield* beginLeadership(plan, epoch, leader.id);
   }
+
+  // The handover has failed, so the leader runs the writes that have waited.
   yield* sendCommand([leader.id], { kind: 'hold-writes', forMs: 0 });
-  return missed ?? 'again';
+  return failure ?? 'again';
 }
 
 /**
@@ -171,28 +201,31 @@ function* catchUp(
   plan: PromotionPlan,
   first: NodeAnswers,
   leader: AnsweredNode,
-  own: AnsweredNode,
+  target: AnsweredNode,
 ): OperatorSteps<Promoted | 'near'> {
   const goal = leader.status.received;
-  let gap = gapOf(leader, own);
+  let gap = gapOf(leader, target);
   let minGap = { missing: countMissing(gap), atMs: first.nowMs };
-  let [current, node] = [leader, own];
-  while (!hasDurably(node.status, goal) || !isNear(node.status, current.status)) {
+  let leaderNow: AnsweredNode | null = leader;
+  let targetNow: AnsweredNode | null = target;
+  while (!hasDurably(targetNow.status, goal) || !isNear(targetNow.status, leaderNow.status)) {
     if (plan.isCancelled()) return { type: 'cancelled' };
     plan.onWaiting(leader.id, countMissing(gap));
     yield* pauseSteps(pauseMs.catchingUp);
-    const seen = yield* pollNodes();
-    const [leaderNow, nodeNow] = [findAnswer(seen, leader.id), findAnswer(seen, plan.node)];
-    if (nodeNow === null) return { type: 'silent' };
+
+    const poll = yield* pollNodes();
+    leaderNow = findAnswer(poll, leader.id);
+    targetNow = findAnswer(poll, plan.node);
+    if (targetNow === null) return { type: 'silent' };
     if (leaderNow === null) return { type: 'leader-lost', ...gap };
-    [current, node] = [leaderNow, nodeNow];
-    gap = gapOf(current, node);
+
+    gap = gapOf(leaderNow, targetNow);
     const missing = countMissing(gap);
     // Suspicion alone proves nothing: the leader needs a moment to reach a node that has just started.
     const isCutOff =
-      current.status.suspects.includes(plan.node) && plan.reaches?.(leader.id, plan.node) === false;
-    if (missing < minGap.missing) minGap = { missing, atMs: seen.nowMs };
-    else if (seen.nowMs - minGap.atMs > stalledMs || isCutOff) return { type: 'not-reached', ...gap };
+      leaderNow.status.suspects.includes(plan.node) && plan.reaches?.(leader.id, plan.node) === false;
+    if (missing < minGap.missing) minGap = { missing, atMs: poll.nowMs };
+    else if (poll.nowMs - minGap.atMs > stalledMs || isCutOff) return { type: 'not-reached', ...gap };
   }
   return 'near';
 }
@@ -204,26 +237,29 @@ function* catchUp(
 function* awaitRest(
   plan: PromotionPlan,
   leader: AnsweredNode,
-  own: AnsweredNode,
   end: Position,
 ): OperatorSteps<Promoted | null> {
-  let sinceMs: number | null = null;
+  let startedMs: number | null = null;
   let receivedMs: number | null = null;
-  for (let node = own; ; yield* pauseSteps(pauseMs.held)) {
-    const seen = yield* pollNodes();
-    sinceMs ??= seen.nowMs;
-    const current = findAnswer(seen, leader.id);
-    const nodeNow = findAnswer(seen, plan.node);
-    if (nodeNow === null) return { type: 'silent' };
-    node = nodeNow;
-    const gap = { leader: leader.id, has: node.status.durable, leaderHas: end };
-    if (hasDurably(node.status, end)) {
-      receivedMs ??= seen.nowMs;
-      const isSettled = current === null || current.status.pending === 0;
-      if (isSettled || seen.nowMs - receivedMs > settleMs) return null;
-    } else if (current === null) return { type: 'leader-lost', ...gap };
-    else if (seen.nowMs - sinceMs > holdMs / 2) return { type: 'not-reached', ...gap };
+  for (;;) {
+    const poll = yield* pollNodes();
+    startedMs ??= poll.nowMs;
+    const leaderNow = findAnswer(poll, leader.id);
+    const target = findAnswer(poll, plan.node);
+    if (target === null) return { type: 'silent' };
+
+    if (hasDurably(target.status, end)) {
+      receivedMs ??= poll.nowMs;
+      const isSettled = leaderNow === null || leaderNow.status.pending === 0;
+      if (isSettled || poll.nowMs - receivedMs > settleMs) return null;
+    } else {
+      const gap = { leader: leader.id, has: target.status.durable, leaderHas: end };
+      if (leaderNow === null) return { type: 'leader-lost', ...gap };
+      if (poll.nowMs - startedMs > holdMs / 2) return { type: 'not-reached', ...gap };
+    }
+
     if (plan.isCancelled()) return { type: 'cancelled' };
+    yield* pauseSteps(pauseMs.held);
   }
 }
 
@@ -248,37 +284,38 @@ export function* beginLeadership(
   return yield* restoreLeader(plan, outcome ?? null, from);
 }
 
-/** The node died or refused instead of taking over. The old leader still has every entry, so it is promoted again. */
+/** The node died or refused instead of taking over. The old leader still has every entry, so it leads again, in a new epoch. */
 function* restoreLeader(
   plan: PromotionPlan,
   outcome: Outcome | null,
   from: NodeId | null,
 ): OperatorSteps<Promoted> {
-  const seen = yield* pollNodes();
-  const leader = currentLeader(seen.answered);
+  const poll = yield* pollNodes();
+  const leader = currentLeader(poll.answered);
   // An election may have had the same result first.
   if (leader?.id === plan.node) return { type: 'promoted', epoch: leader.status.epoch, from };
-  const before = from === null ? null : findAnswer(seen, from);
-  if (leader !== null || before === null || aheadOf(before, seen.answered) !== null)
+
+  const oldLeader = from === null ? null : findAnswer(poll, from);
+  if (leader !== null || oldLeader === null || aheadOf(oldLeader, poll.answered) !== null)
     return { type: 'not-taken', outcome, leader: leader?.id ?? null };
-  const epoch = plan.draw(before.id, seen.answered);
-  const [again] = yield* sendCommand([before.id], { kind: 'promote', epoch });
-  return { type: 'not-taken', outcome, leader: again?.type === 'ok' ? before.id : null };
+  const epoch = plan.draw(oldLeader.id, poll.answered);
+  const [again] = yield* sendCommand([oldLeader.id], { kind: 'promote', epoch });
+  return { type: 'not-taken', outcome, leader: again?.type === 'ok' ? oldLeader.id : null };
 }
 
 function hasDurably({ epochs, durable }: SingleLeaderStatus, position: Position): boolean {
   return containsAt(epochs, durable, position) === 'yes';
 }
 
-function isNear(own: SingleLeaderStatus, leader: SingleLeaderStatus): boolean {
-  const entries = leader.received.index - own.durable.index;
-  return entries <= near.entries && leader.logBytes - own.logBytes <= near.bytes;
+function isNear(target: SingleLeaderStatus, leader: SingleLeaderStatus): boolean {
+  const entries = leader.received.index - target.durable.index;
+  return entries <= near.entries && leader.logBytes - target.logBytes <= near.bytes;
 }
 
 function countMissing({ has, leaderHas }: Gap): number {
   return leaderHas.index - has.index;
 }
 
-function gapOf(leader: AnsweredNode, own: AnsweredNode): Gap {
-  return { leader: leader.id, has: own.status.durable, leaderHas: leader.status.received };
+function gapOf(leader: AnsweredNode, target: AnsweredNode): Gap {
+  return { leader: leader.id, has: target.status.durable, leaderHas: leader.status.received };
 }

@@ -1,3 +1,9 @@
+/**
+ * The checks of `node rm`: whether a shard can do without a node, and when the node's disk may be deleted.
+ *
+ * Example: with three nodes and `sync 2`, a write needs two followers. Removing n3 would leave only one, so the result is
+ * the obstacle `node-needed`, with the advice `sync=1`.
+ */
 import type { NodeId } from '../../node-id.ts';
 import { compareEpochs, formatEpoch, type Epoch } from '../../log/position.ts';
 import { majorityOf } from '../../quorum.ts';
@@ -33,28 +39,31 @@ export type Obstacle =
 export function findObstacle(node: NodeId, shard: LedShard): Obstacle | null {
   const { status, id: leader } = shard.leader;
   const { sync, failover } = readSettings(status.settings);
-  const rest = fullMembersOf(status.membership).filter((id) => id !== node);
-  if (rest.length === 0) return { code: 'last-node' };
+  const remaining = fullMembersOf(status.membership).filter((id) => id !== node);
+  if (remaining.length === 0) return { code: 'last-node' };
+
+  // The setting `sync` must stay valid.
   const working = listWorking(shard).map(({ id }) => id);
   const needed = { code: 'node-needed', sync: formatSync(sync) } as const;
-  if (sync.kind === 'count' && sync.count >= rest.length)
-    return { ...needed, instead: `sync=${rest.length - 1 || 'none'}`, needsAnyNode: true };
+  if (sync.kind === 'count' && sync.count >= remaining.length)
+    return { ...needed, instead: `sync=${remaining.length - 1 || 'none'}`, needsAnyNode: true };
   if (sync.kind === 'node' && sync.node === node) {
-    const other = rest.find((id) => id !== leader && working.includes(id));
+    const other = remaining.find((id) => id !== leader && working.includes(id));
     return { ...needed, instead: `sync=${other ?? 'none on-sync-lost=block'}`, needsAnyNode: false };
   }
-  // The removal of a node that does no work makes nothing worse.
+
+  // Enough working nodes must remain. The removal of a node that does no work makes nothing worse.
   if (!working.includes(node)) return null;
-  const absent = rest.filter((id) => !working.includes(id));
-  const copies = copiesRequired(sync, rest.length);
+  const absent = remaining.filter((id) => !working.includes(id));
+  const copies = copiesRequired(sync, remaining.length);
   const needs = [
     { by: 'The cluster', nodes: 1 },
-    { by: 'A majority', nodes: failover === 'quorum' ? majorityOf(rest.length) : 0 },
+    { by: 'A majority', nodes: failover === 'quorum' ? majorityOf(remaining.length) : 0 },
     { by: `The setting sync=${needed.sync}`, nodes: copies.count + 1 },
   ];
-  const unmet = needs.find(({ nodes }) => nodes > rest.length - absent.length);
+  const unmet = needs.find(({ nodes }) => nodes > remaining.length - absent.length);
   if (unmet === undefined) return null;
-  const detail = `${unmet.by} would need ${unmet.nodes} of ${rest.join(', ')}, but ${absent.join(', ')} cannot take part`;
+  const detail = `${unmet.by} would need ${unmet.nodes} of ${remaining.join(', ')}, but ${absent.join(', ')} cannot take part`;
   return { code: 'too-few-left', detail, awaited: absent[0]! };
 }
 
@@ -65,8 +74,9 @@ export function findNewerData(
   newest: Epoch | undefined,
 ): Obstacle | null {
   if (newest === undefined || compareEpochs(newest, leader.status.epoch) <= 0) return null;
-  if (answered.some(({ id, status }) => id === node && compareEpochs(status.epoch, leader.status.epoch) <= 0))
-    return null;
+  const status = answered.find(({ id }) => id === node)?.status;
+  const hasNothingNewer = status !== undefined && compareEpochs(status.epoch, leader.status.epoch) <= 0;
+  if (hasNothingNewer) return null;
   const detail = `${leader.id} has not heard of the epoch ${formatEpoch(newest)}, whose writes ${node} may have`;
   return { code: 'too-few-left', detail, awaited: node };
 }
@@ -86,13 +96,18 @@ export function findUnconfirmed(node: NodeId, shard: LedShard): Shortfall | null
   const { membership, established, committed, settingsAt, followers } = status;
   const members = fullMembersOf(membership);
   const copies = copiesRequired(readSettings(status.settings).sync, members.length);
+
   const working = listWorking(shard).map(({ id }) => id);
   const canConfirm = working.length > copies.count && working.includes(copies.node ?? leader);
-  const needsCopies = canConfirm || shard.answered.some(({ id }) => id === node);
+  const mustWaitForCopies = canConfirm || shard.answered.some(({ id }) => id === node);
+
+  // The removal is the newest config entry, at the index `settingsAt`.
   const isLogged = !membership.members.includes(node);
-  if (isLogged && established && (committed.index >= settingsAt || !needsCopies)) return null;
-  if (!isLogged && established)
+  const isCommitted = committed.index >= settingsAt;
+  if (established && !isLogged)
     return { detail: `${leader} did not write the change into its log`, awaited: leader };
+  if (established && (isCommitted || !mustWaitForCopies)) return null;
+
   const confirmed = followers.filter(({ durable }) => durable.index >= settingsAt).map(({ id }) => id);
   const awaited = members.find((id) => id !== leader && !confirmed.includes(id)) ?? leader;
   return { detail: `${awaited} did not confirm the change in time`, awaited };
