@@ -1,8 +1,14 @@
+/**
+ * The observer's record of each epoch (a leader's term): where it began, and how far its writes were acknowledged. It is
+ * filled from statuses and events, because lost writes must be counted even after the disks that had them are gone.
+ *
+ * Example: n1 reported that it had acknowledged 1@n1/12, and was then wiped. If the next leader's log has that epoch only
+ * up to entry 9, the ledger still shows that 10, 11 and 12 are lost.
+ */
 import type { SeenEvent } from '../../events/event.ts';
 import { epochAt, formatEpoch, parsePosition, type Epoch, type Position } from '../../log/position.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 
-/** The facts about the entries of one epoch that must outlast the processes and logs that knew them. */
 export interface EpochFacts {
   readonly epoch: Epoch;
   /** The index of its first entry; null if no log has shown it. */
@@ -35,15 +41,19 @@ export function enterStatus(ledger: EntryLedger, status: SingleLeaderStatus): vo
 export function recordEvent(ledger: EntryLedger, { name, fields }: SeenEvent): void {
   const at = 'at' in fields && typeof fields.at === 'string' ? parsePosition(fields.at) : null;
   if (at === null) return;
+
   if (name === 'promoted') openEpoch(ledger, at.epoch).first ??= at.index;
-  else if (name === 'config' || name === 'members' || (name === 'discarded' && fields.entry === 'config'))
-    enterConfig(ledger, at);
-  else if (name === 'write-unknown' && fields.code === 'not-replicated') {
-    const { timedOut } = openEpoch(ledger, at.epoch);
-    const run = timedOut.findLast(({ from, to }) => from <= at.index && at.index <= to + 1);
-    if (run === undefined) timedOut.push({ from: at.index, to: at.index });
-    else run.to = Math.max(run.to, at.index);
-  }
+  if (name === 'config' || name === 'members') enterConfig(ledger, at);
+  if (name === 'discarded' && fields.entry === 'config') enterConfig(ledger, at);
+  if (name === 'write-unknown' && fields.code === 'not-replicated') enterTimeout(ledger, at);
+}
+
+/** Extends the run that contains the write or ends just before it, or else begins a new run. */
+function enterTimeout(ledger: EntryLedger, { epoch, index }: Position): void {
+  const { timedOut } = openEpoch(ledger, epoch);
+  const run = timedOut.findLast(({ from, to }) => from <= index && index <= to + 1);
+  if (run === undefined) timedOut.push({ from: index, to: index });
+  else run.to = Math.max(run.to, index);
 }
 
 function enterConfig(ledger: EntryLedger, { epoch, index }: Position): void {

@@ -1,3 +1,10 @@
+/**
+ * Lists the automatic failovers of a cluster for `status`, with the times of their three phases: detection, choice and
+ * reconfiguration. It reads events, because probes would miss a leader that dies between two rounds.
+ *
+ * A failover is *unnecessary* if the old leader's process was alive all the time. So one after `pause n1` is unnecessary,
+ * and one after `kill n1` is not.
+ */
 import { diskName, nodeOfDisk, type NodeId } from '../../node-id.ts';
 import type { SeenEvent } from '../../events/event.ts';
 import { parseEpoch } from '../../log/position.ts';
@@ -8,11 +15,11 @@ const maxListed = 100;
 
 const noFailovers: FailoversView = { count: 0, unnecessary: 0, list: [] };
 
-/** Collects the automatic failovers from events. Probes would miss a leader that dies between two rounds. */
 export class FailoverLog {
   view = noFailovers;
+  /** The running process of each node, and when it started. */
   readonly #processes = new Map<NodeId, { readonly disk: string; readonly sinceMs: number }>();
-  /** The last detection of each replica. */
+  /** How long each replica took to miss its leader the last time. The keys here and below are `NODE SHARD`. */
   readonly #detectionMs = new Map<string, number>();
   /** When each replica stepped down, unless it has led again since. */
   readonly #steppedDownMs = new Map<string, number>();
@@ -28,8 +35,10 @@ export class FailoverLog {
     else if (name === 'failover-detected') this.#detectionMs.set(`${node} ${shard}`, fields.ms);
     else if (name === 'failover-chosen') this.#add(node, shard, event);
     else if (name === 'failover-reconfigured') {
-      const list = this.view.list.map((one) =>
-        one.shard === shard && one.epoch === fields.epoch ? { ...one, reconfigurationMs: fields.ms } : one,
+      const list = this.view.list.map((failover) =>
+        failover.shard === shard && failover.epoch === fields.epoch
+          ? { ...failover, reconfigurationMs: fields.ms }
+          : failover,
       );
       this.view = { ...this.view, list };
     }
@@ -46,13 +55,17 @@ export class FailoverLog {
     if (from === to) return;
     const detectionMs = this.#detectionMs.get(`${to} ${shard}`) ?? null;
     const choiceMs = fields.ms;
-    const old = this.#processes.get(from);
+
     // A process that started during the silence has replaced one that really died.
-    const wasAlive = old?.disk === diskName(disk) && old.sinceMs <= tMs - choiceMs - (detectionMs ?? 0);
-    // The leader gave up while other nodes were down, so their return needed an election.
-    const vacantMs = this.#steppedDownMs.get(`${from} ${shard}`) ?? Infinity;
-    const isUnnecessary =
-      wasAlive && [...this.#processes.values()].every(({ sinceMs }) => sinceMs <= vacantMs);
+    const silentSinceMs = tMs - choiceMs - (detectionMs ?? 0);
+    const oldProcess = this.#processes.get(from);
+    const wasAlive = oldProcess?.disk === diskName(disk) && oldProcess.sinceMs <= silentSinceMs;
+
+    // If the leader stepped down because other nodes were down, their return needed an election.
+    const steppedDownMs = this.#steppedDownMs.get(`${from} ${shard}`) ?? Infinity;
+    const hasNodeReturned = this.#processes.values().some(({ sinceMs }) => sinceMs > steppedDownMs);
+    const isUnnecessary = wasAlive && !hasNodeReturned;
+
     const failover: FailoverView = {
       shard,
       from,

@@ -1,3 +1,8 @@
+/**
+ * Declares the fields that this mode adds to a snapshot of the cluster: the JSON shape of each, which `expect` checks, and
+ * its column in `status` and `watch`. For example, the field `lag` is the column BEHIND, with cells such as
+ * `3 entries, 1.2s`.
+ */
 import { formatDuration, shortDuration } from '../../../lib/duration.ts';
 import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
 import { count } from '../../../lib/text.ts';
@@ -16,7 +21,6 @@ const position = objectShape({ ...epochFields, index: number });
 
 const receivedMeans = 'the last entry in the log of the node; in brackets if the node does not answer now';
 
-/** The fields of snapshots for a cluster with one leader, and their form in tables. */
 export const singleLeaderFields: ModeFields = {
   briefOptions: briefSettings,
   recount: recountFailovers,
@@ -145,12 +149,14 @@ function positionField(name: PositionName, title?: string): ReplicaField {
 /** `1310`, or `1@n1/1310` if the position belongs to another epoch than the replica. */
 function indexColumn(name: PositionName): ScreenColumn {
   const cell: ScreenColumn['cell'] = (replica, leader) => {
-    const { epoch: current, lag, [name]: own } = replica as unknown as LogReplicaReport;
-    const isOfEpoch = (at: typeof own): boolean => current.number === at.number && current.disk === at.disk;
-    if (!isOfEpoch(own) && own.index > 0) return own.text;
-    // A follower that answered a moment after the leader can report entries that the leader had not yet written.
-    const end = (leader as unknown as LogReplicaReport | undefined)?.received;
-    return String(end && lag.forked === false && isOfEpoch(end) ? Math.min(own.index, end.index) : own.index);
+    const { epoch, lag, [name]: shown } = replica as unknown as LogReplicaReport;
+    const isOfEpoch = (at: typeof shown): boolean => epoch.number === at.number && epoch.disk === at.disk;
+    if (!isOfEpoch(shown) && shown.index > 0) return shown.text;
+
+    // A follower is probed a moment after the leader, so it can seem to be ahead. It is shown at the leader's end at most.
+    const leaderEnd = (leader as unknown as LogReplicaReport | undefined)?.received;
+    const sharesLog = leaderEnd && lag.forked === false && isOfEpoch(leaderEnd);
+    return String(sharesLog ? Math.min(shown.index, leaderEnd.index) : shown.index);
   };
   return { title: name, right: true, cell };
 }
@@ -172,14 +178,16 @@ function briefBehind({ lag, role, behind, shortfall, copy }: LogReplicaReport): 
   return (lag.appliedMs ?? 0) > 0 ? { text: 'apply', paint: 'caution' } : '0';
 }
 
+/** How long the replica has been behind: in receiving entries, or in applying them if it has them all. */
 function behindFor({ copy, lag: { entries, appliedMs, receivedMs } }: LogReplicaReport): Cell {
   const ms = (entries === 0 ? appliedMs : receivedMs) ?? 0;
-  // A node that copies lacks entries that are older than the node itself.
+  // A node that copies a snapshot lacks entries that are older than the node itself, so the time would mislead.
   return ms === 0 || copy?.phase === 'copying'
     ? { text: '-', paint: 'dim' }
     : { text: shortDuration(ms), paint: 'caution' };
 }
 
+/** The long form of `briefBehind`, for tables. */
 function behindCell({ lag, role, shortfall, copy }: LogReplicaReport): Cell {
   if (copy?.phase === 'copying') return { text: `${formatCopied(copy)} copied`, paint: 'caution' };
   if (role === 'leader' && lag.entries === 0) return '-';

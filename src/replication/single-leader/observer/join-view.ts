@@ -1,3 +1,7 @@
+/**
+ * Describes a node that is not yet a full member with all the data. A new node copies a snapshot, catches up from the log,
+ * and only then counts for majorities. `status` shows this as, for example, `n4 is joining (12 entries behind)`.
+ */
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import { nodeOfDisk } from '../../node-id.ts';
@@ -8,7 +12,6 @@ import type { CopyStatus, SingleLeaderStatus } from '../status.ts';
 /** `joining`: a new node that counts for nothing yet. `non-voting`: a member with a new disk, under quorum failover. */
 export const memberStates = ['full', 'joining', 'non-voting'] as const;
 
-/** How far a replica is on its way to a full member that has the data. */
 export interface JoinView {
   readonly member: (typeof memberStates)[number];
   readonly copy: (Omit<CopyStatus, 'at'> & { readonly at: string }) | null;
@@ -17,10 +20,14 @@ export interface JoinView {
 /** The furthest log says which nodes count, because a node with an empty log cannot know that itself. */
 export function viewJoin({ copy, disk }: SingleLeaderStatus, furthest: SingleLeaderStatus): JoinView {
   const { membership, settings, settingsAt } = furthest;
-  const ofMember =
-    settingsAt === 0 || countsDisk(membership, settings['failover'], disk) ? 'full' : 'non-voting';
+  const isFullMember = fullMembersOf(membership).includes(nodeOfDisk(disk));
+  // A log without a config entry names no voters yet.
+  const hasVote = settingsAt === 0 || countsDisk(membership, settings['failover'], disk);
+
+  let member: JoinView['member'] = 'joining';
+  if (isFullMember) member = hasVote ? 'full' : 'non-voting';
   return {
-    member: fullMembersOf(membership).includes(nodeOfDisk(disk)) ? ofMember : 'joining',
+    member,
     copy: copy === null ? null : { ...copy, at: formatPosition(copy.at) },
   };
 }

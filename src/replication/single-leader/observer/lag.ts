@@ -1,3 +1,10 @@
+/**
+ * Measures replication lag in entries, bytes and time. Clocks of nodes may differ, so the time comes from the observer's
+ * own samples of where the leader's log ended.
+ *
+ * Example: the leader's log was seen to end at entry 10 at 1000 ms, and at 14 at 1200 ms. At 1500 ms, a follower with 12
+ * entries is 2 entries and 300 ms behind: the first sample that it lacks is that old.
+ */
 import { containsAt, forkOf, sameEpoch, type EpochStart, type Position } from '../../log/position.ts';
 import { aheadOf, type AnsweredNode } from '../operator/promotion.ts';
 import type { SingleLeaderStatus } from '../status.ts';
@@ -29,6 +36,7 @@ export function addSample(
     return [...history.filter(({ last }) => containsAt(epochs, sample.last, last) === 'yes'), sample];
   }
   if (sample.last.index <= newest.last.index) return history;
+
   const grown = [...history, sample];
   if (grown.length <= maxSamples) return grown;
   // Only the older half loses samples. So a long lag becomes less exact, but by no more than the time between two
@@ -58,6 +66,7 @@ export function lagOf(
       replica.applied.index >= leader.received.index ? 0 : behindMs(history, replica.applied.index, nowMs);
     return { entries: 0, bytes: 0, receivedMs: 0, appliedMs, forked: false };
   }
+
   const fork = forkOf(replica.epochs, replica.received, leader.epochs, leader.received);
   const forked = containsAt(leader.epochs, leader.received, replica.received) === 'forked';
   const common = Math.min(fork.index, replica.received.index);
@@ -71,7 +80,10 @@ export function lagOf(
   };
 }
 
-/** `lastAnswers` has the last answer of each disk. Null: none of them is ahead of the replica. */
+/**
+ * While no leader answers: the entries that a replica is known to lack, by the last answer of each disk, also of one that
+ * is down. Null if no disk was ahead of it.
+ */
 export function findShortfall(
   replica: AnsweredNode,
   lastAnswers: readonly AnsweredNode[],

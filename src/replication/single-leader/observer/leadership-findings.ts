@@ -1,3 +1,9 @@
+/**
+ * The findings of `status` about the leadership of a shard: it has no leader, several, or one that cannot take writes. A
+ * *finding* is a sentence with a level, and with the command that helps under the cluster's settings.
+ *
+ * For example, after `kill n1` under manual failover, it is `no leader: writes are refused`, with the advice `promote n2`.
+ */
 import { count, someOf } from '../../../lib/text.ts';
 import { diskOf, type NodeId } from '../../node-id.ts';
 import type { ReportedFinding, SeenNode, HealthFinding } from '../../status/observer.ts';
@@ -16,48 +22,59 @@ interface SeenLeadership {
   readonly shards: number;
   readonly nodes: readonly SeenNode[];
   readonly answered: readonly AnsweredNode[];
+  /** The nodes that do not answer now, with their last answers. */
   readonly silent: readonly AnsweredNode[];
+  /** The last answer of each disk, also of one that was wiped. */
   readonly lastAnswers: readonly AnsweredNode[];
   readonly leader: AnsweredNode | null;
 }
 
-/** The findings if a shard has no leader, several, or one that cannot take writes. The advice fits the settings. */
+/** `compared` says which nodes have diverged. Such a node is advised for a promotion only if all have. */
 export function judgeLeadership(
-  seen: SeenLeadership,
+  cluster: SeenLeadership,
   compared: ComparedData['compared'],
 ): readonly ReportedFinding[] {
-  const { leader, answered, lastAnswers } = seen;
-  if (leader !== null) {
-    const why = whyNotServing(leader.status);
-    const brief = `${leader.id} ${leader.status.established ? 'has no lease and acknowledges no writes' : 'waits for a majority'}`;
-    const idle =
-      why === null
-        ? []
-        : [{ ...badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null), brief }];
-    return [...findRivals(leader, answered), ...idle, ...warnOfCatch(seen, leader)];
-  }
+  const { leader, answered, lastAnswers } = cluster;
+  if (leader !== null)
+    return [
+      ...findRivals(leader, answered),
+      ...findBlockedLeader(cluster, leader),
+      ...warnOfCatch(cluster, leader),
+    ];
 
-  const able = answered.filter(({ status }) => !status.hasSubset && status.halt === null);
-  const heir = successorOf(preferNotDiverged(able, compared));
-  // A diverged node may have a longer log than the heir. `promote` then needs `--force`.
-  const promote = heir && promoteLine(seen, heir, aheadOf(heir, able) !== null);
-  const vacancy = findLostMajority(seen) ?? describeVacancy(seen, heir, promote);
-  const shortfall = heir && findShortfall(heir, lastAnswers);
-  if (heir === null || shortfall === null) return [vacancy];
-  const others = answered.filter((one) => one !== heir).map((one) => findShortfall(one, lastAnswers));
-  return [vacancy, shortfallFinding(heir.id, shortfall, others, 'entry')];
+  const eligible = answered.filter(({ status }) => !status.hasSubset && status.halt === null);
+  const successor = successorOf(preferNotDiverged(eligible, compared));
+  // A diverged node may have a longer log than the successor. `promote` then needs `--force`.
+  const promote = successor && promoteLine(cluster, successor, aheadOf(successor, eligible) !== null);
+  const vacancy = findLostMajority(cluster) ?? describeVacancy(cluster, successor, promote);
+  const shortfall = successor && findShortfall(successor, lastAnswers);
+  if (successor === null || shortfall === null) return [vacancy];
+  const others = answered
+    .filter((other) => other !== successor)
+    .map((other) => findShortfall(other, lastAnswers));
+  return [vacancy, shortfallFinding(successor.id, shortfall, others, 'entry')];
 }
 
-/** What a promotion of `heir` would lose. If the `others` that answer lack as much, it speaks of them all. */
+function findBlockedLeader(
+  cluster: SeenLeadership,
+  { id, status }: AnsweredNode,
+): readonly ReportedFinding[] {
+  const why = whyNotServing(status);
+  if (why === null) return [];
+  const brief = `${id} ${status.established ? 'has no lease and acknowledges no writes' : 'waits for a majority'}`;
+  return [{ ...badFinding(`${id} ${why}`, findLostMajority(cluster)?.next ?? null), brief }];
+}
+
+/** What a promotion of `successor` would lose. If the `others` that answer lack as much, it speaks of them all. */
 export function shortfallFinding(
-  heir: NodeId,
+  successor: NodeId,
   { node, atLeast }: ShortfallView,
   others: readonly (ShortfallView | null)[],
   unit: string,
 ): ReportedFinding {
   const amount = `at least ${formatDistance(atLeast, unit)}`;
   const allLack = others.length > 0 && others.every((other) => (other?.atLeast ?? 0) >= atLeast);
-  const lack = allLack ? 'followers lack' : `${heir} lacks`;
+  const lack = allLack ? 'followers lack' : `${successor} lacks`;
   return {
     level: 'caution',
     node: null,
@@ -78,7 +95,7 @@ export function whyNotServing(leader: {
   return leader.lease === false ? 'has no lease and acknowledges no writes: no majority answers it' : null;
 }
 
-/** Stopped nodes that will restart as leaders and shut the current leader down. */
+/** With `catch shoot`, a leader shuts down any other leader that it hears. These stopped nodes will do so when they restart. */
 function findShooters({ silent, nodes }: SeenLeadership): readonly AnsweredNode[] {
   const down = listDown(nodes);
   return silent.filter(
@@ -86,16 +103,16 @@ function findShooters({ silent, nodes }: SeenLeadership): readonly AnsweredNode[
   );
 }
 
-function findShootout(seen: SeenLeadership): ReportedFinding | null {
-  const shooters = findShooters(seen);
+function findShootout(cluster: SeenLeadership): ReportedFinding | null {
+  const shooters = findShooters(cluster);
   if (shooters.length < 2) return null;
   const { id } = newestLeader(shooters)!;
   const reason = `${joinNames(shooters)} shut each other down when they meet, so start only ${id}`;
   return electionFinding('leaders-shot', reason, encodeAdvice('start', [id]));
 }
 
-function warnOfCatch(seen: SeenLeadership, leader: AnsweredNode): readonly ReportedFinding[] {
-  const shooters = findShooters(seen);
+function warnOfCatch(cluster: SeenLeadership, leader: AnsweredNode): readonly ReportedFinding[] {
+  const shooters = findShooters(cluster);
   if (shooters.length === 0 || leader.status.settings['fencing'] !== 'off') return [];
   const text = `without fencing, the safety catch shuts ${leader.id} down when you start ${joinNames(shooters)}`;
   const brief = `the safety catch may shut ${leader.id} down`;
@@ -111,18 +128,22 @@ function joinNames(nodes: readonly { readonly id: string }[]): string {
   return ids.length === 2 ? ids.join(' and ') : someOf(ids);
 }
 
+/** Says whether the followers will elect a leader by themselves, or the user must act. */
 function describeVacancy(
-  seen: SeenLeadership,
-  heir: AnsweredNode | null,
+  cluster: SeenLeadership,
+  successor: AnsweredNode | null,
   promote: EncodedAdvice | null,
 ): ReportedFinding {
-  const { present, needed } = findElectorate(seen.answered);
-  const able = present.filter(
-    ({ status }) => status.settingsAt > 0 && status.stopped === null && (needed > 0 || !status.keptOut),
-  );
-  if (!isAutomatic(heir?.status.settings['failover']) || able.length === 0)
-    return findShootout(seen) ?? noLeaderFinding('writes are refused', promote);
-  const standing = able.filter(({ status }) => status.candidate).map(({ id }) => id);
+  const { present, needed } = findElectorate(cluster.answered);
+  const eligible = present.filter(({ status }) => {
+    // Without quorum failover, a node that `rejoin refuse` keeps out does not stand for election.
+    const isBarred = needed === 0 && status.keptOut;
+    return status.settingsAt > 0 && status.stopped === null && !isBarred;
+  });
+  if (!isAutomatic(successor?.status.settings['failover']) || eligible.length === 0)
+    return findShootout(cluster) ?? noLeaderFinding('writes are refused', promote);
+
+  const standing = eligible.filter(({ status }) => status.candidate).map(({ id }) => id);
   const doing =
     standing.length === 0
       ? 'the followers wait for the election timeout'
@@ -131,31 +152,35 @@ function describeVacancy(
 }
 
 /** Null unless quorum failover lacks the voters for an election. */
-function findLostMajority(seen: SeenLeadership): ReportedFinding | null {
-  const { nodes, answered, silent } = seen;
+function findLostMajority(cluster: SeenLeadership): ReportedFinding | null {
+  const { nodes, answered, silent } = cluster;
   const { present, needed } = findElectorate(answered);
   if (present.length >= needed) return null;
   // An empty disk knows no voters, but a node that is down may know them.
   const { voters } = furthestOf([...answered, ...silent])!.status.membership;
-  const left = nodes.filter(({ disk }) => voters.includes(disk));
+  const withVote = nodes.filter(({ disk }) => voters.includes(disk));
   const needs = `an election needs ${count(needed, 'vote')}`;
-  const back = bringBack(nodes);
-  if (left.length >= needed) {
-    const absent = left.filter(({ id }) => !present.some((one) => one.id === id));
+  const restart = bringBack(nodes);
+
+  // Enough voting disks exist, so their nodes only have to come back.
+  if (withVote.length >= needed) {
+    const absent = withVote.filter(({ id }) => !present.some((other) => other.id === id));
     const state = listDown(absent).length === absent.length ? 'down' : 'not available';
     return electionFinding(
       'too-few-voters',
       `${needs}, but ${joinNames(absent)} ${absent.length === 1 ? 'is' : 'are'} ${state}`,
-      back,
+      restart,
     );
   }
-  const barred = nodes.filter((node) => !left.includes(node));
-  const areNew = barred.every(({ id, disk }) => disk !== diskOf(id));
-  const cause = areNew ? ` ${barred.length === 1 ? 'has a new disk' : 'have new disks'} and` : '';
+
+  // Too few voting disks exist, which only a forced promotion can overcome.
+  const withoutVote = nodes.filter((node) => !withVote.includes(node));
+  const areNew = withoutVote.every(({ id, disk }) => disk !== diskOf(id));
+  const cause = areNew ? ` ${withoutVote.length === 1 ? 'has a new disk' : 'have new disks'} and` : '';
   return electionFinding(
     'too-few-voters',
-    `${needs}, but ${joinNames(barred)}${cause} cannot vote`,
-    back ?? promoteLine(seen, successorOf(answered)!, true),
+    `${needs}, but ${joinNames(withoutVote)}${cause} cannot vote`,
+    restart ?? promoteLine(cluster, successorOf(answered)!, true),
   );
 }
 
@@ -170,20 +195,21 @@ function bringBack(nodes: readonly SeenNode[]): EncodedAdvice | null {
   return paused.length > 0 ? encodeAdvice('resume', [paused]) : null;
 }
 
+/** The finding if other nodes than the newest leader still lead. */
 function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): readonly ReportedFinding[] {
   const old = answered
     .filter(({ id, status }) => status.role === 'leader' && id !== leader.id)
     .toSorted((a, b) => compareEpochs(b.status.epoch, a.status.epoch));
   if (old.length === 0) return [];
   const several = { topic: 'several-leaders', brief: `${old.length + 1} leaders` } as const;
-  const [names, newest] = [`${several.brief}: ${old.map(nameLeader).join(', ')}`, nameLeader(leader)];
-  if ([leader, ...old].some(({ status }) => status.settings['fencing'] !== 'off'))
-    return [
-      {
-        ...badFinding(`${names} ${old.length === 1 ? 'has' : 'have'} not heard of ${newest}`, null),
-        ...several,
-      },
-    ];
+  const names = `${several.brief}: ${old.map(nameLeader).join(', ')}`;
+  const newest = nameLeader(leader);
+
+  // With fencing on either side, an old leader steps down as soon as it hears of the newest one.
+  if ([leader, ...old].some(({ status }) => status.settings['fencing'] !== 'off')) {
+    const unaware = `${names} ${old.length === 1 ? 'has' : 'have'} not heard of ${newest}`;
+    return [{ ...badFinding(unaware, null), ...several }];
+  }
   const text = `${names} and ${newest}, a split brain with fencing off`;
   return [{ ...badFinding(text, fencingLine(leader)), ...several, kind: 'needs-fencing' }];
 }
@@ -218,8 +244,8 @@ export function electionFinding(
 
 /** The finding that says why automatic failover has not chosen a leader yet, with only the reason as its text. */
 export function findElectionFinding(findings: readonly HealthFinding[]): ElectionFinding | null {
-  const finding = findings.find((one): one is ElectionFinding =>
-    electionKinds.some((kind) => kind === one.kind),
+  const finding = findings.find((candidate): candidate is ElectionFinding =>
+    electionKinds.some((kind) => kind === candidate.kind),
   );
   return finding === undefined ? null : { ...finding, text: finding.reason ?? finding.text };
 }

@@ -1,3 +1,14 @@
+/**
+ * Counts the writes that a cluster has lost, and how many of them were acknowledged. A write is lost if the furthest log of
+ * an answering node went on without it. It may be discarded, still in another node's log, or on no disk any more.
+ *
+ * The count reads no entries, only ranges of indexes. Each disk reports *runs*: the writes that it has discarded, or still
+ * has in its log. The ledger adds how far each epoch was acknowledged. Each epoch is cut into *pieces* wherever one of
+ * these facts changes, and each piece is judged once.
+ *
+ * Example: the leader n1 had 12 entries, had acknowledged 10, and is down. n2 took over with 8. Then 9 and 10 are lost and
+ * `acknowledged`. 11 and 12 count as `perhaps`, because n1 may have acknowledged them after its last report.
+ */
 import type { DiscardedRun } from '../../log/discarded.ts';
 import { diskName, nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import {
@@ -17,7 +28,7 @@ import { minCopies } from '../ack-rule.ts';
 import { fullMembersOf } from '../membership.ts';
 import { readSettings, singleLeaderOptions } from '../settings.ts';
 import type { SingleLeaderStatus } from '../status.ts';
-import { currentLeader, newestLeader } from '../operator/promotion.ts';
+import { currentLeader, newestLeader, type AnsweredNode } from '../operator/promotion.ts';
 import type { EntryLedger, EpochFacts } from './entry-ledger.ts';
 import type { LostView } from './view.ts';
 import { survivalOf, type LogHistory } from '../../log/survival.ts';
@@ -42,79 +53,90 @@ export interface Disks {
   readonly ledgers: readonly EntryLedger[];
 }
 
-/**
- * Finds the writes that the cluster has gone on without: the furthest log of an answering node lacks them. They may be
- * discarded, still in the log of another node, or on no disk any more.
- */
-export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
-  const { nodes, replaced } = disks;
-  const answering = new Set(heard.flatMap(({ answers, node }) => (answers ? [node] : [])));
-  const all = nodes.every(({ id }) => answering.has(id));
-  const never = nodes.filter(({ id }) => !heard.some((one) => one.node === id)).map(({ disk }) => disk);
-  const unseen = new Set([...never, ...replaced].map(diskName));
-  const upTo: string[] = [];
-  const atMost: string[] = [];
+export function lostOf(reports: readonly DiskReport[], { nodes, replaced, ledgers }: Disks): LostView {
+  const answering = reports.filter(({ answers }) => answers);
+  const silent = reports.filter(({ answers }) => !answers);
+  const allAnswer = nodes.every(({ id }) => answering.some(({ node }) => node === id));
+  const neverHeard = nodes
+    .filter(({ id }) => !reports.some(({ node }) => node === id))
+    .map(({ disk }) => disk);
+  const unread = [...silent.map(({ disk }) => disk), ...neverHeard, ...replaced];
+
+  const unseen = new Set([...neverHeard, ...replaced].map(diskName));
   const atRisk: LostView['atRisk'][number][] = [];
   const unreadable: LostView['unreadable'][number][] = [];
   const timedOut: LostView['timedOut'][number][] = [];
-  let [acknowledged, perhaps] = [0, 0];
-  for (const [shard, ledger] of disks.ledgers.entries()) {
-    const of = ({ replicas }: DiskReport): SingleLeaderStatus => replicas[shard]!;
-    const logs = heard.filter(({ answers }) => answers).map((one) => logOf(of(one)));
-    const silent = heard.filter(({ answers }) => !answers);
-    const unread = [...silent.map(({ disk }) => disk), ...never, ...replaced];
+  let acknowledged = 0;
+  let perhaps = 0;
+  for (const [shard, ledger] of ledgers.entries()) {
+    const answered = answering.map(({ node, replicas }) => ({ id: node, status: replicas[shard]! }));
+    const logs = answered.map(({ status }) => logOf(status));
     const furthest = logs.toSorted((a, b) => comparePositions(b.last, a.last)).slice(0, 1);
-    const runs = heard.flatMap((one) => listRuns(one, of(one), furthest));
-    for (const piece of findLostPieces(runs, ledger, { furthest, all, unread })) {
-      const { count, isTold } = piece;
-      if (isTold === false) continue;
+
+    // Count the lost writes whose clients were told `ok`, or may have been.
+    const runs = reports.flatMap((report) => listRuns(report, report.replicas[shard]!, furthest));
+    for (const piece of findLostPieces(runs, ledger, { furthest, allAnswer, unread })) {
+      const { count, wasAcknowledged } = piece;
+      if (wasAcknowledged === false) continue;
       const run = { shard, first: formatPosition(piece.at), count };
-      if (!piece.isReadable) unreadable.push({ disk: diskName(piece.disk), ...run, acknowledged: isTold });
+      if (!piece.isReadable)
+        unreadable.push({ disk: diskName(piece.disk), ...run, acknowledged: wasAcknowledged });
       if (piece.isTimedOut) timedOut.push(run);
-      if (isTold === true) acknowledged += count;
+      if (wasAcknowledged === true) acknowledged += count;
       else perhaps += count;
     }
-    const leader = currentLeader(
-      heard.flatMap((one) => (one.answers ? [{ id: one.node, status: of(one) }] : [])),
-    );
-    for (const one of silent)
-      if (!isSuperseded(of(one), leader?.status, ledger) && mayHoldMore(of(one), logs, unread.length))
-        unseen.add(diskName(one.disk));
-    atRisk.push(...overruled(heard, of).map((one) => ({ ...one, shard })));
-    for (const { epoch, acknowledged: index } of Object.values(ledger))
-      if (index > 0) upTo.push(formatShardPosition(shard, { epoch, index }));
-    for (const { epoch, atMost: index } of Object.values(ledger))
-      if (index !== undefined) atMost.push(formatShardPosition(shard, { epoch, index }));
+
+    // A silent disk that may have more writes makes the count a lower bound.
+    const leader = currentLeader(answered);
+    for (const { disk, replicas } of silent) {
+      const status = replicas[shard]!;
+      if (isSuperseded(status, leader?.status, ledger)) continue;
+      if (mayHoldMore(status, logs, unread.length)) unseen.add(diskName(disk));
+    }
+
+    for (const tail of listForkedTails(answered)) atRisk.push({ ...tail, shard });
   }
+
+  // A count of 0 is given only if it is certain.
   const isAllSeen = unseen.size === 0;
+  const complete = perhaps === 0 && isAllSeen;
+  const knownDisks = [...reports.map(({ disk }) => disk), ...replaced];
   return {
-    acknowledged: acknowledged > 0 || (perhaps === 0 && isAllSeen) ? acknowledged : null,
+    acknowledged: acknowledged > 0 || complete ? acknowledged : null,
     perhaps: perhaps > 0 || isAllSeen ? perhaps : null,
-    complete: perhaps === 0 && isAllSeen,
+    complete,
     unseen: [...unseen].toSorted(),
-    former: [...heard.map(({ disk }) => disk), ...replaced]
-      .filter((disk) => !nodes.some((node) => node.disk === disk))
-      .map(diskName),
+    former: knownDisks.filter((disk) => !nodes.some((node) => node.disk === disk)).map(diskName),
     atRisk,
     unreadable,
     timedOut,
-    upTo,
-    atMost,
+    ...listAcknowledgedBounds(ledgers),
   };
 }
 
-/** The entries that answering nodes have beyond the newest leader's log. */
-function overruled(
-  heard: readonly DiskReport[],
-  of: (one: DiskReport) => SingleLeaderStatus,
+/** For each epoch, the position up to which writes are known to be acknowledged, and that after which none can be. */
+function listAcknowledgedBounds(ledgers: readonly EntryLedger[]): Pick<LostView, 'upTo' | 'atMost'> {
+  const upTo: string[] = [];
+  const atMost: string[] = [];
+  for (const [shard, ledger] of ledgers.entries()) {
+    for (const { epoch, acknowledged, atMost: limit } of Object.values(ledger)) {
+      if (acknowledged > 0) upTo.push(formatShardPosition(shard, { epoch, index: acknowledged }));
+      if (limit !== undefined) atMost.push(formatShardPosition(shard, { epoch, index: limit }));
+    }
+  }
+  return { upTo, atMost };
+}
+
+/** The entries that answering nodes have after their fork from the newest leader's log. */
+function listForkedTails(
+  answered: readonly AnsweredNode[],
 ): readonly { readonly node: NodeId; readonly entries: number }[] {
-  const answered = heard.flatMap((one) => (one.answers ? [{ node: one.node, status: of(one) }] : []));
   const leader = newestLeader(answered)?.status;
   if (leader === undefined) return [];
-  return answered.flatMap(({ node, status: { epochs, received } }) => {
+  return answered.flatMap(({ id, status: { epochs, received } }) => {
     if (containsAt(leader.epochs, leader.received, received) !== 'forked') return [];
     const fork = forkOf(epochs, received, leader.epochs, leader.received);
-    return [{ node, entries: received.index - fork.index }];
+    return [{ node: id, entries: received.index - fork.index }];
   });
 }
 
@@ -157,20 +179,26 @@ function listRuns(
   const { epochs, received, settingsAt, base } = status;
   const discarded = status.discarded.map((run) => ({ ...run, disk, isReadable: answers }));
   if (survivalOf(received, furthest, false) === 'kept') return discarded;
+
   const needs = copiesNeededBy(status);
-  const logged = epochs.flatMap(({ epoch, firstIndex }, i) =>
-    splitRange(firstIndex + 1, lastIndexOfEpoch(epochs, i, received), [settingsAt + 1, base.index + 1]).map(
-      ({ from, to }): Run => ({
+  const logged: Run[] = [];
+  for (const [i, { epoch, firstIndex }] of epochs.entries()) {
+    // The first entry of an epoch is no write. The newest settings say nothing about earlier writes, and trimmed entries
+    // cannot be read, so a run ends at both points.
+    const lastIndex = lastIndexOfEpoch(epochs, i, received);
+    for (const { from, to } of splitRange(firstIndex + 1, lastIndex, [settingsAt + 1, base.index + 1])) {
+      const isReadable = answers && from > base.index;
+      logged.push({
         epoch,
         from,
         to,
         disk,
         acknowledged: null,
         needs: from > settingsAt ? needs : 1,
-        isReadable: answers && from > base.index,
-      }),
-    ),
-  );
+        isReadable,
+      });
+    }
+  }
   return [...discarded, ...logged];
 }
 
@@ -203,28 +231,30 @@ export interface LossWitness {
 }
 
 /**
- * Whether a lost write of an epoch was acknowledged; null if it may have been. If no disk knows, the number of copies
- * can still rule it out. The `unread` disks count as copies. Only the leader's disk has all settings of its epoch.
+ * Whether a lost write of an epoch was acknowledged; null if it may have been. If no disk knows, it was not acknowledged if
+ * fewer nodes had it than the settings ask for. The `unread` disks count as if they had it. The settings are those on the
+ * leader's disk, because only that disk has all settings of its epoch.
  */
 export function judgeAcknowledged(
   epoch: Epoch,
-  having: readonly LossWitness[],
+  witnesses: readonly LossWitness[],
   unread: readonly DiskId[],
 ): boolean | null {
-  const known = having.map(({ acknowledged }) => acknowledged);
+  const known = witnesses.map(({ acknowledged }) => acknowledged);
   if (known.includes(true)) return true;
-  const needs = having.find(({ disk }) => disk === epoch.disk)?.needs ?? 1;
-  const holders = new Set([...having.map(({ disk }) => disk), ...unread].map(nodeOfDisk));
+  const needs = witnesses.find(({ disk }) => disk === epoch.disk)?.needs ?? 1;
+  const holders = new Set([...witnesses.map(({ disk }) => disk), ...unread].map(nodeOfDisk));
   // Another disk with the write may have led later, and acknowledged the write when its client repeated it.
-  const isDenied = known.includes(false) && having.every(({ disk }) => disk === epoch.disk);
+  const isDenied = known.includes(false) && witnesses.every(({ disk }) => disk === epoch.disk);
   return isDenied || holders.size < needs ? false : null;
 }
 
+/** Consecutive lost writes of one epoch, about which the same is known. */
 interface Piece {
   readonly at: Position;
   readonly count: number;
   /** True if the writes were acknowledged, false if they were not. Null: they may have been. */
-  readonly isTold: boolean | null;
+  readonly wasAcknowledged: boolean | null;
   /** A disk that had the writes. */
   readonly disk: DiskId;
   /** True if an answering node has the values. */
@@ -234,19 +264,19 @@ interface Piece {
 
 interface Run extends DiscardedRun, Pick<Piece, 'disk' | 'isReadable'> {}
 
-interface Sight {
+interface Evidence {
   /** The furthest log of an answering node; empty if no node answers. */
   readonly furthest: readonly LogHistory[];
-  /** True if all nodes answer. */
-  readonly all: boolean;
+  readonly allAnswer: boolean;
+  /** The disks that cannot be asked. */
   readonly unread: readonly DiskId[];
 }
 
-/** The pieces do not overlap, even if several disks had the same writes. The same is known about all writes of a piece. */
-function findLostPieces(runs: readonly Run[], ledger: EntryLedger, sight: Sight): readonly Piece[] {
+/** The pieces do not overlap, even if several disks had the same writes. */
+function findLostPieces(runs: readonly Run[], ledger: EntryLedger, evidence: Evidence): readonly Piece[] {
   const byEpoch = Map.groupBy(runs, ({ epoch }) => formatEpoch(epoch));
   return Object.entries(ledger).flatMap(([name, facts]) =>
-    divideEpoch(facts, byEpoch.get(name) ?? [], sight),
+    divideEpoch(facts, byEpoch.get(name) ?? [], evidence),
   );
 }
 
@@ -254,37 +284,49 @@ function findLostPieces(runs: readonly Run[], ledger: EntryLedger, sight: Sight)
 function divideEpoch(
   facts: EpochFacts,
   runs: readonly Run[],
-  { furthest, all, unread }: Sight,
+  { furthest, allAnswer, unread }: Evidence,
 ): readonly Piece[] {
   const { epoch, configs, timedOut, atMost = Infinity } = facts;
-  const upTo = Math.max(facts.acknowledged, ...runs.map((run) => (run.acknowledged === true ? run.to : 0)));
-  const first = facts.first === null ? Math.min(...runs.map(({ from }) => from)) : facts.first + 1;
+  const acknowledgedEnds = runs.filter((run) => run.acknowledged === true).map(({ to }) => to);
+  const upTo = Math.max(facts.acknowledged, ...acknowledgedEnds);
+
+  // The lost writes begin after the epoch's first entry, and after the part of the epoch that the furthest log has.
+  let first = facts.first === null ? Math.min(...runs.map(({ from }) => from)) : facts.first + 1;
+  for (const log of furthest) {
+    const i = log.epochs.findIndex((start) => sameEpoch(start.epoch, epoch));
+    if (i >= 0) first = Math.max(first, lastIndexOfEpoch(log.epochs, i, log.last) + 1);
+  }
   const last = Math.max(upTo, ...runs.map(({ to }) => to));
-  const keptEnds = furthest.flatMap((log) =>
-    log.epochs.flatMap((start, i) =>
-      sameEpoch(start.epoch, epoch) ? [lastIndexOfEpoch(log.epochs, i, log.last) + 1] : [],
-    ),
-  );
   const cuts = [
     ...[...runs, ...timedOut].flatMap(({ from, to }) => [from, to + 1]),
     ...configs.flatMap((index) => [index, index + 1]),
     upTo + 1,
     atMost + 1,
   ];
-  return splitRange(Math.max(first, ...keptEnds), last, cuts).flatMap(
-    ({ from: index, to }): readonly Piece[] => {
-      const covers = (run: Pick<Run, 'from' | 'to'>): boolean => run.from <= index && index <= run.to;
-      const [at, having] = [{ epoch, index }, runs.filter(covers)];
-      const isSeen = having.length > 0;
-      // A write that no disk has shown may be newer than the leader's last answer. Only a later epoch proves its loss.
-      if (configs.includes(index) || survivalOf(at, furthest, all && isSeen) !== 'lost') return [];
-      const judged =
-        index <= upTo || (index <= atMost && (isSeen ? judgeAcknowledged(epoch, having, unread) : null));
-      // The client of a write that timed out got `ok` only if it repeated the write.
-      const isTimedOut = timedOut.some(covers);
-      const isTold = judged === true && isTimedOut ? null : judged;
-      const [disk, isReadable] = [having[0]?.disk ?? epoch.disk, having.some((run) => run.isReadable)];
-      return [{ at, count: to - index + 1, isTold, disk, isReadable, isTimedOut }];
-    },
-  );
+
+  const pieces: Piece[] = [];
+  for (const { from: index, to } of splitRange(first, last, cuts)) {
+    if (configs.includes(index)) continue;
+    const covers = (run: Pick<Run, 'from' | 'to'>): boolean => run.from <= index && index <= run.to;
+    const witnesses = runs.filter(covers);
+    const isSeen = witnesses.length > 0;
+
+    // A write that no disk has shown may be newer than the leader's last answer. Only a later epoch proves its loss.
+    const at = { epoch, index };
+    if (survivalOf(at, furthest, allAnswer && isSeen) !== 'lost') continue;
+
+    let wasAcknowledged: boolean | null = null;
+    if (index <= upTo) wasAcknowledged = true;
+    else if (index > atMost) wasAcknowledged = false;
+    else if (isSeen) wasAcknowledged = judgeAcknowledged(epoch, witnesses, unread);
+
+    // The client of a write that timed out got `ok` only if it repeated the write.
+    const isTimedOut = timedOut.some(covers);
+    if (isTimedOut && wasAcknowledged === true) wasAcknowledged = null;
+
+    const disk = witnesses[0]?.disk ?? epoch.disk;
+    const isReadable = witnesses.some((run) => run.isReadable);
+    pieces.push({ at, count: to - index + 1, wasAcknowledged, disk, isReadable, isTimedOut });
+  }
+  return pieces;
 }

@@ -1,3 +1,11 @@
+/**
+ * Judges the health of a single-leader cluster of built-in nodes, for `status`, `wait` and `watch`. The supervisor probes
+ * all nodes in rounds. `note` takes the answers of a round, `noteEvent` takes each event, and `report` gives the verdict.
+ *
+ * Each shard is judged against its newest leader. For example, if n1 leads with 12 entries and n2 has 9, the report says
+ * that n2 is 3 entries behind. The observer also remembers the last answer of each disk, so it can count lost writes of
+ * dead nodes.
+ */
 import type {
   ProbeAnswer,
   ClusterReport,
@@ -36,6 +44,7 @@ interface LastReport {
   readonly replicas: ProbeAnswer['replicas'];
 }
 
+/** What is saved for the next supervisor of the cluster. `heard` has the last report of each disk. */
 interface Remembered {
   readonly heard: readonly (readonly [DiskId, LastReport])[];
   readonly replaced: readonly DiskId[];
@@ -43,19 +52,22 @@ interface Remembered {
   readonly failovers: FailoversView;
 }
 
-/** Judges a cluster by the newest leader of each shard, because the other replicas should have what this leader has. */
 export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   readonly #cluster: ObservedCluster;
   readonly #shards: readonly number[];
+  /** For each shard, how the leader's log has grown over time. The lag in ms comes from it. */
   #histories: readonly LeaderHistory[];
   /** The last report of each disk since `up` or `reset`. */
-  readonly #heard = new Map<DiskId, LastReport>();
+  readonly #lastReports = new Map<DiskId, LastReport>();
+  /** The disks that were replaced before this supervisor began. */
   #replaced: readonly DiskId[];
+  /** For each shard, how far each epoch was acknowledged. */
   #ledgers: readonly EntryLedger[];
+  /** For each shard, whether the settings guarantee that a failover loses no acknowledged write. */
   #promises: readonly PromiseWatch[];
   readonly #comparisons: readonly Comparisons[];
   /** For each shard, where its newest leader's log ended in the last round. */
-  #ends: readonly (number | null)[];
+  #leaderEnds: readonly (number | null)[];
   #isMoving = false;
   /** For each former disk, where the log of each shard ended once the disk was gone. */
   readonly #goneAt = new Map<DiskId, readonly Position[]>();
@@ -63,14 +75,14 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
 
   readonly memory = {
     dump: (): Remembered => ({
-      heard: [...this.#heard],
+      heard: [...this.#lastReports],
       replaced: this.#replaced,
       ledgers: this.#ledgers,
       failovers: this.#failovers.view,
     }),
     load: (dumped: unknown): void => {
       const { heard, replaced, ledgers, failovers } = dumped as Remembered;
-      for (const [disk, report] of heard) this.#heard.set(disk, report);
+      for (const [disk, report] of heard) this.#lastReports.set(disk, report);
       this.#replaced = replaced;
       this.#ledgers = ledgers;
       this.#failovers.view = failovers;
@@ -85,20 +97,20 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     this.#promises = this.#shards.map(() => new PromiseWatch());
     this.#histories = this.#shards.map(() => []);
     this.#ledgers = this.#shards.map(() => ({}));
-    this.#ends = this.#shards.map(() => null);
+    this.#leaderEnds = this.#shards.map(() => null);
   }
 
   note(answers: readonly ProbeAnswer<SingleLeaderStatus>[]): void {
     for (const { id, disk, replicas } of answers) {
-      this.#heard.set(disk, { node: id, replicas });
+      this.#lastReports.set(disk, { node: id, replicas });
       for (const [shard, status] of replicas.entries()) enterStatus(this.#ledgers[shard]!, status);
     }
-    for (const [shard, watch] of this.#promises.entries())
-      watch.note(
-        answers.map(({ replicas }) => replicas[shard]!),
-        this.#ledgers[shard]!,
-      );
+    for (const [shard, watch] of this.#promises.entries()) {
+      const statuses = answers.map(({ replicas }) => replicas[shard]!);
+      watch.note(statuses, this.#ledgers[shard]!);
+    }
     for (const comparisons of this.#comparisons) comparisons.note(answers);
+
     const leaders = this.#shards.map((shard) => newestLeader(ofShard(answers, shard)));
     this.#histories = this.#histories.map((history, shard) => {
       const leader = leaders[shard]!;
@@ -107,16 +119,19 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
       const { atMs } = answers.find(({ id }) => id === leader.id)!;
       return addSample(history, { atMs: atMs[shard]!, last }, epochs);
     });
+
+    // The cluster is moving while a leader's log grows, or a follower lags.
     this.#isMoving = leaders.some((leader, shard) => {
       if (leader === null) return false;
-      if (this.#ends[shard] !== leader.status.received.index) return true;
+      if (this.#leaderEnds[shard] !== leader.status.received.index) return true;
       return ofShard(answers, shard).some(({ status }) => !isCaughtUp(status, leader.status));
     });
-    this.#ends = leaders.map((leader) => leader?.status.received.index ?? null);
+    this.#leaderEnds = leaders.map((leader) => leader?.status.received.index ?? null);
   }
 
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
+    // An event without a shard concerns all shards.
     for (const [shard, watch] of this.#promises.entries())
       if (shard === (event.fields.shard ?? shard)) watch.noteEvent(event);
     const ledger = this.#ledgers[event.fields.shard ?? 0];
@@ -128,7 +143,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   }
 
   forget(): void {
-    this.#heard.clear();
+    this.#lastReports.clear();
     this.#goneAt.clear();
     this.#failovers.forget();
     for (const comparisons of this.#comparisons) comparisons.forget();
@@ -136,35 +151,15 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     this.#promises = this.#shards.map(() => new PromiseWatch());
     this.#histories = this.#shards.map(() => []);
     this.#ledgers = this.#shards.map(() => ({}));
-    this.#ends = this.#shards.map(() => null);
+    this.#leaderEnds = this.#shards.map(() => null);
   }
 
   report(nodes: readonly SeenNode<SingleLeaderStatus>[], nowMs: number): ClusterReport {
-    const shards = this.#shards.map((shard): SeenShard => {
-      const answered = nodes.flatMap(({ id, replicas, isAudited }) =>
-        replicas === null ? [] : [{ id, status: replicas[shard]!, isAudited }],
-      );
-      const silent = nodes.flatMap(({ id, disk, replicas }): readonly AnsweredNode[] => {
-        const last = replicas === null ? this.#heard.get(disk)?.replicas[shard] : undefined;
-        return last === undefined ? [] : [{ id, status: last as SingleLeaderStatus }];
-      });
-      return {
-        shard,
-        shards: this.#shards.length,
-        nodes,
-        answered,
-        silent,
-        lastAnswers: [...this.#heard.values()].map(({ node, replicas }) => ({
-          id: node,
-          status: replicas[shard] as SingleLeaderStatus,
-        })),
-        leader: newestLeader(answered),
-        history: this.#histories[shard]!,
-        nowMs,
-      };
-    });
-    const [leaders, lost] = [shards.flatMap(leadersOf), this.#lost(nodes)];
+    const shards = this.#shards.map((shard) => this.#viewShard(shard, nodes, nowMs));
+    const leaders = shards.flatMap(leadersOf);
+    const lost = this.#lost(nodes);
     if (lost.former.length > 0 && isClean(lost)) this.#retireDisks(nodes, shards);
+
     const votesNeeded = Math.max(...shards.map(({ answered }) => findElectorate(answered).needed));
     const failovers = this.#failovers.view;
     const options = optionsOf(this.#cluster.options, shards);
@@ -183,27 +178,56 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     };
   }
 
+  #viewShard(shard: number, nodes: readonly SeenNode<SingleLeaderStatus>[], nowMs: number): SeenShard {
+    const answered: SeenShard['answered'][number][] = [];
+    const silent: AnsweredNode[] = [];
+    for (const { id, disk, replicas, isAudited } of nodes) {
+      const lastStatus = this.#lastReports.get(disk)?.replicas[shard];
+      if (replicas !== null) answered.push({ id, status: replicas[shard]!, isAudited });
+      else if (lastStatus !== undefined) silent.push({ id, status: lastStatus as SingleLeaderStatus });
+    }
+    const lastAnswers = [...this.#lastReports.values()].map(({ node, replicas }) => ({
+      id: node,
+      status: replicas[shard] as SingleLeaderStatus,
+    }));
+    const leader = newestLeader(answered);
+    const history = this.#histories[shard]!;
+    return {
+      shard,
+      shards: this.#shards.length,
+      nodes,
+      answered,
+      silent,
+      lastAnswers,
+      leader,
+      history,
+      nowMs,
+    };
+  }
+
   /**
-   * A former disk counts as a possible copy of every later write, so each failover would leave doubts. It is forgotten
+   * A former disk counts as a possible copy of every later write, so each failover would leave the count of losses inexact. It is forgotten
    * once all nodes have everything that it can have had.
    */
   #retireDisks(nodes: readonly SeenNode<SingleLeaderStatus>[], shards: readonly SeenShard[]): void {
     if (shards.some(({ leader, answered }) => leader === null || answered.length < nodes.length)) return;
-    for (const disk of this.#heard.keys()) {
+    for (const disk of this.#lastReports.keys()) {
       if (nodes.some((node) => node.disk === disk)) continue;
       const ends = this.#goneAt.get(disk) ?? shards.map(({ leader }) => leader!.status.received);
       this.#goneAt.set(disk, ends);
       const isEverywhere = shards.every(({ shard, answered }) =>
         answered.every(({ status }) => containsAt(status.epochs, status.durable, ends[shard]!) === 'yes'),
       );
-      if (isEverywhere && isClean(this.#lost(nodes, disk))) this.#heard.delete(disk);
+      if (isEverywhere && isClean(this.#lost(nodes, disk))) this.#lastReports.delete(disk);
     }
   }
 
+  /** The lost writes. With `without`, as they would be if that disk were forgotten. */
   #lost(nodes: readonly SeenNode<SingleLeaderStatus>[], without: DiskId | null = null) {
-    const counted = [...this.#heard].filter(([disk]) => disk !== without);
+    const counted = [...this.#lastReports].filter(([disk]) => disk !== without);
     const heard = counted.map(([disk, { node, replicas }]): DiskReport => {
-      const now = nodes.find((one) => one.id === node && one.disk === disk)?.replicas ?? null;
+      const now =
+        nodes.find((candidate) => candidate.id === node && candidate.disk === disk)?.replicas ?? null;
       return {
         node,
         disk,
@@ -234,11 +258,11 @@ function optionsOf(
   given: ObservedCluster['options'],
   shards: readonly SeenShard[],
 ): ClusterReport['options'] {
-  const told = shards.map(settingsOf);
+  const settingsByShard = shards.map(settingsOf);
   const live = singleLeaderOptions.filter((option) => option.live).map(({ name }) => name);
-  const names = new Set([...live, ...Object.keys(told[0] ?? {})]);
+  const names = new Set([...live, ...Object.keys(settingsByShard[0] ?? {})]);
   const inForce = [...names].map((name): [string, string | null] => {
-    const values = new Set(told.map((settings) => settings[name] ?? null));
+    const values = new Set(settingsByShard.map((settings) => settings[name] ?? null));
     return [name, values.size === 1 ? [...values][0]! : null];
   });
   return { ...given, ...Object.fromEntries(inForce) };
@@ -264,7 +288,7 @@ function summaryOf(shards: readonly SeenShard[], reports: readonly ShardReport[]
     if (leader !== null) leads.set(leader.id, [...(leads.get(leader.id) ?? []), shard]);
   }
   const led = [...leads].map(
-    ([id, own]) => `${id} leads shard${own.length === 1 ? '' : 's'} ${own.join(' ')}`,
+    ([id, numbers]) => `${id} leads shard${numbers.length === 1 ? '' : 's'} ${numbers.join(' ')}`,
   );
   const isBehind = reports.some(({ contents }) => contents === 'behind');
   return `${led.join(', ')}; ${followersText(shards[0]!.nodes.length, isBehind)}`;

@@ -1,3 +1,9 @@
+/**
+ * Warns if the nodes that answer are outdated. They can agree with each other, and still lack the newest writes.
+ *
+ * Example: n2 replaced the leader n1, and was then killed. n1 has not heard of that. The finding is
+ * `n1 leads the old epoch 1@n1, but n2 has reached 2@n2`, with the advice `start n2`.
+ */
 import type { NodeId } from '../../node-id.ts';
 import type { ReportedFinding, SeenNode } from '../../status/observer.ts';
 import { compareEpochs, formatEpoch, type Epoch } from '../../log/position.ts';
@@ -10,35 +16,36 @@ interface LogEnd {
   readonly epoch: Epoch;
 }
 
-const commands: Partial<Record<SeenNode['state'], string>> = {
+const wakeCommands: Partial<Record<SeenNode['state'], string>> = {
   killed: 'start',
   stopped: 'start',
   paused: 'resume',
 };
 
-/**
- * The finding if the node that the others are compared with is known to be outdated. The nodes that answer can then
- * agree, and still lack the newest writes. `others` include the last answers of silent nodes.
- */
+/** `reference` is the node that the others are compared with. `others` include the last answers of silent nodes. */
 export function findOutdated(
-  standard: LogEnd & { readonly leads: boolean },
+  reference: LogEnd & { readonly leads: boolean },
   others: readonly LogEnd[],
   nodes: readonly SeenNode[],
 ): readonly ReportedFinding[] {
   const [newest] = others.toSorted((a, b) => compareEpochs(b.epoch, a.epoch));
-  if (newest === undefined || compareEpochs(newest.epoch, standard.epoch) <= 0) return [];
-  const later = nodes.filter(({ id }) =>
-    others.some((one) => one.id === id && compareEpochs(one.epoch, standard.epoch) > 0),
-  );
-  const command = later.map(({ state }) => commands[state]).find((one) => one !== undefined);
-  const absent = later.filter(({ state }) => commands[state] === command).map(({ id }) => id);
-  const own = `${standard.leads ? 'leads' : 'has only'} the old epoch ${formatEpoch(standard.epoch)}`;
+  if (newest === undefined || compareEpochs(newest.epoch, reference.epoch) <= 0) return [];
+
+  // The advice is one command, for all nodes of later epochs that it brings back.
+  const laterIds = others
+    .filter(({ epoch }) => compareEpochs(epoch, reference.epoch) > 0)
+    .map(({ id }) => id);
+  const later = nodes.filter(({ id }) => laterIds.includes(id));
+  const command = later.map(({ state }) => wakeCommands[state]).find((name) => name !== undefined);
+  const absent = later.filter(({ state }) => wakeCommands[state] === command).map(({ id }) => id);
+
+  const clause = `${reference.leads ? 'leads' : 'has only'} the old epoch ${formatEpoch(reference.epoch)}`;
   return [
     {
-      level: standard.leads ? 'bad' : 'caution',
-      node: standard.id,
-      text: `${own}, but ${newest.id} has reached ${formatEpoch(newest.epoch)}`,
-      brief: `${standard.id} ${own}`,
+      level: reference.leads ? 'bad' : 'caution',
+      node: reference.id,
+      text: `${clause}, but ${newest.id} has reached ${formatEpoch(newest.epoch)}`,
+      brief: `${reference.id} ${clause}`,
       next: command === undefined ? null : encodeAdvice(command, [absent]),
       kind: 'outdated',
     },
@@ -52,10 +59,10 @@ export function findOutdatedLog(seen: {
   readonly nodes: readonly SeenNode[];
 }): readonly ReportedFinding[] {
   const { answered, silent, nodes } = seen;
-  const standard = newestLeader(answered) ?? furthestOf(answered);
-  if (standard === null) return [];
-  const leads = standard.status.role === 'leader';
-  return findOutdated({ ...toLogEnd(standard), leads }, [...answered, ...silent].map(toLogEnd), nodes);
+  const reference = newestLeader(answered) ?? furthestOf(answered);
+  if (reference === null) return [];
+  const leads = reference.status.role === 'leader';
+  return findOutdated({ ...toLogEnd(reference), leads }, [...answered, ...silent].map(toLogEnd), nodes);
 }
 
 function toLogEnd({ id, status }: AnsweredNode): LogEnd {

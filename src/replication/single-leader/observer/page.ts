@@ -1,3 +1,9 @@
+/**
+ * What the HTML report of a recorded run needs from this mode: the numbers to plot, and which writes were lost.
+ *
+ * Lost writes are found from events alone. Example: the `promoted` event of n2 says that its epoch began after 1@n1/8. So
+ * the write at 1@n1/9 is lost, and the report says `n2 took over without it`.
+ */
 import {
   createGauge,
   type LossFinder,
@@ -37,14 +43,16 @@ export function createLeaderPage(unit: string): ModePage {
 /** A write is lost if the newest epoch went on without it. A discarded write is not, if another node has kept it. */
 function createLossFinder({ events }: RecordedIncarnation): LossFinder {
   const byShard = Map.groupBy(events, ({ fields }) => String(fields.shard ?? 0));
-  const finders = new Map([...byShard].map(([shard, own]) => [shard, createShardFinder(own)]));
+  const finders = new Map([...byShard].map(([shard, ofShard]) => [shard, createShardFinder(ofShard)]));
   return ({ at }) => {
-    const [shard = '', [position] = []] = Object.entries(parseShards(at) ?? {})[0] ?? [];
+    const [shard = '', positions = []] = Object.entries(parseShards(at) ?? {})[0] ?? [];
+    const [position] = positions;
     const how = position && finders.get(shard)?.(position);
     return how ? { outcome: 'lost', how } : { outcome: 'unknown' };
   };
 }
 
+/** The finder says in a few words how the write at a position was lost; null if it is not known to be lost. */
 function createShardFinder(events: readonly SeenEvent[]): (position: Position) => string | null {
   const newest = traceNewestLog(events);
   const discards = Map.groupBy(events.filter(isNamed('discarded')), ({ fields }) => fields.at);
@@ -68,6 +76,8 @@ function traceNewestLog(
       return first && before ? [{ first, before }] : [];
     })
     .toSorted((a, b) => compareEpochs(b.first.epoch, a.first.epoch));
+
+  // Each promotion names the entry before its first one. Follow these links from the newest epoch back to the empty log.
   const epochs: EpochStart[] = [];
   let wanted = promotions[0]?.first.epoch;
   for (const { first, before } of promotions) {

@@ -1,11 +1,19 @@
+/**
+ * What the picture of a cluster in `watch` needs from this mode. For each replica it gives a *sketch*: its epoch, whom it
+ * follows, the length of its log, its lag, and short notes such as `no lease` or `suspects n1`.
+ */
 import { noteIf, type ModePicture, type ReplicaSketch } from '../../status/mode-picture.ts';
 import { compareEpochs, parsePosition } from '../../log/position.ts';
 import { forecastHeirs } from './heirs.ts';
 import { formatCopied } from './join-view.ts';
 import type { LogReplicaReport } from './replica-view.ts';
 
-/** `unit`: what the log counts, such as `entry`. `hasOptInSync`: a client can get an acknowledgement without the copies that `sync` asks for. */
+/**
+ * `unit`: what the log counts, such as `entry`. `hasOptInSync`: a client can get an acknowledgement without the copies that
+ * `sync` asks for, as in Redis without `WAIT`.
+ */
 export function createLeaderPicture(unit: string, hasOptInSync = false): ModePicture {
+  // The follower that the setting `sync` names gets a note.
   const listSetNotes: NonNullable<ModePicture['listSetNotes']> = (id, options) =>
     (options['sync'] ?? '').split(/\W+/).includes(id) ? ['synchronous'] : [];
   return {
@@ -45,20 +53,23 @@ export function createLeaderPicture(unit: string, hasOptInSync = false): ModePic
       const write = parsePosition(at);
       if (write === null) return false;
       const order = compareEpochs(write.epoch, applied);
-      // Only the events of a log of entries show which writes of earlier epochs are lost. Redis even counts its bytes anew.
-      return order < 0 && unit !== 'entry' ? null : order <= 0 && write.index <= applied.index;
+      // For a write of an earlier epoch, only a log of entries has the events that show whether it is lost. And offsets of
+      // other logs need not be comparable: Redis counts its bytes anew.
+      if (order < 0 && unit !== 'entry') return null;
+      return order <= 0 && write.index <= applied.index;
     },
   };
 }
 
+/** The exact lag if a leader answers, and else a lower bound from what a silent node had. Null if neither is known. */
 function sketchLag(report: LogReplicaReport): NonNullable<ReplicaSketch['lag']> | null {
   const { lag, behind, shortfall, errant, received, applied } = report;
-  // A follower with an errant transaction still has a place in the leader's log, unlike one on an abandoned branch.
+  // A follower with an errant transaction (a write of its own) still has a place in the leader's log, unlike one on an abandoned branch.
   if (behind === null || (lag.forked === true && errant === undefined)) return null;
   const hasLeader = lag.forked !== null;
   if (hasLeader) return { amount: behind, isLowerBound: false };
 
-  // `behind` now compares only the nodes that answer, so 0 proves nothing.
+  // Without a leader, `behind` compares only the nodes that answer, so 0 proves nothing.
   const unapplied = received.index - applied.index;
   const amount = Math.max(behind, shortfall ? shortfall.atLeast + unapplied : 0);
   return amount > 0 ? { amount, isLowerBound: true } : null;

@@ -1,3 +1,13 @@
+/**
+ * Tracks whether the settings of a shard *promise* (guarantee) that no failover loses an acknowledged write. While they do,
+ * a write that a later leader lacks was never acknowledged, however many disks had it. That goes into the ledger as `atMost`.
+ *
+ * Example: with quorum failover and `sync majority`, n1 dies with 12 entries, and n2 is elected with 10. So 11 and 12 were
+ * never acknowledged, and n1's epoch gets `atMost: 10`.
+ *
+ * The promise begins when all members have such settings. A forced promotion, weaker settings, other members or an older
+ * disk end it until all members agree again. Without quorum failover, an empty disk does too.
+ */
 import { diskLossBy } from '../../events/disk-loss.ts';
 import type { SeenEvent } from '../../events/event.ts';
 import {
@@ -22,47 +32,49 @@ interface Promised {
   readonly members: number;
 }
 
-/**
- * Follows whether the settings of one shard promise that no failover loses an acknowledged write. While they do, a
- * write that a later leader lacks was never acknowledged, however many disks had it. The ledger keeps that conclusion.
- */
 export class PromiseWatch {
   #promised: Promised | null = null;
   /** All logs must reach this position before the promise can begin again. */
   #barrier = zeroPosition;
   /** The answers of the next round may be older than the event that has ended the promise. */
   #skipsRound = false;
-  #newest = zeroPosition.epoch;
+  #newestEpoch = zeroPosition.epoch;
 
   noteEvent(event: SeenEvent): void {
     const { name, fields } = event;
     const loss = diskLossBy(event);
     const at = (name === 'config' || name === 'members' ? parsePosition(fields.at) : null) ?? zeroPosition;
+    // Under quorum failover, an empty disk does no harm, because it does not vote.
+    const isHarmless = loss === 'empty' && this.#promised?.failover === 'quorum';
+
     if (name === 'promote' && fields.force === true)
       this.#end({ epoch: parseEpoch(fields.epoch!)!, index: 0 });
     else if (name === 'config' && !this.#allows(fields as ModeOptions)) this.#end(at);
     else if (name === 'members' && ['added', 'removed'].includes(fields.change)) this.#end(at);
-    // Under quorum failover, an empty disk does not vote.
-    else if (loss !== null && (loss !== 'empty' || this.#promised?.failover !== 'quorum')) {
+    else if (loss !== null && !isHarmless) {
       this.#end(zeroPosition);
       this.#skipsRound = true;
     }
   }
 
   note(statuses: readonly SingleLeaderStatus[], ledger: EntryLedger): void {
+    // A status can show other settings or members too.
     for (const { received, settings, membership } of statuses) {
       const promised = this.#promised;
       if (promised === null || comparePositions(received, promised.after) <= 0) continue;
       if (!this.#allows(settings) || membership.members.length !== promised.members) this.#end(received);
     }
+
     if (!this.#skipsRound) this.#promised ??= this.#findPromise(statuses);
     this.#skipsRound = false;
+
     const [furthest] = statuses.toSorted((a, b) => comparePositions(b.received, a.received));
-    if (furthest === undefined || compareEpochs(furthest.received.epoch, this.#newest) < 0) return;
-    this.#newest = furthest.received.epoch;
+    if (furthest === undefined || compareEpochs(furthest.received.epoch, this.#newestEpoch) < 0) return;
+    this.#newestEpoch = furthest.received.epoch;
     this.#enterLimits(furthest, ledger);
   }
 
+  /** Whether the promise holds on under these settings. */
   #allows(settings: ModeOptions): boolean {
     const promised = this.#promised;
     return (
@@ -86,24 +98,26 @@ export class PromiseWatch {
         settingsAt === leader.settingsAt &&
         comparePositions(received, this.#barrier) >= 0,
     );
-    return agree &&
-      statuses.length === members.length &&
-      joining.length === 0 &&
-      isSafe(leader.settings, members.length)
-      ? { after: leader.received, failover: leader.settings['failover'], members: members.length }
-      : null;
+    const allAnswer = statuses.length === members.length && joining.length === 0;
+    if (!agree || !allAnswer || !isSafe(leader.settings, members.length)) return null;
+    return { after: leader.received, failover: leader.settings['failover'], members: members.length };
   }
 
+  /** For each past epoch under the promise, records that no write beyond the furthest log's part of it was acknowledged. */
   #enterLimits({ epochs, received }: SingleLeaderStatus, ledger: EntryLedger): void {
     const after = this.#promised?.after;
     for (const facts of Object.values(ledger)) {
       if (compareEpochs(facts.epoch, received.epoch) >= 0) continue;
       const i = epochs.findIndex(({ epoch }) => sameEpoch(epoch, facts.epoch));
-      const kept = i < 0 ? 0 : epochs[i + 1]!.firstIndex - 1;
-      if (after !== undefined && compareEpochs(facts.epoch, after.epoch) >= 0)
-        facts.atMost = Math.max(kept, sameEpoch(facts.epoch, after.epoch) ? after.index : 0);
-      // A forced leader can bring writes back, and acknowledge them when their clients repeat them.
-      else if (facts.atMost !== undefined) facts.atMost = Math.max(facts.atMost, kept);
+      const lastSurviving = i < 0 ? 0 : epochs[i + 1]!.firstIndex - 1;
+
+      if (after !== undefined && compareEpochs(facts.epoch, after.epoch) >= 0) {
+        const lastBeforePromise = sameEpoch(facts.epoch, after.epoch) ? after.index : 0;
+        facts.atMost = Math.max(lastSurviving, lastBeforePromise);
+      } else if (facts.atMost !== undefined) {
+        // A forced leader can bring writes back, and acknowledge them when their clients repeat them.
+        facts.atMost = Math.max(facts.atMost, lastSurviving);
+      }
     }
   }
 }

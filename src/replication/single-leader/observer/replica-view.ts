@@ -26,6 +26,7 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly rival: string | null;
   readonly keptOut: boolean;
   readonly hasSubset: boolean;
+  /** The entry at which it has halted, if the command `skip` can leave that entry out. */
   readonly skippable: PositionView | null;
   readonly openTransactions: number;
   readonly rewinding: boolean;
@@ -46,7 +47,10 @@ export const unknownLag: LagView = {
   forked: null,
 };
 
-/** `isAudited`: the node has checked that its store contains the data that the digest describes. */
+/**
+ * Turns the status of a replica into its part of the cluster's snapshot. Its digest is shown only if `isAudited`: the node
+ * has checked that its store contains the data that the digest describes.
+ */
 export function replicaView(
   status: SingleLeaderStatus,
   lag: LagView,

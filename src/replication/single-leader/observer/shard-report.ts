@@ -1,3 +1,10 @@
+/**
+ * Builds the health report of one shard from one round of probes: who leads, how far each replica lags, whether their data
+ * agree, and the *findings*, which are sentences for `status` with the command that helps.
+ *
+ * Example: n1 leads with 12 entries, and n2 has 9. The report has the finding `n2 is 3 entries behind`, its `contents` are
+ * `behind`, and the selector `@lagging` stands for n2.
+ */
 import { count } from '../../../lib/text.ts';
 import {
   differAt,
@@ -48,13 +55,14 @@ export interface SeenShard {
 }
 
 interface AnsweredReplica extends AnsweredNode {
+  /** The node has checked that its store contains the data that its digest describes. */
   readonly isAudited: boolean;
 }
 
 /** The settings according to the newest leader's log or, without a leader, to the furthest log. */
 export function settingsOf({ leader, answered }: SeenShard): Readonly<Record<string, string>> {
-  const teller = leader ?? furthestOf(answered);
-  return teller === null || teller.status.settingsAt === 0 ? {} : teller.status.settings;
+  const source = leader ?? furthestOf(answered);
+  return source === null || source.status.settingsAt === 0 ? {} : source.status.settings;
 }
 
 /**
@@ -104,7 +112,9 @@ export function reportShard(seen: SeenShard, { compared, hasDiverged }: Compared
       minority: leaderFirst.slice(0, minority),
       majority: leaderFirst.slice(minority),
     },
-    replicas: Object.fromEntries(answered.map((one) => [one.id, viewReplica(one, lags.get(one.id)!, seen)])),
+    replicas: Object.fromEntries(
+      answered.map((replica) => [replica.id, viewReplica(replica, lags.get(replica.id)!, seen)]),
+    ),
   };
 }
 
@@ -133,8 +143,8 @@ function lagFor(status: SingleLeaderStatus, { leader, history, nowMs }: SeenShar
 
 /** The number of entries that the replica lacks. Without a leader, it is compared with the furthest log. */
 function behindOf(status: SingleLeaderStatus, { leader, answered, nowMs }: SeenShard): number | null {
-  const standard = leader ?? furthestOf(answered);
-  return standard === null ? null : lagOf(status, standard.status, [], nowMs).entries;
+  const reference = leader ?? furthestOf(answered);
+  return reference === null ? null : lagOf(status, reference.status, [], nowMs).entries;
 }
 
 function leadsText(leader: AnsweredReplica | null): string {
@@ -164,9 +174,13 @@ function findingsOf(
     next: EncodedAdvice | null = null,
   ) => void found.push({ level, node, ...note, next });
   const { answered, leader } = seen;
-  // An old leader catches up only when the split brain ends.
-  const fence = found.find(({ kind, level }) => kind === 'needs-fencing' && level === 'bad')?.next ?? null;
+
+  // In a split brain, a lagging or forked node catches up only once fencing is on, so that is the advice for it too.
+  const fencingAdvice =
+    found.find(({ kind, level }) => kind === 'needs-fencing' && level === 'bad')?.next ?? null;
   if (contents === 'diverged') add('bad', null, describeDivergence(compared));
+
+  // Each node gets at most one finding, the most serious one.
   for (const { id, status } of answered) {
     const join = describeJoin(joinOf(status, seen), lags.get(id)!.entries);
     const trouble = join === null ? troubleOf(status, lags.get(id)!, leader) : { text: join };
@@ -186,12 +200,13 @@ function findingsOf(
         encodeAdvice('sql', ['COMMIT']),
       );
     else if (status.keptOut) add('caution', id, describeKeptOut(id), encodeAdvice('set', ['rejoin=keep']));
-    else if (trouble !== null) add('caution', id, trouble, fence);
+    else if (trouble !== null) add('caution', id, trouble, fencingAdvice);
   }
   if (leader !== null && outdated.length === 0) add('good', null, { text: leadsText(leader) });
   return found;
 }
 
+/** An entry that cannot be applied can be skipped, and a node with another page size must leave. Otherwise it needs a new disk. */
 function chooseHaltRemedy(id: NodeId, { cause }: Halt): EncodedAdvice {
   if (cause === 'misfit') return encodeAdvice('skip', [id]);
   return cause === 'page-size'
@@ -212,9 +227,9 @@ function troubleOf(
   return { text: `is ${count(entries, 'entry')} behind`, topic: 'behind' };
 }
 
-/** Null if every follower has caught up, or has stopped and reports the reason. */
+/** What the shard still waits for before it is ready. Null if every follower has caught up, or has halted and reports why. */
 function missingIn({ nodes, answered, leader }: SeenShard): string | null {
-  const silent = nodes.filter(({ id }) => !answered.some((one) => one.id === id)).map(({ id }) => id);
+  const silent = nodes.filter(({ id }) => !answered.some((replica) => replica.id === id)).map(({ id }) => id);
   if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
   if (leader === null) return 'waiting for a leader';
   // Waiting ends neither a split brain nor a refusal to rejoin.
@@ -235,34 +250,37 @@ function missingIn({ nodes, answered, leader }: SeenShard): string | null {
  */
 function contentsOf({ answered, leader, nodes }: SeenShard): Agreement {
   const statuses = answered.map(({ status }) => status);
-  const audited = answered.filter((one) => one.isAudited).map(({ status }) => status);
+  const audited = answered.filter((replica) => replica.isAudited).map(({ status }) => status);
   const diverged = audited.some((a, i) =>
     audited.slice(i + 1).some((b) => atSamePosition(a, b) && haveOtherContents(a, b)),
   );
   if (diverged) return 'diverged';
-  const standard = (leader ?? furthestOf(answered))?.status;
+  const reference = (leader ?? furthestOf(answered))?.status;
   const isForked = ({ received }: SingleLeaderStatus): boolean =>
-    standard !== undefined && containsAt(standard.epochs, standard.received, received) === 'forked';
+    reference !== undefined && containsAt(reference.epochs, reference.received, received) === 'forked';
   if (statuses.some(isForked)) return 'forked';
   if (audited.length < nodes.length || audited.length === 0) return 'unknown';
   return statuses.every((status) => atSamePosition(status, statuses[0]!)) ? 'equal' : 'behind';
 }
 
-/** The newest first. A status has the chain of its own digest only if the state is at the end of the log. */
+/**
+ * The digests of a replica with their positions and chain hashes, the newest first, for comparing it with other nodes. The
+ * current digest is among them only if the replica has applied its whole log, because the status has no other chain hash.
+ */
 export function listSamples({
-  digest: now,
+  digest: current,
   chain,
   received,
   pastDigests,
 }: SingleLeaderStatus): readonly DigestSample[] {
   // An empty node, such as one that still copies a snapshot, has nothing to compare.
-  if (now.at.index === 0) return [];
-  const newest = samePosition(now.at, received) ? [{ digest: now, chain }] : [];
-  return [...newest, ...pastDigests.filter(({ digest }) => digest.at.index <= now.at.index)]
-    .map((one) => ({
-      point: `${formatPosition(one.digest.at)} ${one.chain}`,
-      at: one.digest.at.index,
-      value: `${one.digest.value} ${one.digest.definitions}`,
+  if (current.at.index === 0) return [];
+  const newest = samePosition(current.at, received) ? [{ digest: current, chain }] : [];
+  return [...newest, ...pastDigests.filter(({ digest }) => digest.at.index <= current.at.index)]
+    .map((sample) => ({
+      point: `${formatPosition(sample.digest.at)} ${sample.chain}`,
+      at: sample.digest.at.index,
+      value: `${sample.digest.value} ${sample.digest.definitions}`,
     }))
     .toSorted((a, b) => b.at - a.at);
 }
@@ -271,6 +289,7 @@ function haveOtherContents({ digest: a }: SingleLeaderStatus, { digest: b }: Sin
   return a.value !== b.value || a.definitions !== b.definitions;
 }
 
+/** The first difference between the replicas, as a clause: `n2 is at 1@n1/9, n1 at 1@n1/12`. */
 function differenceIn(answered: readonly AnsweredReplica[]): NodeDifference {
   const [first, ...others] = answered;
   if (first === undefined) return noDifference;

@@ -1,3 +1,7 @@
+/**
+ * Short texts about a single-leader cluster that `status`, `watch` and the event log share: notes on its health, its
+ * settings in brief (`sync 1`, `failover quorum`), and its past failovers.
+ */
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { count, joinWithAnd, someOf } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
@@ -45,12 +49,14 @@ export function describeConfig(texts: AnyFields): string {
     .join(' ');
 }
 
+/** The names that are worth showing. Voters matter only under quorum failover, and only if they are not just the members. */
 export function listNotableSettings(texts: AnyFields): readonly string[] {
   const names = new Set(['sync', ...findChanged(singleLeaderOptions, texts), 'members', 'joining', 'at']);
   if (texts['failover'] === 'quorum' && texts['voters'] !== texts['members']) names.add('voters');
   return [...names].filter((name) => texts[name]);
 }
 
+/** The options that differ from their defaults. Durations are compared by value, so `2s` equals `2000ms`. */
 function findChanged(options: readonly OptionSpec[], texts: AnyFields): readonly string[] {
   return options.flatMap(({ name, fallback }) => {
     const text = String(texts[name] ?? fallback);
@@ -70,10 +76,12 @@ export function recountFailovers({
   readonly options: ClusterReport['options'];
   readonly health: { readonly shards: readonly { readonly silentWriters?: readonly string[] }[] };
 }): readonly string[] {
-  const isVacant =
-    leaders.length === 0 && !health.shards.some(({ silentWriters = [] }) => silentWriters.length > 0);
-  const waitsForUser =
-    isVacant && options['failover'] === 'manual' && (options['publish'] ?? 'all') === 'all';
+  const hasSilentLeader = health.shards.some(({ silentWriters = [] }) => silentWriters.length > 0);
+  const isVacant = leaders.length === 0 && !hasSilentLeader;
+  // Followers with only the published part of the tables can never lead, so no command would help.
+  const hasFullCopies = (options['publish'] ?? 'all') === 'all';
+  const waitsForUser = isVacant && options['failover'] === 'manual' && hasFullCopies;
+
   const inShards = health.shards.length > 1 ? ' with `--shard N` for each shard' : '';
   const manual = `failover is manual: no follower takes over until you run \`failover\` or \`promote\`${inShards}`;
   return [...describeFailovers(failovers), ...(waitsForUser ? [manual] : [])];
