@@ -1,3 +1,7 @@
+/**
+ * The fields of a snapshot, and their columns, for a single-leader cluster of real database servers. They are those of the
+ * built-in nodes, but the lag has the unit of the engine's log: `3 transactions`, or `1.2 kB` where offsets count bytes.
+ */
 import { formatDuration } from '../../../lib/duration.ts';
 import { objectShape, scalar } from '../../../lib/shape.ts';
 import { pluralOf } from '../../../lib/text.ts';
@@ -19,7 +23,7 @@ const branchShape = objectShape({
   isRewritten: { kind: 'scalar', type: 'boolean', isOptional: true },
 });
 
-/** The fields of the built-in nodes, with the lag in the unit of the engine, and with the engine's own options. */
+/** `electsSafely`: the engine's elections keep every acknowledged write. `hasOptInSync`: only some clients wait for followers. */
 export function createServerFields(
   unit: string,
   options: readonly OptionSpec[],
@@ -33,19 +37,19 @@ export function createServerFields(
     readonly formatPosition?: (offset: number) => string;
   } = {},
 ): ModeFields {
-  const withUnit = (field: ReplicaField): ReplicaField => {
-    const [behind, since] = field.screen!;
+  const adaptLagField = (field: ReplicaField): ReplicaField => {
+    const [behindColumn, durationColumn] = field.screen!;
     return {
       ...field,
       cell: (replica) => describeLag(replica, unit, true),
       screen: [
         {
-          ...behind!,
+          ...behindColumn!,
           means: `how many ${unit === 'entry' ? 'entries' : `${unit}s`} of the leader's log the node lacks`,
           width: 8,
           cell: (replica) => describeLag(replica, unit, false),
         },
-        since!,
+        durationColumn!,
       ],
     };
   };
@@ -62,7 +66,7 @@ export function createServerFields(
     },
     cluster: { ...singleLeaderFields.cluster, branches: branchShape, unit: scalar('string') },
     replica: [
-      ...singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
+      ...singleLeaderFields.replica.map((field) => (field.name === 'lag' ? adaptLagField(field) : field)),
       { name: 'errant', shape: scalar('string') },
       { name: 'losesAtKill', shape: scalar('boolean') },
     ],
@@ -80,6 +84,10 @@ export function createServerFields(
   };
 }
 
+/**
+ * `isLong`: the cell is for a table, and not for the narrow column of the live screen. `shortfall` is the known lower bound
+ * of the lag while no leader answers.
+ */
 function describeLag(replica: ShownReplica, unit: string, isLong: boolean): Cell {
   const { lag, role, behind, shortfall, copy } = replica as unknown as LogReplicaReport;
   if (copy?.phase === 'copying') return { text: `has ${formatCopied(copy)}`, paint: 'caution' };
@@ -92,6 +100,7 @@ function describeLag(replica: ShownReplica, unit: string, isLong: boolean): Cell
   }
   if (behind === null) return { text: '?', paint: 'dim' };
   if (behind === 0) {
+    // `forked` is null if there is no leader to compare with.
     if (role === 'leader' || lag.forked === null) return { text: '-', paint: 'dim' };
     return isLong ? { text: 'no', paint: 'good' } : '0';
   }

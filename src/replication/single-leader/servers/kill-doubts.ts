@@ -1,3 +1,10 @@
+/**
+ * Tracks the servers whose disks may have silently lost commits in a kill. Such a disk is called *doubtful*.
+ *
+ * Example: PostgreSQL with `synchronous_commit = off` acknowledges a commit before it is on disk, and so reports
+ * `losesAtKill`. A kill can take its last commits, and its offset after the restart does not show that. If it leads again,
+ * replab cannot claim that no write was lost. The same holds for a saved copy of such a disk. A clean shutdown loses nothing.
+ */
 import type { NodeId } from '../../node-id.ts';
 import type { SeenEvent } from '../../events/event.ts';
 
@@ -7,15 +14,12 @@ export interface DumpedKillDoubts {
   readonly withDoubtfulCopy: readonly NodeId[];
 }
 
-/**
- * Follows the servers that have `losesAtKill`. Unless such a server has ended in order, its disk may lack writes whose
- * offsets it has. So may a copy of that disk.
- */
 export class KillDoubts {
-  /** The nodes whose last answer had `losesAtKill`, and that have not ended in order since. */
+  /** The nodes whose last answer had `losesAtKill`, and that have not shut down cleanly since. */
   readonly #atRisk = new Set<NodeId>();
   /** The nodes whose disks may lack writes, and that have not led since. */
   readonly #doubtful: Set<NodeId>;
+  /** The nodes whose disks were saved while they were at risk or doubtful. */
   readonly #withDoubtfulCopy: Set<NodeId>;
 
   constructor(dumped?: DumpedKillDoubts) {

@@ -1,3 +1,10 @@
+/**
+ * The family tree of a database server's logs, which tells whether one log contains a point of another. A *branch* is one
+ * leadership, such as a timeline of PostgreSQL, and it forks from its parent at an offset.
+ *
+ * Example: branch B forked from A at offset 90. A log that ends at (B, 120) contains (A, 90), but not (A, 91): that is
+ * `forked`. Without a common ancestor, two logs are `unrelated`, and replab claims nothing about them.
+ */
 import type { EpochView } from '../../log/position-view.ts';
 import { sameEpoch, type Containment, type Position } from '../../log/position.ts';
 import type { LogPoint } from '../../log/log-point.ts';
@@ -12,8 +19,8 @@ export interface BranchView {
   /** How much of the logs of earlier leaders the failovers up to this branch are known to have dropped. Absent for 0. */
   readonly lacksAtLeast?: number;
   /**
-   * A leader has gone on from another disk since, after a kill with `losesAtKill`, or with a `doubt`. So a log can
-   * contain an offset and still lack its write.
+   * Offsets of this branch may have been used again for other writes, as after a leader lost its last commits in a kill. So
+   * a log can contain an offset and still lack its write.
    */
   readonly isRewritten?: true;
 }
@@ -23,7 +30,7 @@ export type Lineage = readonly BranchView[];
 
 /** The position of a point; null if the lineage does not have its branch yet. */
 export function findPosition(lineage: Lineage, { branch, offset }: LogPoint): Position | null {
-  const known = lineage.find((one) => one.branch === branch);
+  const known = lineage.find((view) => view.branch === branch);
   if (known === undefined) return null;
   return { epoch: { number: known.epoch.number, disk: known.epoch.disk }, index: offset };
 }
@@ -31,8 +38,8 @@ export function findPosition(lineage: Lineage, { branch, offset }: LogPoint): Po
 export function findPoint(lineage: Lineage, { epoch, index }: Position): LogPoint | null {
   // A position may be from the time before the leader of its epoch was known.
   const known =
-    lineage.find((one) => sameEpoch(one.epoch, epoch)) ??
-    lineage.find((one) => epoch.disk === noDisk && one.epoch.number === epoch.number);
+    lineage.find((view) => sameEpoch(view.epoch, epoch)) ??
+    lineage.find((view) => epoch.disk === noDisk && view.epoch.number === epoch.number);
   return known === undefined ? null : { branch: known.branch, offset: index };
 }
 
@@ -84,6 +91,8 @@ export function judgeContainment(
   if (common === null) return 'unrelated';
   if (common >= point.offset) return 'yes';
   if (areTermsOfOneLog(end, point)) return 'not-yet';
+
+  // The log is only behind if all of it lies on the way to the point.
   const canFollow = listEnds(lineage, point).some(({ branch }) => branch === end.branch);
   return common === end.offset && canFollow ? 'not-yet' : 'forked';
 }

@@ -30,7 +30,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
     electsSafely = false,
     hasOptInSync = false,
     formatPosition = String,
-    ...own
+    ...descriptorFields
   } = facts;
   const { name, roles, readRoles, replicasOfKey, hasSiblings } = singleLeader;
   const descriptor: ModeDescriptor<ServerStatus> = {
@@ -51,7 +51,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeDescriptor
       answered
         .filter(({ status }) => status.leads)
         .toSorted((a, b) => b.status.received - a.status.received)[0]?.id ?? null,
-    ...own,
+    ...descriptorFields,
   };
   return descriptor;
 }

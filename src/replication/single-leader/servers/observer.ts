@@ -1,3 +1,13 @@
+/**
+ * Judges the health of a single-leader cluster of real database servers, from rounds of probes and from events.
+ *
+ * Each engine names a leadership in its own way, as a *branch*. The observer gives each new branch an epoch, and keeps them
+ * all as the *lineage*. For example, when n2 is first seen to lead PostgreSQL's second timeline, that becomes the epoch 2@n2.
+ *
+ * It sees offsets and no writes, so it cannot count lost writes. It reports 0 as long as none can be lost, and null once an
+ * epoch is *uncertain* (it began without a handover), or the log is *rewritten* (an offset may stand for another write than
+ * before).
+ */
 import { noDisk, nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import type {
   ClusterReport,
@@ -21,6 +31,7 @@ import type { ServerStatus } from './status.ts';
 import type { LogPoint } from '../../log/log-point.ts';
 import { majorityOf } from '../../quorum.ts';
 
+/** What is saved for the next supervisor of the cluster. */
 interface Remembered {
   readonly lineage: Lineage;
   readonly uncertain: readonly string[];
@@ -40,13 +51,9 @@ function describeDiscardedWrite(node: NodeId): HealthNote {
   return { text, topic: 'lost-writes', brief: `${node} has discarded a write` };
 }
 
-/** With one sample for each round, the lag is known for about a quarter of an hour. After that it is too short. */
+/** With one sample of the leader's log for each round, a lag of up to about a quarter of an hour is measured in full. */
 const maxSamples = 4096;
 
-/**
- * Judges the servers of a real engine by the newest leader, and gives an epoch to each branch of their logs. It sees
- * offsets and no writes, so it never counts lost writes. It only knows whether any can be lost.
- */
 export class ServerObserver implements Observer<ServerStatus> {
   readonly #cluster: ObservedCluster;
   readonly #engine: { readonly unit: string; readonly electsSafely: boolean };
@@ -58,9 +65,10 @@ export class ServerObserver implements Observer<ServerStatus> {
   #killDoubts = new KillDoubts();
   #isMoving = false;
   /** The last answer of each disk. */
-  readonly #heard = new Map<DiskId, ServerStatus>();
-  /** Under consensus: the highest offset so far, and the disks that have had all that came before them. */
-  #highest = 0;
+  readonly #lastAnswers = new Map<DiskId, ServerStatus>();
+  /** Under consensus: the highest offset that any server has shown. */
+  #highestOffset = 0;
+  /** Under consensus: the disks that have once reached the highest offset of their time. */
   readonly #caughtUp = new Set<DiskId>();
   /** The nodes that have got a saved disk, and have not caught up since. */
   readonly #restored = new Set<NodeId>();
@@ -82,7 +90,9 @@ export class ServerObserver implements Observer<ServerStatus> {
       const { lineage, uncertain, failovers, killDoubts, discarders } = dumped as Remembered;
       this.#discarders = new Set(discarders);
       this.#killDoubts = new KillDoubts(killDoubts);
-      [this.#lineage, this.#uncertain, this.#failovers.view] = [lineage, uncertain, failovers];
+      this.#lineage = lineage;
+      this.#uncertain = uncertain;
+      this.#failovers.view = failovers;
     },
   };
 
@@ -93,39 +103,51 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   note(answers: readonly ProbeAnswer<ServerStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
-    const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
-    for (const { disk, replicas } of answers) this.#heard.set(disk, replicas[0]!);
-    for (const [disk, { errant }] of this.#heard) {
-      const isWiped = ![noDisk, disk].includes(diskOfNode(nodeOfDisk(disk)));
-      if (isWiped && errant !== undefined) this.#discarders.add(nodeOfDisk(disk));
-    }
+    const diskOfNode = (id: NodeId | null): DiskId =>
+      answers.find((answer) => answer.id === id)?.disk ?? noDisk;
+    for (const { disk, replicas } of answers) this.#lastAnswers.set(disk, replicas[0]!);
     this.#comparisons.note(answers);
-    const inDoubt = answered.map(({ id, status }) => this.#killDoubts.noteAnswer(id, status));
-    const last = this.#lineage.at(-1)?.epoch;
-    if (
-      this.#hasLostMajority(answers) ||
-      this.#hasRestoredVoter(answers) ||
-      inDoubt.includes(true) ||
-      answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk)
-    )
-      this.#noteRewrite();
-    for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
+
+    // A write that a client made on a follower (an errant transaction) is gone once that node has another disk.
+    for (const [disk, { errant }] of this.#lastAnswers) {
+      const node = nodeOfDisk(disk);
+      const isWiped = diskOfNode(node) !== noDisk && diskOfNode(node) !== disk;
+      if (isWiped && errant !== undefined) this.#discarders.add(node);
+    }
+
+    // Any of these can give a leader a log that lacks committed writes.
+    const leadsAfterLossyKill = answered.map(({ id, status }) => this.#killDoubts.noteAnswer(id, status));
+    const lastEpoch = this.#lineage.at(-1)?.epoch;
+    const leadsFromOtherDisk = answered.some(
+      ({ id, status }) => status.leads && id === lastEpoch?.node && diskOfNode(id) !== lastEpoch.disk,
+    );
+    const isElectionUnsafe = this.#hasLostMajority(answers) || this.#hasRestoredVoter(answers);
+    if (isElectionUnsafe || leadsAfterLossyKill.includes(true) || leadsFromOtherDisk) this.#noteRewrite();
+
     // The source of a follower may be another follower, so only the leader's own answer gives an epoch its name.
+    for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
     for (const { status } of answered)
       if (status.hearsSource && !this.#knows(status.branch)) this.#learnBranch(status, noDisk);
+
     const [leader] = this.#listLeading(answered);
-    const isNew = leader !== undefined && leader.id !== (this.#lastLeader ?? leader.id);
-    if (isNew && (leader.status.reusesBranches || leader.status.doubt)) this.#noteRewrite();
-    const end = leader === undefined ? null : endOfServer(leader.status);
-    const hasGrown =
-      end !== null && this.#addSample(end, answers.find(({ id }) => id === leader!.id)!.atMs[0]!);
-    this.#lastLeader = leader?.id ?? this.#lastLeader;
-    this.#isMoving =
-      end === null ||
-      hasGrown ||
-      answered.some(
-        ({ id, status }) => id !== leader!.id && (!status.hearsSource || status.applied < end.offset),
-      );
+    if (leader === undefined) this.#isMoving = true;
+    else this.#noteLeader(leader, answered, answers.find(({ id }) => id === leader.id)!.atMs[0]!);
+  }
+
+  #noteLeader(leader: AnsweredServer, answered: readonly AnsweredServer[], atMs: number): void {
+    const hasTakenOver = this.#lastLeader !== null && leader.id !== this.#lastLeader;
+    if (hasTakenOver && (leader.status.reusesBranches || leader.status.doubt)) this.#noteRewrite();
+    this.#lastLeader = leader.id;
+
+    const end = endOfServer(leader.status);
+    if (end === null) {
+      this.#isMoving = true;
+      return;
+    }
+    const hasGrown = this.#addSample(end, atMs);
+    const followers = answered.filter(({ id }) => id !== leader.id);
+    const hasLag = followers.some(({ status }) => !status.hearsSource || status.applied < end.offset);
+    this.#isMoving = hasGrown || hasLag;
   }
 
   noteEvent(event: SeenEvent): void {
@@ -133,6 +155,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     this.#killDoubts.noteEvent(event);
     if (event.name === 'rewound' && event.fields.asFollower === true) this.#discarders.add(event.node!);
     if (event.name === 'disk-restored' && this.#engine.electsSafely) this.#restored.add(event.node!);
+    // A handover loses nothing, unless a setting lets followers leave writes out.
     if (event.name === 'promoted' && event.fields.handover === true && this.#cluster.isFiltered !== true)
       this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields.epoch);
   }
@@ -146,15 +169,18 @@ export class ServerObserver implements Observer<ServerStatus> {
   }
 
   forget(): void {
-    [this.#lineage, this.#uncertain, this.#samples, this.#lastLeader] = [[], [], [], null];
+    this.#lineage = [];
+    this.#uncertain = [];
+    this.#samples = [];
+    this.#lastLeader = null;
     this.#killDoubts = new KillDoubts();
     this.#failovers.forget();
     this.#comparisons.forget();
-    this.#heard.clear();
+    this.#lastAnswers.clear();
     this.#caughtUp.clear();
     this.#restored.clear();
     this.#discarders.clear();
-    this.#highest = 0;
+    this.#highestOffset = 0;
   }
 
   report(nodes: readonly SeenNode<ServerStatus>[], nowMs: number): ClusterReport {
@@ -162,10 +188,11 @@ export class ServerObserver implements Observer<ServerStatus> {
       replicas === null ? [] : [{ id, status: replicas[0]! }],
     );
     const options = this.#cluster.readConfiguration?.()?.options ?? this.#cluster.options;
-    const [lineage, { unit }] = [this.#lineage, this.#engine];
+    const lineage = this.#lineage;
+    const { unit } = this.#engine;
     const leading = this.#listLeading(answered);
     const silent = nodes.flatMap(({ id, disk, replicas }) => {
-      const status = replicas === null ? this.#heard.get(disk) : undefined;
+      const status = replicas === null ? this.#lastAnswers.get(disk) : undefined;
       return status === undefined ? [] : [{ id, status }];
     });
     const chosen = this.#cluster.readChosenLeader?.() ?? null;
@@ -201,17 +228,20 @@ export class ServerObserver implements Observer<ServerStatus> {
     };
   }
 
-  /** Under consensus an offset counts only committed entries, so a follower may have more than it shows. */
+  /**
+   * The last answer of each disk, which gives a lower bound for the loss while no leader answers. Under consensus the list
+   * is empty: an offset counts only committed entries, so a follower may have more than it shows.
+   */
   #listLastAnswers(): readonly AnsweredServer[] {
     if (this.#engine.electsSafely) return [];
-    return [...this.#heard].map(([disk, status]) => ({ id: nodeOfDisk(disk), status }));
+    return [...this.#lastAnswers].map(([disk, status]) => ({ id: nodeOfDisk(disk), status }));
   }
 
   #describeUncertain(epoch: string): HealthNote {
     const start = this.#cluster.isFiltered === true ? 'at a filtered follower' : 'without a handover';
     const doubt = 'may lack acknowledged writes';
     const text = `epoch ${epoch} began ${start} and ${doubt}; \`replab lost\` looks for them`;
-    const dropped = this.#lineage.find((one) => one.epoch.text === epoch)?.lacksAtLeast;
+    const dropped = this.#lineage.find((view) => view.epoch.text === epoch)?.lacksAtLeast;
     if (dropped === undefined) return { text, topic: 'writes-at-risk', brief: `epoch ${epoch} ${doubt}` };
 
     const lack = `lacks at least ${formatDistance(dropped, this.#engine.unit)}`;
@@ -225,13 +255,13 @@ export class ServerObserver implements Observer<ServerStatus> {
   /** What a branch that forks at `parent` lacks: the rest of the parent's log, and all that the parent lacked. */
   #measureDropped(parent: LogPoint | null): number {
     if (parent === null || this.#engine.electsSafely) return 0;
-    const end = this.#samples.findLast((one) => one.end.branch === parent.branch)?.end ?? parent;
+    const end = this.#samples.findLast((sample) => sample.end.branch === parent.branch)?.end ?? parent;
     const inherited = this.#lineage.find(({ branch }) => branch === parent.branch)?.lacksAtLeast ?? 0;
     return inherited + Math.max(0, end.offset - parent.offset);
   }
 
   #noteRewrite(): void {
-    this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
+    this.#lineage = this.#lineage.map((view) => ({ ...view, isRewritten: true }));
   }
 
   #listLeading(answered: readonly AnsweredServer[]): readonly AnsweredServer[] {
@@ -240,7 +270,7 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   #viewLost(leading: readonly AnsweredServer[]): LostView {
     const unseen = leading.length > 0 || this.#lastLeader === null ? [] : [this.#lastLeader];
-    const isRewritten = this.#lineage.some((one) => one.isRewritten === true);
+    const isRewritten = this.#lineage.some((view) => view.isRewritten === true);
     const complete = this.#uncertain.length === 0 && leading.length > 0 && !isRewritten;
     const total = complete ? 0 : null;
     const lists = { former: [], atRisk: [], unreadable: [], timedOut: [], upTo: [], atMost: [] };
@@ -251,8 +281,11 @@ export class ServerObserver implements Observer<ServerStatus> {
   #hasLostMajority(answers: readonly ProbeAnswer<ServerStatus>[]): boolean {
     if (!this.#engine.electsSafely) return false;
     for (const { disk, replicas } of answers)
-      if (replicas[0]!.received >= this.#highest) this.#caughtUp.add(disk);
-    this.#highest = Math.max(this.#highest, ...answers.map(({ replicas }) => replicas[0]!.received));
+      if (replicas[0]!.received >= this.#highestOffset) this.#caughtUp.add(disk);
+    this.#highestOffset = Math.max(
+      this.#highestOffset,
+      ...answers.map(({ replicas }) => replicas[0]!.received),
+    );
     return answers.some(({ disk, replicas }) => replicas[0]!.leads && !this.#caughtUp.has(disk));
   }
 
@@ -266,11 +299,14 @@ export class ServerObserver implements Observer<ServerStatus> {
     for (const { id, disk, replicas } of voters)
       if (replicas[0]!.hearsSource && this.#caughtUp.has(disk)) this.#restored.delete(id);
     const statuses = answers.map(({ replicas }) => replicas[0]!);
-    return mayHaveVoted && statuses.some((one) => (one.leads || one.hearsSource) && !this.#knows(one.branch));
+    return (
+      mayHaveVoted &&
+      statuses.some((status) => (status.leads || status.hearsSource) && !this.#knows(status.branch))
+    );
   }
 
   #knows(branch: string | null): boolean {
-    return this.#lineage.some((one) => one.branch === branch);
+    return this.#lineage.some((view) => view.branch === branch);
   }
 
   /** Also learns the ancestors, whose leaders may have come and gone between two probes. */
@@ -282,43 +318,48 @@ export class ServerObserver implements Observer<ServerStatus> {
     for (const [i, point] of chain.entries()) {
       const parent = chain[i - 1] ?? null;
       if (this.#knows(point.branch)) {
-        this.#lineage = this.#lineage.map((one) =>
-          one.branch === point.branch && parent !== null ? { ...one, parent } : one,
+        this.#lineage = this.#lineage.map((view) =>
+          view.branch === point.branch && parent !== null ? { ...view, parent } : view,
         );
         continue;
       }
+
+      // The leader of an ancestor is not known, so its epoch names no disk.
       const next = Math.max(0, ...this.#lineage.map(({ epoch }) => epoch.number)) + 1;
+      const isAncestor = point.branch !== branch;
       const epoch = epochView(
-        point.branch === branch ? { number: epochNumber ?? next, disk } : { number: next, disk: noDisk },
+        isAncestor ? { number: next, disk: noDisk } : { number: epochNumber ?? next, disk },
       );
       const lacksAtLeast = this.#measureDropped(parent);
       const learned = { branch: point.branch, epoch, parent, ...(lacksAtLeast > 0 && { lacksAtLeast }) };
       this.#lineage = [...this.#lineage, learned];
+      // A new epoch is uncertain until its `promoted` event reports a handover.
       if (!isFirstPoll && !this.#engine.electsSafely) this.#uncertain = [...this.#uncertain, epoch.text];
     }
   }
 
-  /** A follower can show a branch before its leader has answered a probe. */
+  /** Adds the leader's disk to an epoch that lacks it, because a follower showed the branch before its leader answered a probe. */
   #nameEpoch(branch: string, disk: DiskId): void {
-    const unnamed = this.#lineage.find((one) => one.branch === branch && one.epoch.disk === noDisk);
+    const unnamed = this.#lineage.find((view) => view.branch === branch && view.epoch.disk === noDisk);
     if (unnamed === undefined) return;
     const epoch = epochView({ number: unnamed.epoch.number, disk });
-    this.#lineage = this.#lineage.map((one) => (one === unnamed ? { ...one, epoch } : one));
+    this.#lineage = this.#lineage.map((view) => (view === unnamed ? { ...view, epoch } : view));
     this.#uncertain = this.#uncertain.map((text) => (text === unnamed.epoch.text ? epoch.text : text));
-    // This leader was replaced before replab first looked, and has gone on.
-    const heirs = this.#lineage.filter(({ parent }) => parent?.branch === branch);
-    this.#uncertain = [...this.#uncertain, ...heirs.map((one) => one.epoch.text)];
+    // If the branch has children, its leader was replaced before replab first saw it, and has gone on taking writes.
+    const children = this.#lineage.filter(({ parent }) => parent?.branch === branch);
+    this.#uncertain = [...this.#uncertain, ...children.map((view) => view.epoch.text)];
   }
 
   /** Returns whether the leader's log has grown. */
   #addSample(end: LogPoint, atMs: number): boolean {
     const last = this.#samples.at(-1)?.end;
     if (last?.branch === end.branch && last.offset >= end.offset) return false;
-    const kept =
+    // On another branch, only those samples stay that are also in the new leader's log.
+    const earlier =
       last?.branch === end.branch
         ? this.#samples.slice(-maxSamples)
-        : this.#samples.filter((one) => judgeContainment(this.#lineage, end, one.end) === 'yes');
-    this.#samples = [...kept, { atMs, end }];
+        : this.#samples.filter((sample) => judgeContainment(this.#lineage, end, sample.end) === 'yes');
+    this.#samples = [...earlier, { atMs, end }];
     return true;
   }
 }

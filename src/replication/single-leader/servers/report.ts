@@ -1,3 +1,11 @@
+/**
+ * Builds the health report of a single-leader cluster of real database servers from one round of probes: who leads, how far
+ * each server lags, whether their data agree, and the *findings*, which are sentences for `status` with the command that helps.
+ *
+ * Each server is measured against a *reference*: the newest leader, or else the furthest log. For example, if the leader
+ * has 120 transactions and n2 has applied 117 of them, the finding is `n2 is 3 transactions behind`. A server's log ends at
+ * an offset on a *branch* (one leadership), and the *lineage* says where the branches fork.
+ */
 import { countGtids, formatGtidSet, parseGtidSet, subtractGtids } from '../../log/gtid-set.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import {
@@ -77,7 +85,7 @@ export function reportServers(
   readonly leaders: readonly LeaderView[];
 } {
   const { nodes, answered, leading } = seen;
-  const views: Views = new Map(answered.map((one) => [one.id, viewServer(one, seen)]));
+  const views: Views = new Map(answered.map((server) => [server.id, viewServer(server, seen)]));
   const leaders = leading.map(({ id }, i) => ({
     id,
     shard: 0,
@@ -106,7 +114,7 @@ export function reportServers(
       ...(contents === 'diverged'
         ? [finding('bad', null, describeDivergence(compared), encodeAdvice('diff'))]
         : []),
-      ...answered.flatMap((one) => findTrouble(one, views.get(one.id)!, seen) ?? []),
+      ...answered.flatMap((server) => findTrouble(server, views.get(server.id)!, seen) ?? []),
       ...(leaders.length === 0 || outdated.length > 0 ? [] : [finding('good', null, leads)]),
     ],
     missing: findMissing(seen, views),
@@ -131,16 +139,19 @@ export function reportServers(
   return { shard, leaders };
 }
 
+/** A server's status in the form that snapshots have for built-in nodes. Fields that servers lack get neutral values. */
 function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport {
   const { id, status } = server;
   const { lineage, options, leading } = seen;
   const at = (offset: number) => positionOfServer(lineage, status, offset);
   const { lag, behind } = measureLag(server, seen);
-  const [received, applied] = [positionView(at(status.received)), positionView(at(status.applied))];
+  const received = positionView(at(status.received));
+  const applied = positionView(at(status.applied));
   const keptOut = lag.forked === true && options['rejoin'] === 'refuse';
   const gtids = leading.length === 0 ? null : findErrant(leading[0]!.status, status);
   const errant = gtids === null ? status.errant : formatGtidSet(gtids);
-  const isOld = status.leads && id !== leading[0]?.id;
+  const isOldLeader = status.leads && id !== leading[0]?.id;
+  const heardSource = status.hearsSource ? status.source : null;
   const from = status.source ?? leading[0]?.id ?? id;
   const troubles = {
     'kept-out': keptOut,
@@ -155,7 +166,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     copy: status.copy && { ...status.copy, phase: 'copying', from, at: received.text },
     troubles: Object.entries(troubles).flatMap(([word, holds]) => (holds === true ? [word] : [])),
     epoch: epochView(at(0).epoch),
-    leader: status.leads ? id : status.hearsSource ? status.source : null,
+    leader: status.leads ? id : heardSource,
     base: positionView(zeroPosition),
     received,
     durable: applied,
@@ -172,7 +183,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     established: status.leads,
     lease: null,
     rival:
-      isOld && options['fencing'] === 'off'
+      isOldLeader && options['fencing'] === 'off'
         ? epochView(positionOfServer(lineage, leading[0]!.status, 0).epoch).text
         : null,
     keptOut,
@@ -186,22 +197,28 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
   };
 }
 
-/** The offsets up to which a server has received and applied the log of `standard`; null if the logs are unrelated. */
+/** The offsets up to which a server has received and applied the log of `reference`; null if the logs are unrelated. */
 function findSharedPart(
   status: ServerStatus,
-  standard: ServerStatus,
+  reference: ServerStatus,
   lineage: Lineage,
 ): { readonly common: number; readonly applied: number } | null {
-  const [own, end] = [endOfServer(status), endOfServer(standard)];
-  const byBranch = own === null || end === null ? null : findCommonOffset(lineage, own, end);
-  if (byBranch === null) return null;
-  // An errant transaction of an attached server counts in its offset, and would hide one that it lacks.
-  const lacked = subtractGtids(parseGtidSet(standard.gtids?.all), parseGtidSet(status.gtids?.all));
-  const common = Math.min(byBranch, standard.received - countGtids(lacked));
-  const applied = Math.min(common, status.applied - (common < byBranch ? status.received - common : 0));
+  const end = endOfServer(status);
+  const referenceEnd = endOfServer(reference);
+  if (end === null || referenceEnd === null) return null;
+  const commonByBranch = findCommonOffset(lineage, end, referenceEnd);
+  if (commonByBranch === null) return null;
+
+  // With GTIDs, an offset is a count of transactions. One that only this server has (an errant one) counts too, and would
+  // hide one that it lacks. So the sets of GTIDs decide, and the errant transactions are taken off the applied offset.
+  const lacked = subtractGtids(parseGtidSet(reference.gtids?.all), parseGtidSet(status.gtids?.all));
+  const common = Math.min(commonByBranch, reference.received - countGtids(lacked));
+  const errantCount = common < commonByBranch ? status.received - common : 0;
+  const applied = Math.min(common, status.applied - errantCount);
   return { common, applied };
 }
 
+/** While no leader answers: how much the server is known to lack, by the last answer of every disk. */
 function findShortfall(status: ServerStatus, { lastAnswers, lineage }: SeenServers): ShortfallView | null {
   const [furthest] = sortByLog(lastAnswers, lineage);
   const part = furthest === undefined ? null : findSharedPart(status, furthest.status, lineage);
@@ -215,23 +232,25 @@ function measureLag(
   { status }: AnsweredServer,
   { lineage, leading, answered, unit, samples, nowMs }: SeenServers,
 ): { readonly lag: LagView; readonly behind: number | null } {
-  const standard = (leading[0] ?? sortByLog(answered, lineage)[0]!).status;
-  const part = findSharedPart(status, standard, lineage);
+  const reference = (leading[0] ?? sortByLog(answered, lineage)[0]!).status;
+  const part = findSharedPart(status, reference, lineage);
   if (part === null) return { lag: unknownLag, behind: null };
   const { common, applied } = part;
-  const behind = standard === status ? 0 : standard.received - applied;
+  const behind = reference === status ? 0 : reference.received - applied;
   if (leading.length === 0) return { lag: unknownLag, behind };
+
+  // The lag in time is the age of the first sample of the leader's log that goes beyond the offset.
   const sinceMs = (offset: number): number => {
-    const first = standard === status ? undefined : samples.find((one) => one.end.offset > offset);
+    const first = reference === status ? undefined : samples.find((sample) => sample.end.offset > offset);
     return first === undefined ? 0 : Math.max(1, Math.round(nowMs - first.atMs));
   };
-  const lacks = standard.received - common;
+  const lacks = reference.received - common;
   const lag = {
     entries: unit === 'byte' && lacks > 0 ? null : lacks,
     bytes: unit === 'byte' || lacks === 0 ? lacks : null,
     receivedMs: sinceMs(common),
     appliedMs: sinceMs(applied),
-    forked: judgeServer(lineage, standard, status) === 'forked',
+    forked: judgeServer(lineage, reference, status) === 'forked',
   };
   return { lag, behind };
 }
@@ -239,7 +258,7 @@ function measureLag(
 /** Logs also grow without writes, so equal digests count even at different offsets, unless a node lacks entries. */
 function judgeContents(views: Views, nodes: number): Agreement {
   const all = [...views.values()];
-  const digests = all.flatMap(({ digest, errant }) => (errant === undefined && digest) || []);
+  const digests = all.filter(({ errant }) => errant === undefined).flatMap(({ digest }) => digest ?? []);
   if (digests.some((a) => digests.some((b) => a.at === b.at && a.value !== b.value))) return 'diverged';
   if (all.some(({ lag }) => lag.forked === true)) return 'forked';
   if (all.length < nodes || all.length === 0) return 'unknown';
@@ -247,17 +266,20 @@ function judgeContents(views: Views, nodes: number): Agreement {
   return describeDifference(views) === noDifference ? 'equal' : 'unknown';
 }
 
-/** Servers that lack nothing and have equal digests are at one point, whatever their offsets: see `judgeContents`. */
+/**
+ * The digest of each server, for the comparisons that last beyond this round. Logs also grow without writes, so servers
+ * that lack nothing and have equal digests share one sample, whatever their offsets.
+ */
 function sampleServers(views: Views): RoundSamples {
   const samples = new Map<NodeId, readonly DigestSample[]>();
   const leaderFirst = [...views].toSorted(([, a], [, b]) => Number(b.established) - Number(a.established));
-  let caughtUp: DigestSample | undefined;
+  let sharedSample: DigestSample | undefined;
   for (const [id, { digest, applied, behind, lag, errant }] of leaderFirst) {
     if (digest === null || errant !== undefined) continue;
-    const own = { point: digest.at, at: applied.index, value: digest.value };
+    const sample = { point: digest.at, at: applied.index, value: digest.value };
     const lacksNothing = (behind ?? 0) <= 0 && lag.forked !== true;
-    if (lacksNothing) caughtUp ??= own;
-    samples.set(id, [lacksNothing && own.value === caughtUp!.value ? caughtUp! : own]);
+    if (lacksNothing) sharedSample ??= sample;
+    samples.set(id, [lacksNothing && sample.value === sharedSample!.value ? sharedSample! : sample]);
   }
   return samples;
 }
@@ -265,9 +287,9 @@ function sampleServers(views: Views): RoundSamples {
 function describeDifference(views: Views): NodeDifference {
   const [first, ...others] = [...views];
   if (first === undefined) return noDifference;
-  const [firstId, { applied, digest }] = first;
+  const [firstId, { applied, digest, behind }] = first;
   for (const [id, view] of others) {
-    if ((view.behind ?? 0) > 0 || (first[1].behind ?? 0) > 0 || view.lag.forked === true)
+    if ((view.behind ?? 0) > 0 || (behind ?? 0) > 0 || view.lag.forked === true)
       return differAt(id, `is at ${view.applied.text}, ${firstId} at ${applied.text}`);
     if (view.digest === null || digest === null)
       return differAt(digest === null ? firstId : id, 'has yet to check its data');
@@ -297,6 +319,7 @@ function findRivals(seen: SeenServers, leaders: readonly LeaderView[]): readonly
   ];
 }
 
+/** The finding if the reference is known to be outdated, because another server has reached a later epoch or has replaced it. */
 function findOutdatedServer({
   leading,
   answered,
@@ -305,8 +328,8 @@ function findOutdatedServer({
   nodes,
   chosen,
 }: SeenServers): readonly ReportedFinding[] {
-  const standard = leading[0] ?? sortByLog(answered, lineage)[0];
-  if (standard === undefined || standard.id === chosen) return [];
+  const reference = leading[0] ?? sortByLog(answered, lineage)[0];
+  if (reference === undefined || reference.id === chosen) return [];
   const toEnd = ({ id, status }: AnsweredServer) => ({
     id,
     epoch: positionOfServer(lineage, status, 0).epoch,
@@ -315,35 +338,45 @@ function findOutdatedServer({
   // outside the cluster. Such a log shows a successor only if its node is chosen, or follows another node of the cluster.
   const mayShowSuccessor = ({ id, status }: AnsweredServer): boolean => {
     if (id === chosen) return true;
-    if (!status.leads && status.source !== null && status.source !== standard.id) return true;
-    return judgeServer(lineage, status, standard.status) !== 'unrelated';
+    if (!status.leads && status.source !== null && status.source !== reference.id) return true;
+    return judgeServer(lineage, status, reference.status) !== 'unrelated';
   };
   const others = [...answered, ...silent].filter(mayShowSuccessor);
-  const found = findOutdated({ ...toEnd(standard), leads: standard.status.leads }, others.map(toEnd), nodes);
+  const found = findOutdated(
+    { ...toEnd(reference), leads: reference.status.leads },
+    others.map(toEnd),
+    nodes,
+  );
+
+  // The supervisor may have chosen a new leader that went down before any probe showed its epoch.
   const successor = nodes.find(
     ({ id, state }) => id === chosen && (state === 'killed' || state === 'stopped'),
   );
-  if (found.length > 0 || !standard.status.leads || successor === undefined) return found;
+  if (found.length > 0 || !reference.status.leads || successor === undefined) return found;
   const note = {
     text: `still leads, but ${successor.id} has replaced it`,
-    brief: `${standard.id} still leads`,
+    brief: `${reference.id} still leads`,
   };
-  return [{ ...finding('bad', standard.id, note, encodeAdvice('start', [successor.id])), kind: 'outdated' }];
+  return [{ ...finding('bad', reference.id, note, encodeAdvice('start', [successor.id])), kind: 'outdated' }];
 }
 
 /** The findings while no server leads. */
 function judgeVacancy(seen: SeenServers, compared: ComparedData['compared']): readonly ReportedFinding[] {
-  const heirs = listHeirs(seen.answered, seen.lineage);
-  const [heir] = preferNotDiverged(heirs, compared);
-  if (heir === undefined) return [describeVacancy(seen, null)];
+  const successors = listHeirs(seen.answered, seen.lineage);
+  const [successor] = preferNotDiverged(successors, compared);
+  if (successor === undefined) return [describeVacancy(seen, null)];
 
-  // A diverged server may have a longer log than the heir. `promote` then needs `--force`.
-  const force = heir !== heirs[0] && judgeServer(seen.lineage, heir.status, heirs[0]!.status) !== 'yes';
-  const vacancy = describeVacancy(seen, encodeAdvice('promote', [heir.id], { force }));
-  const shortfall = findShortfall(heir.status, seen);
+  // A diverged server may have a longer log than the successor. `promote` then needs `--force`.
+  const force =
+    successor !== successors[0] &&
+    judgeServer(seen.lineage, successor.status, successors[0]!.status) !== 'yes';
+  const vacancy = describeVacancy(seen, encodeAdvice('promote', [successor.id], { force }));
+  const shortfall = findShortfall(successor.status, seen);
   if (shortfall === null) return [vacancy];
-  const others = seen.answered.filter((one) => one !== heir).map(({ status }) => findShortfall(status, seen));
-  return [vacancy, shortfallFinding(heir.id, shortfall, others, seen.unit)];
+  const others = seen.answered
+    .filter((server) => server !== successor)
+    .map(({ status }) => findShortfall(status, seen));
+  return [vacancy, shortfallFinding(successor.id, shortfall, others, seen.unit)];
 }
 
 /** `promote` is null if no follower can lead. */
@@ -367,6 +400,7 @@ function describeVacancy(
   return electionFinding('too-few-voters', reason, start);
 }
 
+/** The most serious finding about one server; null if it is healthy. */
 function findTrouble(
   { id, status }: AnsweredServer,
   view: LogReplicaReport,
@@ -383,16 +417,20 @@ function findTrouble(
       isHalt: true,
       manualFix,
     };
+
   const withGtids = (note: HealthNote): HealthNote =>
     view.errant === undefined
       ? note
       : { brief: `${id} ${note.text}`, ...note, text: `${note.text}: ${view.errant}` };
   if (view.keptOut) return caution(withGtids(describeKeptOut(id)), encodeAdvice('set', ['rejoin=discard']));
   if (view.copy !== null) return caution(describeJoin(view, null)!);
-  if (status.errant !== undefined || (view.errant !== undefined && (status.gtids?.followerWrites ?? 0) > 0))
+  const hasErrantOwnWrite = view.errant !== undefined && (status.gtids?.followerWrites ?? 0) > 0;
+  if (status.errant !== undefined || hasErrantOwnWrite)
     return caution(withGtids({ ...forkedLog, text: 'took a write as a follower' }));
   if (view.lag.forked === true) return caution(withGtids(forkedLog));
   if (status.degraded) return caution(degradedSync);
+
+  // The rest concerns a follower's link to its leader.
   if (leading.length === 0 || status.leads) return null;
   if ((view.behind ?? 0) > 0)
     return caution({ text: `is ${formatDistance(view.behind!, unit)} behind`, topic: 'behind' });
@@ -400,7 +438,7 @@ function findTrouble(
   if (status.hearsSource && status.source === null)
     return view.behind === null ? caution('follows a server that replab cannot identify') : null;
   const leader = leading[0]!.id;
-  const relay = answered.find((one) => one.id === status.source && !one.status.leads);
+  const relay = answered.find((server) => server.id === status.source && !server.status.leads);
   if (!status.hearsSource) return caution(`does not hear ${relay?.id ?? leader}`);
   return hearsLeader({ id, status }, leader, answered) ? null : caution(`does not hear ${leader}`);
 }
@@ -413,8 +451,8 @@ function hearsLeader(
 ): boolean {
   if (!status.hearsSource) return false;
   if (status.source === null || status.source === leader) return true;
-  const others = servers.filter((one) => one.id !== id);
-  const relay = others.find((one) => one.id === status.source);
+  const others = servers.filter((server) => server.id !== id);
+  const relay = others.find((server) => server.id === status.source);
   return relay !== undefined && hearsLeader(relay, leader, others);
 }
 
@@ -424,13 +462,13 @@ function findMissing({ nodes, answered, leading }: SeenServers, views: Views): s
   if (leading.length === 0) return 'waiting for a leader';
   // Waiting ends neither a split brain nor a refusal to rejoin.
   if ([...views.values()].some(({ rival, keptOut }) => rival !== null || keptOut)) return null;
-  const late = answered.filter(
+  const lagging = answered.filter(
     ({ id, status }) =>
       id !== leading[0]!.id &&
       status.stopped === null &&
       (!status.hearsSource || views.get(id)!.behind !== 0),
   );
-  return late.length === 0 ? null : `waiting for ${late.map(({ id }) => id).join(', ')} to catch up`;
+  return lagging.length === 0 ? null : `waiting for ${lagging.map(({ id }) => id).join(', ')} to catch up`;
 }
 
 function finding(

@@ -1,3 +1,10 @@
+/**
+ * Compares and ranks the database servers that have answered a probe: which of them lead, whose log goes furthest, and
+ * which follower could take over. A log ends at an offset on a *branch* (one leadership), and the *lineage* gives each
+ * branch an epoch.
+ *
+ * The epoch counts before the offset. So a log that ends at offset 95 of epoch 2 is ahead of one at offset 120 of epoch 1.
+ */
 import { parseGtidSet, splitGtids, subtractGtids, type GtidSet } from '../../log/gtid-set.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import { zeroEpoch, type Position } from '../../log/position.ts';
@@ -41,7 +48,10 @@ export function sortByLog<T extends AnsweredServer>(servers: readonly T[], linea
   );
 }
 
-/** The transactions of a server that a leader lacks; null if there are none, or if the engine does not name them. */
+/**
+ * The errant transactions of a server, which are those that the leader lacks. Null if there are none, or if the engine has
+ * no GTIDs.
+ */
 export function findErrant(leader: ServerStatus, { gtids }: ServerStatus): GtidSet | null {
   if (!leader.leads || leader.gtids === undefined || gtids === undefined) return null;
   const lacked = subtractGtids(parseGtidSet(gtids.all), parseGtidSet(leader.gtids.all));
@@ -56,15 +66,18 @@ export function judgeServer(
   holder: ServerStatus,
   other: ServerStatus,
 ): ReturnType<typeof judgeContainment> {
-  const [end, point] = [endOfServer(holder), endOfServer(other)];
-  if (findErrant(holder, other) !== null || (holder.leads && other.errant !== undefined)) return 'forked';
+  const hasErrant = findErrant(holder, other) !== null || (holder.leads && other.errant !== undefined);
+  if (hasErrant) return 'forked';
+
+  const end = endOfServer(holder);
+  const point = endOfServer(other);
   if (point === null) return 'yes';
   return end === null ? 'not-yet' : judgeContainment(lineage, end, point);
 }
 
 /** The followers that can become the leader, the best first. */
 export function listHeirs<T extends AnsweredServer>(answered: readonly T[], lineage: Lineage): readonly T[] {
-  const able = answered.filter(
+  const eligible = answered.filter(
     ({ status }) =>
       !status.leads &&
       status.cannotLead !== true &&
@@ -72,5 +85,5 @@ export function listHeirs<T extends AnsweredServer>(answered: readonly T[], line
       status.copy === null &&
       status.stopped === null,
   );
-  return sortByLog(able, lineage);
+  return sortByLog(eligible, lineage);
 }

@@ -6,11 +6,12 @@ import type { ReplicaStatus } from '../../protocol.ts';
 export interface ServerStatus extends ReplicaStatus {
   /** The server takes writes as a leader. */
   readonly leads: boolean;
-  /** The branch on which its log ends; null while it has no data. */
+  /** The branch (one leadership, such as a timeline) on which its log ends; null while it has no data. */
   readonly branch: string | null;
   /**
-   * The earlier branches of its log, the oldest first, each with the last offset that the log has of it. The list may
-   * begin late. It is empty for the first branch, and if the server does not know where its data came from.
+   * The earlier branches of its log, the oldest first, each with the last offset that the log has of it. The list may begin
+   * late, but must never have a wrong ancestor. It is empty for the first branch, and if the server does not know where its
+   * data came from.
    */
   readonly ancestors: readonly LogPoint[];
   /**

@@ -1,3 +1,11 @@
+/**
+ * Decides from log offsets whether a write to a database server has survived the failovers since. The offset that a client
+ * has recorded may be later than its write. Say the new leader's *branch* of the log forked from the old one at offset 90:
+ *
+ *     recorded at 80                                            kept
+ *     recorded at 120, and the log was at 100 before the write  lost
+ *     recorded at 120, and the log was at 70 before the write   unknown: the write may be before the fork, or after it
+ */
 import { findBoundary } from '../../../lib/sorted.ts';
 import type { LogPoint } from '../../log/log-point.ts';
 import type { LossFinder, RecordedIncarnation } from '../../status/mode-page.ts';
@@ -7,29 +15,39 @@ import { findCommonOffset, findPoint, type Lineage } from './lineage.ts';
 
 export type WriteOutcome = 'kept' | 'lost' | 'unknown';
 
-/**
- * Whether the log that ends at `end` has a write. The recorded position may be later than the write, so the write is lost
- * for certain only if its branch had reached the fork before it began. `floors`: positions from before it began.
- */
+/** Whether the log that ends at `end` has a write. `floors` are positions from before the write began, and `f` is its kind. */
 export function judgeWriteByPoint(
   lineage: Lineage,
   end: LogPoint,
   write: { readonly f?: string | undefined; readonly at?: string | undefined },
   floors: readonly (string | undefined)[],
 ): WriteOutcome {
-  const [point, ...earlier] = [write.at, ...floors].map((text) => {
-    const position = parsePosition(text ?? '');
-    return position && findPoint(lineage, position);
-  });
-  if (!point || lineage.some((one) => one.branch === point.branch && one.isRewritten)) return 'unknown';
+  const point = parsePoint(lineage, write.at);
+  if (point === null) return 'unknown';
+  // The offsets of such a branch may have been used again for other writes.
+  if (lineage.some(({ branch, isRewritten }) => branch === point.branch && isRewritten)) return 'unknown';
+
   // On the leader's own branch, a later point is a write that came after the leader was asked.
   if (point.branch === end.branch) return 'kept';
-  const common = findCommonOffset(lineage, end, point);
-  if (common === null) return 'unknown';
-  if (common >= point.offset) return 'kept';
-  const reached = Math.max(...earlier.map((one) => (one && findCommonOffset(lineage, one, point)) ?? -1));
+  const forkOffset = findCommonOffset(lineage, end, point);
+  if (forkOffset === null) return 'unknown';
+  if (forkOffset >= point.offset) return 'kept';
+
   // The deletion of an absent key adds nothing to a log.
-  return reached >= common && reached < point.offset && write.f !== 'delete' ? 'lost' : 'unknown';
+  if (write.f === 'delete') return 'unknown';
+
+  // The write is lost for certain only if its branch had reached the fork before the write began, and grew after that.
+  let offsetBefore = -1;
+  for (const text of floors) {
+    const floor = parsePoint(lineage, text);
+    if (floor !== null) offsetBefore = Math.max(offsetBefore, findCommonOffset(lineage, floor, point) ?? -1);
+  }
+  return forkOffset <= offsetBefore && offsetBefore < point.offset ? 'lost' : 'unknown';
+}
+
+function parsePoint(lineage: Lineage, text: string | undefined): LogPoint | null {
+  const position = parsePosition(text ?? '');
+  return position && findPoint(lineage, position);
 }
 
 interface ServersSnapshot {
@@ -45,20 +63,24 @@ export function createServerLossFinder(incarnation: RecordedIncarnation): LossFi
   const lastSwitch = incarnation.events.findLast(({ name }) => name === 'up' || name === 'down');
   // While `down` stops the nodes, an old leader can be the last one that answers.
   const endMs = lastSwitch?.name === 'down' ? lastSwitch.tMs : Infinity;
-  const last = snapshots.findLast(({ tMs, leaders }) => tMs <= endMs && leaders?.some((one) => one.newest));
-  const lineage = last?.branches ?? [];
-  const [leader, newest] = [last?.leaders?.find((one) => one.newest), lineage.at(-1)];
-  if (!leader || !newest || !sameEpoch(leader.epoch, newest.epoch)) return () => ({ outcome: 'unknown' });
-  const end = { branch: newest.branch, offset: Infinity };
-  const hasLeader = snapshots.findLast(({ tMs }) => tMs <= endMs) === last;
-  const byEnd = incarnation.writes.toSorted((a, b) => a.endMs - b.endMs);
+  const lastLed = snapshots.findLast(
+    ({ tMs, leaders }) => tMs <= endMs && leaders?.some(({ newest }) => newest),
+  );
+  const lineage = lastLed?.branches ?? [];
+  const leader = lastLed?.leaders?.find(({ newest }) => newest);
+  const lastBranch = lineage.at(-1);
+  if (!leader || !lastBranch || !sameEpoch(leader.epoch, lastBranch.epoch))
+    return () => ({ outcome: 'unknown' });
+
+  const end = { branch: lastBranch.branch, offset: Infinity };
+  const hasLeader = snapshots.findLast(({ tMs }) => tMs <= endMs) === lastLed;
+  const writesByEnd = incarnation.writes.toSorted((a, b) => a.endMs - b.endMs);
   return (write) => {
-    const before = byEnd[findBoundary(byEnd, (one) => one.endMs < write.startMs) - 1];
-    const nodes = snapshots[findBoundary(snapshots, ({ tMs }) => tMs < write.startMs) - 1]?.nodes ?? [];
-    const outcome = judgeWriteByPoint(lineage, end, write, [
-      before?.at,
-      ...nodes.map((one) => one.received?.text),
-    ]);
+    // The last write and the last snapshot before this write show how far the log had come.
+    const writeBefore = writesByEnd[findBoundary(writesByEnd, (other) => other.endMs < write.startMs) - 1];
+    const snapshotBefore = snapshots[findBoundary(snapshots, ({ tMs }) => tMs < write.startMs) - 1];
+    const logEnds = (snapshotBefore?.nodes ?? []).map(({ received }) => received?.text);
+    const outcome = judgeWriteByPoint(lineage, end, write, [writeBefore?.at, ...logEnds]);
     if (outcome === 'lost') return { outcome, how: `${leader.id} took over without it` };
     if (outcome === 'unknown') return { outcome: 'doubtful' };
     // A leader that is gone may have had the only copy.
