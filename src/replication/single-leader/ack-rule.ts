@@ -1,3 +1,10 @@
+/**
+ * The acknowledgement rule: which followers must have a write before the leader tells its client `ok` (the setting `sync`).
+ * The rule *covers* an index once enough followers have the log up to it. Raft calls the highest one the commit index.
+ *
+ * Example: the leader n1 has 12 entries, n2 has 10, and n3 has 7. Then `none` covers 12, `1` and `majority` cover 10, and
+ * `all` and `n3` cover 7. `all` and `majority` count the configured members, also dead ones.
+ */
 import { unreachable } from '../../lib/assert.ts';
 import type { NodeId } from '../node-id.ts';
 import { majorityOf } from '../quorum.ts';
@@ -7,10 +14,7 @@ import type { SingleLeaderSettings, SyncRule } from './settings.ts';
 export interface AckFacts {
   readonly self: NodeId;
   readonly members: readonly NodeId[];
-  /**
-   * For each follower, the highest index that it is known to have at the level that counts. Absent if nothing is
-   * known.
-   */
+  /** For each follower, the highest index that it has at the level of the setting `ack`. Absent if nothing is known. */
   readonly held: ReadonlyMap<NodeId, number>;
   /** The leader's own last committed index. No rule covers more. */
   readonly durable: number;
@@ -31,7 +35,7 @@ export function coveredIndex(settings: SingleLeaderSettings, facts: AckFacts): n
 /** The followers that must have a write before it is acknowledged: how many, and which one must be among them. */
 export interface Copies {
   readonly count: number;
-  /** If this node itself leads, any other follower counts. */
+  /** If the named node itself leads, any one follower counts until the settings change. */
   readonly node: NodeId | null;
 }
 

@@ -3,8 +3,8 @@ import { formatEpoch, formatPosition } from '../log/position.ts';
 import type { SingleLeaderStatus } from './status.ts';
 
 /**
- * The facts about a replica in the answer to `RL.WHO`. Positions and epochs are text. All facts are null while no
- * replica runs.
+ * What a node tells clients about its replica, in the reply to the command `RL.WHO`. Positions and epochs are text, such as
+ * `4@n2/120`. All facts are null while no replica runs.
  */
 export interface SingleLeaderFacts {
   readonly role: string | null;

@@ -31,6 +31,7 @@ export const logOptions: readonly OptionSpec[] = [
     live: false,
     check(text) {
       const isValid = text.split(',').every((item) => {
+        // An item is `SIZE` or `NODE=SIZE`. Without a node, any valid name will do for the check.
         const [size, node = 'n1', ...rest] = item.split('=').toReversed();
         return pageSizes.includes(size!) && isNodeId(node) && rest.length === 0;
       });
@@ -64,7 +65,7 @@ export function findLogContradiction(options: ModeOptions): string | null {
     : 'publish: a list of tables needs failover=manual, because a follower with a part of the data cannot lead';
 }
 
-/** A page size may be meant for a node that `node add` creates later, so another name is no mistake. */
+/** Warns of a page size for a node that does not exist. That is no error, because `node add` may create the node later. */
 export function listLogWarnings(pageSize: string, nodes: number): readonly string[] {
   return [...pageSize.matchAll(/n(\d+)=/g)]
     .filter(([, number]) => Number(number) > nodes)

@@ -7,6 +7,9 @@ import type { SingleLeaderSettings } from './settings.ts';
  * contains a copy of each acknowledged write. Under quorum failover such a group is a majority; otherwise it may be a
  * single node. The promise assumes that the settings stay the same and that no promotion is forced. Without quorum
  * failover, it also assumes that no disk is lost and that the members stay the same.
+ *
+ * Example, with `sync 1` and quorum failover: a write has 2 copies. Of 3 nodes, any 2 include one of them, so nothing is
+ * lost. Of 5 nodes, the 3 without a copy can elect a leader.
  */
 export function mayLoseWrites(
   { sync, onSyncLost, failover }: Pick<SingleLeaderSettings, 'sync' | 'onSyncLost' | 'failover'>,

@@ -1,3 +1,10 @@
+/**
+ * Summarises each message of this mode for the recording of a run. A node stores only a *note*, a short list of values. A
+ * command that reads the recording later turns the note into text, and into the writes that the message carries or confirms.
+ *
+ * Example: an append with one put has the note `[[1, 1, 5, 5, 'x', '1']]`, and the text `1@n1/5: x = 1`. Its ack has the
+ * note `[1, 1, 5]`, and the text `has 1@n1/5`.
+ */
 import type { Entry } from '../log/entry.ts';
 import type { MessageClass } from '../messages/message-class.ts';
 import {
@@ -10,7 +17,7 @@ import {
   type MessageNotes,
   type WriteMark,
 } from '../messages/message-notes.ts';
-import { formatEpoch, sameEpoch, type Epoch, type Position } from '../log/position.ts';
+import { formatEpoch, sameEpoch, type Position } from '../log/position.ts';
 import type { Message } from '../protocol.ts';
 import { asKeyChange } from '../store/rows.ts';
 import type { SingleLeaderMessage } from './message.ts';
@@ -20,8 +27,9 @@ type Run = [epoch: number, disk: number, first: number, last: number, key?: stri
 type PositionNote = readonly [epoch: number, disk: number, index: number];
 
 /**
- * A position in the log, for an append or an acknowledgement that ends in that epoch. Another epoch may have another entry
- * at the same index, so each epoch is a sequence. They are negative, which leaves the other numbers to other modes.
+ * A *mark* pairs a write with the acks that confirm it: an ack confirms the marks of its sequence up to its index. Two
+ * epochs may have different entries at one index, so each epoch is a sequence. Its number is negative, to leave the others
+ * to other modes.
  */
 export function markInLog(epoch: number, index: number): WriteMark {
   return [-1 - epoch, index];
@@ -59,9 +67,12 @@ function takeNote(given: Message): MessageNote {
 function explainNote(messageClass: MessageClass, note: MessageNote): MessageMeaning {
   if (messageClass === 'append') {
     const runs = note as readonly Run[];
-    const writes = runs.flatMap((run) => listWrites(run, runs.at(-1)![0]));
+    const [lastEpoch = 0] = runs.at(-1) ?? [];
+    const writes = runs.flatMap((run) => listWrites(run, lastEpoch));
     return { text: writes.length === 0 ? 'no entries' : describeCarried(writes), writes };
   }
+
+  // Any other note is a finished text, or a position.
   if (typeof note[0] !== 'number') return { text: (note[0] as string | undefined) ?? '' };
   const [number, disk, index] = note as PositionNote;
   if (messageClass !== 'ack') return { text: describeLogEnd({ epoch: { number, disk }, index }) };
@@ -73,6 +84,7 @@ function notePosition({ epoch, index }: Position): PositionNote {
   return [epoch.number, epoch.disk, index];
 }
 
+/** A few entries get a run each, with key and value. More entries get one run for each epoch. */
 function listRuns(entries: readonly Entry[]): readonly Run[] {
   if (entries.length <= fewWrites)
     return entries.map(({ at, body }): Run => [
@@ -82,12 +94,15 @@ function listRuns(entries: readonly Entry[]): readonly Run[] {
       at.index,
       ...noteKey(body),
     ]);
+
   const runs: Run[] = [];
-  let current: Epoch | null = null;
-  for (const { at } of entries) {
-    if (current !== null && sameEpoch(at.epoch, current)) runs.at(-1)![3] = at.index;
-    else runs.push([at.epoch.number, at.epoch.disk, at.index, at.index]);
-    current = at.epoch;
+  let first = entries[0]!.at;
+  for (let i = 0; i < entries.length; i += 1) {
+    const { at } = entries[i]!;
+    const next = entries[i + 1]?.at;
+    if (next !== undefined && sameEpoch(next.epoch, at.epoch)) continue;
+    runs.push([at.epoch.number, at.epoch.disk, first.index, at.index]);
+    first = next ?? at;
   }
   return runs;
 }

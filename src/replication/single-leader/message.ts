@@ -1,3 +1,7 @@
+/**
+ * The messages of single-leader replication. A leader sends heartbeats. A follower subscribes, gets appends (or a reject,
+ * or the parts of a snapshot), and acks them. A follower that misses its leader polls the others, and then asks for their votes.
+ */
 import type { Hash48 } from '../../lib/hash.ts';
 import type { Entry } from '../log/entry.ts';
 import type { Epoch, EpochStart, Position } from '../log/position.ts';
@@ -5,7 +9,7 @@ import type { SnapshotChunk, SnapshotHeader } from '../store/snapshots.ts';
 import type { FailoverSettings } from './failover-options.ts';
 
 /**
- * Identifies one subscription of a follower to a leader. The follower draws the ids, ascending over its disk's life.
+ * Identifies one subscription of a follower to a leader. The follower chooses the ids, and those of one disk ascend.
  * Entries and acknowledgements count only for the stream that they name.
  */
 export type StreamId = number;

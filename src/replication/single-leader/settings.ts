@@ -17,7 +17,10 @@ export type SyncRule =
   | { readonly kind: 'all' }
   | { readonly kind: 'majority' };
 
-/** A follower counts for a write once it has done this with the write. */
+/**
+ * A follower counts for a write once it has done this with the write. It receives entries and makes them durable in one
+ * commit, so the first two levels are the same.
+ */
 export type AckLevel = 'received' | 'durable' | 'applied';
 
 /** The leader does this when the followers that its rule needs do not answer. */

@@ -59,7 +59,7 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   readonly keptOut: boolean;
   /** It has only the published part of the tables, so it can never lead. */
   readonly hasSubset: boolean;
-  /** `stopped` says the same as text. If the store has failed, only `stopped` is set. */
+  /** For code; `stopped` says the same as text for people. If the store has failed, only `stopped` is set. */
   readonly halt: Halt | null;
   /** The transactions of `sql --hold` whose time is not over. */
   readonly openTransactions: number;
