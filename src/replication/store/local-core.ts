@@ -1,8 +1,13 @@
+/**
+ * The two epochs that a replica keeps on disk, like Raft's `currentTerm` and `votedFor`. The *promised* epoch is the one
+ * that it leads or follows. The *voted* one is the highest that it has voted for or promised. Neither ever falls.
+ *
+ * An entry in the log counts as a promise of its epoch: if the log ends in 3@n2, then 3@n2 is promised without a further write.
+ */
 import { assert } from '../../lib/assert.ts';
 import { compareEpochs, formatEpoch, zeroEpoch, type Epoch } from '../log/position.ts';
 import type { Local } from './store.ts';
 
-/** The facts that a disk keeps about the epochs of one replica. */
 export interface KeptEpochs {
   readonly promised: Epoch;
   readonly voted: Epoch;
@@ -10,6 +15,7 @@ export interface KeptEpochs {
 
 export const noEpochs: KeptEpochs = { promised: zeroEpoch, voted: zeroEpoch };
 
+/** Where the epochs are stored: in SQLite, or in the memory of the simulator. */
 export interface EpochMedium {
   read(): KeptEpochs;
   write(epochs: KeptEpochs): void;
@@ -24,13 +30,12 @@ export interface LocalEpochs extends Pick<Local, 'promise' | 'vote'> {
   keepPromise(epoch: Epoch): void;
 }
 
-/** Promises and votes, on any medium. None of them ever falls. */
 export function localEpochsOf({ read, write, lastEpoch }: EpochMedium): LocalEpochs {
   const promised = (): Epoch => highest(read().promised, lastEpoch());
   const voted = (): Epoch => highest(read().voted, promised());
   const keepPromise = (epoch: Epoch): void => {
-    const kept = read();
-    if (compareEpochs(epoch, kept.promised) > 0) write({ ...kept, promised: epoch });
+    const stored = read();
+    if (compareEpochs(epoch, stored.promised) > 0) write({ ...stored, promised: epoch });
   };
   return {
     promised,

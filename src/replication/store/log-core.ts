@@ -1,3 +1,11 @@
+/**
+ * The replication log of a store: appending, receiving, reading, cutting the end off and trimming the start. The logic is
+ * the same for every *medium* (SQLite, or the simulator's memory). The medium keeps the entries, and a *head* with both
+ * ends of the log.
+ *
+ * The log has the entries after its *base*, up to `last`. Writes belong to a *turn*, one transaction. For example, if a
+ * turn appends entry 8, `last` is 8 at once, but `read` stops at 7 until the commit, because only committed entries may be sent.
+ */
 import { assert } from '../../lib/assert.ts';
 import { seal, zeroChain, type Entry, type IdentifiedWrite, type Sealed } from '../log/entry.ts';
 import { containedIn, receivable } from '../log/log-rules.ts';
@@ -12,10 +20,10 @@ export interface TurnLog extends Log {
   startTurn(): void;
   /** The entries that this turn appended or received and did not cut again. */
   fresh(): readonly Entry[];
+  /** The chain hash at an entry, and the total size of the log up to it. */
   measureAt(index: number): Measure;
 }
 
-/** The log of a store, on any medium. */
 export function logOf(medium: Medium): TurnLog {
   const end = logEnd(medium);
   const { head, turn, dedupe } = medium;
@@ -49,6 +57,7 @@ export function logOf(medium: Medium): TurnLog {
       const sealed = seal(lastChain, { at, wall, writes: wellFormed(writes), body });
       end.write(sealed);
       head().applied = at.index;
+      // The changes that the state has executed are now in the log. A turn may commit only when none is left.
       turn.unlogged -= countUnlogged(body);
       dedupe.add(sealed.entry);
       return sealed.entry;
@@ -87,6 +96,7 @@ export function logOf(medium: Medium): TurnLog {
   return log;
 }
 
+/** The last entry to trim in one step. At least `keepBytes` stay. A step removes up to `stepBytes`, or one larger entry. */
 function findTrimIndex(
   { base, baseTotal, last, lastTotal }: Head,
   end: LogEnd,
@@ -96,7 +106,10 @@ function findTrimIndex(
   if (lastTotal - baseTotal <= keepBytes) return base.index;
   const stepTotal = Math.max(baseTotal + stepBytes, end.measureAt(base.index + 1).total);
   const total = Math.min(stepTotal, lastTotal - keepBytes);
-  let [low, high] = [base.index, last.index];
+
+  // A binary search for the last entry whose running total is within that size.
+  let low = base.index;
+  let high = last.index;
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
     if (end.measureAt(middle).total <= total) low = middle;

@@ -1,9 +1,15 @@
+/**
+ * Helpers for the changes of rows in log entries. Keys and values are rows too, of the table `kv`.
+ *
+ * A store's *digest* is the sum of the hashes of all its rows, so it does not depend on their order, and each change
+ * updates it cheaply. For example, changing x from 1 to 2 subtracts the hash of the old row, and adds that of the new one.
+ */
 import { assert, unreachable } from '../../lib/assert.ts';
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import { isWriteEntry, type EntryBody, type Row, type RowChange } from '../log/entry.ts';
 import { namedKeys } from '../requests/request.ts';
 
-/** The digest of a store's contents is the sum of these hashes over all rows. Columns are in the order of the table. */
+/** The columns must be in the order of the table. */
 export function rowHash(table: string, row: Row): Hash48 {
   return hash48(`${table}|${JSON.stringify(row)}`);
 }
@@ -14,7 +20,7 @@ export function digestAfter(digest: Hash48, { table, old, new: now }: RowChange)
   return now === null ? without : addHash(without, rowHash(table, now));
 }
 
-/** `rowHash('kv', { key, value })`. `JSON.stringify` takes longer than the hash. */
+/** The same as `rowHash('kv', { key, value })`, but usually without `JSON.stringify`, which takes longer than the hash. */
 export function pairHash(key: string, value: string): Hash48 {
   if (mayNeedEscape.test(key) || mayNeedEscape.test(value)) return rowHash('kv', { key, value });
   return hash48(`kv|{"key":"${key}","value":"${value}"}`);
@@ -53,7 +59,7 @@ export function changesOf(body: EntryBody): readonly RowChange[] {
   }
 }
 
-/** The share of an entry in `TurnState.unlogged`. */
+/** A store counts the changes that it has executed and not yet appended to its log. This is what an entry adds to that count. */
 export function countUnlogged(body: EntryBody): number {
   if (body.kind === 'rows') return body.changes.length;
   return isWriteEntry({ body }) ? 1 : 0;

@@ -1,3 +1,11 @@
+/**
+ * Reads a store as a series of chunks, and builds another store from them, for a follower that needs a full copy (a
+ * snapshot). The logic is the same for every *medium* (SQLite, or the simulator's memory).
+ *
+ * The chunks have, in this order: the users' tables, the keys, the results of writes with idempotency keys, and the newest
+ * entries of the log. The receiver puts them into staging tables, and computes the hashes again. If one value was changed
+ * on the way, its digest differs from that in the header, and the copy is `damaged`.
+ */
 import { assert } from '../../lib/assert.ts';
 import { addHash, hash48, type Hash48 } from '../../lib/hash.ts';
 import { jsonBytes } from '../../lib/text.ts';
@@ -16,7 +24,6 @@ import type {
 import { itemHash } from '../sql/tables.ts';
 import type { FrozenTables, Head, Medium } from './store-medium.ts';
 
-/** The snapshots of a store, on any medium. */
 export function snapshotsOf(medium: Medium, log: TurnLog): Snapshots {
   return {
     take(base) {
@@ -45,6 +52,8 @@ function readerOf(log: TurnLog, header: SnapshotHeader, frozen: FrozenTables): S
       const { base, last } = header.head;
       const hasEntries = log.base().index <= base.index && log.contains(last) === 'yes';
       assert(hasEntries, 'a log keeps the entries of a snapshot until it is released', { base, last });
+
+      // The chunk takes rows from each source in turn until it is full. A null row is the medium's request to end it early.
       let bytes = 0;
       let isFull = false;
       function takeRows<T>(rows: Iterator<T | null>, sizeOf: (row: T) => number): readonly T[] {
@@ -60,6 +69,7 @@ function readerOf(log: TurnLog, header: SnapshotHeader, frozen: FrozenTables): S
         }
         return taken;
       }
+
       const items = takeRows(frozen.items, (item) => JSON.stringify(item).length);
       const pairs = takeRows(frozen.pairs, pairBytes);
       const writes = takeRows(frozen.writes, (write) => JSON.stringify(write).length);
@@ -75,7 +85,8 @@ function writerOf(medium: Medium, log: TurnLog, header: SnapshotHeader): Snapsho
   const { head } = header;
   medium.write();
   const staged = medium.copies.stage();
-  const found = {
+  // These fields of the header are computed again from the chunks, and must be equal at the end.
+  const computed = {
     digest: 0,
     keys: 0,
     lastChain: head.baseChain,
@@ -85,11 +96,11 @@ function writerOf(medium: Medium, log: TurnLog, header: SnapshotHeader): Snapsho
   let isComplete = false;
 
   function addEntry(entry: Entry): boolean {
-    const sealed = seal(found.lastChain, entry);
+    const sealed = seal(computed.lastChain, entry);
     if (sealed.entry.chain !== entry.chain) return false;
-    found.lastChain = entry.chain;
-    found.lastTotal += sealed.bytes;
-    staged.addEntry(sealed, found.lastTotal);
+    computed.lastChain = entry.chain;
+    computed.lastTotal += sealed.bytes;
+    staged.addEntry(sealed, computed.lastTotal);
     for (const write of entry.writes ?? []) staged.addWrite({ ...write, index: entry.at.index });
     return true;
   }
@@ -97,14 +108,14 @@ function writerOf(medium: Medium, log: TurnLog, header: SnapshotHeader): Snapsho
   function addRows({ items = [], pairs, writes }: SnapshotChunk): void {
     for (const item of items) {
       staged.addItem(item);
-      found.digest = addHash(found.digest, itemHash(item));
-      if ('keys' in item) found.keys += item.keys;
+      computed.digest = addHash(computed.digest, itemHash(item));
+      if ('keys' in item) computed.keys += item.keys;
     }
     for (const [key, value] of pairs) {
       staged.addPair(key, value);
-      found.digest = addHash(found.digest, rowHash('kv', { key, value }));
+      computed.digest = addHash(computed.digest, rowHash('kv', { key, value }));
     }
-    found.keys += pairs.length;
+    computed.keys += pairs.length;
     for (const write of writes) staged.addWrite(write);
     writesHash = writes.reduce(addWriteHash, writesHash);
   }
@@ -115,7 +126,9 @@ function writerOf(medium: Medium, log: TurnLog, header: SnapshotHeader): Snapsho
       addRows(chunk);
       if (!chunk.entries.every(addEntry)) return 'damaged';
       if (chunk.end === null) return 'more';
-      const matchesHead = Object.entries(found).every(([name, value]) => head[name as keyof Head] === value);
+      const matchesHead = Object.entries(computed).every(
+        ([name, value]) => head[name as keyof Head] === value,
+      );
       isComplete = matchesHead && writesHash === chunk.end.writesHash;
       return isComplete ? 'complete' : 'damaged';
     },

@@ -1,3 +1,10 @@
+/**
+ * Snapshots copy the data of one store to another, for a follower that cannot catch up from the log.
+ *
+ * A snapshot has the whole state, and the newest entries of the log: those after its *base*. For example, a snapshot at
+ * entry 900 with the base 880 has the state after entry 900, and the entries 881 to 900, which the receiver may still have
+ * to undo.
+ */
 import type { Hash48 } from '../../lib/hash.ts';
 import type { Entry, IdentifiedWrite } from '../log/entry.ts';
 import type { Position } from '../log/position.ts';
@@ -6,9 +13,8 @@ import type { TableItem } from '../sql/tables.ts';
 import type { Head } from './store-medium.ts';
 
 /**
- * Copies the state and the end of the log from one store to another. No call takes longer if there are more keys;
- * only the install of the users' tables does.
- * Readers and writers end with a rollback, a recovery and the process.
+ * No call takes longer if there are more keys; only the install of the users' tables grows with their size. A reader or a
+ * writer ends with a rollback, a recovery, or the process.
  */
 export interface Snapshots {
   /**
@@ -26,13 +32,13 @@ export interface Snapshots {
 }
 
 export interface SnapshotHeader {
-  /** The head of the receiver after the install. `last` is the position of the snapshot. */
+  /** The ends of the receiver's log, its digest and its number of keys after the install. `last` is the position of the snapshot. */
   readonly head: Readonly<Head>;
   /** The newest config entry up to the base. */
   readonly config: Entry | null;
 }
 
-/** An identified write up to the base. Later ones are in the entries. */
+/** A write with an idempotency key, up to the base. Later ones are in the entries. */
 export interface RememberedWrite extends IdentifiedWrite {
   readonly index: number;
 }

@@ -1,3 +1,10 @@
+/**
+ * The *state* of a store: its keys and tables, as the entries of the log have left them. The logic is the same for every
+ * *medium* (SQLite, or the simulator's memory).
+ *
+ * A leader *executes* a write: `put x 1` changes the state, and yields the body of its entry. A follower *applies* that
+ * entry, or *undoes* it in a rewind. An entry whose old values are not in the state does not fit, and changes nothing.
+ */
 import { assert, unreachable } from '../../lib/assert.ts';
 import type { Entry, EntryBody, RowChange } from '../log/entry.ts';
 import { logKinds } from '../log/log-kinds.ts';
@@ -9,7 +16,6 @@ import type { Executed, Log, State } from './store.ts';
 import type { Medium } from './store-medium.ts';
 import { planWrite, type Assignment } from './write-plan.ts';
 
-/** The state of a store, on any medium. */
 export function storeStateOf(medium: Medium, log: Log): State {
   const { head, turn, kv, dedupe, tables } = medium;
   const view = { ...kv, size: () => head().keys };
@@ -28,6 +34,7 @@ export function storeStateOf(medium: Medium, log: Log): State {
   return {
     execute(op) {
       const executed = op.kind === 'sql' ? tables.execute(op) : executeKeyWrite(medium, op);
+      // These changes must be appended to the log before the transaction may commit.
       if (executed.ok && executed.body !== null) turn.unlogged += countUnlogged(executed.body);
       return executed;
     },
@@ -81,6 +88,7 @@ function executeKeyWrite(medium: Medium, op: KeyWriteOp): Executed {
   const { assignments, result } = plan;
   if (assignments.length === 0) return { ok: true, result, body: null };
   const changes = assignKeys(medium, assignments);
+  // A wal log does not describe the write. Its entry has the pages that the commit has changed, or is null if they are too many.
   const body = logKinds[medium.logKind].describeKeyWrite?.(op, changes) ?? medium.commitPages!();
   return body === null ? { ok: false, code: 'too-large' } : { ok: true, result, body };
 }
@@ -132,7 +140,7 @@ function applyBody(medium: Medium, body: EntryBody): string | null {
   }
 }
 
-/** A trigger log names the old row only by its key. If the key does not exist, the change stays a misfit. */
+/** A trigger log names the old row only by its key. If the key does not exist, the change stays as it is, and fails. */
 function addOldValue(change: RowChange, get: (key: string) => string | null): RowChange {
   const key = change.old?.['key'];
   const value = typeof key === 'string' ? get(key) : null;
@@ -141,12 +149,12 @@ function addOldValue(change: RowChange, get: (key: string) => string | null): Ro
 
 /** A single change needs no savepoint: it is made or does nothing. */
 function changeKeys({ atomically, kv }: Medium, changes: readonly RowChange[]): string | null {
-  let misfit: RowChange | undefined;
+  let failed: RowChange | undefined;
   const makeAll = (): boolean => {
-    misfit = changes.find((change) => !kv.tryChange(change));
-    return misfit === undefined;
+    failed = changes.find((change) => !kv.tryChange(change));
+    return failed === undefined;
   };
   if (changes.length > 1) atomically(makeAll);
   else makeAll();
-  return misfit === undefined ? null : describeMisfit(misfit, ['key']);
+  return failed === undefined ? null : describeMisfit(failed, ['key']);
 }

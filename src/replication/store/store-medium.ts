@@ -10,7 +10,7 @@ import type { HashRange, VersionPartition, VersionRow, Versions } from './versio
 
 /**
  * The part of a store that differs between SQLite and memory: how data is kept. `log-core.ts`, `state-core.ts` and
- * `versions-core.ts` say what the data means, for both.
+ * `versions-core.ts` (the *cores*) say what the data means, for both. A *turn* is one transaction of the store.
  */
 export interface Medium {
   readonly turn: TurnState;
@@ -47,11 +47,13 @@ export function newTurn(): TurnState {
   return { open: false, unlogged: 0 };
 }
 
-/** The few facts that every step needs. */
+/**
+ * The few facts that every step needs, kept in memory. The log has the entries after `base`, up to `last`. A *chain* is the
+ * hash of the log up to an entry, and a *total* is its size up to there, in characters.
+ */
 export interface Head {
   base: Position;
   baseChain: Hash48;
-  /** Characters of the entries up to the base. `lastTotal` counts those up to the last entry. */
   baseTotal: number;
   last: Position;
   lastChain: Hash48;
@@ -95,10 +97,11 @@ export interface LogTable {
 }
 
 /**
- * The results of those writes in the state that have an idempotency key. `find` knows a client's newest `dedupeWindow`
- * seqs. That depends only on what was applied, so all replicas agree, however far each has trimmed its log. A row
- * leaves the table only when the entry that pushed it out of the window is trimmed. Entries below the base of a log
- * are never undone, so undoing an entry restores exactly the window that there was before it.
+ * The results of the writes that have an idempotency key (`client`, `seq`), so that a repeated write gets its first result.
+ *
+ * `find` knows a client's newest `dedupeWindow` seqs. That depends only on what was applied, so all replicas agree, however
+ * far each has trimmed its log. When a new write pushes an old one out of the window, the old row stays until the new
+ * write's entry is trimmed. Until then that entry can be undone, and the old write must then be in the window again.
  */
 export interface DedupeTable {
   find(client: string, seq: number): { readonly index: number; readonly result: Result } | null;
@@ -108,7 +111,7 @@ export interface DedupeTable {
   trim(base: number): void;
 }
 
-/** The two ends of a snapshot. `snapshots.ts` has the rules. */
+/** The two ends of a snapshot: `freeze` for the sender, and `stage` for the receiver. */
 export interface CopyTables {
   /** Null if this turn has written. */
   freeze(base: number, last: number): FrozenTables | null;

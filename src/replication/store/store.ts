@@ -30,7 +30,7 @@ export interface Local {
    * clients. So call this before a write that can be left out, or that another node can make.
    */
   isFull(): boolean;
-  /** The promise never falls: throws if `epoch` is below it. */
+  /** Records the epoch that the replica leads or follows. The promise never falls: throws if `epoch` is below it. */
   promise(epoch: Epoch): void;
   /** Votes for the leader of `epoch`, without a promise to follow that epoch. Throws if `epoch` is below `voted`. */
   vote(epoch: Epoch): void;
@@ -52,6 +52,7 @@ export interface LocalFacts {
   readonly voted: Epoch;
 }
 
+/** The keys and tables, as the applied entries of the log have left them. */
 export interface State {
   /** Runs in its own savepoint: after `ok: false` nothing has changed. `body` is null if the write changes nothing. */
   execute(op: WriteOp): Executed;
@@ -91,6 +92,7 @@ export interface Digest {
   readonly definitions?: Hash48;
 }
 
+/** The replication log. An entry's *chain* hash covers the entry and all entries before it. */
 export interface Log {
   /** The position before the oldest entry kept; `zeroPosition` if nothing was trimmed. */
   base(): Position;

@@ -1,3 +1,11 @@
+/**
+ * The data of a mode without a log: one row of versions for each key. The logic is the same for every *medium* (SQLite, or
+ * the simulator's memory).
+ *
+ * The top 8 bits of a key's hash choose one of 256 *partitions*. Each partition keeps its number of rows, and a *digest*:
+ * the sum of their hashes. A `set` subtracts the old row and adds the new one, so two nodes can compare a partition without
+ * reading it.
+ */
 import { assert } from '../../lib/assert.ts';
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import type { Medium, RowHashes } from './store-medium.ts';
@@ -17,9 +25,8 @@ export function rangeOfPartition(partition: number): HashRange {
   return { from: partition * partitionWidth, width: partitionWidth };
 }
 
-/** The versions of a store, on any medium. */
 export function versionsOf({ write, versions: table }: Medium): Versions {
-  const change = (id: number, partition: VersionPartition): void => {
+  const savePartition = (id: number, partition: VersionPartition): void => {
     const valid = Number.isInteger(id) && id >= 0 && id < versionPartitions;
     assert(valid, 'a partition is a number from 0 to 255', { partition: id });
     write();
@@ -33,9 +40,9 @@ export function versionsOf({ write, versions: table }: Medium): Versions {
       if (old?.text === row.text && old.live === live) return;
       const hashes = hashesOfRow(row);
       const id = partitionOfHash(hashes.hash);
-      const others =
+      const withoutOld =
         old === null ? table.partition(id) : countRow(table.partition(id), old, hashesOfRow(old), -1);
-      change(id, countRow(others, row, hashes, 1));
+      savePartition(id, countRow(withoutOld, row, hashes, 1));
       table.set(row, hashes);
     },
     remove(key) {
@@ -43,7 +50,7 @@ export function versionsOf({ write, versions: table }: Medium): Versions {
       if (old === null) return;
       const hashes = hashesOfRow(old);
       const id = partitionOfHash(hashes.hash);
-      change(id, countRow(table.partition(id), old, hashes, -1));
+      savePartition(id, countRow(table.partition(id), old, hashes, -1));
       table.remove(old.key);
     },
     page: (after, limit) => table.page(after?.toWellFormed() ?? null, limit),
@@ -53,20 +60,21 @@ export function versionsOf({ write, versions: table }: Medium): Versions {
     usedPartitions: () => table.usedPartitions().toSorted((a, b) => a - b),
     setClock(partition, clock) {
       const { digest, rows, live } = table.partition(partition);
-      change(partition, { digest, rows, live, clock });
+      savePartition(partition, { digest, rows, live, clock });
     },
     tombstones(partition) {
       const { rows, live } = table.partition(partition);
       return rows === live ? [] : table.tombstones(rangeOfPartition(partition));
     },
     drop(partition) {
-      change(partition, { digest: 0, rows: 0, live: 0, clock: table.partition(partition).clock });
+      savePartition(partition, { digest: 0, rows: 0, live: 0, clock: table.partition(partition).clock });
       table.removeRange(rangeOfPartition(partition));
     },
     hints: hintsOf(table.hints, write),
   };
 }
 
+/** The partition with a row added (`sign` 1) or taken out (-1). `live` counts the rows that are no tombstones. */
 function countRow(
   { digest, rows, live, clock }: VersionPartition,
   row: VersionRow,

@@ -50,7 +50,7 @@ export interface Versions {
   readonly hints: HintTable;
 }
 
-/** Versions that a node keeps for another one. No digest covers them. */
+/** Versions that a node keeps for a replica (`home`) that has missed them. No digest covers them. */
 export interface HintRow {
   readonly home: NodeId;
   readonly key: string;
@@ -59,13 +59,13 @@ export interface HintRow {
   readonly wall: number;
 }
 
-/** One row for each home and key. Keys and texts are well-formed. */
+/** One row for each replica and key. Keys and texts are well-formed. */
 export interface HintTable {
   get(home: NodeId, key: string): HintRow | null;
   set(row: HintRow): void;
   remove(home: NodeId, key: string): void;
   /** In the order of `wall`, and then of the keys. */
   oldest(home: NodeId, limit: number): readonly HintRow[];
-  /** The number of rows of each home that has some. */
+  /** The number of rows for each replica that has some. */
   count(): Readonly<Record<NodeId, number>>;
 }
