@@ -1,4 +1,9 @@
-/** Tells from its text whether SQL needs only a few passes over its tables. In doubt, it may run long. */
+/**
+ * Guesses from its text whether SQL may run long. node:sqlite cannot interrupt a statement, so such a request is first
+ * tried in a process that can be killed. Only SQL that certainly needs just a few passes over its tables skips that trial.
+ *
+ * For example, `SELECT * FROM users WHERE id = 1` is one scan, and is cheap. A join, a LIKE or a query of a view may run long.
+ */
 import { isKeyword, tokenizeSql, type SqlToken } from './sql-tokens.ts';
 import { changesSchema, splitStatements, writesRows } from './statements.ts';
 import type { SqlText } from './tables.ts';
@@ -11,10 +16,10 @@ export interface CostlyNames {
   readonly inWrites: ReadonlySet<string>;
 }
 
-/** In all statements of a request that walk a table. */
+/** The limits for all statements of a request that walk a table: their number, and their tokens. */
 const maxScans = 8;
 const maxScanTokens = 400;
-/** In a request with its parameters. A scan may work on each of them once for every row. */
+/** The limit for a request with its parameters. A scan may work on each character once for every row. */
 const maxScanCharacters = 4096;
 
 /** Joins, windows, common tables, patterns and `||`. */
@@ -23,6 +28,7 @@ const costlyWords = ['join', 'over', 'with', 'like', 'glob', '|'];
 const costlyFunction =
   /^(?:zeroblob|randomblob|printf|format|replace|instr|like|glob|[lr]?trim|(?:un)?hex|.*quote|concat.*|json.*|geopoly.*)$/;
 
+/** `objects` are the tables, indexes, views and triggers of the schema, each with its CREATE statement. */
 export function findCostlyNames(
   objects: readonly { readonly type: string; readonly table: string; readonly create: string }[],
 ): CostlyNames {
@@ -36,49 +42,57 @@ export function findCostlyNames(
   const costly = all.filter(
     ({ type, tokens }) => type === 'view' || (type !== 'trigger' && hasCostlyStep(tokens)),
   );
+
   const notPlain = tablesOf([...triggers, ...costly]);
   const isCostlyTrigger = ({ tokens }: (typeof all)[number]): boolean => {
     // The condition and the body follow `ON table`.
     const rest = tokens.slice(tokens.findIndex((token) => isKeyword(token, 'on')) + 2);
-    const leadsOn = (token: SqlToken): boolean =>
+    const causesMoreWork = (token: SqlToken): boolean =>
       isKeyword(token, 'from', 'update', 'in') || notPlain.has(dropQuotes(token.text));
-    return rest.length > maxScanTokens || hasCostlyStep(rest) || rest.some(leadsOn);
+    return rest.length > maxScanTokens || hasCostlyStep(rest) || rest.some(causesMoreWork);
   };
   return { always: tablesOf(costly), inWrites: tablesOf(triggers.filter(isCostlyTrigger)) };
 }
 
 export function mayRunLong({ sql, params = [] }: SqlText, { always, inWrites }: CostlyNames): boolean {
   const statements = splitStatements(sql);
-  let [scans, scanTokens] = [0, 0];
-  return statements.some((statement, i) => {
+  let scans = 0;
+  let scanTokens = 0;
+  for (const [i, statement] of statements.entries()) {
     const { tokens } = statement;
-    const isLast = i === statements.length - 1;
+
     // A definition costs nothing until a later statement uses it.
-    if (isKeyword(tokens[0], 'create') && isKeyword(tokens[1], 'view', 'trigger')) return !isLast;
+    const isDefinition = isKeyword(tokens[0], 'create') && isKeyword(tokens[1], 'view', 'trigger');
+    if (isDefinition) return i < statements.length - 1;
+
     const writes = writesRows(statement) || changesSchema(statement);
-    const names = (set: ReadonlySet<string>): boolean =>
-      set.size > 0 && tokens.some(({ text }) => set.has(dropQuotes(text)));
-    if (hasCostlyStep(tokens) || names(always) || (writes && names(inWrites))) return true;
-    const loops = tokens.filter(
-      (token, at) =>
-        isKeyword(token, 'from', 'update', 'alter', 'index', 'reindex', 'pragma') ||
-        // `IN table` is a subquery.
-        (isKeyword(token, 'in') && !isKeyword(tokens[at + 1], '(')),
-    );
-    if (loops.length === 0) return false;
+    if (hasCostlyStep(tokens) || namesAny(tokens, always)) return true;
+    if (writes && namesAny(tokens, inWrites)) return true;
+
+    const loops = countLoops(tokens);
+    if (loops === 0) continue;
+    if (loops > 1 || hasSeveralSources(tokens)) return true;
+    // Each INSERT … SELECT can double a table.
+    if (writes && tokens.some((token) => isKeyword(token, 'select'))) return true;
+
     scans += 1;
     scanTokens += tokens.length;
-    // Each INSERT … SELECT can double a table.
-    const copiesRows = writes && tokens.some((token) => isKeyword(token, 'select'));
-    return (
-      loops.length > 1 ||
-      copiesRows ||
-      scans > maxScans ||
-      scanTokens > maxScanTokens ||
-      sql.length + JSON.stringify(params).length > maxScanCharacters ||
-      hasSeveralSources(tokens)
-    );
-  });
+    if (scans > maxScans || scanTokens > maxScanTokens) return true;
+    if (sql.length + JSON.stringify(params).length > maxScanCharacters) return true;
+  }
+  return false;
+}
+
+function namesAny(tokens: readonly SqlToken[], names: ReadonlySet<string>): boolean {
+  return names.size > 0 && tokens.some(({ text }) => names.has(dropQuotes(text)));
+}
+
+/** The number of places in which a statement may walk a table. `IN table` is a subquery, and so one of them. */
+function countLoops(tokens: readonly SqlToken[]): number {
+  const beginsLoop = (token: SqlToken, i: number): boolean =>
+    isKeyword(token, 'from', 'update', 'alter', 'index', 'reindex', 'pragma') ||
+    (isKeyword(token, 'in') && !isKeyword(tokens[i + 1], '('));
+  return tokens.filter(beginsLoop).length;
 }
 
 function hasCostlyStep(tokens: readonly SqlToken[]): boolean {

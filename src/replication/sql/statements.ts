@@ -1,3 +1,8 @@
+/**
+ * Splits a request of SQL into its statements, and tells from their keywords what each does, without parsing it.
+ *
+ * For example, `BEGIN; INSERT INTO t VALUES (1); COMMIT` has one statement, which writes rows.
+ */
 import type { SqlLexer } from '../../lib/sql/lexer.ts';
 import { listSpans, type SqlGrammar } from '../../lib/sql/split.ts';
 import { sqliteGrammar } from '../../lib/sql/sqlite.ts';
@@ -25,22 +30,25 @@ export function splitStatements(sql: string): readonly SqlStatement[] {
  * tokens, and one of each keyword that can make a query write.
  */
 export function* skimStatements(sql: string, grammar: SqlGrammar = sqliteGrammar): Generator<SqlStatement> {
-  const list = (): Generator<SqlStatement> => listStatements(sql, grammar, isTelling);
+  const list = (): Generator<SqlStatement> => listStatements(sql, grammar, isWorthKeeping);
   const [first] = list();
-  const [count, last] = isOnly(first, 'begin')
-    ? list().reduce<readonly [number, SqlStatement?]>(([before], one) => [before + 1, one], [0])
-    : [0];
-  yield* isOnly(last, 'commit', 'end')
-    ? list()
-        .take(count - 1)
-        .drop(1)
-    : list();
+
+  // BEGIN and COMMIT around the whole text are left out. No statement is kept, so finding the last one takes an extra pass.
+  let count = 0;
+  let last: SqlStatement | undefined;
+  if (isOnly(first, 'begin')) for (last of list()) count += 1;
+
+  if (isOnly(last, 'commit', 'end')) {
+    const withoutCommit = list().take(count - 1);
+    yield* withoutCommit.drop(1);
+  } else yield* list();
 }
 
-function isTelling(lexer: SqlLexer, kept: readonly SqlToken[]): boolean {
+/** Whether `skimStatements` keeps the token at which the lexer stands. */
+function isWorthKeeping(lexer: SqlLexer, kept: readonly SqlToken[]): boolean {
   if (kept.length < firstTokens) return true;
   if (lexer.kind !== 'word' || !mayWrite.test(lexer.token)) return false;
-  return !kept.some((one) => isKeyword(one, lexer.token.toLowerCase()));
+  return !kept.some((token) => isKeyword(token, lexer.token.toLowerCase()));
 }
 
 function* listStatements(
@@ -66,6 +74,7 @@ export function isLoneCommit(sql: string): boolean {
   return isOnly(first, 'commit') && second === undefined;
 }
 
+/** Whether the statement is one of these verbs, with nothing after it but the options of a transaction. */
 function isOnly(statement: SqlStatement | undefined, ...verbs: readonly string[]): boolean {
   const [verb, ...rest] = statement?.tokens ?? [];
   const isOption = (token: SqlToken): boolean =>

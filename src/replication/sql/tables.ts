@@ -1,3 +1,4 @@
+/** The types for SQL on the users' tables: requests, their results, and the interface through which a store runs them. */
 import { hash48, type Hash48 } from '../../lib/hash.ts';
 import type { ColumnValue, EntryBody, Row, RowChange } from '../log/entry.ts';
 import type { RefusedCode } from '../requests/request.ts';
@@ -84,7 +85,7 @@ export type OrRefused<T> = ({ readonly ok: true } & T) | Refused;
 
 /**
  * The tables of the users, and the entries that change them. Each call that changes rows also updates the digest in the
- * head. A call that is refused, or that names a misfit, has changed nothing.
+ * head. A call that is refused, or whose entry does not fit, has changed nothing.
  */
 export interface SqlTables {
   /** `body` is null if nothing has changed. */

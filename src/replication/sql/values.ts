@@ -1,9 +1,13 @@
+/**
+ * Checks and makes `ColumnValue`s, the JSON form of SQL values that keeps their types. Text, null and most numbers stand
+ * for themselves. The others name their type: `{ integer: '9007199254740993' }`, `{ real: '1' }`, or `{ blob: 'AQI=' }` in base64.
+ */
 import type { ColumnValue, Row } from '../log/entry.ts';
 
-/** Whether a value from a client has one of the forms of `ColumnValue`. */
 export function isColumnValue(value: unknown): value is ColumnValue {
   if (typeof value === 'number') return Number.isFinite(value);
   if (value === null || typeof value === 'string') return true;
+
   const [first, ...rest] = typeof value === 'object' ? Object.entries(value) : [];
   const [type, text] = (first ?? []) as readonly unknown[];
   if (typeof text !== 'string' || rest.length > 0) return false;
