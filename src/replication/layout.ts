@@ -4,17 +4,24 @@ import type { NodeId } from './node-id.ts';
 export type NodeRegions = Readonly<Record<NodeId, string>>;
 
 /**
- * The steps in which keys move to other nodes. `copying`: writes go to the old and the new replicas, reads to the old
- * ones. `reading`: reads go to the new ones. `leaving`: writes do too, but the old replicas still keep their data.
+ * The steps in which keys move to other nodes, as after `node add`:
+ *
+ *     copying   writes go to the old and the new replicas, and reads to the old ones
+ *     reading   reads go to the new replicas
+ *     leaving   writes do too, but the old replicas still keep their data
  */
 export type ChangePhase = 'copying' | 'reading' | 'leaving';
 
-/** The nodes that keep keys, for modes without a log in which replicas could agree on them. The host decides it. */
+/**
+ * The nodes that keep keys. A mode without a log has no place in which its replicas could agree on them, so their host (the
+ * supervisor or the simulator) decides, and tells every replica.
+ */
 export interface Layout {
   /** Each new layout of a cluster has a higher number. */
   readonly number: number;
   readonly nodes: readonly NodeId[];
   readonly regions: NodeRegions;
+  /** While keys move: the nodes that will keep them afterwards. */
   readonly change: { readonly to: readonly NodeId[]; readonly phase: ChangePhase } | null;
 }
 

@@ -1,3 +1,9 @@
+/**
+ * The contract of a replication mode, such as single-leader or leaderless. A `Mode` tells the rest of replab which options
+ * it has, which requests it accepts, and how its health is judged. `RunnableMode` adds the replica itself.
+ *
+ * For example, the `OptionSpec` named `sync` yields the flag `up --sync`, the name in `set sync=1`, and their help and completion.
+ */
 import type { Accepted } from './requests/accepted.ts';
 import type { NodeRegions } from './layout.ts';
 import type { MessageNotes } from './messages/message-notes.ts';
@@ -9,20 +15,27 @@ export interface OptionSpec {
   readonly name: string;
   readonly placeholder: string;
   readonly summary: string;
+  /** The default value. */
   readonly fallback: string;
   /** The default, for an option whose default depends on the size of the cluster. */
   fallbackFor?(members: readonly NodeId[]): string;
   /** True if `set NAME=VALUE` can change it on a running cluster. */
   readonly live: boolean;
-  /** It is not live, but no data depend on it. So `up` can change it for kept data. */
+  /** It is not live, but no data depend on it. So `up` can change it for a cluster that `down --keep` has left. */
   readonly changesAtStart?: true;
-  /** Nodes act on this live option without a request, so kept data get a new value before they start. Any value must fit all other options. */
+  /**
+   * Nodes act on this live option without a client's request. So when `up` restarts a cluster with a new value, the nodes
+   * get it before they start. Any value must fit all other options.
+   */
   readonly actsWithoutRequest?: true;
   /** The values of a live option that only `up` can choose. A cluster that has one of them keeps it. */
   readonly fixedValues?: readonly string[];
   /** In a value that begins with this, the path of a file follows. Nodes get it as an absolute path. */
   readonly pathAfter?: string;
-  /** Null if `text` is valid; otherwise what was expected. */
+  /**
+   * Null if `text` is valid; otherwise what was expected. It is a function, because a node loads no schema library, to save
+   * memory.
+   */
   check(text: string, members: readonly NodeId[]): string | null;
 }
 

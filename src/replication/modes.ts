@@ -4,7 +4,7 @@ import { multiLeader } from './multi-leader/mode.ts';
 import { singleLeader } from './single-leader/mode.ts';
 import { customMode } from './custom/mode.ts';
 
-/** One row for each mode, by its name. README.md says what else a new mode needs. */
+/** One entry for each mode, by its name. README.md says what else a new mode needs. */
 const modes = {
   'single-leader': singleLeader,
   'multi-leader': multiLeader,

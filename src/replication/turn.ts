@@ -1,3 +1,13 @@
+/**
+ * Runs a replica in *turns*. A turn steps several inputs in one transaction, and returns their effects (messages, replies)
+ * only after the commit. The node process and the simulator both use this class, so what the simulator proves holds for a cluster.
+ *
+ * If a turn fails, its effects are dropped, and the replica is created again from the disk, because its memory was ahead of it:
+ *
+ *     a request of the turn, which failed before the commit   refused: turn-failed (it did not happen)
+ *     a request of the turn, whose commit threw               unknown: turn-failed
+ *     an older request that still waits for its reply         unknown: recovered
+ */
 import { assert, InvariantError } from '../lib/assert.ts';
 import { refuseUnaccepted, type Accepted } from './requests/accepted.ts';
 import type { Effect, Input, Replica, ReplicaStatus } from './protocol.ts';
@@ -25,18 +35,11 @@ export interface Clock {
   readonly wall: number;
 }
 
-/**
- * Runs turns. A turn is one transaction over several inputs, and its effects are carried out only after the commit.
- * The node process and the simulator both run their replicas through this class, so that what the simulator proves
- * holds for a cluster too. After a failed turn, the host recovers in place: it rolls back, drops the turn's effects,
- * answers the open requests, and creates the replica again from the disk. Requests of the failed turn are refused if
- * it failed before the commit. If the commit itself threw, their outcome is unknown. The outcome of older open
- * requests is always unknown.
- */
 export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
   readonly #store: HostStore;
   readonly #create: () => Replica<S>;
   readonly #accepted: Accepted;
+  /** The requests of earlier turns that have no reply yet. */
   readonly #open = new Set<RequestId>();
   readonly #timers = new Set<string>();
   #replica: Replica<S> | null = null;
@@ -48,7 +51,10 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
     this.#accepted = options.accepted;
   }
 
-  /** Why no replica runs, if recovery itself failed. The next turn tries again, after `retryMs` at the latest. */
+  /**
+   * Why no replica runs, if recovery itself failed, as on a full disk. The next turn tries again, after `retryMs` at the
+   * latest. A failed attempt causes no event.
+   */
   get failure(): string | null {
     return this.#failure;
   }
@@ -64,9 +70,11 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
   }
 
   /**
-   * Returns the effects in the order of the steps, and the host must carry them out in this order. `inputs` is read
-   * one step at a time, so that the host may end a turn by its clock. Inputs that were not read when a turn fails stay
-   * with the host.
+   * Returns the effects in the order of the steps, and the caller must carry them out in this order. Queues keep only the
+   * latest ack, so an older one must not overtake it. And entries that were read from the log must go before new ones.
+   *
+   * `inputs` is read one step at a time, so that the caller may end a turn by its clock. Inputs that were not read when a
+   * turn fails stay with the caller.
    */
   turn(inputs: Iterable<Input>, clock: Clock): readonly Effect[] {
     const before: Effect[] = [];
@@ -92,8 +100,11 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
         else effects.push(...replica.step(input));
       }
       replica.finishTurn?.();
+
       phase = 'commit';
       const entries = this.#store.commit();
+
+      // Only after the commit may the replica send its new entries, and reply to the requests that waited for them.
       phase = 'appended';
       if (entries.length > 0) effects.push(...replica.step({ type: 'appended', entries, ...clock }));
     } catch (error) {
@@ -109,8 +120,8 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
   #trackOpen(effects: readonly Effect[]): void {
     for (const effect of effects) {
       if (effect.type === 'reply') this.#open.delete(effect.id);
-      else if (effect.type !== 'timer') continue;
-      else if (effect.at === null) this.#timers.delete(effect.name);
+      if (effect.type !== 'timer') continue;
+      if (effect.at === null) this.#timers.delete(effect.name);
       else this.#timers.add(effect.name);
     }
   }

@@ -1,9 +1,12 @@
+/**
+ * An *actor* is the writer that one counter of a version vector belongs to. It is a node's disk together with a *term*.
+ *
+ * The counter `n1:7` covers the writes 1 to 7 of n1. That is right only if n1 still knew its first six when it made the
+ * seventh. So a disk that has dropped some of its own writes begins a new term, and counts from 1 again, as the actor `1@n1`.
+ */
 import { diskName, parseDisk, nodeOfDisk, type DiskId, type NodeId } from '../node-id.ts';
 
-/**
- * The maker of versions: a disk and a term. The clock entry `n1:7` covers all earlier writes of n1, so n1 must know these
- * when it makes the seventh. A disk that gives up data therefore begins a new term.
- */
+/** The term and the disk, packed into one number. */
 export type ActorId = number;
 
 const disksPerTerm = 2 ** 30;

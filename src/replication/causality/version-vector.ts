@@ -1,13 +1,19 @@
+/**
+ * Version vectors, which say which writes a replica or a client has seen. A write is a *dot*: its writer (the *actor*) and
+ * that writer's counter. A vector has the highest counter of each actor, and *covers* all dots up to it.
+ *
+ * Example: `n1:5,n2:7` covers `n1:3`, and not `n2:8`. Joined with `n1:6,n2:2`, it gives `n1:6,n2:7`.
+ */
 import { actorOf, diskOfActor, formatActor, termOfActor, type ActorId } from './actor.ts';
 import { formatPosition, type Position } from '../log/position.ts';
 
-/** Identifies a write by its actor and by a number that this actor counts up. It is never used again. */
+/** No two writes have the same dot. */
 export interface Dot {
   readonly actor: ActorId;
   readonly counter: number;
 }
 
-/** The highest counter of each actor, ascending by actor. It covers a dot if its counter for that actor is not lower. */
+/** Ascending by actor. In each entry, `entry[0]` is the actor and `entry[1]` its counter. */
 export type VersionVector = readonly (readonly [actor: ActorId, counter: number])[];
 
 export function counterIn(clock: VersionVector, actor: ActorId): number {
@@ -19,15 +25,19 @@ export function covers(clock: VersionVector, { actor, counter }: Dot): boolean {
   return clock.some((entry) => entry[0] === actor && entry[1] >= counter);
 }
 
+/** Covers the dots that either covers. If one of the two does so already, it is returned itself. */
 export function joinClocks(a: VersionVector, b: VersionVector): VersionVector {
   if (includesClock(a, b)) return a;
   if (includesClock(b, a)) return b;
+
+  // Merge the two sorted lists. If both have an actor, the higher counter wins.
   const joined: VersionVector[number][] = [];
   let next = 0;
   for (const entry of a) {
-    while (next < b.length && b[next]![0] < entry[0]) joined.push(b[next++]!);
-    const other = b[next]?.[0] === entry[0] ? b[next++]! : entry;
-    joined.push(other[1] > entry[1] ? other : entry);
+    const actor = entry[0];
+    while (next < b.length && b[next]![0] < actor) joined.push(b[next++]!);
+    const entryOfB = b[next]?.[0] === actor ? b[next++]! : entry;
+    joined.push(entryOfB[1] > entry[1] ? entryOfB : entry);
   }
   return next < b.length ? joined.concat(b.slice(next)) : joined;
 }

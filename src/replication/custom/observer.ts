@@ -1,3 +1,10 @@
+/**
+ * Judges a cluster whose nodes run the user's own program. replab asks such a program nothing. It knows only what each node
+ * prints about itself: its role, epoch, position and values. What a node has not printed is unknown.
+ *
+ * Example: n0 and n1 both print position 7 in the same epoch, with different values. They have `diverged`. At different
+ * positions, they are only `behind`.
+ */
 import { encodeAdvice } from '../../lib/advice.ts';
 import { count, someOf } from '../../lib/text.ts';
 import type { SeenEvent } from '../events/event.ts';
@@ -29,7 +36,6 @@ export const unnamedRole = 'node';
 
 export const outdatedClause = 'has not printed its state since its last write';
 
-/** Judges programs by what they print about themselves. Where they print nothing, it knows nothing. */
 export class CustomObserver implements Observer<CustomStatus> {
   /** Why the last process of a node has ended by itself. */
   readonly #ends = new Map<NodeId, string>();
@@ -64,12 +70,11 @@ export class CustomObserver implements Observer<CustomStatus> {
     const silent = nodes.filter(({ replicas }) => replicas === null).map(({ id }) => id);
     const leaders = answered.filter(isLeading).toSorted((a, b) => (b.epoch ?? 0) - (a.epoch ?? 0));
     const { clause, ...compared } = compareValues(answered, silent.length === 0);
-    const lead = leaders.length === 0 ? '' : `${someOf(idsOf(leaders))} ${sayLead(leaders)}; `;
+    const lead = leaders.length === 0 ? '' : `${someOf(idsOf(leaders))} ${describeClaim(leaders)}; `;
     const summary = `${lead}${clause}`;
-    const positions = [
-      ...answered.map(({ position }) => position),
-      ...silent.map((id) => this.#positions.get(id)),
-    ].flatMap((one) => one ?? []);
+    const silentPositions = silent.map((id) => this.#positions.get(id));
+    const allPositions = [...answered.map(({ position }) => position), ...silentPositions];
+    const positions = allPositions.filter((position) => position != null);
     const furthest = positions.length === 0 ? null : Math.max(...positions);
     const shard: ShardReport = {
       summary,
@@ -77,11 +82,11 @@ export class CustomObserver implements Observer<CustomStatus> {
       missing: silent.length === 0 ? null : `waiting for an answer of ${silent.join(', ')}`,
       ...compared,
       fingerprint: fingerprint(answered),
-      writers: idsOf([...leaders, ...answered.filter((one) => !isLeading(one))]),
+      writers: idsOf([...leaders, ...answered.filter((program) => !isLeading(program))]),
       lastWriter: null,
       writes: furthest,
       roles: listRoles(idsOf(nodes), answered, leaders),
-      replicas: Object.fromEntries(answered.map((one) => [one.id, reportProgram(one, furthest)])),
+      replicas: Object.fromEntries(answered.map((program) => [program.id, reportProgram(program, furthest)])),
     };
     return { cluster: {}, options: {}, summary, facts: {}, notes: [], shards: [shard] };
   }
@@ -110,7 +115,7 @@ function isLeading({ role }: Told): boolean {
   return role === 'leader';
 }
 
-function sayLead(leaders: readonly Answered[]): string {
+function describeClaim(leaders: readonly Answered[]): string {
   return leaders.length === 1 ? 'says that it leads' : 'say that they lead';
 }
 
@@ -127,39 +132,42 @@ type Compared = Pick<ShardReport, 'contents' | 'difference' | 'differenceAt'>;
 /** Different values are a divergence only at the same place in a log. Elsewhere a message may be on its way. */
 function compareValues(
   answered: readonly Answered[],
-  isAll: boolean,
+  allAnswer: boolean,
 ): Compared & { readonly clause: string } {
-  const mute = answered.filter(({ digest }) => digest === null);
-  const told = answered.filter(({ digest }) => digest !== null);
-  const pairs = told.flatMap((a, i) =>
-    told.slice(0, i).flatMap((b) => (a.digest === b.digest ? [] : { a, b })),
-  );
-  const clash = pairs.find(
+  const withoutValues = answered.filter(({ digest }) => digest === null);
+  const withValues = answered.filter(({ digest }) => digest !== null);
+  const differing: { readonly a: Answered; readonly b: Answered }[] = [];
+  for (const [i, a] of withValues.entries())
+    for (const b of withValues.slice(0, i)) if (a.digest !== b.digest) differing.push({ a, b });
+
+  const diverged = differing.find(
     ({ a, b }) => a.position !== null && a.position === b.position && a.epoch === b.epoch,
   );
-  if (clash !== undefined) {
-    const { a, b } = clash;
+  if (diverged !== undefined) {
+    const { a, b } = diverged;
     const found = differAt(a.id, `and ${b.id} print different values at position ${a.position}`);
     return { contents: 'diverged', ...found, clause: found.difference };
   }
-  if (pairs[0] !== undefined) {
-    const found = differAt(pairs[0].a.id, `and ${pairs[0].b.id} print different values`);
+  if (differing[0] !== undefined) {
+    const found = differAt(differing[0].a.id, `and ${differing[0].b.id} print different values`);
     return { contents: 'behind', ...found, clause: found.difference };
   }
-  if (told.length === 0) {
+
+  // No two nodes differ. They count as equal only if all have printed their current values.
+  if (withValues.length === 0) {
     const clause = `${count(answered.length, 'node')} of your program ${answered.length === 1 ? 'runs' : 'run'}; none has printed its values`;
     return { contents: 'unknown', difference: null, clause };
   }
-  if (mute.length > 0) {
-    const found = differAt(mute[0]!.id, 'has printed no values');
-    return { contents: 'unknown', ...found, clause: `${someOf(idsOf(mute))} printed no values` };
+  if (withoutValues.length > 0) {
+    const found = differAt(withoutValues[0]!.id, 'has printed no values');
+    return { contents: 'unknown', ...found, clause: `${someOf(idsOf(withoutValues))} printed no values` };
   }
-  const late = told.find(({ isOutdated }) => isOutdated);
-  if (late !== undefined) {
-    const found = differAt(late.id, outdatedClause);
+  const outdated = withValues.find(({ isOutdated }) => isOutdated);
+  if (outdated !== undefined) {
+    const found = differAt(outdated.id, outdatedClause);
     return { contents: 'unknown', ...found, clause: found.difference };
   }
-  return isAll
+  return allAnswer
     ? { contents: 'equal', ...noDifference, clause: 'all nodes print the same values' }
     : { contents: 'unknown', ...noDifference, clause: 'the nodes that run print the same values' };
 }
@@ -168,7 +176,7 @@ function listDivergence({ contents, difference }: Compared): readonly ReportedFi
   return contents === 'diverged' ? [divergedFinding(difference!)] : [];
 }
 
-/** Without epochs, several leaders may be the design. */
+/** Several leaders are a finding only if they print epochs, because a program without epochs may have several by design. */
 function listRivals(leaders: readonly Answered[]): readonly ReportedFinding[] {
   const rivals = leaders.filter(({ epoch }) => epoch !== null);
   if (rivals.length < 2) return [];
@@ -194,8 +202,8 @@ function listRoles(
   };
 }
 
-function reportProgram(one: Answered, furthest: number | null): CustomReplicaReport {
-  const { role, leader, epoch, position, digest, keys, sent, suspects, stopped } = one;
+function reportProgram(program: Answered, furthest: number | null): CustomReplicaReport {
+  const { role, leader, epoch, position, digest, keys, sent, suspects, stopped } = program;
   return {
     role: role ?? unnamedRole,
     behind: position === null ? null : furthest! - position,
@@ -209,8 +217,8 @@ function reportProgram(one: Answered, furthest: number | null): CustomReplicaRep
     epoch,
     position,
     sent,
-    sentToServices: one.sentToServices,
-    hopMs: one.hopMs,
-    isOutdated: one.isOutdated,
+    sentToServices: program.sentToServices,
+    hopMs: program.hopMs,
+    isOutdated: program.isOutdated,
   };
 }

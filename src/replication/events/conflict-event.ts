@@ -12,7 +12,10 @@ export function cutEventKey(key: string): string {
   return key.slice(0, 100);
 }
 
-/** Events of older releases name no losers and no timestamps. */
+/**
+ * The versions in a `conflict` event, which stores them as lists in text. With `versions: '1@n1/3 1@n2/5'` and
+ * `losers: '1@n1/3'`, the first of the two is discarded. Events of older releases name no losers and no timestamps.
+ */
 export function listEventVersions({
   versions,
   losers,

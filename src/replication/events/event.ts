@@ -1,10 +1,16 @@
+/**
+ * The types of events, derived from the table in `event-fields.ts`, so that the compiler checks each name and each field.
+ *
+ * For example, the table has `voted: { for: 'string', epoch: 'string' }`. So after a test of `event.name === 'voted'`,
+ * `event.fields.epoch` is a string, and an emitter that misspells a field does not compile.
+ */
 import type { NodeId } from '../node-id.ts';
 import type { eventFields, faultStartFields } from './event-fields.ts';
 import type { AnyFields, FieldsOf } from './field-types.ts';
 
 type Table = typeof eventFields;
 
-/** These events pass on settings, figures or the facts of an error, beside the fields of their row. */
+/** These events pass on settings, figures or the facts of an error, beside the fields that the table lists. */
 type OpenName = 'set' | 'config' | 'load-stopped' | 'state-lost';
 
 /** In a cluster with several shards, an event about one of them has `shard`. */
@@ -12,7 +18,7 @@ export type EventFields = {
   readonly [Name in keyof Table]: FieldsOf<Table[Name] & { readonly shard: 'number?' }> &
     (Name extends OpenName ? AnyFields : unknown);
 } & {
-  /** `readEvent` gives this name to an event that is not in the table, or does not fit its row. `event` is its own name. */
+  /** `readEvent` gives this name to an event that is not in the table, or does not fit its entry. `event` is its own name. */
   readonly unknown: AnyFields & { readonly event: string; readonly shard?: never };
 };
 
@@ -56,8 +62,8 @@ export function isNamed<const Name extends EventName>(
 }
 
 /**
- * The fields of an event in a history, if it has this name. Users write histories too, and an event with missing fields
- * must still end a promise there, so the values are not checked.
+ * The fields of an event in a history, if it has this name. Users write histories too, and the checkers must heed an event
+ * even if it lacks fields. So the values are not checked.
  */
 export function peekFields<Name extends EventName>(
   event: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> },

@@ -2,8 +2,8 @@ import { isWriteEntry, type Entry } from './entry.ts';
 import { sameEpoch, type Epoch } from './position.ts';
 
 /**
- * An entry that was cut off a log. `acknowledged` says whether its leader said `ok` to it. The field is absent if this
- * disk cannot know.
+ * An entry that a node has cut off its log, because a new leader lacked it. `acknowledged` says whether its client was told
+ * `ok`, and is absent if this disk cannot know.
  */
 export interface DiscardedEntry extends Entry {
   readonly acknowledged?: boolean;

@@ -1,3 +1,10 @@
+/**
+ * The entries of a replication log. An entry has a position, a body (changed rows, a statement, pages, or settings), and a
+ * chain hash over itself and all entries before it. To *seal* an entry is to compute that hash and its size.
+ *
+ * For example, in a logical log, a first `put x 1` has the body
+ * `{ kind: 'rows', changes: [{ table: 'kv', old: null, new: { key: 'x', value: '1' } }] }`.
+ */
 import { addHash, hash48, type Hash48 } from '../../lib/hash.ts';
 import { BodyText, EntrySize } from './entry-caches.ts';
 import { formatPosition, type Position } from './position.ts';
@@ -100,7 +107,7 @@ export interface Entry {
   readonly chain: Hash48;
   /** The leader's wall clock when it appended the entry, in ms. It may go back from one entry to the next. */
   readonly wall: number;
-  /** The identified writes that this entry contains; absent if there are none. */
+  /** The writes in this entry that have an idempotency key; absent if there are none. */
   readonly writes?: readonly IdentifiedWrite[];
   readonly body: EntryBody;
 }
@@ -183,7 +190,8 @@ export function sealTexts(
 ): { readonly chain: Hash48; readonly bytes: number } {
   // The time is part of the seed, since as text it would take longer to hash.
   const chain = hash48(body, hash48(`${formatPosition(at)}|${writes ?? ''}`, addHash(previous, wall)));
-  // The same number as `entryBytes`, without making the JSON text of the body and the writes again.
+
+  // The size is the same number as `entryBytes`, without making the JSON text of the body and the writes again.
   const { number, disk } = at.epoch;
   const names = '{"at":{"epoch":{"number":,"disk":},"index":},"chain":,"wall":,"body":}'.length;
   const numbers =

@@ -1,4 +1,9 @@
-/** MySQL names a transaction by the UUID of its server, perhaps a tag, and a number. A server has a set of them. */
+/**
+ * Sets of GTIDs, by which MySQL says which transactions a server has. A GTID is the UUID of the server that wrote the
+ * transaction, perhaps a tag, and a number.
+ *
+ * Example, with A and B for two UUIDs: `A:1-5:7,B:3` has seven transactions. Without those of `A:1-6`, it is `A:7,B:3`.
+ */
 
 type Range = readonly [first: number, last: number];
 
@@ -10,6 +15,7 @@ export function parseGtidSet(...texts: readonly unknown[]): GtidSet {
   const set = new Map<string, Range[]>();
   for (const [, uuid, rest] of texts.join().matchAll(/([\da-f-]{36})((?::[\w#-]+)+)/g)) {
     let origin = uuid!;
+    // Each part is a range, or a tag that applies to the ranges after it.
     for (const part of rest!.slice(1).split(':')) {
       const [, first, last = first] = /^(\d+)(?:-(\d+))?/.exec(part) ?? [];
       if (first === undefined) origin = `${uuid}:${part}`;
@@ -19,6 +25,7 @@ export function parseGtidSet(...texts: readonly unknown[]): GtidSet {
   return new Map([...set].map(([origin, ranges]) => [origin, joinRanges(ranges)]));
 }
 
+/** Sorts the ranges, and merges those that overlap or touch. */
 function joinRanges(ranges: readonly Range[]): readonly Range[] {
   const joined: [number, number][] = [];
   for (const [first, last] of ranges.toSorted((a, b) => a[0] - b[0])) {
@@ -47,6 +54,7 @@ export function subtractGtids(set: GtidSet, other: GtidSet): GtidSet {
   return new Map(left.filter(([, ranges]) => ranges.length > 0));
 }
 
+/** Removes `from` to `to`. Of each range, the parts before and after that remain, unless they are empty. */
 function cutRange(ranges: readonly Range[], [from, to]: Range): readonly Range[] {
   return ranges
     .flatMap(([first, last]): readonly Range[] => [

@@ -93,8 +93,9 @@ export const defaultLogFormat: LogFormat = readLogFormat({}, 'n1');
 /** Reads `8192`, `n3=8192` or `1024,n3=8192`. */
 function pageSizeOf(text: string, node: NodeId): number {
   const items = text.split(',').map((item) => item.split('='));
-  const own = items.findLast(([name]) => name === node)?.[1];
-  return Number(own ?? items.findLast((item) => item.length === 1)?.[0]) || defaultPageSize;
+  const [, sizeForNode] = items.findLast(([name]) => name === node) ?? [];
+  const [sizeForAll] = items.findLast((item) => item.length === 1) ?? [];
+  return Number(sizeForNode ?? sizeForAll) || defaultPageSize;
 }
 
 /** Reads `users.id,users.name,orders`; null if the text has another form. */

@@ -1,3 +1,10 @@
+/**
+ * The checks that a follower's log makes before it takes entries (Raft's log matching). Each entry has a *chain* hash over
+ * itself and all earlier entries. The *base* is the position up to which the log was trimmed.
+ *
+ * Example: the log ends at 5. Entries 4 to 7 add 6 and 7, if 4 and 5 have the chains that the log has. Entries from 8 on
+ * leave a gap.
+ */
 import type { Hash48 } from '../../lib/hash.ts';
 import { seal, type Entry, type Sealed } from './entry.ts';
 import { compareEpochs, containsAt, type Containment, type Position } from './position.ts';
@@ -13,10 +20,12 @@ export function containedIn(log: LogView, position: Position): Containment {
 }
 
 /**
- * Returns those of `entries` that are new to this log, chained and ready to be written. `entries` follow `previous`.
- * `gap`: `previous` is beyond the last entry. `fork`: the log has another entry at `previous` or after it. `broken`:
- * the entries do not form a log. In a log, indexes have no gaps, epochs never fall, and each entry is chained to the
- * one before. A sender whose disk is damaged may send entries that break these rules.
+ * Returns those of `entries` that are new to this log, ready to be written. They follow `previous`, which may be anywhere
+ * in the log, because a message may arrive twice. Otherwise the result is the reason for taking none:
+ *
+ *     gap      `previous` is beyond the last entry
+ *     fork     the log has another entry at `previous` or after it
+ *     broken   an index is skipped, an epoch falls, or a chain is wrong, as when the sender's disk is damaged
  */
 export function receivable(
   log: LogView,
@@ -27,6 +36,7 @@ export function receivable(
   const last = log.last();
   if (previous.index > last.index) return 'gap';
   if (differs(log, previous, previousChain)) return 'fork';
+
   const known = Math.min(entries.length, last.index - previous.index);
   for (const entry of entries.slice(0, known)) {
     if (differs(log, entry.at, entry.chain)) return 'fork';

@@ -8,10 +8,13 @@ export interface LogHistory {
 }
 
 /**
- * `kept`: a log contains the entry, and no log of a later epoch went on without it. `lost`: no log that was seen
- * contains the entry, and either every node was seen, or a later epoch went on without it. In the second case, a node
- * that returns with the entry gives it up (unless that node leads a still later epoch). `undecided`: a node that was
- * not seen may bring the entry back, or the node that has it will have to give it up.
+ * Whether an entry has survived the failovers so far. A log *overrules* it if it went on without the entry in a later epoch.
+ *
+ *     kept        a log contains it, and no log overrules it
+ *     lost        no log that was seen contains it, and a log overrules it, or every node was seen
+ *     undecided   a node that was not seen may bring it back, or the node that has it will have to give it up
+ *
+ * A node that returns with an overruled entry gives it up, unless that node leads a still later epoch.
  */
 export type Survival = 'kept' | 'lost' | 'undecided';
 

@@ -1,3 +1,11 @@
+/**
+ * Session tokens, for read-your-writes and monotonic reads. A *token* is a position that a client has seen, such as
+ * `4@n1/120`: entry 120, written in the epoch `4@n1`. A replica may serve the client only if its log contains all of the
+ * client's tokens.
+ *
+ * Comparing by order is not enough. A log that ends at `5@n2/200` is further than `4@n1/120`. But if it left the epoch
+ * `4@n1` after entry 110, it will never have that entry, and the token is `lost`.
+ */
 import {
   compareEpochs,
   comparePositions,
@@ -86,7 +94,7 @@ export function withSeen(seen: readonly Position[], position: Position): readonl
   if (position.index === 0) return seen;
   const same = seen.find(({ epoch }) => sameEpoch(epoch, position.epoch));
   if (same === undefined) return [...seen, position];
-  return same.index >= position.index ? seen : seen.map((one) => (one === same ? position : one));
+  return same.index >= position.index ? seen : seen.map((earlier) => (earlier === same ? position : earlier));
 }
 
 /** For positions that are all in the log that answered: the last one implies the others. */
@@ -107,11 +115,7 @@ export type TokenCheck =
 
 const yes: TokenCheck = { held: 'yes' };
 
-/**
- * Whether a replica with this log may serve a session that has seen `tokens`. Order alone does not tell: `4@n1/120` is
- * not in a log that ends at `5@n2/200` and branched off at 110. A log that has only lower epochs does not show that
- * the entry is lost, whatever it has in its place: that may itself be what will be cut.
- */
+/** Whether a replica with this log may serve a session that has seen `tokens`. The worst result of any token counts. */
 export function checkToken(view: TokenView, tokens: readonly Position[]): TokenCheck {
   const checks = tokens.map((token) => checkPosition(view, token));
   return checks.find(({ held }) => held === 'lost') ?? checks.find(({ held }) => held === 'not-yet') ?? yes;
@@ -121,14 +125,17 @@ function checkPosition({ epochs, last, applied }: TokenView, token: Position): T
   const held = containsAt(epochs, last, token);
   if (held === 'yes' && applied.index >= token.index) return yes;
   const forkedAt = forkBefore(epochs, last, token);
+
+  // A log with only lower epochs does not show that the entry is lost: what it has in that place may itself be cut later.
   const lost = held === 'forked' && compareEpochs(last.epoch, token.epoch) >= 0;
   return { held: lost ? 'lost' : 'not-yet', token, forkedAt };
 }
 
-/** The last entry of a forked log that the token's branch may contain as well. */
+/** The last position that this log may share with the log that had the token. It lies before this log's first later epoch. */
 function forkBefore(epochs: readonly EpochStart[], last: Position, token: Position): Position {
   const next = epochs.find(({ epoch }) => compareEpochs(epoch, token.epoch) > 0);
   const end = next === undefined ? last.index : next.firstIndex - 1;
+  // A log without the token's epoch cannot have the token's own entry.
   const hasEpoch = epochs.some(({ epoch }) => sameEpoch(epoch, token.epoch));
   const index = Math.min(end, hasEpoch ? token.index : token.index - 1);
   return { epoch: epochAt(epochs, index), index };

@@ -1,11 +1,13 @@
 /**
  * The kinds of messages that nodes send each other. Each has a number (the class byte of its frame, never used again
- * for another class), a lane, and a payload flag. Hits of a fault are counted for each class, because a fault that hit
- * no payload frame shows nothing.
+ * for another class), a lane, and a flag that says whether it carries data (`payload`). Hits of a fault are counted for
+ * each class, because a fault that hit no payload frame shows nothing.
  */
+
+/** The connections between two nodes: for control messages, for the log, and for bulk copies such as snapshots. */
 export type Lane = 'ctl' | 'log' | 'bulk';
 
-interface ClassRow {
+interface ClassDefinition {
   readonly number: number;
   readonly lane: Lane;
   readonly payload: boolean;
@@ -50,7 +52,7 @@ export const messageClasses = {
   prepared: { number: 27, lane: 'ctl', payload: false, keep: 'each' },
   /** Any message of the user's program. */
   custom: { number: 28, lane: 'log', payload: true, keep: 'each' },
-} as const satisfies Record<string, ClassRow>;
+} as const satisfies Record<string, ClassDefinition>;
 
 export type MessageClass = keyof typeof messageClasses;
 
@@ -65,7 +67,10 @@ export const copyClasses: readonly MessageClass[] = ['append', 'changes', 'store
 export const lanes: readonly Lane[] = ['ctl', 'log', 'bulk'];
 
 const byNumber = new Map(
-  Object.entries(messageClasses).map(([name, row]) => [row.number as number, name as MessageClass]),
+  Object.entries(messageClasses).map(([name, definition]) => [
+    definition.number as number,
+    name as MessageClass,
+  ]),
 );
 
 /** Undefined if no class has this number: the frame is of another version, or corrupt. */

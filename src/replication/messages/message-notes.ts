@@ -1,3 +1,10 @@
+/**
+ * How the recording of a run says what each message between nodes was about, without storing the whole message. The sender
+ * stores a *note*, a few values that its mode picks. A command that reads the recording has the mode turn that into a meaning.
+ *
+ * For example, the meaning of an append may have the text `1@n1/5: x = 1`, and list that write. The meaning of the ack
+ * confirms it. So a report can show all the messages that belong to one client's write.
+ */
 import type { MessageClass } from './message-class.ts';
 import { formatPosition, parsePosition, zeroPosition, type Position } from '../log/position.ts';
 import type { NodeId } from '../node-id.ts';
@@ -32,13 +39,16 @@ export interface MessageMeaning {
   readonly bundled?: readonly MessageMeaning[];
 }
 
-/** The job of a message that is no ordinary copy of a write. A page makes a label of it. `what` is such as `x = 1`. */
+/**
+ * The purpose of a message that is no ordinary copy of a write, for its label in a report. `what` is a text such as
+ * `x = 1`, and `home` is the replica that a hint is meant for.
+ */
 export type MessageGist =
   | { readonly kind: 'answer'; readonly values: readonly string[]; readonly isDeleted?: boolean }
   | { readonly kind: 'hint'; readonly what: string; readonly home: string }
   | { readonly kind: 'read repair' | 'hinted handoff' | 'anti-entropy'; readonly what: string };
 
-/** An index in a sequence of writes. */
+/** The place of a write in a numbered sequence, such as the entries of one epoch. An ack confirms all writes up to its mark. */
 export type WriteMark = readonly [sequence: number, index: number];
 
 export interface CarriedWrite {

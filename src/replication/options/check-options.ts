@@ -20,15 +20,19 @@ export function checkOptions(
   inForce: Readonly<Record<string, string | null>> | null = null,
 ): OptionsMistake | null {
   for (const [name, value] of Object.entries(given)) {
-    const option = mode.options.find((one) => one.name === name);
+    const option = mode.options.find((spec) => spec.name === name);
     if (option === undefined) return { kind: 'unknown', name };
     const expected = option.check(value, members);
     if (expected !== null) return { kind: 'value', name, value, expected };
-    const now = inForce === null ? value : (inForce[name] ?? defaultOf(option, members));
-    const isFixed = !option.live || option.fixedValues?.some((one) => one === now || one === value) === true;
-    if (isFixed && now !== value) return { kind: 'fixed', name };
+
+    // On a running cluster, some options cannot change at all, and others not from or to certain values.
+    const current = inForce === null ? value : (inForce[name] ?? defaultOf(option, members));
+    const { live, fixedValues = [] } = option;
+    const isFixed = !live || fixedValues.includes(current) || fixedValues.includes(value);
+    if (isFixed && current !== value) return { kind: 'fixed', name };
   }
-  const known = Object.entries(inForce ?? {}).filter((one): one is [string, string] => one[1] !== null);
+
+  const known = Object.entries(inForce ?? {}).filter((pair): pair is [string, string] => pair[1] !== null);
   const detail = mode.findOptionsMistake({ ...Object.fromEntries(known), ...given }, members);
   return detail === null ? null : { kind: 'together', detail };
 }
@@ -38,25 +42,33 @@ export function defaultOf({ fallback, fallbackFor }: OptionSpec, members: readon
   return fallbackFor?.(members) ?? fallback;
 }
 
-/** Adds one or two changes to `given`, so that it fits the options in force. Null: no such changes help. */
+/**
+ * Finds one or two further changes with which `given` fits the options in force, as advice for the user. For example,
+ * `catch=older` needs `fencing=off`. It tries the default and the listed words of each live option. Null: none helps.
+ */
 export function completeOptions(
   mode: ModeDescriptor,
   given: ModeOptions,
   members: readonly NodeId[],
   inForce: ModeOptions,
 ): ModeOptions | null {
-  const singles = mode.options
-    .filter(({ name, live }) => live && !Object.hasOwn(given, name))
-    .flatMap(({ name, fallback, placeholder, check }) =>
-      [fallback, ...placeholder.split('|'), members.at(-1)!]
-        .filter((value) => check(value, members) === null)
-        .map((value) => ({ ...given, [name]: value })),
-    );
+  const singles: ModeOptions[] = [];
+  for (const { name, live, fallback, placeholder, check } of mode.options) {
+    if (!live || Object.hasOwn(given, name)) continue;
+    // The last member stands for the values that name a node.
+    for (const value of [fallback, ...placeholder.split('|'), members.at(-1)!])
+      if (check(value, members) === null) singles.push({ ...given, [name]: value });
+  }
   const pairs = singles.flatMap((first) => singles.map((second) => ({ ...first, ...second })));
-  return [...singles, ...pairs].find((one) => checkOptions(mode, one, members, inForce) === null) ?? null;
+  return (
+    [...singles, ...pairs].find((options) => checkOptions(mode, options, members, inForce) === null) ?? null
+  );
 }
 
-/** The options of kept data, with those of `given` that have this mark. */
+/**
+ * The options for restarting a cluster that `down --keep` has left: its old ones (`kept`), except where `given` has a new
+ * value for an option with the flag `mark`.
+ */
 export function renewKeptOptions(
   mode: ModeDescriptor,
   kept: ModeOptions,

@@ -24,7 +24,7 @@ export const editForms = Object.entries(editVerbs)
   .map(([verb, { words }]) => `${verb} ${words}`)
   .join(', ');
 
-/** Null if the words have none of the `editForms`. */
+/** Reads words such as `insert 3 abc` or `add milk`. Null if they have none of the `editForms`. */
 export function parseEdit(words: readonly string[]): ValueEdit | null {
   const [word = '', first, second, more] = words.map((one) => one.toWellFormed());
   const verb = word.toLowerCase();

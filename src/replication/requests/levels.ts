@@ -1,7 +1,13 @@
+/**
+ * Consistency levels, as in Cassandra: how many of a key's replicas must take part in a read or a write.
+ *
+ * Example: a key has the replicas n1, n2 and n3. The level `quorum` needs 2 of them. `local-quorum` needs a majority of
+ * those in the coordinator's region, and `each-quorum` a majority in every region.
+ */
 import { nodeList, type NodeId } from '../node-id.ts';
 import { majorityOf } from '../quorum.ts';
 
-/** The condition that an operation waits for: in each group, `need` of its homes. */
+/** The condition that an operation waits for: in each group, `need` of the replicas `among`. */
 export type Quorum = readonly { readonly among: readonly NodeId[]; readonly need: number }[];
 
 export const levelWords = ['one', 'quorum', 'all', 'local-quorum', 'each-quorum'];
@@ -22,37 +28,37 @@ export function levelOf(text: string, n: number): number | null {
   return /^[1-9]\d{0,3}$/.test(text) ? Number(text) : null;
 }
 
-/** `level` is valid. The result may need more homes than there are. */
+/** `level` is valid. The result may need more replicas than there are. */
 export function quorumOf(
   level: string,
-  homes: readonly NodeId[],
+  replicas: readonly NodeId[],
   regionOf: (node: NodeId) => string | null,
   localRegion: string | null,
 ): Quorum {
-  if (!isRegional(level)) return [{ among: homes, need: levelOf(level, homes.length)! }];
-  const regions = level === 'local-quorum' ? [localRegion] : [...new Set(homes.map(regionOf))];
+  if (!isRegional(level)) return [{ among: replicas, need: levelOf(level, replicas.length)! }];
+  const regions = level === 'local-quorum' ? [localRegion] : [...new Set(replicas.map(regionOf))];
   return regions.map((region) => {
-    const among = homes.filter((home) => regionOf(home) === region);
+    const among = replicas.filter((replica) => regionOf(replica) === region);
     return { among, need: majorityOf(among.length) };
   });
 }
 
-/** The groups in which too few homes count. */
-export function unmetIn(quorum: Quorum, counts: (home: NodeId) => boolean): Quorum {
+/** The groups in which too few replicas count. */
+export function unmetIn(quorum: Quorum, counts: (replica: NodeId) => boolean): Quorum {
   return quorum.filter((group) => !isGroupMet(group, counts));
 }
 
-export function isMet(quorum: Quorum, counts: (home: NodeId) => boolean): boolean {
+export function isMet(quorum: Quorum, counts: (replica: NodeId) => boolean): boolean {
   return quorum.every((group) => isGroupMet(group, counts));
 }
 
-function isGroupMet({ among, need }: Quorum[number], counts: (home: NodeId) => boolean): boolean {
+function isGroupMet({ among, need }: Quorum[number], counts: (replica: NodeId) => boolean): boolean {
   let counted = 0;
-  for (const home of among) if (counts(home)) counted += 1;
+  for (const replica of among) if (counts(replica)) counted += 1;
   return counted >= need;
 }
 
-/** The homes that must have a version so that each read with `quorum` finds it: n - r + 1 in each group. */
+/** The replicas that must have a version so that each read with `quorum` finds it: n - r + 1 in each group. */
 export function overlapOf(quorum: Quorum): Quorum {
   return quorum.map(({ among, need }) => ({ among, need: among.length - need + 1 }));
 }

@@ -103,7 +103,7 @@ export function nameVersion({ at, revision }: Version): string {
   return revision === undefined ? labelDot(dotOfPosition(at)) : shortenRevision(revision.id);
 }
 
-/** Writes of one key that a node keeps for a replica that has missed them. */
+/** Writes of one key that a node keeps for a replica (`home`) that has missed them. */
 export interface HeldHint {
   readonly home: NodeId;
   readonly key: string;
@@ -113,7 +113,7 @@ export interface HeldHint {
   readonly ageMs: number;
 }
 
-/** A node that took part in an operation in place of a replica of the key. */
+/** A fallback node, which took part in an operation in place of a natural replica of the key (`home`). */
 export interface StandIn {
   readonly node: NodeId;
   readonly home: NodeId;

@@ -15,7 +15,7 @@ import {
 } from './observer.ts';
 
 export interface DigestSample {
-  /** Names a point of a history. All nodes should have the same `value` there. */
+  /** A position with its chain hash, or a version vector. All nodes should have the same digest (`value`) at this point. */
   readonly point: string;
   readonly at: Comparison['at'];
   readonly value: string;
@@ -42,7 +42,7 @@ interface Outcome extends Pick<Comparison, 'at'> {
   readonly atMs: number;
 }
 
-/** The newest comparison of each disk of a shard. */
+/** The newest comparison of each disk of a shard. A result is forgotten with its disk, at `reset`, and when the supervisor ends. */
 export class Comparisons {
   readonly #maxPastPoints: number;
   /** The digests of the reference by their points, the oldest first. */
@@ -52,7 +52,7 @@ export class Comparisons {
   /** The time of the newest round; null if there was none since `forget`. */
   #roundMs: number | null = null;
 
-  /** With 0, only the samples of one round are compared. */
+  /** With 0, only the samples of one round are compared, as for database servers. */
   constructor(maxPastPoints = 4096) {
     this.#maxPastPoints = maxPastPoints;
   }
@@ -101,11 +101,11 @@ export class Comparisons {
    * gone, and no node has matched it, can any node take its place.
    */
   #chooseReference(nodes: readonly SampledDisk[]): SampledDisk | undefined {
-    const last = nodes.find(({ disk }) => disk === this.#reference?.disk);
+    const lastReference = nodes.find(({ disk }) => disk === this.#reference?.disk);
     const matching = nodes.filter(({ disk }) => this.#outcomes.get(disk)?.result === 'same');
-    const isFree = !this.#hasDiverged() || (last === undefined && matching.length === 0);
-    const others = isFree ? nodes : matching;
-    const candidates = [...new Set(last === undefined ? others : [last, ...others])];
+    const mayChooseAny = !this.#hasDiverged() || (lastReference === undefined && matching.length === 0);
+    const others = mayChooseAny ? nodes : matching;
+    const candidates = [...new Set(lastReference === undefined ? others : [lastReference, ...others])];
     const groups = Map.groupBy(
       candidates.filter(({ samples }) => samples.length > 0),
       ({ samples }) => `${samples[0]!.point} ${samples[0]!.value}`,
@@ -113,42 +113,54 @@ export class Comparisons {
     return [...groups.values()].toSorted((a, b) => b.length - a.length)[0]?.[0];
   }
 
-  /** If a diverged follower is promoted, the old leader is now the one that differs, and so are its equals. */
+  /** The results are relative to the reference, so they must be adjusted when another disk becomes the reference. */
   #setReference(disk: DiskId, leads: boolean): void {
-    const last = this.#reference?.disk;
+    const lastReference = this.#reference?.disk;
     this.#reference = { disk, leads };
-    if (disk === last) return;
+    if (disk === lastReference) return;
 
     this.#expected.clear();
     const outcome = this.#outcomes.get(disk);
-    if (outcome?.result !== 'same') this.#outcomes.delete(disk);
-    // Matches among the others since the leader's last one do not show that they equal the leader.
-    else if (leads)
+    if (outcome?.result === 'same') {
+      if (!leads) return;
+      // Later matches among the other nodes do not show that they equal the new leader, so they fall back to its last match.
       for (const [other, { result, atMs }] of this.#outcomes)
         if (result === 'same' && atMs > outcome.atMs) this.#outcomes.set(other, outcome);
+      return;
+    }
+
+    this.#outcomes.delete(disk);
     if (outcome?.result !== 'diverged') return;
+    // A diverged follower was promoted. Its result passes to the old reference, and the matches with that one are void.
     for (const [other, { result }] of this.#outcomes) if (result === 'same') this.#outcomes.delete(other);
-    this.#outcomes.set(last!, outcome);
+    this.#outcomes.set(lastReference!, outcome);
   }
 
   #compareWithReference(nodes: readonly SampledDisk[], atMs: number): void {
     const expected = this.#expected;
     const reference = nodes.find(({ disk }) => disk === this.#reference?.disk);
+
+    // Forget the oldest digests of the reference, and remember its new ones.
     for (const point of expected.keys()) {
       if (expected.size <= this.#maxPastPoints) break;
       expected.delete(point);
     }
     for (const { point, value } of reference?.samples.toReversed() ?? []) expected.set(point, value);
 
+    // Each other node is compared at its newest point for which the reference has shown a digest.
     const compared = nodes.flatMap((node) => {
       const sample = node.samples.find(({ point }) => expected.has(point));
       return node === reference || sample === undefined ? [] : { node, sample };
     });
     const isMatch = ({ point, value }: DigestSample): boolean => expected.get(point) === value;
-    const home = reference?.samples[0]?.region;
+
+    // With several regions, a match counts only if it spans two of them, or if it ends a divergence.
+    const referenceRegion = reference?.samples[0]?.region;
     const spansRegions = (point: string): boolean =>
-      home === undefined ||
-      compared.some(({ sample }) => sample.point === point && sample.region !== home && isMatch(sample));
+      referenceRegion === undefined ||
+      compared.some(
+        ({ sample }) => sample.point === point && sample.region !== referenceRegion && isMatch(sample),
+      );
     for (const { node, sample } of compared) {
       const wasSuspect = (this.#outcomes.get(node.disk)?.result ?? 'same') !== 'same';
       if (!isMatch(sample)) this.#record(node, sample, 'diverged', atMs);
@@ -159,7 +171,10 @@ export class Comparisons {
     }
   }
 
-  /** A match from before a divergence must not end it. The newest point of a node always counts, as after a rewind. */
+  /**
+   * Records a result, unless it is for an older point than the last result: a match from before a divergence must not end
+   * it. The newest point of a node always counts, because a rewind can take the node back.
+   */
   #record(
     { disk, samples }: SampledDisk,
     { point, at }: DigestSample,

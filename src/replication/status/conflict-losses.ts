@@ -1,7 +1,10 @@
 import { count } from '../../lib/text.ts';
 import type { HealthNote } from './observer.ts';
 
-/** A note, and no finding: the cluster does what its rule says, so its health and the exit codes stay as they are. */
+/**
+ * The note for `status` about writes that have lost a conflict: `at least 2 writes are lost to conflicts (RULE)`. The
+ * cluster does what its conflict rule says, so the note changes neither its health nor any exit code.
+ */
 export function describeConflictLosses(lostAtLeast: number, rule: string): readonly HealthNote[] {
   if (lostAtLeast === 0) return [];
   const brief = `at least ${count(lostAtLeast, 'write')} ${lostAtLeast === 1 ? 'is' : 'are'} lost`;

@@ -1,9 +1,13 @@
+/**
+ * What a mode tells the code that evaluates a recorded run, such as the HTML page of `replab report`: which numbers to
+ * plot, which writes were lost, and why writes were blocked. Single-leader replication, for example, plots the lag of each
+ * follower.
+ */
 import type { ShownReplica } from './observer.ts';
 import type { SeenEvent } from '../events/event.ts';
 import type { NodeId } from '../node-id.ts';
 import type { ModeOptions } from '../protocol.ts';
 
-/** The facts about a mode that the page of a recorded run needs. */
 export interface ModePage {
   readonly gauges: readonly Gauge[];
   /** True if the replica leads. Modes without leaders do not have this function. */
@@ -17,13 +21,14 @@ export interface ModePage {
   findWriteObstacle?(situation: WriteSituation): WriteObstacle | null;
 }
 
+/** The cluster at one moment, as the node that should take a write sees it. */
 export interface WriteSituation {
   readonly node: NodeId;
   readonly members: readonly NodeId[];
   /** The other nodes that have a process, and those of them that can confirm a write of `node`. */
   readonly alive: readonly NodeId[];
   readonly reached: readonly NodeId[];
-  /** Those whose heartbeats arrive. A paused lag holds back writes, and does not stop these. */
+  /** The nodes whose heartbeats arrive. A fault can hold back their writes, and still let heartbeats pass. */
   readonly heard: readonly NodeId[];
   readonly options: ModeOptions;
   /** The last known fields of the leader; may be empty. */
@@ -46,7 +51,7 @@ export interface RecordedIncarnation {
   readonly writes: readonly PlacedWrite[];
 }
 
-/** An acknowledged write, with its position as a history has it, and its times on the axis of the recording. */
+/** An acknowledged write, with its position as a history has it, and its times on the recording clock. */
 export interface PlacedWrite {
   readonly f: string;
   readonly at: string;

@@ -1,7 +1,13 @@
+/**
+ * What a mode tells the *picture*, the drawing of a cluster in `watch` and in labs. The picture knows no mode. Each mode
+ * turns the fields of a replica into a *sketch*, which has only the facts that can be drawn.
+ *
+ * For example, a follower's sketch has its epoch, its leader and the length of its log. A leaderless one has its hints.
+ */
 import type { NodeId } from '../node-id.ts';
 import type { Cell, ClusterReport, ShardReport, ShownReplica } from './observer.ts';
 
-/** The facts about a mode that the picture of a cluster needs. A replica is one that has answered. */
+/** The functions get only replicas that have answered. */
 export interface ModePicture {
   /** What `behind` counts, in the singular, such as `entry` or `byte`. Absent in a mode without a log. */
   readonly lagUnit?: string;
@@ -32,6 +38,7 @@ export interface ShownShard extends Pick<ShardReport, 'writers' | 'compared'> {
   reaches(a: NodeId, b: NodeId): boolean;
 }
 
+/** A follower that could take over from the leader. */
 export interface Heir {
   readonly id: NodeId;
   /** The part of the leader's log that it has not even received. It is a lower bound, because that log may have grown. */

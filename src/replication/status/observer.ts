@@ -126,7 +126,7 @@ export interface ShardReport {
   readonly replicas: Readonly<Record<NodeId, ReplicaReport>>;
 }
 
-/** A node's data against those of another node, both at the same position of the log or with the same changes. */
+/** The result of comparing a node's data with another node's, at the same position of the log or after the same changes. */
 export interface Comparison {
   readonly result: 'same' | 'diverged';
   /** The position as a number: the index of an entry, a byte offset, or a count of changes. Null: it has no number. */
@@ -194,6 +194,7 @@ export const healthTopics = [
 
 export type HealthTopic = (typeof healthTopics)[number];
 
+/** A sentence about the cluster's health, for `status`. A *finding* is a note that also has a level and advice. */
 export interface HealthNote {
   readonly text: string;
   readonly topic?: HealthTopic;
