@@ -15,7 +15,7 @@ import {
   isBlankDatabase,
   planTrialDatabase,
   trialDatabase,
-} from './home-database.ts';
+} from './default-database.ts';
 import type { PgDumpStatement } from './split.ts';
 
 /** The line break ends a comment at the end of a statement. */
