@@ -7,7 +7,7 @@ import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mod
 import { electionTimeout } from '../../replication/options/shared-options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { binlogOption } from '../mysql-family/options.ts';
-import { defineFamilyDescriptor, familyFacts, findTools } from '../mysql-family/row.ts';
+import { defineFamilyDescriptor, familyFacts, findTools } from '../mysql-family/descriptor.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
 

@@ -7,7 +7,7 @@ import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { pickLeaderOptions } from '../../replication/single-leader/servers/options.ts';
 import { defineServerEngine } from '../engine-descriptor.ts';
-import { defineFamilyDescriptor, familyFacts, findTools } from '../mysql-family/row.ts';
+import { defineFamilyDescriptor, familyFacts, findTools } from '../mysql-family/descriptor.ts';
 
 const [sync] = pickLeaderOptions('sync');
 const oldest = '8.0.30';
