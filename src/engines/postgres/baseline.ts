@@ -1,8 +1,12 @@
+/**
+ * Prepares a server for the copy of its disk that becomes the baseline, to which `replab reset` returns. The result says
+ * whether it is enough to `freeze` the server's processes during the copy, or whether the server must `stop` cleanly.
+ */
 import type { PgLine } from './connection.ts';
 
 /**
- * After a checkpoint, a copy starts at once, and its sequences go on without a gap. A recovery empties unlogged tables,
- * each of which has a file `_init`.
+ * The copy of a frozen server starts with crash recovery. After a checkpoint, that recovery is short, and sequences skip
+ * no values. But it empties unlogged tables, each of which has a file `…_init`, so a server that has one must stop.
  */
 export async function preparePgCopy(line: PgLine): Promise<'freeze' | 'stop'> {
   const unlogged = await line.query(`checkpoint;

@@ -1,3 +1,8 @@
+/**
+ * Reads the schema of a PostgreSQL database in a form that `diff` can compare between servers: an equal schema gives equal
+ * text, also across versions, and after a dump and a restore. For example, a column `age int not null default 0` of `users`
+ * becomes `{ table: 'users', column: 'age', text: 'integer NOT NULL DEFAULT 0' }`.
+ */
 import { createHash } from 'node:crypto';
 import { compareText } from '../../lib/text.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
@@ -17,13 +22,14 @@ export interface PgTable extends TableShape {
 
 export const pgKeyTableName = 'replab_kv';
 
-/** A condition on the schema `n`. */
+/** An SQL condition: the row `n` of pg_namespace is not a system schema. */
 export const isOfUsers = "n.nspname !~ '^pg_' and n.nspname <> 'information_schema'";
 const relations = 'pg_class c join pg_namespace n on n.oid = c.relnamespace';
 
 /** An attached server may have replab's table in any schema. The search path must not choose, because it can differ. */
 const keyTable = `(select c.oid from ${relations} where c.relname = '${pgKeyTableName}' and c.relkind = 'r' and ${isOfUsers}
   order by n.nspname <> current_user, n.nspname <> 'public', n.nspname limit 1)`;
+/** The name that users see, such as `users` or `shop.orders`. Only replab's own table of keys is called `replab_kv`. */
 const relationName = `case when c.oid = ${keyTable}
     or n.nspname = 'public' and c.relname <> '${pgKeyTableName}' and strpos(c.relname, '.') = 0
   then c.relname::text else n.nspname || '.' || c.relname end`;
@@ -101,7 +107,7 @@ export async function listPgObjects(connection: PgConnection): Promise<readonly 
   return described.toSorted(compareText);
 }
 
-/** Null: the object has just gone. */
+/** Removes the differences in how servers print one definition. `sql` is null if the object has just been dropped. */
 function unifyText(sql: string | null): string {
   return castEachElement(unquoteNames(sql ?? ''));
 }
@@ -119,7 +125,7 @@ function unquoteNames(sql: string): string {
   return sql.replaceAll(/'[^']*'|(?:"[^"]*")+/g, (quoted) => /^"([a-z_]+)"$/.exec(quoted)?.[1] ?? quoted);
 }
 
-/** From version 16 on, a view of a single table has no name of that table before its columns. */
+/** From version 16 on, a view of a single table prints `SELECT id` for `SELECT users.id`. This does so for older versions. */
 function unqualifyColumns(view: string): string {
   const [, table, alias = table] = /\n +FROM \w+\.(\w+)(?: (\w+))?[;\n]/.exec(view) ?? [];
   if (alias === undefined || view.match(/\b(?:SELECT|JOIN)\b/g)?.length !== 1) return view;

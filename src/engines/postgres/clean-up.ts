@@ -16,6 +16,8 @@ export async function cleanUpPostgres(dir: string): Promise<void> {
   const lock = await readFile(lockFile, 'utf8').catch(() => null);
   if (lock === null) return;
   await killBackends(await realpath(data).catch(() => data));
+
+  // The lock file has the postmaster's pid in line 1, and the key and id of its shared memory segment in line 7.
   const [key, id] = (lock.split('\n')[6] ?? '').trim().split(/\s+/);
   if (id !== undefined) await removeSegment(Number(key), id).catch(() => {});
   // On Linux, PostgreSQL keeps its semaphores in its shared memory.
@@ -26,8 +28,11 @@ export async function cleanUpPostgres(dir: string): Promise<void> {
 /** A busy or stopped backend outlives the postmaster. Each backend works in the data directory. */
 async function killBackends(data: string): Promise<void> {
   const kill = (pid: number): boolean => tryOr(() => process.kill(pid, 'SIGKILL'), false);
-  const areGone = async (): Promise<boolean> =>
-    !(await listPidsIn(data, 'postgres').catch(() => [])).map(kill).includes(true);
+  const areGone = async (): Promise<boolean> => {
+    const pids = await listPidsIn(data, 'postgres').catch(() => []);
+    const killed = pids.filter(kill);
+    return killed.length === 0;
+  };
   await pollUntil(areGone, { pauseMs: 10, withinMs: 10_000 });
 }
 

@@ -1,3 +1,7 @@
+/**
+ * Configures a client of the library `pg`, and adds the two login checks of libpq that it lacks: `channel_binding=require`
+ * and `require_auth`. With `require_auth=scram-sha-256`, a server that asks for a cleartext password gets none.
+ */
 import type { Socket } from 'node:net';
 import pg from 'pg';
 import type { Endpoint, PgClientSettings } from '../../cluster/state/attachment.ts';
@@ -10,12 +14,12 @@ export function createPgClient(
   socket: Socket,
 ): pg.Client {
   const user = login.user ?? 'postgres';
-  const unlisted = {
+  const untypedOptions = {
     sslnegotiation: tls?.isDirect === true ? 'direct' : 'postgres',
     enableChannelBinding: tls !== undefined && (postgres.channelBinding ?? 'disable') !== 'disable',
   };
   const client = new pg.Client({
-    ...(unlisted as pg.ClientConfig),
+    ...(untypedOptions as pg.ClientConfig),
     host,
     port,
     user,
@@ -69,13 +73,14 @@ function guardLogin(
   { channelBinding, methods }: PgClientSettings,
   hasTls: boolean,
 ): void {
-  let isProven = false;
+  let hasAuthenticated = false;
   const refuse = (message: string): void => {
     connection.emit('error', new Error(message));
     connection.stream.destroy();
   };
   const check = (method: string, binds = false): void => {
-    isProven = method !== 'scram-sha-256';
+    // SCRAM counts only after its last message, in which the server proves that it knows the password.
+    hasAuthenticated = method !== 'scram-sha-256';
     if (channelBinding === 'require' && !binds)
       refuse('channel_binding=require needs TLS and a login with SCRAM, and the server does not offer both');
     else if (methods?.includes(method) === false)
@@ -86,6 +91,8 @@ function guardLogin(
   connection.on('authenticationSASL', ({ mechanisms }: { readonly mechanisms: readonly string[] }) =>
     check('scram-sha-256', hasTls && mechanisms.includes('SCRAM-SHA-256-PLUS')),
   );
-  connection.on('authenticationSASLFinal', () => (isProven = true));
-  connection.once('readyForQuery', () => isProven || check('none'));
+  connection.on('authenticationSASLFinal', () => (hasAuthenticated = true));
+  connection.once('readyForQuery', () => {
+    if (!hasAuthenticated) check('none');
+  });
 }

@@ -1,3 +1,8 @@
+/**
+ * Writes postgresql.conf, pg_hba.conf and the password file of a node, and reloads them. `pg_reload_conf()` only sends a
+ * signal, so postgresql.conf ends with a *stamp*, a hash of the contents: `replab.stamp = '3fa9…'`. The new settings are in
+ * force once the server shows that value.
+ */
 import { createHash } from 'node:crypto';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';
@@ -30,7 +35,7 @@ export function writePgConfig(node: ServerNode, settings: PgSettings, admitsClie
   return stamp;
 }
 
-/** Resolves when the settings with this stamp are in force: a reload only sends a signal. Calls must not overlap. */
+/** Resolves when the settings with this stamp are in force. Calls must not overlap. */
 export async function reloadPgConfig(line: PgLine, stamp: string): Promise<void> {
   const isInForce = `current_setting('replab.stamp') = '${stamp}'`;
   await line.query(`select pg_reload_conf() where not ${isInForce}`);
@@ -58,7 +63,7 @@ export async function awaitPgCondition(
 
 /** The libpq text with which a node reaches `peer` through its link. `name` shows in `pg_stat_replication`. */
 export function buildPgConninfo(node: ServerNode, peer: NodeId, name: string, dbname = 'postgres'): string {
-  return Object.entries({
+  const parameters = {
     host: '127.0.0.1',
     port: String(node.readSetting().peers[peer]),
     user: pgNodeRole,
@@ -67,11 +72,11 @@ export function buildPgConninfo(node: ServerNode, peer: NodeId, name: string, db
     application_name: name,
     sslmode: 'disable',
     gssencmode: 'disable',
-  })
-    .map(
-      ([key, value]) =>
-        `${key}=${/^[\w.]+$/.test(value) ? value : `'${value.replaceAll(/['\\]/g, '\\$&')}'`}`,
-    )
+  };
+  const quote = (value: string): string =>
+    /^[\w.]+$/.test(value) ? value : `'${value.replaceAll(/['\\]/g, '\\$&')}'`;
+  return Object.entries(parameters)
+    .map(([key, value]) => `${key}=${quote(value)}`)
     .join(' ');
 }
 

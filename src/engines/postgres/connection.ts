@@ -1,3 +1,8 @@
+/**
+ * Connections to PostgreSQL, on top of the library `pg`. `PgConnection` is one connection, and `PgLine` reconnects.
+ * The library's own queries drop all results if a later statement fails, and so can hide a commit. The request classes here
+ * keep them: `send('begin; insert …; commit; select 1/0')` gives three results and the error.
+ */
 import { createConnection, Socket } from 'node:net';
 import pg from 'pg';
 import { writePieces, type LongText } from '../../cluster/servers/drivers/long-text.ts';
@@ -58,14 +63,14 @@ export class PgConnection {
   static async open(endpoint: Endpoint, signal: AbortSignal): Promise<PgConnection> {
     const { optional, ...tls } = endpoint.tls ?? {};
     if (optional === undefined) return await PgConnection.#connect(endpoint, signal);
-    const ways = [
-      { ...endpoint, tls: tls as Endpoint['tls'] },
-      { ...endpoint, tls: undefined },
-    ];
-    const [first, second] = optional === 'prefer' ? ways : ways.toReversed();
-    return await PgConnection.#connect(first!, signal).catch(async (error: unknown) => {
+
+    // As in libpq, `sslmode=prefer` tries TLS first, and `allow` tries it second.
+    const withTls = { ...endpoint, tls: tls as Endpoint['tls'] };
+    const withoutTls = { ...endpoint, tls: undefined };
+    const [first, second] = optional === 'prefer' ? [withTls, withoutTls] : [withoutTls, withTls];
+    return await PgConnection.#connect(first, signal).catch(async (error: unknown) => {
       if (isUnreached(error as Error)) throw error;
-      return await PgConnection.#connect(second!, signal).catch((later: unknown) => {
+      return await PgConnection.#connect(second, signal).catch((later: unknown) => {
         throw rateLoginError(later as Error) > rateLoginError(error as Error) ? later : error;
       });
     });
@@ -82,7 +87,10 @@ export class PgConnection {
     return !this.#closed.signal.aborted;
   }
 
-  /** Sends statements in one message, after all earlier requests. It rejects only if the connection breaks. */
+  /**
+   * Sends statements in one message, after all earlier requests. It rejects only if the connection breaks. With `isLimited`,
+   * it keeps only the rows that fit into `maxResult`.
+   */
   send(sql: string, isLimited = false): Promise<PgAnswer> {
     return this.#submit(new TextRequest(sql, isLimited));
   }
@@ -92,7 +100,10 @@ export class PgConnection {
     return this.#submit(new TextRequest(sql, false, take));
   }
 
-  /** Like `send`, for texts with one character for each byte. `rows` is the input of `COPY … FROM stdin`. */
+  /**
+   * Like `send`, for texts with one character for each byte. `rows` is the input of `COPY … FROM stdin`. `rest` continues a
+   * statement that is too long for one string.
+   */
   sendBytes(
     sql: string,
     rows: Iterable<string>,
@@ -106,7 +117,7 @@ export class PgConnection {
     return this.#submit(new PipelineRequest(statements));
   }
 
-  /** Sends messages of the extended protocol and a Sync. The answer is null if it has more than `mostBytes`. */
+  /** Sends messages of the extended protocol and a Sync. `answer` is null if the reply has more than `maxBytes`. */
   async sendMessages(
     messages: Uint8Array,
     maxBytes: number,
@@ -258,12 +269,12 @@ function isStatementError(error: Error): error is pg.DatabaseError {
   return !['FATAL', 'PANIC'].includes(error.severity ?? '') && !/^(?:57P|08)/.test(error.code ?? '');
 }
 
-/** `pg` calls these methods. Its own queries drop the earlier results after an error, and so hide a commit. */
+/** A simple query. `pg` calls the `handle…` methods with the messages of the server. */
 class TextRequest implements pg.Submittable {
   readonly results: PgResult[] = [];
   readonly ended = Promise.withResolvers<Error | null>();
   readonly #sql: string;
-  readonly #room: { rows: number; chars: number };
+  readonly #remaining: { rows: number; chars: number };
   readonly #take: TakeRow | undefined;
   #fields: PgResult['fields'] = [];
   #rows: (string | null)[][] = [];
@@ -272,7 +283,7 @@ class TextRequest implements pg.Submittable {
   constructor(sql: string, isLimited: boolean, take?: TakeRow) {
     this.#sql = sql;
     this.#take = take;
-    this.#room = isLimited ? { ...maxResult } : { rows: Infinity, chars: Infinity };
+    this.#remaining = isLimited ? { ...maxResult } : { rows: Infinity, chars: Infinity };
   }
 
   submit(connection: pg.Connection): void {
@@ -285,16 +296,18 @@ class TextRequest implements pg.Submittable {
 
   handleDataRow({ fields }: { readonly fields: (string | null)[] }): void {
     if (this.#take !== undefined) return this.#take(fields, this.#fields);
-    this.#more = this.#rows.length > 0 && (this.#room.rows <= 0 || this.#room.chars <= 0);
+    this.#more = this.#rows.length > 0 && (this.#remaining.rows <= 0 || this.#remaining.chars <= 0);
     if (this.#more) return;
     this.#rows.push(fields);
-    this.#room.rows -= 1;
-    for (const field of fields) this.#room.chars -= field?.length ?? 0;
+    this.#remaining.rows -= 1;
+    for (const field of fields) this.#remaining.chars -= field?.length ?? 0;
   }
 
   handleCommandComplete({ text }: { readonly text: string }): void {
     this.results.push({ tag: text, fields: this.#fields, rows: this.#rows, more: this.#more });
-    [this.#fields, this.#rows, this.#more] = [[], [], false];
+    this.#fields = [];
+    this.#rows = [];
+    this.#more = false;
   }
 
   handleCopyInResponse(connection: pg.Connection & { sendCopyFail(reason: string): void }): void {
@@ -363,6 +376,7 @@ class ByteRequest extends TextRequest {
 /** A Bind and an Execute of the unnamed statement, without parameters. */
 const bindAndExecute = `B\0\0\0\x0C${'\0'.repeat(8)}E\0\0\0\x09${'\0'.repeat(5)}`;
 
+/** Sends a Parse, a Bind and an Execute for each statement, and one Sync after the last. */
 class PipelineRequest extends TextRequest {
   readonly #statements: readonly string[];
 

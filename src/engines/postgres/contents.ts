@@ -1,3 +1,9 @@
+/**
+ * Reads all data of a PostgreSQL server, so that nodes can be compared: as rows (`readPgContents`), as checksums
+ * (`scanPgTables`), or as one hash (`digestPgTables`).
+ * Each database is read in a snapshot of its own. Tables outside the connection's database get a prefix: `orders` in the
+ * database `shop` is `shop.orders`. On an attached server (the user's own), only the connection's database is read.
+ */
 import { createHash } from 'node:crypto';
 import type { EngineContents, UnreadPart } from '../../cluster/servers/driver.ts';
 import { pickColumns } from '../../cluster/servers/drivers/page-packer.ts';
@@ -22,7 +28,10 @@ export function isRecoveryConflict(error: unknown): boolean {
   return ['40001', '40P01'].includes(String((error as { readonly code?: unknown }).code));
 }
 
-/** The databases besides that of the connection. `template1` counts only if it has a file of a user's relation. */
+/**
+ * The databases besides that of the connection. A `datconnlimit` of -2 marks an interrupted DROP DATABASE. `template1`
+ * counts only if it has a file of a user's relation.
+ */
 export async function listOtherDatabases(connection: PgConnection): Promise<readonly string[]> {
   const rows = await connection.query(`${withoutRoleLimits} select datname from pg_database
     where datallowconn and datconnlimit <> -2 and datname <> current_database()
@@ -31,7 +40,7 @@ export async function listOtherDatabases(connection: PgConnection): Promise<read
   return rows.map((row) => row['datname']!);
 }
 
-/** The other databases come first, so that the point is not older than any of the rows. */
+/** The other databases are read first, so that `point`, the WAL position, is not older than any of the rows. */
 export async function readPgContents(
   connection: PgConnection,
   isAttached: boolean,
@@ -45,6 +54,7 @@ export async function readPgContents(
     );
     others.set(database, await reading.catch(keepUnlessConflict));
   }
+
   const facts = await readPgFacts(connection);
   return await inPgSnapshot(connection, async () => {
     const about =
@@ -52,11 +62,12 @@ export async function readPgContents(
     const [point] = await connection.query<PgPointRow & Record<'database' | 'version', string>>(
       selectPgPoint(facts).replace('select', `select ${about},`),
     );
-    const { pairs, ...home } = splitOffKeys(await readDatabase(connection, null, readTable));
-    const all = [home];
+    const { pairs, ...defaultData } = splitOffKeys(await readDatabase(connection, null, readTable));
+
+    const all = [defaultData];
     for (const [database, data] of others) {
       // A schema may have the name of a database.
-      const isSchema = home.tables.some(({ name }) => name.startsWith(`${database}.`));
+      const isSchema = defaultData.tables.some(({ name }) => name.startsWith(`${database}.`));
       all.push(prefixNames(isSchema ? `database ${database}: ` : `${database}.`, data));
     }
     return {
@@ -90,6 +101,7 @@ export async function scanPgTables(
   await scanDatabase(connection, null);
 }
 
+/** Turns the failure to read one database into a value. A recovery conflict is thrown, so that the driver retries. */
 function keepUnlessConflict(error: unknown): Error {
   if (isRecoveryConflict(error)) throw error;
   return error as Error;
@@ -137,13 +149,14 @@ async function readDatabase(
   };
 }
 
+/** Takes replab's table of keys out of the tables, and returns its rows as key-value pairs. */
 function splitOffKeys(data: PgData): PgData & Pick<EngineContents, 'pairs'> {
-  const own = data.tables.find(({ name }) => name === pgKeyTableName);
-  const pairs = own?.columns.length === 2 ? own.rows : pickColumns(own?.rows ?? [], [0, 1]);
+  const keyTable = data.tables.find(({ name }) => name === pgKeyTableName);
+  const pairs = keyTable?.columns.length === 2 ? keyTable.rows : pickColumns(keyTable?.rows ?? [], [0, 1]);
   return {
     ...data,
     pairs: pairs as EngineContents['pairs'],
-    tables: data.tables.filter((table) => table !== own),
+    tables: data.tables.filter((table) => table !== keyTable),
     unread: data.unread.map((part) => (part.table === pgKeyTableName ? { ...part, keys: () => true } : part)),
   };
 }
@@ -166,23 +179,24 @@ function prefixNames(prefix: string, data: PgData | Error): PgData {
 
 /**
  * A hash of the tables of all databases, and the number of keys. It needs a superuser.
- * `onKeys` is called even if the hash is refused. `home`: the database with the keys, if the connection has another.
+ * `onKeys` is called even if the hash is refused. `keyDatabase` has the keys, if that is not the connection's database.
  */
 export async function digestPgTables(
   connection: PgConnection,
   onKeys: (keys: number) => void,
-  home: string | null = null,
+  keyDatabase: string | null = null,
 ): Promise<{ value: string; keys: number }> {
   // Standbys show a commit that waits for them before the primary does, so equal positions would have other data.
   const writing = await connection.query(
     "select from pg_stat_activity where backend_xid is not null and state = 'active'",
   );
-  const own = await sumTables(connection);
-  let { keys } = own;
-  const hash = createHash('sha256').update(own.sums);
+
+  const current = await sumTables(connection);
+  let { keys } = current;
+  const hash = createHash('sha256').update(current.sums);
   for (const database of await listOtherDatabases(connection)) {
     const other = await connection.visit(database, sumTables);
-    if (database === home) keys = other.keys;
+    if (database === keyDatabase) keys = other.keys;
     // The file of a dropped table stays until a checkpoint, which each node makes at its own time.
     if (database !== 'template1' || other.sums !== '') hash.update(JSON.stringify(database) + other.sums);
   }
@@ -196,7 +210,8 @@ function sumTables(connection: PgConnection): Promise<{ sums: string; keys: numb
   return inPgSnapshot(connection, async () => {
     // This must give way long before `deadlock_timeout`, or a migration that locks two tables can be the victim.
     await connection.query("set local lock_timeout = '20ms'");
-    let [sums, keys] = ['', 0];
+    let sums = '';
+    let keys = 0;
     for (const { name, path, columns, types, key } of await listPgTables(connection)) {
       const [row] = await connection.query(
         `select count(*), sum(${hashPgRow({ columns, types })}) from only ${path}`,

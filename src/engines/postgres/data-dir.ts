@@ -1,3 +1,11 @@
+/**
+ * Creates and changes the files of a PostgreSQL node. The node's directory has:
+ *
+ *     data/                                   the data directory
+ *     postgresql.conf, pg_hba.conf, pgpass    outside data/, because pg_basebackup and pg_rewind copy those of the source
+ *     unfinished                              exists while data/ is being replaced, so that a start after a kill knows
+ *     own.auto.conf                           the node's ALTER SYSTEM settings, saved meanwhile: their file cannot move
+ */
 import { chownSync, existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -13,7 +21,7 @@ import { renewPgIdentity } from './identity.ts';
 export const pgNodeRole = 'replab_node';
 
 /** The user's values of these would end replab's own statements, or fill the log and the statistics with them. */
-const ownSession = {
+const supervisorSession = {
   statement_timeout: 0,
   lock_timeout: 0,
   transaction_timeout: 0,
@@ -30,7 +38,7 @@ const ownSession = {
 /** `NAME=VALUE` for the sessions of the supervisor. It undoes only what the user gave, since old versions lack some names. */
 export function listPgOwnSession(node: ServerView): readonly string[] {
   const given = new Set(Object.keys(node.readSetting().config ?? {}).map((key) => key.split(':').at(-1)));
-  const undone = Object.entries(ownSession).filter(([name]) => given.has(name));
+  const undone = Object.entries(supervisorSession).filter(([name]) => given.has(name));
   const modules = ['pg_stat_statements.track=none', 'auto_explain.log_min_duration=-1'];
   return ['jit=off', ...undone.map((pair) => pair.join('=')), ...modules];
 }
@@ -38,7 +46,6 @@ export function listPgOwnSession(node: ServerView): readonly string[] {
 export const pgKeyTable =
   'create table if not exists replab_kv (key text collate "C" primary key, value text not null)';
 
-/** The settings of a node are beside the data, because copies and rewinds overwrite all files of the data directory. */
 export function locatePgFiles(
   dir: string,
 ): Record<'data' | 'config' | 'hba' | 'passwords' | 'unfinished', string> {
@@ -76,12 +83,15 @@ export function hasPgData(dir: string): boolean {
 /** Runs a change that leaves useless data unless it ends. The node keeps its own settings of ALTER SYSTEM. */
 export async function changePgData<T>(node: ServerNode, change: () => Promise<T>): Promise<T> {
   const { data, config, unfinished } = locatePgFiles(node.dir);
-  const [altered, saved] = [join(data, 'postgresql.auto.conf'), join(node.dir, 'own.auto.conf')];
+  const altered = join(data, 'postgresql.auto.conf');
+  const saved = join(node.dir, 'own.auto.conf');
   const read = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
   node.signal.throwIfAborted();
   if (hasPgData(node.dir)) writePgFile(node.dir, saved, read(altered));
   writePgFile(node.dir, unfinished, '');
+
   const result = await change();
+
   node.signal.throwIfAborted();
   writePgFile(node.dir, altered, mergeAlteredSettings(read(config), read(saved), read(altered)));
   await rm(unfinished);
@@ -111,7 +121,7 @@ export function buildPgCommand(
   return [installation.server, ...first, '-D', data, '-c', `config_file=${config}`];
 }
 
-/** Runs statements, one on each line, without a listening server. It recovers from a crash first. */
+/** Runs statements, one on each line, in single-user mode. The server recovers from a crash first. */
 export function runPgAlone(
   node: ServerNode,
   statements: readonly string[],
@@ -132,7 +142,7 @@ async function runAloneIn(
     'synchronous_commit=local',
     'log_min_error_statement=panic',
     ...settings,
-  ].flatMap((one) => ['-c', one]);
+  ].flatMap((setting) => ['-c', setting]);
   await node.run([...buildPgCommand(node, '--single'), ...flags, database], {
     input: statements.map((statement) => `${statement}\n`).join(''),
   });
@@ -171,13 +181,14 @@ export async function initPgData(node: ServerNode, more: readonly string[] = [])
         ]),
       renew: renewPgIdentity,
     });
-    const home = node.endpoint.database!;
+
+    const database = node.endpoint.database!;
     const roles = [
       `alter role postgres password ${password}`,
       `create role ${pgNodeRole} superuser login replication password ${password}`,
     ];
-    if (home !== 'postgres') await runPgAlone(node, [`create database ${quoteName(home)}`]);
-    await runAloneIn(node, home, [...roles, ...listPgHomeStatements(home), ...more], []);
+    if (database !== 'postgres') await runPgAlone(node, [`create database ${quoteName(database)}`]);
+    await runAloneIn(node, database, [...roles, ...listPgSetupStatements(database), ...more], []);
   });
 }
 
@@ -185,10 +196,10 @@ export async function initPgData(node: ServerNode, more: readonly string[] = [])
  * Creates replab's objects in the database of clients. In a database of the user, they stay off the search path,
  * because tools for migrations drop a table that they do not know, or refuse to begin.
  */
-export function listPgHomeStatements(home: string): readonly string[] {
+export function listPgSetupStatements(database: string): readonly string[] {
   return [
     'create schema if not exists replab',
-    home === 'postgres' ? pgKeyTable : pgKeyTable.replace('replab_kv', 'replab.replab_kv'),
+    database === 'postgres' ? pgKeyTable : pgKeyTable.replace('replab_kv', 'replab.replab_kv'),
     "do $$ begin if exists (select from pg_available_extensions where name = 'pg_walinspect') then create extension if not exists pg_walinspect schema replab; end if; end $$",
   ];
 }

@@ -3,15 +3,18 @@ import type { DirImage } from '../../cluster/servers/disks/dir-image.ts';
 import { crc32c } from './crc32c.ts';
 
 const controlFile = 'global/pg_control';
-/** `pg_control` begins with the identifier and its version. In these versions, it ends with a nonce, padding and a checksum. */
+/**
+ * `pg_control` begins with the identifier and its version. In these versions, it ends with a nonce, padding and a checksum.
+ * Before you add one, check in pg_control.h that the nonce is still the last field, and count the padding after it.
+ */
 const paddingOfVersion: Readonly<Record<number, number>> = { 1300: 0, 1700: 0, 1800: 3 };
 const [idBytes, nonceBytes] = [8, 32];
 /** The place of the identifier in the header of a WAL segment, which has no checksum. */
 const idInSegment = 24;
 
 /**
- * Gives the result of `initdb` a new system identifier, and a new nonce for logins of unknown roles. No tool of
- * PostgreSQL does that. Null if the files have an unknown layout.
+ * replab caches the result of `initdb`. This gives a copy of it a new system identifier, and a new nonce for logins of
+ * unknown roles, which no tool of PostgreSQL does. Null if the files have an unknown layout: then `initdb` must run.
  */
 export function renewPgIdentity(image: DirImage): DirImage | null {
   const control = Buffer.from(image.get(controlFile)!);

@@ -1,3 +1,8 @@
+/**
+ * Translates operations on keys into SQL on the table `replab_kv (key, value)`, and reads the results. For example, a
+ * compare-and-set of `x` from 1 to 2 is `update … set value = '2' where key = 'x' and value = '1' returning 1`, followed by
+ * a SELECT that tells the current value if nothing was updated.
+ */
 import { unreachable } from '../../lib/assert.ts';
 import { maxPageChars } from '../../replication/requests/limits.ts';
 import type { KeyWriteOp, RefusedCode, Result, StateReadOp } from '../../replication/requests/request.ts';
@@ -66,7 +71,10 @@ function planMany(kind: 'mget' | 'exists', keys: readonly string[]): PgKeyPlan {
   };
 }
 
-/** The server sends one row more than the page holds, if there is one. */
+/**
+ * A page ends at `limit` pairs or at `maxPageChars`; `upto` is the running sum of their sizes. The server sends one pair
+ * more than the page holds, which shows that there are more.
+ */
 function planScan(after: string | null, limit: number): PgKeyPlan {
   const size = 'octet_length(key) + octet_length(value)';
   return {
@@ -85,7 +93,7 @@ function planScan(after: string | null, limit: number): PgKeyPlan {
   };
 }
 
-/** A sum that is too large is an error of the server. */
+/** No row comes back if the old value is not a 64-bit integer. An overflow of the sum is an error of the server. */
 function planIncrement(key: string, by: string): PgKeyPlan {
   return {
     sql: `${insert(key, by)} do update set value = (old.value::bigint + excluded.value::bigint)::text
@@ -99,6 +107,7 @@ function planIncrement(key: string, by: string): PgKeyPlan {
   };
 }
 
+/** Compare-and-set. An `expected` of null means that the key must be absent, and a `value` of null deletes it. */
 function planSwap(key: string, expected: string | null, value: string | null): PgKeyPlan {
   const match = expected === null ? 'false' : `key = ${quote(key)} and value = ${quote(expected)}`;
   let change = `delete from replab_kv where ${match}`;
@@ -113,7 +122,9 @@ function planSwap(key: string, expected: string | null, value: string | null): P
       const found = readFirst(current);
       if (changed!.rows.length > 0) return { kind: 'cas', swapped: true, value };
       if (found !== expected) return { kind: 'cas', swapped: false, value: found };
-      return expected === null && value === null ? { kind: 'cas', swapped: true, value } : null;
+      if (expected === null && value === null) return { kind: 'cas', swapped: true, value };
+      // The key has got the expected value only after the first statement.
+      return null;
     },
   };
 }

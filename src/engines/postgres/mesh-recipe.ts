@@ -1,3 +1,7 @@
+/**
+ * How to run a node under `--mode multi-leader`. The nodes form a full mesh of logical replication: n1 subscribes to n2 and
+ * n3, and they subscribe to n1. Sequences are not replicated, so `serial` ids collide.
+ */
 import type { MeshControl } from '../../cluster/servers/mesh-control.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { defineLogicalRecipe, type LogicalPlan } from './logical/server.ts';

@@ -1,3 +1,4 @@
+/** PostgreSQL in the mode `single-leader`: its options, and the choice between streaming and logical replication (`--log`). */
 import { parseSize } from '../../lib/size.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';

@@ -1,3 +1,4 @@
+/** The descriptor of PostgreSQL: its names, URLs, variables and modes. All code that talks to a server loads on demand. */
 import { postgresSearch } from './find-postgres.ts';
 import { pgMeshMode } from './mesh-mode.ts';
 import { pgLeaderMode } from './mode.ts';

@@ -7,23 +7,23 @@ export class PgRawRequest implements pg.Submittable {
   readonly ended = Promise.withResolvers<Error | null>();
   readonly #messages: Uint8Array;
   readonly #chunks: Buffer[] = [];
-  #room: number;
+  #bytesLeft: number;
 
   constructor(messages: Uint8Array, maxBytes: number) {
     this.#messages = messages;
-    this.#room = maxBytes;
+    this.#bytesLeft = maxBytes;
   }
 
   /** Null if it is too long. */
   get answer(): Uint8Array | null {
-    return this.#room < 0 ? null : Buffer.concat(this.#chunks);
+    return this.#bytesLeft < 0 ? null : Buffer.concat(this.#chunks);
   }
 
   submit({ stream }: pg.Connection): void {
     const keep = (chunk: Buffer): void => {
-      this.#room -= chunk.length;
+      this.#bytesLeft -= chunk.length;
       // The parser of `pg` writes into the chunks that it gets.
-      if (this.#room >= 0) this.#chunks.push(Buffer.from(chunk));
+      if (this.#bytesLeft >= 0) this.#chunks.push(Buffer.from(chunk));
     };
     stream.prependListener('data', keep);
     void this.ended.promise.then(() => stream.off('data', keep));

@@ -1,3 +1,8 @@
+/**
+ * Every setting of PostgreSQL that replab does not leave at its default, with the reason that `replab engines postgres`
+ * prints. With `ofNode`, each node computes its own value, and `value` is only for display. `--config` can override a
+ * setting unless it is `owned`; a text there says what to use instead.
+ */
 import {
   setElsewhere,
   sharedReserves,

@@ -1,3 +1,8 @@
+/**
+ * Prepares the SQL of a user's request, which always runs as one transaction.
+ * `BEGIN ISOLATION LEVEL SERIALIZABLE; UPDATE …; COMMIT` gives that BEGIN and the UPDATE; the driver adds its own COMMIT. A
+ * BEGIN or COMMIT in the middle is refused.
+ */
 import { pgGrammar } from '../../lib/sql/postgres.ts';
 import { listSpans, listWords, replaceTokens } from '../../lib/sql/split.ts';
 import type { Refused, SqlText } from '../../replication/sql/tables.ts';
@@ -26,11 +31,13 @@ export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransaction
     const detail = `the number of ? in the text is ${used}, and the number of parameters is ${params.length}`;
     return { ok: false, code: 'sql-error', detail };
   }
+
   // A statement keeps its comments, for the log of the server. The line break ends the last one.
   const statements = Array.from(listSpans(filled, pgGrammar), ({ start, end }) => {
     const text = `${filled.slice(start, end)}\n`;
     return { text, head: listWords(text, pgGrammar, 5).join(' ') };
   });
+
   const isWrapped = pgBegin.test(statements[0]?.head ?? '') && pgPlainCommit.test(statements.at(-1)!.head);
   const inner = isWrapped ? statements.slice(1, -1) : statements;
   if (inner.some(({ head }) => pgBegin.test(head) || pgEnding.test(head))) {

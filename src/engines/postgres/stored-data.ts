@@ -1,3 +1,7 @@
+/**
+ * Reads the tables of a PostgreSQL server for `sweep`, which compares the data that two runs of a program have left.
+ * Generated ids may differ between runs, so each table also names its `serial` columns and its foreign keys (`references`).
+ */
 import { explainRefusal, readTableRows, type ReadTable } from '../../cluster/servers/drivers/table-scan.ts';
 import type { DataChoice, DataTable, StoredData } from '../../model/dataset.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
@@ -8,9 +12,10 @@ import { inPgSnapshot } from './session-settings.ts';
 import { beginPgWalk, createPgScan } from './walk.ts';
 
 /**
- * Unlike `diff`, this includes unlogged tables, and reads partitions through their parent: the partition of a row may
- * depend on a time or an id. The queries are plain, because each runs in a new session whose caches are empty.
- * `pg_get_expr` gets no table, because it would wait for its lock.
+ * One row for each column. `serial`: a sequence fills it. `whole`: it is an integer. Unlike `diff`, this includes unlogged
+ * tables, and reads partitions through their parent: the partition of a row may depend on a time or an id. The queries are
+ * plain, because each runs in a new session whose caches are empty. `pg_get_expr` gets no table, because it would wait for
+ * its lock.
  */
 const selectColumns = `select c.oid, c.relkind, n.nspname, c.relname, attnum, attname, attidentity <> '' or atthasdef and strpos(
     pg_get_expr((select adbin from pg_attrdef where adrelid = c.oid and adnum = attnum), 0), 'nextval('
@@ -25,8 +30,9 @@ type ColumnRow = Record<
 >;
 
 /**
- * Hibernate and others call `nextval` themselves. So if no column draws from some sequence, any primary key of one column
- * may come from it.
+ * One row for each column of a primary or foreign key: `own` is its number, and `target` that of the column it references.
+ * Hibernate and others call `nextval` themselves. So if some sequence belongs to no column, any primary key of one column
+ * may be `drawn` from it.
  */
 const selectKeys = `select contype, conrelid, unnest(conkey) as own, confrelid, unnest(confkey) as target,
   contype = 'p' and cardinality(conkey) = 1 and exists (
@@ -45,22 +51,20 @@ export async function readPgData(
 ): Promise<StoredData> {
   const databases = await listOtherDatabases(connection);
   const readOthers = async (): Promise<readonly Omit<StoredData, 'keys'>[]> => {
-    const others = [];
-    for (const name of databases)
-      others.push(
-        await connection.visit(name, (other) =>
-          inPgSnapshot(other, () => readDatabase(other, `${name}.`, readTable, only)),
-        ),
-      );
-    return others;
+    const results = [];
+    for (const name of databases) {
+      const read = (other: PgConnection) =>
+        inPgSnapshot(other, () => readDatabase(other, `${name}.`, readTable, only));
+      results.push(await connection.visit(name, read));
+    }
+    return results;
   };
   // Two connections at a time stay within a low `max_connections`.
-  const all = (
-    await Promise.all([
-      inPgSnapshot(connection, () => readDatabase(connection, '', readTable, only)),
-      readOthers(),
-    ])
-  ).flat();
+  const [current, others] = await Promise.all([
+    inPgSnapshot(connection, () => readDatabase(connection, '', readTable, only)),
+    readOthers(),
+  ]);
+  const all = [current, ...others];
   return {
     keys: [],
     tables: all.flatMap(({ tables }) => tables),
@@ -84,14 +88,15 @@ async function readDatabase(
     prefix + (nspname === 'public' ? relname : `${nspname}.${relname}`);
   const findColumn = (oid: string, number: string): ColumnRow | undefined =>
     byTable.get(oid)?.find(({ attnum }) => attnum === number);
+
   for (const [oid, all] of byTable) {
     const { relkind, nspname, relname, encoding } = all[0]!;
     const name = nameTable(all[0]!);
     if (only?.(name) === false) continue;
     const columns = all.map(({ attname }) => attname);
     const from = `${relkind === 'r' ? 'only' : ''} ${quoteName(nspname)}.${quoteName(relname)}`;
-    const own = keys.filter(({ conrelid }) => conrelid === oid);
-    const primary = own.flatMap((key) =>
+    const keyColumns = keys.filter(({ conrelid }) => conrelid === oid);
+    const primary = keyColumns.flatMap((key) =>
       key.contype === 'p' ? (findColumn(oid, key.own)?.attname ?? []) : [],
     );
     const types = all.map(({ type }) => type);
@@ -101,7 +106,8 @@ async function readDatabase(
       unread.push({ name, reason: rows });
       continue;
     }
-    const drawn = own.find((key) => key.drawn === 't')?.own;
+
+    const drawn = keyColumns.find((key) => key.drawn === 't')?.own;
     tables.push({
       name,
       columns,
@@ -110,7 +116,7 @@ async function readDatabase(
       serial: all
         .filter(({ serial, whole, attnum }) => serial === 't' || (whole === 't' && attnum === drawn))
         .map(({ attname }) => attname),
-      references: own.flatMap((key) => {
+      references: keyColumns.flatMap((key) => {
         const [column, target] = [findColumn(oid, key.own), findColumn(key.confrelid, key.target)];
         return column && target
           ? [{ column: column.attname, table: nameTable(target), target: target.attname }]

@@ -1,3 +1,4 @@
+/** Converts between PostgreSQL's text form of values and `ColumnValue`, which all SQL engines share. */
 import pg from 'pg';
 import type { ColumnValue } from '../../replication/log/entry.ts';
 import { scalarValueOf } from '../../replication/sql/values.ts';

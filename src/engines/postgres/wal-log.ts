@@ -1,3 +1,4 @@
+/** Lists the records of a server's WAL for `replab log`, with the extension pg_walinspect. A string result says why it cannot. */
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
 import type { PgConnection } from './connection.ts';
 import {

@@ -1,3 +1,8 @@
+/**
+ * Positions in PostgreSQL's WAL, in the form that all engines share. A *point* has a `branch`, which is the timeline
+ * together with the system identifier, and an `offset`, which is the LSN as a number. So the LSN 0/1A2B on timeline 2 is
+ * `{ branch: '2@7301…', offset: 0x1a2b }`.
+ */
 import type { LogPoint } from '../../replication/log/log-point.ts';
 import type { PgConnection } from './connection.ts';
 import { withoutRoleLimits } from './session-settings.ts';
@@ -61,9 +66,11 @@ export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
 }
 
 /**
- * A query for the point up to which reads show the log. The control file names a timeline only after a checkpoint, so
- * it is the last choice. The LSN comes first: an old LSN on a newer timeline is still a true point. A
- * subscriber has two points: later reads show at least `shown`, and earlier ones have seen at most `reached`.
+ * A query for the point up to which reads show the WAL.
+ * - A standby takes its timeline from the WAL receiver, or else from the newest WAL file. The control file is the last
+ *   choice, because it names a timeline only after a checkpoint.
+ * - The LSN is read before the timeline, because an old LSN on a newer timeline is still a true point.
+ * - A subscriber has two points: later reads show at least `shown`, and earlier ones have seen at most `reached`.
  */
 export function selectPgPoint(
   { mayListWal, isSubscriber }: PgFacts,

@@ -1,10 +1,15 @@
+/**
+ * The SQL with which `diff` and `sweep` scan a PostgreSQL table. To compare copies without fetching them, each server sums a
+ * hash of each row (`rowHash`), in buckets that a hash of the primary key chooses (`keyHash`).
+ * A *walk* is the scan of all tables of one database, in one transaction.
+ */
 import { ScanRefusal, type TableScan } from '../../cluster/servers/drivers/table-scan.ts';
 import { quoteName } from '../../replication/sql/statements.ts';
 import type { PgTable } from './catalog.ts';
 import type { PgConnection } from './connection.ts';
 import { readPgRow } from './values.ts';
 
-/** A table that the server refuses must not end the transaction for the others. So this comes before the first table. */
+/** Runs before the first table. If the server refuses one table, a rollback to here keeps the transaction for the others. */
 export const beginPgWalk = 'savepoint reading';
 
 /** The order of rows does not matter to a sum, so it may use the parallel workers that the server allows. */
@@ -35,6 +40,7 @@ export function hashPgRow({ columns, types }: Pick<PgTable, 'columns' | 'types'>
   let chain = rest.length === 0 ? '0' : hash(`row(${rest.map(quoteName).join()})::text`, '0');
   for (const name of cast) {
     const column = quoteName(name);
+    // `#` is XOR. It tells NULL from the 0 or '' that takes its place below.
     const seed = `${chain} # num_nulls(${column})`;
     // The function for a bigint would not do, because it first folds the value to 32 bits.
     const isInteger = types[columns.indexOf(name)] === 'integer';
@@ -45,7 +51,7 @@ export function hashPgRow({ columns, types }: Pick<PgTable, 'columns' | 'types'>
   return chain;
 }
 
-/** Opens a table for `diff` and `sweep`. An error that `endsWalk` accepts is no refusal. */
+/** Opens a table for `diff` and `sweep`. An error becomes a `ScanRefusal` of this table, unless `endsWalk` accepts it. */
 export function createPgScan(
   connection: PgConnection,
   { id, holdsKeys, from, columns, key, types, encoding }: WalkedTable,
@@ -53,7 +59,8 @@ export function createPgScan(
 ): TableScan {
   const rowHash = hashPgRow({ columns, types });
   const findType = (column: string): string => types[columns.indexOf(column)] ?? '';
-  const keyHash = `(${key.length === 0 ? rowHash : hashPgRow({ columns: key, types: key.map(findType) })} & 2147483647)::int`;
+  const bucketHash = key.length === 0 ? rowHash : hashPgRow({ columns: key, types: key.map(findType) });
+  const keyHash = `(${bucketHash} & 2147483647)::int`;
   const stream: TableScan['stream'] = async (query, take) => {
     const { error } = await connection.stream(query, (row, fields) => take(readPgRow(row, fields)));
     if (error === null) return;

@@ -8,7 +8,10 @@ import { listPrograms } from '../../../cluster/servers/process/find-program.ts';
 import { findInstallations } from '../../../cluster/installations/find.ts';
 import { postgresEngine } from '../postgres.ts';
 
-/** Without a database, pg_restore only prints the script of an archive. */
+/**
+ * Turns an archive of `pg_dump -Fc` or `-Ft` into SQL, by running pg_restore without a database. The SQL goes to `write`.
+ * Returns the name of that program, or null if the file is no archive.
+ */
 export async function unpackPgArchive(
   file: DumpText,
   write: (bytes: Buffer) => void,
@@ -16,19 +19,19 @@ export async function unpackPgArchive(
 ): Promise<string | null> {
   const head = file.read(0, 8);
   if (!head.startsWith('PGDMP') && head !== 'toc.dat\0') return null;
-  const beside = (await findInstallations(postgresEngine, process.env)).map(({ server }) =>
+  const besideServers = (await findInstallations(postgresEngine, process.env)).map(({ server }) =>
     join(dirname(server), 'pg_restore'),
   );
-  const programs = [...beside.filter(isProgram), ...listPrograms(['pg_restore'], process.env)];
-  let said = 'an archive of pg_dump needs pg_restore, which is not installed';
-  // The default may be too old for the archive, which it finds before it prints anything.
+  const programs = [...besideServers.filter(isProgram), ...listPrograms(['pg_restore'], process.env)];
+  let message = 'an archive of pg_dump needs pg_restore, which is not installed';
+  // A pg_restore that is too old for the archive fails before it prints anything, so the next one can be tried.
   for (const program of programs) {
     const failure = await printScript(program, file, write, signal);
     if (failure === null) return 'pg_restore';
     if (!failure.includes('unsupported version')) throw new Error(failure);
-    said = `${failure}. A newer pg_dump has written it; its plain format works here`;
+    message = `${failure}. A newer pg_dump has written it; its plain format works here`;
   }
-  throw new Error(said);
+  throw new Error(message);
 }
 
 /** Returns the message of a failure, or null. */

@@ -1,6 +1,7 @@
 /**
- * The database of the cluster exists before a file creates it. So the statement of the file creates a database with
- * another name, which then takes the place of the cluster's, if it differs and if that loses nothing.
+ * Handles a dump that creates or drops the cluster's default database, which exists already and is in use.
+ * `CREATE DATABASE app ENCODING 'LATIN1'` runs as `CREATE DATABASE replab_trial ENCODING 'LATIN1'`. If that *trial database*
+ * differs from `app`, and `app` is still empty, the two swap their names. `DROP DATABASE app` only deletes the keys.
  */
 import { DumpError } from '../../../cluster/init/dumps/contract.ts';
 import { decodeDumpText } from '../../../cluster/init/dumps/text.ts';
@@ -9,7 +10,7 @@ import { listWords, replaceTokens } from '../../../lib/sql/split.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { isOfUsers, listPgTables, pgKeyTableName } from '../catalog.ts';
 import { quotePgText, type PgConnection } from '../connection.ts';
-import { listPgHomeStatements } from '../data-dir.ts';
+import { listPgSetupStatements } from '../data-dir.ts';
 import type { PgDumpStatement } from './split.ts';
 
 export const trialDatabase = 'replab_trial';
@@ -22,13 +23,14 @@ export function findNamedDatabase({ text, outline }: PgDumpStatement): string | 
   return name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name;
 }
 
-/** The same `CREATE DATABASE` for the other name. Null if it has no options. */
+/** The same `CREATE DATABASE` with the name of the trial database as its third token. Null if it has no options. */
 export function planTrialDatabase(statement: PgDumpStatement): PgDumpStatement | null {
-  let count = 0;
-  const text = replaceTokens(statement.text, pgGrammar, () =>
-    (count += 1) === 3 ? trialDatabase : undefined,
-  );
-  return count > 3 ? { ...statement, text } : null;
+  let tokens = 0;
+  const text = replaceTokens(statement.text, pgGrammar, () => {
+    tokens += 1;
+    return tokens === 3 ? trialDatabase : undefined;
+  });
+  return tokens > 3 ? { ...statement, text } : null;
 }
 
 /** Whether the trial has other properties than the database `name`, or is a copy of a user's database. */
@@ -40,7 +42,8 @@ export async function differsFromTrial(
   const rows = await connection.query(`select distinct pg_catalog.to_jsonb(d)
       - '{oid,datname,datacl,datfrozenxid,datminmxid,datlastsysoid,dathasloginevt}'::pg_catalog.text[]
     from pg_catalog.pg_database d where datname in (${quotePgText(name)}, '${trialDatabase}')`);
-  return rows.length > 1 || / template(?: ?= ?| )(?![ =]|'?template[01]\b|default\b)/.test(outline);
+  const hasUserTemplate = / template(?: ?= ?| )(?![ =]|'?template[01]\b|default\b)/.test(outline);
+  return rows.length > 1 || hasUserTemplate;
 }
 
 /** Whether the database has only the empty objects of replab. Under logical replication it also has a publication. */
@@ -56,9 +59,12 @@ export async function isBlankDatabase(connection: PgConnection): Promise<boolean
   return found.length === 0;
 }
 
-/** `admin` is connected to another database. The names change in one transaction, so no interruption leaves the cluster without its database. */
+/**
+ * Swaps the names of the trial database and the database `name`, in one transaction, so that no interruption leaves the
+ * cluster without its database. `admin` is connected to neither.
+ */
 export async function adoptTrialDatabase(admin: PgConnection, name: string): Promise<void> {
-  await admin.visit(trialDatabase, (trial) => trial.query(listPgHomeStatements(name).join(';')));
+  await admin.visit(trialDatabase, (trial) => trial.query(listPgSetupStatements(name).join(';')));
   await admin.query(`select pg_terminate_backend(pid) from pg_stat_activity where datname = ${quotePgText(name)};
     alter database ${quoteName(name)} rename to replab_former;
     alter database ${trialDatabase} rename to ${quoteName(name)};
@@ -66,7 +72,11 @@ export async function adoptTrialDatabase(admin: PgConnection, name: string): Pro
 }
 
 /** Stands in for `DROP DATABASE`, as long as the database has no tables. */
-export async function emptyHomeDatabase(connection: PgConnection, name: string, at: number): Promise<void> {
+export async function emptyDefaultDatabase(
+  connection: PgConnection,
+  name: string,
+  at: number,
+): Promise<void> {
   const tables = await listPgTables(connection);
   if (tables.some((table) => table.name !== pgKeyTableName))
     throw new DumpError(

@@ -1,3 +1,9 @@
+/**
+ * Runs SQL files and dumps on a PostgreSQL cluster, for `--init` and `sql --file`.
+ * Under streaming replication, only the leader gets the statements. Logical replication copies no DDL, so there
+ * `CREATE TABLE t …` runs on each subscriber and then on the leader, while `INSERT INTO t …` runs only on the leader.
+ * The patterns match a statement's `outline`: its first words, in lower case and without comments.
+ */
 import pg from 'pg';
 import { DumpError, type Dump, type DumpTarget } from '../../../cluster/init/dumps/contract.ts';
 import { batchStatements } from '../../../cluster/init/dumps/batch.ts';
@@ -19,7 +25,10 @@ export interface PgDump extends Dump {
   listStatements(): Iterable<PgDumpStatement>;
   /** pg_dump has written it. */
   readonly isDump: boolean;
-  /** Whether replab puts BEGIN and COMMIT around the file. With `allowed`, it does so only for a deferred constraint. */
+  /**
+   * Whether replab puts BEGIN and COMMIT around the file. `needed`: a statement such as SET LOCAL works only so. `wanted`:
+   * the file's migration tool would. `allowed`: only after a deferred constraint has failed.
+   */
   readonly transaction: 'needed' | 'wanted' | 'allowed' | 'never';
   readonly resetsSession: boolean;
   /** A warning that the file may be cut off. */
@@ -30,7 +39,8 @@ export function loadPgDumps(dumps: Iterable<PgDump>, target: DumpTarget): Promis
   return useAndClose(new PgDumpLoad(target), target.signal, (load) => load.run(dumps));
 }
 
-const cleans = /^(?:drop |alter .* drop |select pg_catalog\.lo_unlink|create or replace view )/;
+/** The statements with which a dump of `pg_dump --clean` begins. They may fail, because their objects need not exist. */
+const cleaningStatement = /^(?:drop |alter .* drop |select pg_catalog\.lo_unlink|create or replace view )/;
 
 /** The statements from the index `from` on, as one transaction. */
 function* wrapStatements(dump: PgDump, from: number): Generator<PgDumpStatement> {
@@ -43,11 +53,11 @@ function* wrapStatements(dump: PgDump, from: number): Generator<PgDumpStatement>
   yield { at: from === 0 ? last : from, text: 'commit', outline: 'commit' };
 }
 
-/** Logical replication copies only rows. There, the subscribers get all other statements from here, before the publisher. */
 class PgDumpLoad {
   readonly #target: DumpTarget;
   readonly #leader: PgDumpSession;
   #subscribers: readonly PgDumpSession[] = [];
+  /** Logical replication copies the rows of the current database. */
   #isPublished = false;
   #hasRowsUnderWay = false;
   /** The rows that the current file has changed. */
@@ -60,7 +70,7 @@ class PgDumpLoad {
 
   async run(dumps: Iterable<PgDump>): Promise<void> {
     const leader = this.#leader;
-    await this.#connect(leader.home);
+    await this.#connect(leader.defaultDatabase);
     for (const dump of dumps) await this.#runFile(dump);
     if (leader.createdRoles.size > 0)
       this.#target.warn(
@@ -68,11 +78,11 @@ class PgDumpLoad {
       );
   }
 
-  /** If the first way to run the file fails for its transactions, this takes the other one. */
+  /** A file that fails because it ran as one transaction, or because it did not, gets a second attempt the other way. */
   async #runFile(dump: PgDump): Promise<void> {
     const { transaction, isDump, doubt } = dump;
     if (doubt !== null) this.#target.warn(doubt);
-    if (dump.resetsSession) await this.#runOwn('reset role', 'reset search_path');
+    if (dump.resetsSession) await this.#runInternal('reset role', 'reset search_path');
     // Inside a transaction, rows cannot reach the subscribers before the next change of the schema.
     const addsTransaction =
       transaction === 'needed' || (transaction === 'wanted' && this.#subscribers.length === 0);
@@ -82,21 +92,26 @@ class PgDumpLoad {
     } catch (error) {
       if (!(error instanceof PgDumpError) || transaction === 'never') throw error;
       const { code = '', message } = error.cause;
-      if (addsTransaction ? !needsEarlierCommit.includes(code) : !(await this.#isDeferred(error.cause)))
-        throw error;
+      const mayRetry = addsTransaction
+        ? needsEarlierCommit.includes(code)
+        : await this.#isDeferred(error.cause);
+      if (!mayRetry) throw error;
       if (dump.drawsValues === true) this.#target.warn(describeSecondAttempt(message));
-      if (addsTransaction) this.#changed = 0;
-      // A prepared statement outlasts a rollback.
-      if (addsTransaction) await this.#runOwn('rollback', 'deallocate all');
-      await this.#runStatements(
-        addsTransaction ? dump.listStatements() : wrapStatements(dump, error.statementAt),
-        isDump,
-      );
+
+      if (addsTransaction) {
+        this.#changed = 0;
+        // A prepared statement outlasts a rollback.
+        await this.#runInternal('rollback', 'deallocate all');
+        await this.#runStatements(dump.listStatements(), isDump);
+      } else {
+        // The statements before the failed one are committed.
+        await this.#runStatements(wrapStatements(dump, error.statementAt), isDump);
+      }
     }
     this.#target.countRows(this.#changed);
   }
 
-  async #runOwn(...texts: readonly string[]): Promise<void> {
+  async #runInternal(...texts: readonly string[]): Promise<void> {
     await this.#runStatements(
       texts.map((text) => ({ at: 0, text, outline: text })),
       false,
@@ -113,11 +128,13 @@ class PgDumpLoad {
   }
 
   async #runStatements(statements: Iterable<PgDumpStatement>, isDump: boolean): Promise<void> {
-    const [target, leader] = [this.#target, this.#leader];
-    let [hasCreated, lastAt] = [false, 0];
-    for (const batch of batchStatements(statements, ({ outline }) =>
-      /^insert\b(?! into \S*replab_kv)/.test(outline),
-    )) {
+    const target = this.#target;
+    const leader = this.#leader;
+    const isBatchable = ({ outline }: PgDumpStatement): boolean =>
+      /^insert\b(?! into \S*replab_kv)/.test(outline);
+    let hasCreated = false;
+    let lastAt = 0;
+    for (const batch of batchStatements(statements, isBatchable)) {
       const { at, outline, database, copiesOut = false } = batch[0]!;
       lastAt = batch.at(-1)!.at;
       target.advance(at);
@@ -126,7 +143,8 @@ class PgDumpLoad {
         hasCreated = false;
         continue;
       }
-      const isCleaning: boolean = isDump && !hasCreated && cleans.test(outline);
+
+      const isCleaning: boolean = isDump && !hasCreated && cleaningStatement.test(outline);
       hasCreated ||= !isCleaning && outline.startsWith('create ');
       if (this.#subscribers.length > 0) await this.#runAtSubscribers(batch, outline, isCleaning);
       // A batch is one transaction, so now() would give all its rows one time. A dump has each value written out.
@@ -145,16 +163,16 @@ class PgDumpLoad {
   }
 
   async #switchTo(database: string, at: number): Promise<void> {
-    const { home, isInTransaction } = this.#leader;
+    const { defaultDatabase, isInTransaction } = this.#leader;
     if (isInTransaction) throw new DumpError(at, '\\connect would roll the open transaction back');
     await this.#connect(database).catch((error: unknown) => {
       throw error instanceof pg.DatabaseError ? new DumpError(at, error.message) : error;
     });
-    if ([home, 'postgres', 'template1'].includes(database)) return;
-    this.#target.warn(describeOtherDatabase(database, home));
+    if ([defaultDatabase, 'postgres', 'template1'].includes(database)) return;
+    this.#target.warn(describeOtherDatabase(database, defaultDatabase));
     if (this.#subscribers.length > 0)
       this.#target.warn(
-        `Each node has loaded ${database}, but logical replication copies only the changes of ${home}.`,
+        `Each node has loaded ${database}, but logical replication copies only the changes of ${defaultDatabase}.`,
       );
   }
 
@@ -175,35 +193,37 @@ class PgDumpLoad {
     isCleaning: boolean,
   ): Promise<void> {
     const first = batch[0]!;
-    let own = batch;
+    let statements = batch;
     if (this.#isPublished) {
-      if (
-        /^do\b/.test(outline)
-          ? !matchesStatement(first, /\b(?:create|alter|drop|grant|revoke)\s/i)
-          : writesPgRows.test(outline)
-      ) {
+      const onlyWritesRows = /^do\b/.test(outline)
+        ? !matchesStatement(first, /\b(?:create|alter|drop|grant|revoke)\s/i)
+        : writesPgRows.test(outline);
+      if (onlyWritesRows) {
         this.#hasRowsUnderWay = true;
         return;
       }
       if (/^(?:alter|drop|refresh|create (?:unique|materialized))\b/.test(outline)) await this.#awaitRows();
+      // The rows of CREATE TABLE AS come from the publisher, so a subscriber creates the table empty.
       if (/^create table \S+ (?:\([^()]*\) )?as\b/.test(outline)) {
-        own = [editEnd(first, (end) => `${end.replace(/\bwith\s+(?:no\s+)?data\s*$/i, '')}\nwith no data`)];
+        statements = [
+          editEnd(first, (end) => `${end.replace(/\bwith\s+(?:no\s+)?data\s*$/i, '')}\nwith no data`),
+        ];
         this.#hasRowsUnderWay = true;
       }
     }
-    await Promise.all(this.#subscribers.map((subscriber) => subscriber.run(own, isCleaning)));
+    await Promise.all(this.#subscribers.map((subscriber) => subscriber.run(statements, isCleaning)));
   }
 
-  /** Rows must arrive under the schema in which they were written. */
+  /** Waits until the subscribers have all rows, because rows must arrive under the schema in which they were written. */
   async #awaitRows(): Promise<void> {
-    const { connection, home, isInTransaction } = this.#leader;
+    const { connection, defaultDatabase, isInTransaction } = this.#leader;
     if (!this.#hasRowsUnderWay || isInTransaction) return;
-    await connection!.visit(home, async (admin) => {
+    await connection!.visit(defaultDatabase, async (admin) => {
       const [end] = await admin.query('select pg_current_wal_flush_lsn() as lsn');
       const behind = `select from pg_replication_slots left join pg_stat_replication on pid = active_pid
         where slot_name ~ '^to_n' and greatest(confirmed_flush_lsn, replay_lsn) < '${end!['lsn']}'`;
       const hasArrived = async (): Promise<boolean> => {
-        if (this.#subscribers.some((one) => !one.connection!.isOpen))
+        if (this.#subscribers.some((subscriber) => !subscriber.connection!.isOpen))
           throw new Error('a subscriber has closed it');
         return (await admin.query(behind)).length === 0;
       };

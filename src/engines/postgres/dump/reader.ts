@@ -1,3 +1,7 @@
+/**
+ * Checks a PostgreSQL script or dump before any of it runs, and decides how to run it. A few plain statements fit into one
+ * request, as with `replab sql`. A file with `COPY … FROM stdin` or a command of psql needs a session of its own.
+ */
 import type { DumpReader } from '../../../cluster/init/dumps/contract.ts';
 import { describeMissingEnd } from '../../../cluster/init/dumps/sentences.ts';
 import { findPgGrammar, pgGrammar } from '../../../lib/sql/postgres.ts';
@@ -14,6 +18,8 @@ const setsOtherEncoding =
   /^set (?:session |local )?(?:client_encoding ?(?:=|to)|names) ?'?(?!utf|unicode|default)\w/;
 /** A request that looks like a query may not write. */
 const readOnlyState = '25006';
+const undefinedObjectState = '42704';
+const duplicateDatabaseState = '42P04';
 
 export const pgDumpReader: DumpReader<PgDump> = {
   binaryStart: /^(?:SET client_encoding\s*(?:=|to)|\\encoding)\s*'?(?!UTF|UNICODE)\w/im,
@@ -22,7 +28,8 @@ export const pgDumpReader: DumpReader<PgDump> = {
   *check(text, { config, asTransaction, resetsSession = false }) {
     const isDump = dumpMark.test(text.read(0, 8192));
     const grammar = findPgGrammar(pgOffValue.test(config['standard_conforming_strings'] ?? ''));
-    const [survey, state] = [new PgTransactionSurvey(), { grammar, needsSession: false }];
+    const survey = new PgTransactionSurvey();
+    const state = { grammar, needsSession: false };
     let connects = false;
     for (const statement of splitPgDump(text, state)) {
       const { outline, rows, database } = statement;
@@ -34,24 +41,26 @@ export const pgDumpReader: DumpReader<PgDump> = {
         adaptPgStatement(statement, '')?.warning !== undefined;
       yield statement;
     }
+
     const mayWrap = survey.allowsOne && !isDump && !connects;
-    const wish = survey.needsOne ? 'needed' : asTransaction ? 'wanted' : 'allowed';
+    const transactionIfAllowed = survey.needsOne ? 'needed' : asTransaction ? 'wanted' : 'allowed';
     return {
       listStatements: () => splitPgDump(text, { grammar, needsSession: false }),
       isDump,
       resetsSession,
       configAfter: { ...config, standard_conforming_strings: state.grammar === pgGrammar ? 'on' : 'off' },
       isWrapped: survey.isWrapped,
-      transaction: mayWrap ? wish : 'never',
+      transaction: mayWrap ? transactionIfAllowed : 'never',
       drawsValues: survey.drawsValues && !isDump,
       doubt: describeMissingEnd(text, title, `${title.exec(text.read(0, 300))?.[0]} complete`),
       fitsRequest: survey.fitsRequest && !state.needsSession,
+      // A session can get past these refusals: it commits earlier, creates a missing role, or reuses the default database.
       mayLoadAfter: (sqlState, detail) =>
         isDump ||
         sqlState === readOnlyState ||
         (survey.allowsOne && needsEarlierCommit.includes(sqlState)) ||
-        (sqlState === '42704' && detail.startsWith('role ')) ||
-        (survey.count === 1 && sqlState === '42P04'),
+        (sqlState === undefinedObjectState && detail.startsWith('role ')) ||
+        (survey.count === 1 && sqlState === duplicateDatabaseState),
     };
   },
 };

@@ -1,3 +1,9 @@
+/**
+ * The connection on which one node loads a dump. If the server refuses a statement, the session tries to remove the cause:
+ * after `ALTER TABLE t OWNER TO shop` has failed with `role "shop" does not exist`, it creates the role and sends the
+ * statement again. Any other error becomes a `PgDumpError` that has the place in the file.
+ * The patterns match a statement's `outline`: its first words, in lower case and without comments.
+ */
 import type pg from 'pg';
 import { DumpError, type DumpTarget } from '../../../cluster/init/dumps/contract.ts';
 import { findRest, listPieces, sendRange } from '../../../cluster/init/dumps/text.ts';
@@ -10,7 +16,7 @@ import { adaptPgStatement, mendPgStatement } from './adapt.ts';
 import {
   adoptTrialDatabase,
   differsFromTrial,
-  emptyHomeDatabase,
+  emptyDefaultDatabase,
   findNamedDatabase,
   isBlankDatabase,
   planTrialDatabase,
@@ -29,11 +35,11 @@ export class PgDumpError extends DumpError {
   declare statementAt: number;
 }
 
-/** The connection on which one node loads a dump. */
 export class PgDumpSession {
   readonly #target: DumpTarget;
   readonly #node: NodeId;
-  readonly home: string;
+  /** The database that the cluster's clients get. */
+  readonly defaultDatabase: string;
   readonly createdRoles = new Set<string>();
   connection: PgConnection | null = null;
   isInTransaction = false;
@@ -45,10 +51,10 @@ export class PgDumpSession {
   constructor(target: DumpTarget, node: NodeId) {
     this.#target = target;
     this.#node = node;
-    this.home = target.findEndpoint(node).database!;
+    this.defaultDatabase = target.findEndpoint(node).database!;
   }
 
-  async connect(database = this.home): Promise<void> {
+  async connect(database = this.defaultDatabase): Promise<void> {
     this.connection?.quit();
     this.#database = database;
     this.connection = await PgConnection.open(
@@ -61,16 +67,19 @@ export class PgDumpSession {
     this.#keyTable = `${found!['own'] === null ? 'public' : 'replab'}.${pgKeyTableName}`;
   }
 
-  /** Runs one statement, or several that insert rows. Returns the number of changed rows. */
+  /**
+   * Runs one statement, or several that insert rows. Returns the number of changed rows. `isCleaning`: the statement is one
+   * of the DROPs with which `pg_dump --clean` begins.
+   */
   async run(batch: readonly PgDumpStatement[], isCleaning: boolean): Promise<number> {
     const first = batch[0]!;
     const custom = setsCustom.exec(first.outline)?.[1];
     if (custom !== undefined) this.#customSettings.add(custom);
     const name = findNamedDatabase(first);
-    // The databases that replab and its clients are connected to stand in for new ones.
-    if (name !== this.home && name !== 'postgres') return await this.#send(batch, isCleaning);
+    // replab and its clients are connected to these two databases, so CREATE and DROP DATABASE must reuse them.
+    if (name !== this.defaultDatabase && name !== 'postgres') return await this.#send(batch, isCleaning);
     if (first.outline.startsWith('create')) await this.#applyOptions(first, name);
-    else await this.connection!.visit(name, (database) => emptyHomeDatabase(database, name, first.at));
+    else await this.connection!.visit(name, (database) => emptyDefaultDatabase(database, name, first.at));
     return 0;
   }
 
@@ -80,14 +89,16 @@ export class PgDumpSession {
     const answer = await this.connection!.sendEach([...texts, 'commit']);
     if (answer.error === null) return this.#record(answer, '');
     await this.connection!.send('rollback');
-    throw locateError([batch[Math.max(0, answer.results.length - 1) >> 1]!], answer);
+    // Each insert has two results: that of the BEGIN or COMMIT before it, and its own.
+    const failedIndex = Math.max(0, answer.results.length - 1) >> 1;
+    throw locateError([batch[failedIndex]!], answer);
   }
 
   async #send(batch: readonly PgDumpStatement[], isCleaning: boolean): Promise<number> {
     const first = batch[0]!;
     const { outline } = first;
     // An error that can be mended must not end the transaction of the file.
-    const isGuarded =
+    const usesSavepoint =
       this.isInTransaction && /^(?:create|alter|drop|grant|revoke|set \w+ =|set session auth)/.test(outline);
     let next = adaptPgStatement(first, this.#keyTable) ?? {
       text: batch.map(({ text }) => text).join(separator),
@@ -95,13 +106,15 @@ export class PgDumpSession {
     for (;;) {
       if (next.warning !== undefined) this.#target.warn(next.warning);
       if (next.text === '') return 0;
-      if (isGuarded) await this.connection!.query('savepoint replab');
+
+      if (usesSavepoint) await this.connection!.query('savepoint replab');
       const rows = first.rows === undefined ? [] : sendRange(first.rows, this.#target);
       const answer = await this.connection!.sendBytes(next.text, rows, findRest(first, this.#target));
-      if (isGuarded)
+      if (usesSavepoint)
         await this.connection!.query(`${answer.error === null ? '' : 'rollback to replab;'} release replab`);
       if (answer.error === null) return this.#record(answer, outline);
-      if (this.isInTransaction && !isGuarded) throw locateError(batch, answer);
+
+      if (this.isInTransaction && !usesSavepoint) throw locateError(batch, answer);
       if (!isCleaning && (await this.#createRole(answer.error, outline))) continue;
       const mended = mendPgStatement(next.text, answer.error, isCleaning);
       if (mended === null) throw locateError(batch, answer);
@@ -109,10 +122,12 @@ export class PgDumpSession {
     }
   }
 
+  /** Tracks the transaction and passes on warnings, after a statement has succeeded. Returns the number of changed rows. */
   #record({ results, notices }: PgAnswer, outline: string): number {
     if (pgBegin.test(outline)) this.isInTransaction = true;
     if (pgEnding.test(outline) && !outline.endsWith(' and chain')) this.isInTransaction = false;
     for (const { severity, message = '' } of notices) {
+      // The warning about DDL does not apply, because the loader runs DDL on each node.
       const isSettled =
         this.#target.others.length > 0 && message.startsWith('logical replication does not copy');
       if (severity === 'WARNING' && !isSettled) this.#target.warn(message);
@@ -123,6 +138,10 @@ export class PgDumpSession {
     );
   }
 
+  /**
+   * Gives the existing database `name` the options of a CREATE DATABASE. The statement creates a trial database, which
+   * replaces `name` if the two differ and `name` is empty.
+   */
   async #applyOptions(create: PgDumpStatement, name: string): Promise<void> {
     const trial = planTrialDatabase(create);
     if (trial === null) return;
@@ -143,7 +162,7 @@ export class PgDumpSession {
     await dropTrial();
   }
 
-  /** The session must leave its database for that, and gets its settings back afterwards. */
+  /** The session must leave its database during the renaming, and gets its settings back afterwards. */
   async #adoptTrial(): Promise<void> {
     const database = this.#database;
     const [saved] = await this.connection!.query(`select pg_catalog.string_agg(
@@ -151,12 +170,12 @@ export class PgDumpSession {
       from (select name from pg_catalog.pg_settings where source = 'session'
         union select pg_catalog.unnest('{${[...this.#customSettings].join()}}'::pg_catalog.text[])) names`);
     await this.connect('postgres');
-    await adoptTrialDatabase(this.connection!, this.home);
+    await adoptTrialDatabase(this.connection!, this.defaultDatabase);
     await this.connect(database);
     await this.connection!.query(saved!['sql'] ?? '');
   }
 
-  /** pg_dump names owners and grantees, but does not create them. Policies and views need them to behave as at home. */
+  /** pg_dump names owners and grantees, but does not create them. Without them, policies and views would behave otherwise. */
   async #createRole({ message }: pg.DatabaseError, outline: string): Promise<boolean> {
     const role = /^role "(.*)" does not exist$/s.exec(message)?.[1];
     if (
@@ -166,7 +185,7 @@ export class PgDumpSession {
     )
       return false;
     // The session of the file may act as a role that cannot create others.
-    const { error } = await this.connection!.visit(this.home, (other) =>
+    const { error } = await this.connection!.visit(this.defaultDatabase, (other) =>
       other.send(`create role ${quoteName(role)}`),
     );
     if (error === null) this.createdRoles.add(role);
@@ -174,6 +193,9 @@ export class PgDumpSession {
   }
 }
 
+/**
+ * Finds the place of an error in the file: a row of COPY, the position that the server names, or else the failed statement.
+ */
 function locateError(batch: readonly PgDumpStatement[], { error, results }: PgAnswer): DumpError {
   const { message, detail, hint, position, where } = error!;
   const more = [detail, hint]
@@ -181,15 +203,17 @@ function locateError(batch: readonly PgDumpStatement[], { error, results }: PgAn
     .join(' ')
     .replace(/\.$/, '');
   const words = more === '' ? message : `${message} (${more})`;
+  const { rows } = batch[0]!;
   const refuse = (at: number, linesLater = 0): DumpError =>
     Object.assign(new PgDumpError(at, words, linesLater), {
       cause: error!,
       statementAt: rows === undefined ? at : batch[0]!.at,
     });
-  const { rows } = batch[0]!;
+
   const row = /^COPY .*?, line (\d+)/m.exec(where ?? '')?.[1];
   if (rows !== undefined && row !== undefined) return refuse(rows.at, Number(row) - 1);
-  // The server counts characters from the start of the request.
+
+  // The server counts characters from the start of the request, while the text here has the bytes of UTF-8.
   let left = Number(position ?? 0);
   for (const { at, text, whole } of position === undefined ? [] : batch) {
     let lines = 0;
@@ -197,7 +221,9 @@ function locateError(batch: readonly PgDumpStatement[], { error, results }: PgAn
       for (let i = 0; i < piece.text.length && left > 0; i += 1) {
         const code = piece.text.charCodeAt(i);
         const beginsCharacter = code < 0x80 || code > 0xbf;
-        if (beginsCharacter && --left > 0 && piece.text[i] === '\n') lines += 1;
+        if (!beginsCharacter) continue;
+        left -= 1;
+        if (left > 0 && piece.text[i] === '\n') lines += 1;
       }
     left -= separator.length;
     if (left <= 0) return refuse(at, lines);

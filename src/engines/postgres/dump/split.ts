@@ -1,3 +1,10 @@
+/**
+ * Splits a script into statements as psql does. Three things in it are more than SQL:
+ *
+ *     COPY t FROM stdin;                       takes the following lines as its rows, up to the line \.
+ *     \connect shop                            is a command of psql; most others, such as \i, are refused
+ *     SET standard_conforming_strings = off;   changes the grammar: from here on, a backslash escapes a quote
+ */
 import {
   DumpError,
   type DumpStatement,
@@ -12,6 +19,7 @@ import { listWords, type SqlGrammar } from '../../../lib/sql/split.ts';
 import { outlinePgStatement } from './adapt.ts';
 
 export interface PgDumpStatement extends DumpStatement {
+  /** The first words, in lower case and without comments, for matching with patterns. */
   readonly outline: string;
   /** The place of the lines after `COPY … FROM stdin`. */
   readonly rows?: DumpRange;
@@ -29,10 +37,13 @@ export const pgOffValue = /^'?(?:off|false|no|0)\b/i;
 const setsPgStrings =
   /^(?:set (?:session |local )?standard_conforming_strings ?(?:=|to)|select (?:pg_catalog\.)?set_config ?\( ?'standard_conforming_strings' ?,) ?/;
 
-/** Splits a script as psql does. */
+/**
+ * Updates `state` as it goes: the grammar in force, and whether the file needs a session because one request cannot run it.
+ */
 export function* splitPgDump(file: DumpText, state: SplitState): Generator<PgDumpStatement> {
-  const first = state.grammar;
-  for (const cursor = new DumpCursor(file); cursor.skipComments(state.grammar);) {
+  const initialGrammar = state.grammar;
+  const cursor = new DumpCursor(file);
+  while (cursor.skipComments(state.grammar)) {
     const { grammar } = state;
     if (cursor.peek().startsWith('\\')) {
       const { at, text } = cursor.takeLine();
@@ -41,6 +52,7 @@ export function* splitPgDump(file: DumpText, state: SplitState): Generator<PgDum
       if (!withoutEffect.test(line)) yield readCommand(line, at);
       continue;
     }
+
     const { at, text, whole, backslash } = cursor.takeStatement(grammar);
     if (backslash !== -1)
       throw refuseClientCommand(
@@ -49,6 +61,7 @@ export function* splitPgDump(file: DumpText, state: SplitState): Generator<PgDum
         'psql',
       );
     if (text === '') continue;
+
     const outline = outlinePgStatement(text, grammar);
     const source = /^copy\b/.test(outline) ? findCopySource(readStatement({ at, text, whole }), grammar) : '';
     if (source === 'from stdin') yield { at, text, outline, whole, rows: takeRows(cursor, file, at) };
@@ -61,19 +74,20 @@ export function* splitPgDump(file: DumpText, state: SplitState): Generator<PgDum
         copiesOut: source.startsWith('to '),
         startsProgram: source.endsWith(' program'),
       };
-    state.grammar = followPgStrings(outline, grammar, first);
+
+    state.grammar = followPgStrings(outline, grammar, initialGrammar);
     // The server reads all strings of a request before it runs a SET.
-    state.needsSession ||= state.grammar !== first;
+    state.needsSession ||= state.grammar !== initialGrammar;
   }
 }
 
 /** The grammar after a statement. */
-function followPgStrings(outline: string, now: SqlGrammar, first: SqlGrammar): SqlGrammar {
+function followPgStrings(outline: string, current: SqlGrammar, initial: SqlGrammar): SqlGrammar {
   if (setsPgStrings.test(outline)) return findPgGrammar(pgOffValue.test(outline.replace(setsPgStrings, '')));
-  return /^reset (?:all|standard_conforming_strings)$/.test(outline) ? first : now;
+  return /^reset (?:all|standard_conforming_strings)$/.test(outline) ? initial : current;
 }
 
-/** The first FROM or TO outside parentheses, with the word after it. */
+/** The first FROM or TO outside parentheses, with the word after it, such as `from stdin`. */
 function findCopySource(text: string, grammar: SqlGrammar): string {
   const words = listWords(text, grammar);
   let parentheses = 0;
@@ -99,6 +113,7 @@ function takeRows(cursor: DumpCursor, file: DumpText, statementAt: number): Dump
   );
 }
 
+/** Reads `\encoding NAME` or `\connect DATABASE`, and refuses any other command. */
 function readCommand(line: string, at: number): PgDumpStatement {
   const encoding = /^\\encoding\s+'?([\w-]+)'?;?$/.exec(line)?.[1];
   if (encoding !== undefined) {
@@ -110,8 +125,9 @@ function readCommand(line: string, at: number): PgDumpStatement {
   const [, quoted, plain] =
     /^\S+\s+(?:-reuse-previous=on\s+)?(?:"((?:[^"]|"")+)"|'?([^\s;'"`:\\]+)'?)\s*;?$/.exec(line) ?? [];
   const word = quoted?.replaceAll('""', '"') ?? plain;
-  // pg_dump writes an unusual name as a connection string.
-  const database = /=|:\/\//.test(word ?? '')
+  // pg_dump writes an unusual name as a connection string: \connect -reuse-previous=on "dbname='my shop'"
+  const isConnectionString = /=|:\/\//.test(word ?? '');
+  const database = isConnectionString
     ? /^dbname=('?)((?<=')(?:[^'\\]|\\.)+|[\w.]+)\1$/.exec(word!)?.[2]!.replaceAll(/\\(.)/g, '$1')
     : word;
   if (database === undefined)

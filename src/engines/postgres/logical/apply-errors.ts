@@ -1,3 +1,11 @@
+/**
+ * Finds the last error of each subscription. PostgreSQL has its text, and the LSN for `ALTER SUBSCRIPTION … SKIP`, only in
+ * the server's log. These lines give the subscription with the OID 16400 an error at 0/1A2B:
+ *
+ *     ERROR:  duplicate key value violates unique constraint "t_pkey"
+ *     DETAIL:  Key (id)=(1) already exists.
+ *     CONTEXT:  processing remote data for replication origin "pg_16400" during … finished at 0/1A2B
+ */
 import { statSync } from 'node:fs';
 import { parseLsn } from '../wal-point.ts';
 import { followLogFile } from '../../../cluster/servers/process/log-tail.ts';
@@ -16,12 +24,11 @@ const applyContext = /^processing remote data for replication origin "pg_(\d+)" 
 const maxReadBytes = 256 * 1024;
 const maxDetailChars = 200;
 
-/** Finds the last error of each subscription. PostgreSQL has its text and its LSN only in the server's log. */
 export class ApplyErrors {
   readonly #readLines: () => readonly string[];
   readonly #errors = new Map<string, ApplyError>();
   /** The last message, if it is an error. The server writes all lines of a message at once. */
-  #open: { readonly message: string; detail: string } | null = null;
+  #lastError: { readonly message: string; detail: string } | null = null;
 
   /** The file also has the lines of earlier starts, which may belong to other data. */
   constructor(file: string) {
@@ -33,18 +40,22 @@ export class ApplyErrors {
     for (const line of this.#readLines()) {
       const [, kind, text = ''] = logLine.exec(line) ?? [];
       // The last line of a longer detail has the rows.
-      if (line.startsWith('\t') && this.#open !== null) this.#open.detail = line.slice(1);
+      if (line.startsWith('\t') && this.#lastError !== null) this.#lastError.detail = line.slice(1);
       if (kind === undefined || kind === 'HINT') continue;
-      const open = this.#open;
+
+      const error = this.#lastError;
       if (kind === 'DETAIL') {
-        if (open !== null) open.detail = text;
+        if (error !== null) error.detail = text;
         continue;
       }
-      const [, oid, finish] = (kind === 'CONTEXT' && applyContext.exec(text)) || [];
-      if (open !== null && oid !== undefined)
-        this.#errors.set(oid, { reason: describeError(open, finish!), finish: parseLsn(finish!) });
+
+      const context = kind === 'CONTEXT' ? applyContext.exec(text) : null;
+      const [, oid, finish] = context ?? [];
+      if (error !== null && oid !== undefined)
+        this.#errors.set(oid, { reason: describeError(error, finish!), finish: parseLsn(finish!) });
       // The next attempt gets past a deadlock.
-      this.#open = kind === 'ERROR' && text !== 'deadlock detected' ? { message: text, detail: '' } : null;
+      this.#lastError =
+        kind === 'ERROR' && text !== 'deadlock detected' ? { message: text, detail: '' } : null;
     }
     return this.#errors;
   }

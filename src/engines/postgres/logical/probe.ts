@@ -1,3 +1,9 @@
+/**
+ * Reads the state of a server under logical replication: the end of its WAL, and how far each subscription has applied the
+ * WAL of its publisher. Both also grow without writes, so a node in a partition may be a few bytes behind with all rows.
+ * A subscription has *halted* if its worker has failed at a transaction, as on a duplicate key, and has not got past it. The
+ * worker retries, because `disable_on_error` is off: that would disable a subscription after a network timeout too.
+ */
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PgLine } from '../connection.ts';
 import { unflushedColumn } from '../session-settings.ts';
@@ -10,6 +16,7 @@ export interface SubscriptionState {
   readonly node: NodeId;
   /** Reads show the WAL of that node up to here. */
   readonly applied: number;
+  /** The worker is connected to that node. */
   readonly isHeard: boolean;
   /** With `manualFix`, the worker goes on by itself once the user has repeated a DDL statement here. */
   readonly halt: (ApplyError & { readonly manualFix: string | undefined }) | null;
@@ -20,9 +27,10 @@ export interface LogicalState {
   readonly written: number;
   /** The commits that wait for subscribers. */
   readonly pending: number;
+  /** `synchronous_commit` is off somewhere, so a kill may lose commits. */
   readonly losesAtKill: boolean;
   readonly subscriptions: readonly SubscriptionState[];
-  /** Null before PostgreSQL 18. */
+  /** Null before PostgreSQL 18. `update_origin_differs` counts each update of a row that another node wrote last. */
   readonly conflicts: Readonly<Record<string, number>> | null;
   /** See `selectDataVersion`. Absent if the user has turned `track_commit_timestamp` off. */
   readonly dataVersion?: string;
@@ -35,6 +43,7 @@ interface StateRow extends Record<
   readonly version: string | null;
 }
 
+/** `reached` is the publisher's LSN up to which the worker has applied, and `shown` the one up to which reads see that. */
 interface SubscriptionRow extends Record<'oid' | 'name' | 'shown' | 'reached', string> {
   readonly isHeard: boolean;
   readonly stats: Readonly<Record<string, unknown>> | null;
@@ -87,7 +96,7 @@ export class LogicalProbe {
       written: parseLsn(row!.lsn),
       pending: Number(row!.pending),
       losesAtKill: row!.unflushed === 't',
-      subscriptions: rows.map((one) => this.#describe(one, errors?.get(one.oid))),
+      subscriptions: rows.map((subscription) => this.#describe(subscription, errors?.get(subscription.oid))),
       conflicts: countConflicts(rows),
       ...(row!.version !== null && { dataVersion: row!.version }),
     };
@@ -102,6 +111,7 @@ export class LogicalProbe {
     const node = name.slice(subscriptionPrefix.length);
     if (error === undefined || Math.max(applied, parseLsn(reached)) > error.finish)
       return { node, applied, isHeard, halt: null };
+
     const manualFix = schemaError.test(error.reason)
       ? 'repeat the DDL at this node, and it goes on'
       : undefined;

@@ -1,3 +1,7 @@
+/**
+ * How to run a node under `--log logical`: the leader publishes all tables, and each follower subscribes to it. A subscriber
+ * has a WAL of its own, so it can never become the leader, and the control has no failover `steps`.
+ */
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { defineLogicalRecipe, type LogicalPlan } from './server.ts';
@@ -10,7 +14,7 @@ function planPublication(node: ServerNode): LogicalPlan {
   const { id, source } = node;
   const settings = resolveSettings([...pgCommonRows, ...pgLeaderRows, ...pgLogicalRows], node);
   if (source === null) {
-    const readers = node.readSetting().members.filter((one) => one !== id);
+    const readers = node.readSetting().members.filter((member) => member !== id);
     return { sources: [], readers, isMesh: false, settings: { ...settings, 'replab.role': 'publisher' } };
   }
   return {
@@ -21,7 +25,7 @@ function planPublication(node: ServerNode): LogicalPlan {
   };
 }
 
-/** All offsets are positions in the WAL of the publisher. There are no `steps`, because subscribers have other WAL. */
+/** All offsets are positions in the WAL of the publisher, so every node reports the same fixed branch (timeline). */
 export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublication, (server) => ({
   ...server.common,
   skip: () => server.skip(null),

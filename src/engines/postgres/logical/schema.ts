@@ -1,3 +1,7 @@
+/**
+ * The objects that replab adds to each server for logical replication: a publication of all tables, an event trigger that
+ * warns of DDL and subscribes to new tables, and two functions that tell how far a subscription has come.
+ */
 import { pgKeyTable, pgNodeRole } from '../data-dir.ts';
 
 export const publicationName = 'replab';
@@ -21,12 +25,18 @@ const afterDdl = `create function replab.after_ddl() returns event_trigger langu
     raise warning 'logical replication does not copy %, so run it at each node with \`replab sql --at NODE\`', tg_tag;
   end $$`;
 
-/** Keepalives move a subscription past WAL that has no changes. A new worker does not know the last one. */
+/**
+ * The publisher's LSN up to which a subscription has applied. The replication origin has the last transaction. Keepalives
+ * move `latest_end_lsn` on past WAL without changes, but a restarted worker has forgotten that value.
+ */
 const reached = `create function replab.reached(subscription oid) returns pg_lsn language sql as $$ select greatest('0/0',
     (select remote_lsn from pg_replication_origin_status where external_id = 'pg_' || subscription),
     (select max(latest_end_lsn) from pg_stat_subscription where subid = subscription and relid is null)) $$`;
 
-/** The origin moves a moment before reads show the transaction, so `reached` counts once that transaction has ended. */
+/**
+ * The publisher's LSN up to which reads see the changes. The origin moves a moment before its transaction is visible, so
+ * this waits up to 10 ms for the worker's transaction to end. Otherwise it returns the position of the last keepalive.
+ */
 const shown = `create function replab.shown(subscription oid) returns pg_lsn language plpgsql as $$
   declare
     place pg_lsn := replab.reached(subscription);
@@ -42,7 +52,10 @@ const shown = `create function replab.shown(subscription oid) returns pg_lsn lan
     return greatest('0/0', (select max(latest_end_lsn) from pg_stat_subscription where pid = worker));
   end $$`;
 
-/** A table from single-user mode has the OID of a system table, and no publication has it. It is still empty then. */
+/**
+ * Creates the table of keys again, while it is still empty. It was created in single-user mode, so it has an OID in the
+ * range of system tables, and no publication includes those.
+ */
 export const publishKeyTable = `do $$ begin perform set_config('search_path', 'public, replab', true);
   if not pg_relation_is_publishable(to_regclass('replab_kv')) then
   perform set_config('search_path', relnamespace::regnamespace::text, true) from pg_class where oid = to_regclass('replab_kv');

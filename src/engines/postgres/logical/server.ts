@@ -1,3 +1,8 @@
+/**
+ * Runs a PostgreSQL server under logical replication. Each server has its own `initdb` and a publication of all tables. If
+ * n2 replicates from n1, then n1 has the slot `to_n2`, and n2 has the subscription `from_n1`.
+ * Each server creates its own slots, and its subscriptions with `connect = false`, so no step waits for another node.
+ */
 import { assert } from '../../../lib/assert.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
@@ -18,13 +23,13 @@ import { LogicalProbe, subscriptionPrefix, type LogicalState } from './probe.ts'
 import { logicalSchema, publicationName, publishKeyTable } from './schema.ts';
 import { preparePgCopy } from '../baseline.ts';
 
-/** The part of one server in logical replication. */
+/** The role of one server in logical replication. */
 export interface LogicalPlan {
   /** The nodes to which it subscribes. */
   readonly sources: readonly NodeId[];
   /** The nodes that subscribe to it. Each has a slot, which keeps the WAL that the node lacks. */
   readonly readers: readonly NodeId[];
-  /** Sources send only their own changes. */
+  /** Multi-leader: with `origin = none`, sources send only their own changes. */
   readonly isMesh: boolean;
   readonly settings: PgSettings;
 }
@@ -58,7 +63,7 @@ export function defineLogicalRecipe<C extends ServerControl>(
   };
 }
 
-/** The control of a server with a publication and subscriptions. No step needs another node to answer. */
+/** The control of a server with a publication and subscriptions. */
 export class LogicalServer {
   readonly #plan: Planner;
   readonly #lines: Readonly<Record<'probe' | 'digest' | 'steps', PgLine>>;
@@ -93,7 +98,7 @@ export class LogicalServer {
     };
   }
 
-  /** Without a source, it skips at the first subscription that has halted. */
+  /** Skips the transaction at which the subscription to `source` has halted. With null, the first halted one is meant. */
   async skip(source: NodeId | null): Promise<void> {
     const { subscriptions } = await this.#probe.read();
     const halted = subscriptions.find(({ node, halt }) => halt !== null && (source ?? node) === node);
@@ -121,13 +126,14 @@ export class LogicalServer {
       `select slot_name from pg_replication_slots where slot_name ~ '^${slotPrefix}n\\d+$'`,
     );
     const slots = rows.map((row) => row['slot_name']!);
-    for (const name of wanted.filter((one) => !slots.includes(one)))
+    for (const name of wanted.filter((slot) => !slots.includes(slot)))
       await line.query(`select pg_create_logical_replication_slot('${name}', 'pgoutput')`);
-    for (const name of slots.filter((one) => !wanted.includes(one)))
+    for (const name of slots.filter((slot) => !wanted.includes(slot)))
       await line.query(`select pg_terminate_backend(active_pid, 5000) from pg_replication_slots where slot_name = '${name}';
         select pg_drop_replication_slot('${name}')`);
   }
 
+  /** Creates, updates and drops subscriptions, until there is exactly one for each source. */
   async #fitSubscriptions(node: ServerNode, { sources, isMesh }: LogicalPlan): Promise<void> {
     const line = this.#lines.steps;
     const rows = await line.query(

@@ -1,3 +1,8 @@
+/**
+ * Takes a base backup for a standby, with pg_basebackup through the link to its source, so that network faults apply.
+ * The npm package of PostgreSQL lacks that tool. Then replab copies the source's files itself, between `pg_backup_start` and
+ * `pg_backup_stop`. It still waits while the link is cut, but delays and limits do not apply, and the event says so.
+ */
 import { copyFile, mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pollUntil } from '../../../cluster/os/poll.ts';
@@ -47,12 +52,14 @@ export async function copyPgSource(node: ServerNode, source: NodeId): Promise<vo
       });
       return true;
     } catch (error) {
+      // A failure during a network fault does not count.
       if (node.reaches(source)) failures += 1;
       if (failures === 3) throw error;
       return false;
     }
   };
   await pollUntil(tryCopy, { pauseMs: 200, signal: node.signal });
+
   if (node.isFirstStart && tool !== undefined) return;
   node.note('snapshot-installed', {
     from: source,
@@ -90,15 +97,13 @@ async function copyFiles(node: ServerNode, source: PgConnection): Promise<void> 
   const [row] = await source.query(`select current_setting('data_directory') as dir, ${start}`);
   const from = row!['dir']!;
   await copyTree(node, from, data);
+
   const [end] = await source.query(`select labelfile from ${stop}`);
   const label = end!['labelfile']!;
-  const first = /\(file (\w{24})\)/.exec(label)![1]!;
-  await copyTree(
-    node,
-    join(from, 'pg_wal'),
-    join(data, 'pg_wal'),
-    (name) => !/^[\dA-F]{24}/.test(name) || name >= first,
-  );
+  // The label names the first segment: START WAL LOCATION: 0/300028 (file 000000010000000000000003)
+  const firstSegment = /\(file (\w{24})\)/.exec(label)![1]!;
+  const isNeeded = (name: string): boolean => !/^[\dA-F]{24}/.test(name) || name >= firstSegment;
+  await copyTree(node, join(from, 'pg_wal'), join(data, 'pg_wal'), isNeeded);
   writePgFile(node.dir, join(data, 'backup_label'), label);
   await syncPgData(node);
 }

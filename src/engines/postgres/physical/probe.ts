@@ -1,3 +1,8 @@
+/**
+ * Reads the replication status of one server: its role, its timeline (`branch`), the LSNs that it has received and applied,
+ * and the node that it streams from (`source`). Each server is asked about itself, because a primary's view of its standbys,
+ * `pg_stat_replication`, freezes in a partition. An *attached* server is the user's own, and is only read.
+ */
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import type { LogPoint } from '../../../replication/log/log-point.ts';
@@ -20,10 +25,13 @@ import { readPgAncestors } from './timelines.ts';
 interface ProbeRow extends PgPointRow {
   /** The end of the WAL that a primary has in memory, or that a standby has received. */
   readonly newest: string | null;
+  /** The status of the WAL receiver, and the address that it is connected to. */
   readonly receiver: string | null;
   readonly sender: string | null;
   readonly conninfo: string | null;
+  /** The number of commits that wait for standbys. */
   readonly pending: string;
+  /** The replay waits for more WAL. */
   readonly starved: string;
   readonly paused: string;
   readonly unflushed: string;
@@ -34,7 +42,6 @@ interface ProbeRow extends PgPointRow {
 /** PostgreSQL flushes an asynchronous commit within three times `wal_writer_delay`: 600 ms by default. This allows for load. */
 const asyncFlushMs = 3000;
 
-/** Reads the status of a server from its own functions. The views of a primary about its standbys freeze in a partition. */
 export class PhysicalProbe {
   readonly #view: ServerView;
   readonly #line: PgLine;
@@ -49,10 +56,12 @@ export class PhysicalProbe {
   async read(): Promise<Omit<ServerStatus, 'keys'> & { readonly isPaused: boolean }> {
     const connection = await this.#line.connect();
     let row = await this.#ask(connection);
+    // No standby can reach a position inside a record, so in this one case the probe writes WAL: an empty commit.
     if (!this.#view.isAttached && endsInsideRecord(row)) {
       await connection.query(flushWal);
       row = await this.#ask(connection);
     }
+
     const leads = row.standby === 'f';
     if (!this.#view.isAttached && row.newest === null && row.conninfo !== '')
       throw new Error('the standby still replays its own WAL, so the end of its log is not known');
@@ -106,7 +115,7 @@ export class PhysicalProbe {
 
   /**
    * With `synchronous_commit = off`, a commit is visible before its flush. Its record lies before the end of the WAL at the
-   * first probe that sees it. Records without a commit can stay unflushed for much longer, so the doubt has a time limit.
+   * first probe that sees it. Records without a commit can stay unflushed for much longer, so this ends after `asyncFlushMs`.
    */
   #mayHaveUnflushedCommit({ snapshot, newest }: ProbeRow, flushed: number): boolean {
     const nowMs = performance.now();
@@ -125,7 +134,10 @@ export class PhysicalProbe {
   }
 }
 
-/** The first part of a record whose rest will not come does not count: a promotion drops it. */
+/**
+ * The end of a standby's WAL. If the stream broke at a page boundary inside a record, that torn record does not count,
+ * because a promotion drops it.
+ */
 function findReceived({ newest, receiver, starved }: ProbeRow, applied: number): number {
   const received = newest === null ? 0 : parseLsn(newest);
   const isTorn = receiver === null && starved === 't' && received % walPageBytes === 0;

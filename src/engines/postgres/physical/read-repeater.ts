@@ -1,3 +1,10 @@
+/**
+ * The leader's part of `--check stale-reads`. A read at a replica is *suspect* if the replica may have lacked a write. This
+ * repeats such a read at the leader, and compares the rows: if the replica gave a balance of 10 and the leader gives 20, the
+ * result is `differs`. It is `unknown`, with a reason, if the read cannot be repeated safely and exactly.
+ * One of the *holder* connections exports a snapshot at once, so that few later writes are in it. The read then waits for
+ * its turn on the *runner* connection, which imports that snapshot.
+ */
 import type pg from 'pg';
 import type { Endpoint } from '../../../cluster/state/attachment.ts';
 import { readPgAnswer, type PgRawAnswer } from '../../../wire/postgres/reads/answer.ts';
@@ -20,7 +27,8 @@ const maxSnapshots = 8;
 /** A query whose rows a policy would filter fails without `row_security`. */
 const begin = `begin isolation level repeatable read read only; set local row_security = off;
   set local statement_timeout = '5s'; set local lock_timeout = '1s'`;
-const notCopied = /_timeout$|^(?:default_)?transaction_|^(?:row_security|exit_on_error|synchronous_commit)$/;
+const settingsNotCopied =
+  /_timeout$|^(?:default_)?transaction_|^(?:row_security|exit_on_error|synchronous_commit)$/;
 
 const exportSnapshot = `${begin}; set local idle_in_transaction_session_timeout = 0;
   select pg_catalog.pg_export_snapshot() id, pg_catalog.pg_current_snapshot() edges where not pg_catalog.pg_is_in_recovery()`;
@@ -34,10 +42,6 @@ interface Snapshot {
   readonly edges: string;
 }
 
-/**
- * Repeats the suspect reads of replicas at this server, one at a time. Each read gets its snapshot before it waits for its
- * turn, so that few later writes are in it.
- */
 export class PgReadRepeater {
   readonly #runner: SharedPgConnection;
   readonly #holders: readonly SharedPgConnection[];
@@ -48,12 +52,12 @@ export class PgReadRepeater {
   }
 
   repeat(read: PgSuspectRead): Promise<Repeated> {
-    const custom = read.settings.map(([name]) => name).filter((name) => name.includes('.'));
-    const idlest = this.#holders.reduce((best, one) => (one.load < best.load ? one : best));
+    const customSettings = read.settings.map(([name]) => name).filter((name) => name.includes('.'));
+    const idlest = this.#holders.reduce((best, holder) => (holder.load < best.load ? holder : best));
     return idlest.use(read.database, [], async (holder) => {
       const [snapshot] = await holder.query<Snapshot>(exportSnapshot);
       if (snapshot === undefined) return { kind: 'unknown', reason: 'the cluster had no leader' };
-      return await this.#runner.use(read.database, custom, (runner) =>
+      return await this.#runner.use(read.database, customSettings, (runner) =>
         compareWithLeader(runner, read, snapshot),
       );
     });
@@ -80,19 +84,25 @@ async function compareWithLeader(
   if (sources.danger !== null) return { kind: 'unknown', reason: sources.danger };
   if (computesPgSettingName(sources.texts))
     return { kind: 'unknown', reason: 'it computes the name of a setting, so the leader may lack its value' };
+
+  // A result with a `kind` is a verdict already, and has no rows.
   const first = await runOnce(connection, read, snapshot);
   if ('kind' in first) return first;
-  const seen = { tables: sources.hidesTables ? null : first.tables, snapshot: readEdges(snapshot) };
-  if (read.errorCode !== null) return { kind: 'differs', ...seen, detail: 'the leader gave no error' };
+  const evidence = { tables: sources.hidesTables ? null : first.tables, snapshot: readEdges(snapshot) };
+  if (read.errorCode !== null) return { kind: 'differs', ...evidence, detail: 'the leader gave no error' };
+
   const atReplica = readPgAnswer(read.answer).rows;
   const shape = { isOrdered: asksForPgOrder(sources.texts), dataless: countPgDatalessColumns(read.text) };
   const compare = ({ rows }: PgRawAnswer): Compared =>
     compareAnswers(atReplica, [first.rows, rows], first.columns, shape);
-  if (seen.tables?.length === 0 || compare(first).kind === 'same') return { kind: 'same' };
+  const readsNoTable = evidence.tables?.length === 0;
+  if (readsNoTable || compare(first).kind === 'same') return { kind: 'same' };
+
+  // A second run shows which values vary by themselves, as those of now() do.
   const second = await runOnce(connection, read, snapshot);
   if ('kind' in second) return second;
   const compared = compare(second);
-  return compared.kind === 'differs' ? { ...compared, ...seen } : compared;
+  return compared.kind === 'differs' ? { ...compared, ...evidence } : compared;
 }
 
 function readEdges({ edges }: Snapshot): ReplayPoint {
@@ -107,7 +117,7 @@ async function runOnce(
   snapshot: Snapshot,
 ): Promise<(PgRawAnswer & { readonly tables: readonly string[] | null }) | Repeated> {
   const copies = settings
-    .filter(([name]) => name.includes('.') || !notCopied.test(name))
+    .filter(([name]) => name.includes('.') || !settingsNotCopied.test(name))
     .map(
       ([name, value]) => `pg_catalog.set_config(${quotePgText(name)}, ${quotePgText(value)}, true) is null`,
     );
@@ -115,9 +125,12 @@ async function runOnce(
     `rollback; ${begin}; set transaction snapshot ${quotePgText(snapshot.id)}; select ${copies.join(', ')}`,
   );
   if (begun.error !== null) return explainError(begun.error);
+
   const { answer, error } = await connection.sendMessages(request, maxAnswerBytes);
   if (error !== null) return error.code === errorCode ? { kind: 'same' } : explainError(error);
   if (answer === null) return { kind: 'unknown', reason: answerTooLong };
+
+  // The locks that the transaction holds tell which tables the read has used.
   const locks = await connection.send(
     `reset session authorization; reset client_encoding; set local search_path = pg_catalog; ${findRewritten}; ${pgReadTablesQuestion}`,
   );

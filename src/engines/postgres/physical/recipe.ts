@@ -1,3 +1,10 @@
+/**
+ * Prepares the disk of a PostgreSQL node for each start, under streaming replication. `source` is the node to follow.
+ *
+ *     without a source, empty disk      `initdb`: it is the first primary
+ *     with a source, empty disk         a copy of the source
+ *     with a source, a former primary   pg_rewind, or a new copy if that tool is missing, fails or was killed
+ */
 import { existsSync } from 'node:fs';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../../cluster/servers/server.ts';
@@ -26,12 +33,14 @@ export const physicalRecipe: ServerRecipe<LeaderControl> = {
     const plan = readStandbyPlan(node.dir);
     const source = node.source ?? (node.leads ? null : plan.source);
     writePgConfig(node, listPhysicalSettings(node, source));
+
     if (source !== null) await prepareStandby(node, source, plan);
     else if (!hasPgData(node.dir)) {
       if (plan.source !== null) throw new Error(`its copy of the data of ${plan.source} is not complete`);
       await initPgData(node);
       await giveFirstCopies(node);
     } else writeStandbyPlan(node.dir, { source: null, repair: null });
+
     if (existsSync(locateStandbySignal(node.dir))) forgetUnusedTimelines(node.dir);
     return { server: buildPgCommand(node) };
   },
@@ -39,12 +48,14 @@ export const physicalRecipe: ServerRecipe<LeaderControl> = {
   cleanUp: cleanUpPostgres,
 };
 
-/** A node that cannot be mended now starts as it is. The supervisor sees if its log has forked, and restarts it later. */
+/** A node that cannot reach its source starts unrepaired. The supervisor sees if its log has forked, and restarts it later. */
 async function prepareStandby(node: ServerNode, source: NodeId, plan: StandbyPlan): Promise<void> {
-  const hasLed = !existsSync(locateStandbySignal(node.dir));
+  const wasPrimary = !existsSync(locateStandbySignal(node.dir));
   const mayDiscard = node.readSetting().options['rejoin'] !== 'refuse';
-  const repair = plan.repair ?? (hasLed && mayDiscard ? 'rewind' : null);
+  const repair = plan.repair ?? (wasPrimary && mayDiscard ? 'rewind' : null);
+  // The plan is stored first, so that the next start resumes it after a kill.
   writeStandbyPlan(node.dir, { source, repair });
+
   if (!hasPgData(node.dir)) {
     if (node.isFirstStart) await awaitFirstCopy(node, source);
     if (!hasPgData(node.dir)) await copyPgSource(node, source);
@@ -52,6 +63,7 @@ async function prepareStandby(node: ServerNode, source: NodeId, plan: StandbyPla
     const isRewound = repair === 'rewind' && (await rewindPgData(node, source));
     if (!isRewound) await copyPgSource(node, source);
   }
+
   writePgFile(node.dir, locateStandbySignal(node.dir), '');
   writeStandbyPlan(node.dir, { source, repair: null });
 }

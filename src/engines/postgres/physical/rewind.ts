@@ -7,7 +7,7 @@ import { changePgData, listPgSyncFlags, locatePgFiles, runPgAlone } from '../dat
 import { flushWal } from '../wal-point.ts';
 import { askPgSource } from './source.ts';
 
-/** Takes back the part of the log that `source` lacks. False: that is not possible, and the node needs a new copy. */
+/** Runs pg_rewind, to undo the WAL that `source` lacks. False: that is not possible, and the node needs a new copy. */
 export async function rewindPgData(node: ServerNode, source: NodeId): Promise<boolean> {
   const tool = node.installation.programs['pg_rewind'];
   if (tool === undefined) return false;

@@ -1,3 +1,4 @@
+/** The settings of a node under streaming replication, and the files in which its role outlasts a restart. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -38,7 +39,10 @@ export function locateStandbySignal(dir: string): string {
   return join(locatePgFiles(dir).data, 'standby.signal');
 }
 
-/** With this file, the next start promotes nothing. The supervisor does that, because it knows the timelines of the others. */
+/**
+ * This file marks a primary that has stepped down. Its next start does not promote it: only the supervisor may, because it
+ * knows the timelines of the other nodes.
+ */
 export function locateResignation(dir: string): string {
   return join(dir, 'resigned');
 }

@@ -1,8 +1,15 @@
+/**
+ * Returns a running cluster to its baseline, the data that `replab reset` restores. `keep` copies each database to a
+ * template such as `replab_baseline_16384`. `restore` drops the databases, and creates them again from those templates.
+ * That cannot undo a change outside the databases, such as a new role. So all state that outlasts DROP DATABASE belongs in
+ * the *fingerprint*, a hash by which the caller sees whether this kind of reset would be exact.
+ * The work is done on a short connection to template1. The setting `replab.home` tells its SQL the clients' default database.
+ */
 import { createHash } from 'node:crypto';
 import type { InPlaceReset } from '../../../cluster/servers/baseline-control.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { quotePgText, type PgConnection, type PgLine } from '../connection.ts';
-import { listPgHomeStatements, pgNodeRole } from '../data-dir.ts';
+import { listPgSetupStatements, pgNodeRole } from '../data-dir.ts';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 
 const templatePrefix = 'replab_baseline_';
@@ -12,7 +19,7 @@ const isReplaced = `datname not in ('template0', 'template1') and not ${isTempla
   and (datname <> 'postgres' or current_setting('replab.home') = 'postgres')`;
 
 /** The user's settings must not end these statements, or make them wait for a follower. */
-const ownSettings = `set synchronous_commit = local; set default_transaction_read_only = off;
+const adminSettings = `set synchronous_commit = local; set default_transaction_read_only = off;
   set default_transaction_isolation = 'read committed'; set statement_timeout = 0; set lock_timeout = '10s'`;
 
 /** A database of the baseline. The comment of its template has this as JSON, so it is in every copy of the disk. */
@@ -63,22 +70,23 @@ const innerState = [
   ),
 ];
 
-/** Keeps a template of each database, and creates the databases again from these. A template refuses connections. */
-export function createTemplateReset(line: PgLine, home: string): InPlaceReset {
+export function createTemplateReset(line: PgLine, defaultDatabase: string): InPlaceReset {
   const administer = async <T>(use: (admin: PgConnection, major: number) => Promise<T>): Promise<T> =>
     await line.visit('template1', async (admin) => {
       const [row] = await admin.query(
-        `${ownSettings}; set replab.home = ${quotePgText(home)}; show server_version_num`,
+        `${adminSettings}; set replab.home = ${quotePgText(defaultDatabase)}; show server_version_num`,
       );
       return await use(admin, Math.floor(Number(row!['server_version_num']) / 10_000));
     });
   return {
     async keep() {
       // Tools for migrations often drop the database or its schema `public`, and create it again.
-      await line.visit(home, async (connection) => {
+      await line.visit(defaultDatabase, async (connection) => {
         const found = await connection.query("select from pg_class where relname = 'replab_kv'");
         if (found.length === 0)
-          await connection.query([ownSettings, 'set role postgres', ...listPgHomeStatements(home)].join(';'));
+          await connection.query(
+            [adminSettings, 'set role postgres', ...listPgSetupStatements(defaultDatabase)].join(';'),
+          );
       });
       await administer(keepTemplates);
     },
@@ -86,7 +94,7 @@ export function createTemplateReset(line: PgLine, home: string): InPlaceReset {
     async readFingerprint() {
       const hashes = await Promise.all([
         administer(hashOuterState),
-        home === 'postgres' ? '' : hashState(line, []),
+        defaultDatabase === 'postgres' ? '' : hashState(line, []),
       ]);
       return hashes.includes(null) ? null : hashes.join('');
     },
@@ -138,7 +146,7 @@ async function restoreDatabases(admin: PgConnection, major: number): Promise<voi
   }
 }
 
-/** CREATE and DROP DATABASE also wait for the end of connections, but in steps of 100 ms. */
+/** Refuses and ends all connections. CREATE and DROP DATABASE also wait for the end of connections, but in steps of 100 ms. */
 async function lockOut(admin: PgConnection, names: readonly string[], more = ''): Promise<void> {
   await admin.query(
     names.map((name) => `alter database ${quoteName(name)} allow_connections false ${more}`).join(';'),

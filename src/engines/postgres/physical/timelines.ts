@@ -1,3 +1,7 @@
+/**
+ * Reads and writes the timeline history files in pg_wal. replab calls a timeline a *branch*, and names it `TIMELINE@SYSTEM_ID`.
+ * If `00000002.history` has the line `1  0/3000`, then `2@…` has the ancestor `1@…`, from which it forked at offset 0x3000.
+ */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogPoint } from '../../../replication/log/log-point.ts';
@@ -18,7 +22,8 @@ export async function readPgAncestors(
   const timeline = readTimeline(branch);
   if (timeline === 1 || !mayReadFiles) return [];
   const { results } = await connection.send(`select pg_read_file('pg_wal/${nameHistoryFile(timeline)}')`);
-  return [...(results[0]?.rows[0]?.[0] ?? '').matchAll(/^(\d+)\t(\S+)/gm)].map(([, parent, lsn]) => ({
+  const history = results[0]?.rows[0]?.[0] ?? '';
+  return [...history.matchAll(/^(\d+)\t(\S+)/gm)].map(([, parent, lsn]) => ({
     branch: namePgBranch(system, Number(parent)),
     offset: parseLsn(lsn!),
   }));
@@ -42,11 +47,9 @@ export function reserveTimelines(dir: string, taken: readonly string[]): void {
 export function forgetUnusedTimelines(dir: string): void {
   const wal = join(locatePgFiles(dir).data, 'pg_wal');
   const names = readdirSync(wal);
-  const newest = names
-    .filter((name) => /^[\dA-F]{24}$/.test(name))
-    .toSorted()
-    .at(-1)
-    ?.slice(0, 8);
+  // The names of segments and of history files both begin with the 8 digits of their timeline.
+  const segments = names.filter((name) => /^[\dA-F]{24}$/.test(name));
+  const newest = segments.toSorted().at(-1)?.slice(0, 8);
   if (newest === undefined) return;
   for (const name of names)
     if (name.endsWith('.history') && name.slice(0, 8) > newest) rmSync(join(wal, name));

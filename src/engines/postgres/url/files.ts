@@ -1,3 +1,7 @@
+/**
+ * Reads the two files in which libpq looks up parts of a connection: the password file (~/.pgpass), with lines such as
+ * `localhost:5432:*:ann:secret`, and the service file (~/.pg_service.conf), with sections such as `[shop]`.
+ */
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -21,9 +25,10 @@ export function searchPasswordFile(
   if ((stats.mode & 0o077) !== 0)
     return { password: null, hint: `${file.value} is ignored until \`chmod 600\` makes it private` };
   for (const line of readSettingFile(file).split(/\r?\n/)) {
+    // A backslash escapes a colon, and an unescaped * matches anything.
     const fields = [...line.matchAll(/(?:^|:)((?:\\.?|[^:\\])*)/g)].map(([, field]) => field!);
     const plain = fields.map((field) => field.replaceAll(/\\(.)/g, '$1'));
-    if (fields.length > 4 && wanted.every((one, i) => fields[i] === '*' || plain[i] === one))
+    if (fields.length > 4 && wanted.every((value, i) => fields[i] === '*' || plain[i] === value))
       return { password: plain[4] || null, hint: `the password is from ${file.value}` };
   }
   return { password: null, hint: `no line of ${file.value} fits` };
@@ -36,23 +41,20 @@ export function readService(service: Setting, env: NodeJS.ProcessEnv): Readonly<
     findSetting(env, 'PGSERVICEFILE') ?? findHomeFile(env, '.pg_service.conf'),
     existsSync(shared) ? { value: shared, from: service.from } : undefined,
   ];
-  for (const file of files.filter((one) => one !== undefined)) {
-    const sections = readSettingFile(file)
-      .split(/^[ \t]*\[/m)
-      .slice(1);
-    const section = sections.find((one) => one.startsWith(`${service.value}]`));
+  for (const file of files) {
+    if (file === undefined) continue;
+    const [, ...sections] = readSettingFile(file).split(/^[ \t]*\[/m);
+    const section = sections.find((text) => text.startsWith(`${service.value}]`));
     if (section === undefined) continue;
-    const lines = section
-      .split('\n')
-      .slice(1)
-      .map((line) => line.trim());
-    const pairs = lines
-      .filter((line) => /^[^#]/.test(line))
-      .map((line) => {
-        const [name, value] = splitAtFirst(line, '=');
-        if (value === null) throw new UrlError(`needs ${file.value}, but a line there is not NAME=VALUE`);
-        return [name.trim(), value] as const;
-      });
+
+    const [, ...lines] = section.split('\n').map((line) => line.trim());
+    const pairs: [string, string][] = [];
+    for (const line of lines) {
+      if (line === '' || line.startsWith('#')) continue;
+      const [name, value] = splitAtFirst(line, '=');
+      if (value === null) throw new UrlError(`needs ${file.value}, but a line there is not NAME=VALUE`);
+      pairs.push([name.trim(), value]);
+    }
     // The first line for a parameter counts.
     return Object.fromEntries(pairs.toReversed());
   }

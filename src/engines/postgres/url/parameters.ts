@@ -1,3 +1,7 @@
+/**
+ * Collects the connection parameters of libpq from a URL, the service file and the environment. Each value remembers where
+ * it is from, for error messages: without a user in the URL, `PGUSER=ann` gives `user: { value: 'ann', from: 'PGUSER' }`.
+ */
 import { parse } from 'pg-connection-string';
 import { readService } from './files.ts';
 import { chooseValue, findSetting, type Setting } from '../../../cluster/servers/urls/setting.ts';
@@ -65,22 +69,22 @@ const fixed: readonly (readonly [PgParameter, readonly string[]])[] = [
   ['client_encoding', ['UTF8', 'UTF-8', 'unicode', 'auto']],
 ];
 
-/** Node.js cannot set these. `sink` has always taken them, and its time limit for each answer does their job. */
+/** Node.js cannot set these. `sink` accepts them, because its time limit for each reply does their job. */
 const tcpTimers = ['keepalives_interval', 'keepalives_count', 'tcp_user_timeout'];
 
 /** As in libpq, the URL comes first, then its service, and then the variables. */
 export function collectPgParameters(url: UrlParts, { env, command }: UrlContext): PgParameters {
   const known = [...Object.keys(variables), ...(command === 'sink' ? tcpTimers : [])];
   refuseOtherParameters(url.parameters.keys(), known);
-  const own = readOwnParameters(url);
-  const service = findSetting(own, 'service') ?? findSetting(env, variables.service);
-  const shared = service === undefined ? {} : readService(service, env);
-  refuseOtherParameters(Object.keys(shared), known);
+  const fromUrl = readUrlParameters(url);
+  const service = findSetting(fromUrl, 'service') ?? findSetting(env, variables.service);
+  const fromService = service === undefined ? {} : readService(service, env);
+  refuseOtherParameters(Object.keys(fromService), known);
   const parameters: PgParameters = Object.fromEntries(
     Object.entries(variables).map(([name, variable]) => [
       name,
-      findSetting(own, name) ??
-        findSetting(shared, name) ??
+      findSetting(fromUrl, name) ??
+        findSetting(fromService, name) ??
         (variable === null ? undefined : findSetting(env, variable)),
     ]),
   );
@@ -93,10 +97,10 @@ export function collectPgParameters(url: UrlParts, { env, command }: UrlContext)
 }
 
 /**
- * The library gets neither the hosts nor the parameters of TLS. It takes only one host, and it would read the files
- * itself, without a limit, and take `sslrootcert=system` for one of them.
+ * The library pg-connection-string gets neither the hosts nor the parameters of TLS. It takes only one host. It would also
+ * read the TLS files itself, without a size limit, and take `sslrootcert=system` for a file name.
  */
-function readOwnParameters({
+function readUrlParameters({
   user,
   password,
   hosts,

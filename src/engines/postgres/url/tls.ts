@@ -1,3 +1,7 @@
+/**
+ * Turns `sslmode` and the other TLS parameters of libpq into settings for Node.js. `sslmode=require` encrypts without a
+ * check of the certificate, unless there is a root certificate. Only `verify-full` also checks the host name.
+ */
 import { existsSync } from 'node:fs';
 import type { TlsSettings } from '../../../cluster/state/attachment.ts';
 import { findHomeFile } from './files.ts';
@@ -9,7 +13,7 @@ import { UrlError } from '../../../cluster/servers/urls/url-parts.ts';
 const modes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 const versions = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'] as const;
 
-/** The rules of libpq. Only `verify-full` without a root certificate differs: it trusts the system, where libpq fails. */
+/** Null: no TLS. Only `verify-full` without a root certificate differs from libpq: it trusts the system, where libpq fails. */
 export function readPgTls(
   parameters: PgParameters,
   env: NodeJS.ProcessEnv,
@@ -21,6 +25,7 @@ export function readPgTls(
       `has ${parameters.sslnegotiation!.from}=direct, which needs sslmode=require or stronger`,
     );
   if (mode === 'disable') return null;
+
   const files = readFiles(parameters, env, mode.startsWith('verify'));
   if (mode === 'verify-ca' && files.ca === undefined)
     throw new UrlError('has sslmode=verify-ca, which needs sslrootcert=FILE or ~/.postgresql/root.crt');
@@ -54,7 +59,9 @@ function readFiles(
   // libpq skips a missing file that it can do without. In a URL, that would hide a typing error.
   const find = (name: PgParameter, usual: string, isNeeded = false): Setting | undefined => {
     const file = parameters[name] ?? findHomeFile(env, `.postgresql/${usual}`);
-    return file && (isNeeded || file.from === name || existsSync(file.value)) ? file : undefined;
+    if (file === undefined) return undefined;
+    const isFromUrl = file.from === name;
+    return isNeeded || isFromUrl || existsSync(file.value) ? file : undefined;
   };
   const ca =
     parameters.sslrootcert?.value === 'system' ? undefined : find('sslrootcert', 'root.crt', mustVerify);

@@ -1,3 +1,8 @@
+/**
+ * Turns a PostgreSQL URL into the servers to connect to, for `attach` and `sink`. `postgres://ann@a,b:5433/shop` gives
+ * a:5432 and b:5433, each with the password from the URL, PGPASSWORD or ~/.pgpass. If no user is named, a server may get
+ * `fallbacks`: other logins to try after a refusal.
+ */
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
@@ -45,6 +50,7 @@ export const readPostgresUrl: UrlReader = (url, context) => {
     });
     return { ...first!, wanted, fallbacks: others.map(({ endpoint }) => ({ after: wrongUser, endpoint })) };
   });
+
   const isRandom = chooseValue(parameters.load_balance_hosts, ['disable', 'random']) === 'random';
   const start = isRandom && context.command === 'sink' ? randomInt(servers.length) : 0;
   return [...servers.slice(start), ...servers.slice(0, start)];
@@ -67,7 +73,7 @@ function listHosts({ host, hostaddr, port }: PgParameters) {
   });
 }
 
-/** The default of psql is the name of the account. `attach` has always had `postgres`, so it tries that first. */
+/** The default of psql is the name of the account. For compatibility, `attach` tries `postgres` first. */
 function listUsers({ user }: PgParameters, { command }: UrlContext): readonly string[] {
   if (user) return [user.value];
   // In a container, the account may have no name.
@@ -92,6 +98,7 @@ function readSession(parameters: PgParameters): PgClientSettings {
   };
 }
 
+/** `require_auth` lists the allowed methods (`md5,password`), or the forbidden ones (`!md5,!password`). */
 function readMethods({ value, from }: Setting): readonly string[] {
   const sign = value.startsWith('!') ? '!' : '';
   const choices = loginMethods.map((method) => sign + method);

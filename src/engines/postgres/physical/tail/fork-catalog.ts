@@ -1,6 +1,12 @@
+/**
+ * Tells to which table a WAL record of an old leader belongs, and which columns that table has. A record names only a file.
+ * The *fork* is the WAL position at which the new leader took over. `readDatabaseFacts` reads the catalog of that moment
+ * from the new leader. `ForkCatalog` then applies the old leader's later changes of pg_class and pg_attribute: after
+ * `CREATE TABLE t (a int)`, `findByFile` knows the new file as the table `t` with the column `a`.
+ */
 import type { PgConnection } from '../../connection.ts';
 import { inPgSnapshot } from '../../session-settings.ts';
-import type { HeapChange } from './heap-changes.ts';
+import type { HeapChange, HeapTuple } from './heap-changes.ts';
 import { TemporaryObjects } from './temporary-objects.ts';
 import { decodeTuple, printPgName, type StoredColumn, type StoredTypes } from './tuple-values.ts';
 
@@ -34,7 +40,7 @@ const oids = {
   firstOfUsers: 16_384,
 };
 
-/** The row of a table in `pg_class` begins with these fields in all versions. */
+/** The byte offsets of the first fields of a row of `pg_class` and of `pg_attribute`. They are the same in all versions. */
 const classRow = { name: 4, schema: 68, file: 88, bytes: 92 };
 const attributeRow = { name: 4, type: 68, bytes: 72 };
 
@@ -55,8 +61,10 @@ const selectFacts = `select json_build_object(
 
 /** The tables of all databases that can be read. The database of the connection comes first. */
 export async function readDatabaseFacts(connection: PgConnection): Promise<readonly DatabaseFacts[]> {
-  const read = async (one: PgConnection): Promise<DatabaseFacts> =>
-    JSON.parse((await inPgSnapshot(one, () => one.query(selectFacts)))[0]!['facts']!) as DatabaseFacts;
+  const read = async (database: PgConnection): Promise<DatabaseFacts> => {
+    const rows = await inPgSnapshot(database, () => database.query(selectFacts));
+    return JSON.parse(rows[0]!['facts']!) as DatabaseFacts;
+  };
   const all = [await read(connection)];
   const others = await connection.query<{ datname: string }>(
     'select datname from pg_database where datallowconn and not datistemplate and datname <> current_database()',
@@ -81,14 +89,15 @@ export class ForkCatalog {
 
   /** A database that is younger than the fork begins with the system's tables. Names in `main` get no prefix. */
   constructor(all: readonly DatabaseFacts[], database: number, main: string) {
-    const own = all.find(({ oid }) => oid === database);
-    const facts = structuredClone(own ?? all[0]!);
-    const tables = facts.tables.filter(({ oid }) => own !== undefined || oid < oids.firstOfUsers);
-    [this.types, this.#schemas] = [facts, facts.schemas];
+    const atFork = all.find(({ oid }) => oid === database);
+    const facts = structuredClone(atFork ?? all[0]!);
+    const tables = facts.tables.filter(({ oid }) => atFork !== undefined || oid < oids.firstOfUsers);
+    this.types = facts;
+    this.#schemas = facts.schemas;
     this.temporary = new TemporaryObjects(facts.schemas);
     this.#byOid = new Map(tables.map((table) => [table.oid, table]));
     this.#byFile = new Map(tables.map((table) => [table.file, table]));
-    this.#prefix = own === undefined || own.name === main ? '' : `${own.name}.`;
+    this.#prefix = atFork === undefined || atFork.name === main ? '' : `${atFork.name}.`;
   }
 
   /** The number of files that tables and indexes have had. */
@@ -107,7 +116,7 @@ export class ForkCatalog {
     return `${this.#prefix}${schema === 'public' ? '' : `${schema}.`}${table.name}`;
   }
 
-  /** Takes a change of a table of the system. */
+  /** Applies a change of a row of the system catalog `table`. */
   follow(table: StoredTable, change: HeapChange): void {
     const { action, tuple } = change;
     if (tuple === null) return;
@@ -118,7 +127,10 @@ export class ForkCatalog {
     if (action !== 'insert') return;
     if (table.oid === oids.schemas)
       this.#schemas[tuple.data.readUInt32LE()] = printPgName(tuple.data.subarray(4));
-    if (table.oid !== oids.attributes) return;
+    if (table.oid === oids.attributes) this.#addColumn(table, change.ctid, tuple);
+  }
+
+  #addColumn(table: StoredTable, ctid: string | undefined, tuple: HeapTuple): void {
     const { attrelid, attnum, attname, atttypid, attlen, attalign, attgenerated } = decodeTuple(
       tuple,
       table.columns,
@@ -128,7 +140,7 @@ export class ForkCatalog {
     if (owner === undefined || Number(attnum) < 1) return;
     owner.columns[Number(attnum) - 1] = {
       name: nameColumn(attname!),
-      ctid: change.ctid,
+      ctid,
       type: Number(atttypid),
       bytes: Number(attlen),
       align: attalign!,
@@ -139,8 +151,9 @@ export class ForkCatalog {
   /** RENAME COLUMN and DROP COLUMN both change the name. Some changes of the type need no rewrite. */
   #followColumn({ ctid, formerCtid, skipped }: HeapChange, data: Buffer): void {
     for (const { columns } of this.#byOid.values()) {
-      const old = columns.find((one: StoredColumn | undefined) => one?.ctid === formerCtid);
+      const old = columns.find((column: StoredColumn | undefined) => column?.ctid === formerCtid);
       if (old === undefined || old.name === null) continue;
+      // The record may leave out the first `skipped` bytes, so it is laid over the old values.
       const row = Buffer.alloc(attributeRow.bytes);
       row.write(old.name, attributeRow.name);
       row.writeUInt32LE(old.type, attributeRow.type);
@@ -154,12 +167,17 @@ export class ForkCatalog {
     }
   }
 
+  /**
+   * Applies a new or changed row of pg_class. If the record leaves out unchanged bytes (`skipped`), it may lack the oid. The
+   * old row is then found by its ctid, and the record is laid over it.
+   */
   #followClass({ ctid, formerCtid, skipped }: HeapChange, data: Buffer): void {
     const old =
       skipped === undefined
         ? this.#byOid.get(data.readUInt32LE())
-        : [...this.#byOid.values()].find((one) => one.ctid === formerCtid);
+        : [...this.#byOid.values()].find((table) => table.ctid === formerCtid);
     if (old === undefined && skipped !== undefined) return;
+
     const row = Buffer.alloc(classRow.bytes);
     if (old !== undefined) {
       row.write(old.name, classRow.name);
@@ -169,11 +187,12 @@ export class ForkCatalog {
     data.copy(row, skipped);
     const file = row.readUInt32LE(classRow.file);
     const oid = old?.oid ?? row.readUInt32LE();
-    // A rewrite fills a table with the new columns, and then takes its file.
+
+    // An ALTER TABLE that rewrites fills the table `pg_temp_OID`, which has the new columns, and then takes its file.
     const rewritten = this.#byFile.get(file);
     const columns =
       rewritten?.name === `pg_temp_${oid}`
-        ? rewritten.columns.map((one, i) => ({ ...one, ctid: old?.columns[i]?.ctid }))
+        ? rewritten.columns.map((column, i) => ({ ...column, ctid: old?.columns[i]?.ctid }))
         : (old?.columns ?? []);
     const name = printPgName(row.subarray(classRow.name));
     const table = { oid, name, schema: row.readUInt32LE(classRow.schema), file, ctid, columns };
@@ -186,7 +205,7 @@ function nameColumn(attname: string): string | null {
   return attname.startsWith('........pg.dropped.') ? null : attname;
 }
 
-/** `internal`: long values, statistics, the second record of an owner, and the copy that a rewrite of a table makes. */
+/** `internal`: TOAST tables, statistics, pg_shdepend (it repeats owners), and the copy that a rewrite of a table makes. */
 export function classifyTable({ oid, schema, name }: StoredTable): 'user' | 'system' | 'internal' {
   if (schema === oids.toastSchema || /^pg_(?:temp_\d+|shdepend|statistic|statistic_ext_data)$/.test(name))
     return 'internal';

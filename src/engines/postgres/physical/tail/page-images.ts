@@ -1,6 +1,7 @@
 /**
- * `wal_compression` packs the images of pages. The first change of a page after a checkpoint may have its row only
- * there, and a change of the catalog always has.
+ * Decompresses the full-page images in WAL records, which `wal_compression` packs with pglz, LZ4 or zstd. The first change
+ * of a page after a checkpoint may have its row only in the image, and a change of the catalog always has.
+ * pglz and LZ4 both mix plain bytes with repetitions of earlier output: `ab`, then distance 2 and length 4, gives `ababab`.
  */
 import { zstdDecompressSync } from 'node:zlib';
 
@@ -22,8 +23,11 @@ function unpackPglz(packed: Buffer): Buffer {
     for (let bit = 0; bit < 8 && at < packed.length; bit += 1) {
       const first = packed[at++]!;
       if (control & (1 << bit)) {
-        const [distance, length] = [((first >> 4) << 8) | packed[at++]!, first & 15];
-        repeat(page, distance, 3 + length + (length === 15 ? packed[at++]! : 0));
+        // The high half of `first` and the next byte are the distance. The low half is the length, or 15 if a byte adds to it.
+        const distance = ((first >> 4) << 8) | packed[at++]!;
+        let length = first & 15;
+        if (length === 15) length += packed[at++]!;
+        repeat(page, distance, 3 + length);
       } else page.push(first);
     }
   }
@@ -35,16 +39,21 @@ function unpackLz4(packed: Buffer): Buffer {
   const page: number[] = [];
   let at = 0;
   const readLength = (first: number): number => {
+    if (first !== 15) return first;
     let length = first;
-    for (let goesOn = first === 15; goesOn; goesOn = packed[at++] === 255) length += packed[at]!;
+    do length += packed[at]!;
+    while (packed[at++] === 255);
     return length;
   };
   while (at < packed.length) {
     const lengths = packed[at++]!;
     const plain = readLength(lengths >> 4);
-    page.push(...packed.subarray(at, (at += plain)));
+    page.push(...packed.subarray(at, at + plain));
+    at += plain;
     if (at >= packed.length) break;
-    const distance = packed.readUInt16LE((at += 2) - 2);
+
+    const distance = packed.readUInt16LE(at);
+    at += 2;
     repeat(page, distance, 4 + readLength(lengths & 15));
   }
   return Buffer.from(page);

@@ -1,3 +1,9 @@
+/**
+ * Recognizes the changes of the system catalog, in the WAL of an old leader, that belong to temporary tables. Those end with
+ * their session anyway, so a failover loses nothing with them. `CREATE TEMP TABLE t (a int)` inserts a row into pg_class
+ * whose schema is `pg_temp_3`, which marks the oid of `t`. The row of `a` in pg_attribute is then recognized by that oid.
+ * A change to a temporary table from before the failover's fork is not recognized, and counts as a change of the schema.
+ */
 import type { HeapChange } from './heap-changes.ts';
 import { printPgName } from './tuple-values.ts';
 
@@ -16,16 +22,16 @@ const ownerOffsets: Readonly<Record<string, number>> = {
   pg_sequence: 0,
 };
 
-/** The WAL has the definitions of temporary tables. They end with their session, so a failover drops nothing with them. */
 export class TemporaryObjects {
+  /** The temporary schemas, and the objects that belong to them. */
   readonly #oids: Set<number>;
   /** The catalog and `ctid` of each of their rows since the fork. A delete tells no more than that. */
   readonly #rows = new Set<string>();
 
   constructor(schemas: Readonly<Record<number, string>>) {
-    this.#oids = new Set(
-      Object.entries(schemas).flatMap(([oid, name]) => (temporarySchema.test(name) ? [Number(oid)] : [])),
-    );
+    this.#oids = new Set();
+    for (const [oid, name] of Object.entries(schemas))
+      if (temporarySchema.test(name)) this.#oids.add(Number(oid));
   }
 
   /** Takes a change of a catalog, and returns true only if it surely concerns a temporary object. */

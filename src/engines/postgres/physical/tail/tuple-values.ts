@@ -1,3 +1,8 @@
+/**
+ * Decodes a row of PostgreSQL from its stored bytes into text, without a server. For the columns `id int, name text`, the
+ * bytes `01 00 00 00 09 41 6e 6e` give `{ id: '1', name: 'Ann' }`. A column is listed as `unread` if its type has no printer
+ * here, or if its value is compressed or in a TOAST table.
+ */
 import { isAscii, isUtf8 } from 'node:buffer';
 import type { DroppedRow } from '../../../../model/dropped-rows.ts';
 import type { HeapTuple } from './heap-changes.ts';
@@ -33,12 +38,15 @@ export function decodeTuple(
   columns: readonly StoredColumn[],
   types: StoredTypes,
 ): Pick<DroppedRow, 'values' | 'unread'> {
-  const [values, unread]: [[string, string | null][], string[]] = [[], []];
+  const values: [string, string | null][] = [];
+  const unread: string[] = [];
   let at = 0;
   for (let i = 0; i < stored && columns[i] !== undefined; i += 1) {
     const column = columns[i]!;
+    // Null is SQL's NULL, and undefined means that the value cannot be read.
     let text: string | null | undefined = column.isVirtual ? undefined : null;
-    if (present === null || present[i >> 3]! & (1 << (i & 7))) {
+    const hasValue = present === null || (present[i >> 3]! & (1 << (i & 7))) !== 0;
+    if (hasValue) {
       const { value, end } = cutValue(data, at, column);
       text = value === null ? undefined : printers.get(types.outputs[column.type] ?? '')?.(value, types);
       at = end;
@@ -59,10 +67,15 @@ function cutValue(
   // A short value has a header of one byte, and no padding.
   const at = bytes < 0 && data[from] !== 0 ? from : alignUp(from, alignments[align]!);
   if (bytes >= 0) return { value: data.subarray(at, at + bytes), end: at + bytes };
+
+  // A value of variable length (varlena) has its kind in the low bits of its first byte.
   const first = data.readUInt8(at);
-  if (first === 1) return { value: null, end: at + 18 };
-  const [header, end] = first & 1 ? [1, at + (first >> 1)] : [4, at + (data.readUInt32LE(at) >>> 2)];
-  return { value: (first & 3) === 2 ? null : data.subarray(at + header, end), end };
+  const isToastPointer = first === 1;
+  if (isToastPointer) return { value: null, end: at + 18 };
+  const isShort = (first & 1) === 1;
+  const isCompressed = (first & 3) === 2;
+  const end = at + (isShort ? first >> 1 : data.readUInt32LE(at) >>> 2);
+  return { value: isCompressed ? null : data.subarray(at + (isShort ? 1 : 4), end), end };
 }
 
 type Printer = (value: Buffer, types: StoredTypes) => string | undefined;
@@ -104,7 +117,7 @@ function printText(value: Buffer, { encoding }: StoredTypes): string | undefined
 /** The fewest digits that mean the same 32 bits. */
 function printReal(real: number): string {
   const rounded = [6, 7, 8, 9].map((digits) => Number(real.toPrecision(digits)));
-  return String(rounded.find((one) => Math.fround(one) === real) ?? real);
+  return String(rounded.find((candidate) => Math.fround(candidate) === real) ?? real);
 }
 
 /** PostgreSQL counts microseconds from the year 2000. */
@@ -116,18 +129,26 @@ function printTime(micros: bigint): string | undefined {
   return `${time.toISOString().slice(0, 19).replace('T', ' ')}${digits}`;
 }
 
-/** The digits have the base 10,000, and `weight` is the exponent of the first. */
+/**
+ * The format of numeric.c. The digits have the base 10,000, `weight` is the exponent of the first, and `scale` the number of
+ * decimal places: 12345.6 has the digits 1, 2345, 6000, the weight 1 and the scale 1.
+ */
 function printNumeric(value: Buffer): string | undefined {
   const head = value.readUInt16LE();
   if (head >= 0xc000) return { 0xc000: 'NaN', 0xd000: 'Infinity', 0xf000: '-Infinity' }[head];
-  const [sign, scale, weight, start] =
-    head & 0x8000
-      ? [head & 0x2000, (head >> 7) & 0x3f, (head & 0x3f) - (head & 0x40), 2]
-      : [head & 0x4000, head & 0x3fff, value.readInt16LE(2), 4];
-  const printDigits = (first: number, length: number): string =>
-    Array.from({ length }, (_, i) => start + 2 * (first + i))
-      .map((at) => String(at >= start && at < value.length ? value.readUInt16LE(at) : 0).padStart(4, '0'))
-      .join('');
+  const { sign, scale, weight, start } =
+    head & 0x8000 // The short header.
+      ? { sign: head & 0x2000, scale: (head >> 7) & 0x3f, weight: (head & 0x3f) - (head & 0x40), start: 2 }
+      : { sign: head & 0x4000, scale: head & 0x3fff, weight: value.readInt16LE(2), start: 4 };
+  const printDigits = (first: number, count: number): string => {
+    let text = '';
+    for (let i = first; i < first + count; i += 1) {
+      const at = start + 2 * i;
+      const digit = at >= start && at < value.length ? value.readUInt16LE(at) : 0;
+      text += String(digit).padStart(4, '0');
+    }
+    return text;
+  };
   const whole = printDigits(0, weight + 1).replace(/^0+/, '') || '0';
   const fraction = printDigits(weight + 1, Math.ceil(scale / 4)).slice(0, scale);
   return `${sign ? '-' : ''}${whole}${fraction && `.${fraction}`}`;

@@ -1,3 +1,10 @@
+/**
+ * Lists the rows that a failover has dropped: those that the old leader committed after the *fork*, the LSN at which the new
+ * leader took over. If n1 commits `INSERT INTO t VALUES (7)` in a partition and n2 is promoted, the result has that row.
+ * replab decodes the WAL files itself, because logical decoding needs a running server and a slot from before the fork, and
+ * pg_waldump prints no values. WAL compression, full-page images, WAL recycling and two-phase commit do not change the
+ * result. A `gap` is a sentence that says why the list may be incomplete.
+ */
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServerNode } from '../../../../cluster/servers/server.ts';
@@ -23,7 +30,11 @@ import {
   type WalRecord,
 } from './wal-records.ts';
 
-/** A newer version may log rows in records that this reader would pass over. */
+/**
+ * A newer version may log rows in records that this reader would pass over. Before you raise this, compare xlogrecord.h,
+ * heapam_xlog.h, xact.h and the first columns of pg_class and pg_attribute. Then run dropped-rows.test.ts and
+ * postgres-wal.test.ts of test/e2e/engines/ with the new server on the path.
+ */
 const newestKnownVersion = 18;
 
 interface Segment {
@@ -45,6 +56,8 @@ export async function readWalTail(
   const atFork = segments.findLastIndex(({ lsn }) => lsn <= fork);
   const removed = `${node.id} has removed a part of its WAL (see --log-keep)`;
   let first = Math.max(0, atFork);
+
+  // Pass 1: find the commits after the fork. `transactions` maps each of their xids to that of the top-level transaction.
   const transactions = new Map<number, number>();
   const truncating = new Set<number>();
   let gap: string | null = null;
@@ -61,7 +74,9 @@ export async function readWalTail(
   if (transactions.size === 0) return new TailBuilder().finish(atFork < 0 ? removed : gap);
   if (databases === null)
     return createUnknownTail('the new leader did not answer when replab asked for its tables');
-  // A transaction can have written long before its commit. The server logs its next xid every 15 seconds.
+
+  // Pass 2: a transaction can have written long before its commit, so go back to a segment from before the oldest one began.
+  // The server logs its next xid every 15 seconds, at byte 12 of a record of the running transactions.
   const oldest = [...transactions.keys()].reduce((a, b) => Math.min(a, b));
   let hasAll = false;
   for (; ; first -= 1) {
@@ -71,6 +86,8 @@ export async function readWalTail(
     });
     if (hasAll || first === 0) break;
   }
+
+  // Pass 3: collect the rows of those transactions.
   const rows = new RowCollector(databases, node.endpoint.database ?? 'postgres');
   await scan(segments.slice(first), major, (record) => {
     if (transactions.has(record.xid))
@@ -84,7 +101,7 @@ async function describeUnloggedRows(
   node: ServerNode,
   databases: readonly DatabaseFacts[],
 ): Promise<string | null> {
-  const [unlogged] = databases.flatMap((one) => one.unlogged);
+  const [unlogged] = databases.flatMap((database) => database.unlogged);
   if (unlogged !== undefined) return `a failover empties unlogged tables, such as ${unlogged}`;
   // A table that became unlogged after the fork shows only by the file of its empty state.
   const files = await readdir(join(locatePgFiles(node.dir).data, 'base'), { recursive: true });
@@ -114,14 +131,14 @@ async function listSegments(
   const wal = join(locatePgFiles(dir).data, 'pg_wal');
   const names = (await readdir(wal)).filter((name) => /^[\dA-F]{24}$/.test(name));
   const { size } = await stat(join(wal, names.at(-1)!));
-  return names
-    .flatMap((name) => {
-      const [timeline, high, low] = name.match(/.{8}/g)!.map((digits) => Number.parseInt(digits, 16));
-      const lsn = high! * 2 ** 32 + low! * size;
-      const owner = ancestors.find(({ offset }) => offset >= lsn + size)?.branch ?? branch!;
-      return timeline === readTimeline(owner) ? [{ path: join(wal, name), lsn }] : [];
-    })
-    .toSorted((a, b) => a.lsn - b.lsn);
+  const segments: Segment[] = [];
+  for (const name of names) {
+    const [timeline, high, low] = name.match(/.{8}/g)!.map((digits) => Number.parseInt(digits, 16));
+    const lsn = high! * 2 ** 32 + low! * size;
+    const branchAtEnd = ancestors.find(({ offset }) => offset >= lsn + size)?.branch ?? branch!;
+    if (timeline === readTimeline(branchAtEnd)) segments.push({ path: join(wal, name), lsn });
+  }
+  return segments.toSorted((a, b) => a.lsn - b.lsn);
 }
 
 async function scan(
@@ -141,12 +158,14 @@ class RowCollector {
   readonly #databases: readonly DatabaseFacts[];
   readonly #main: string;
   readonly #catalogs = new Map<number, ForkCatalog>();
+  /** By transaction: its last insert with ON CONFLICT, which counts only once a later record confirms it. */
   readonly #speculative = new Map<number, () => DroppedRow>();
   /** The transactions whose change of the schema is listed. */
   readonly #defining = new Set<number>();
 
   constructor(databases: readonly DatabaseFacts[], main: string) {
-    [this.#databases, this.#main] = [databases, main];
+    this.#databases = databases;
+    this.#main = main;
   }
 
   /** `logsTruncate`: the transaction has a record of TRUNCATE, which only `wal_level=logical` writes. */
@@ -170,11 +189,11 @@ class RowCollector {
       if (change.isSpeculative === true) this.#speculative.set(transaction, describe);
       else if (owner === 'user') this.tail.add(describe);
       else if (owner === 'system') {
-        const former = catalog.files;
+        const filesBefore = catalog.files;
         catalog.follow(table, change);
         if (catalog.temporary.take(table.name, change)) continue;
         // TRUNCATE changes `pg_class` too, but only to name new files.
-        const isNewFile = change.action === 'update' && catalog.files > former;
+        const isNewFile = change.action === 'update' && catalog.files > filesBefore;
         if ((isNewFile && logsTruncate) || this.#defining.has(transaction)) continue;
         this.#defining.add(transaction);
         this.tail.add(() => ({ action: 'schema', table: null, values: {} }));
@@ -182,6 +201,7 @@ class RowCollector {
     }
   }
 
+  /** xl_heap_truncate has the database at byte 0, the number of tables at 4, and their oids from 12 on. */
   #takeTruncate(main: Buffer): void {
     const catalog = this.#catalogOf(main.readUInt32LE(0));
     for (let i = 0; i < main.readUInt32LE(4); i += 1)
@@ -207,7 +227,9 @@ function describeChange(
   const row = { action, table: catalog.nameTable(table.oid), values: {} };
   const isWhole = tuple !== null && skipped === undefined;
   // A virtual column is no part of a key.
-  const columns = table.columns.map((one) => (action === 'delete' ? { ...one, isVirtual: false } : one));
+  const columns = table.columns.map((column) =>
+    action === 'delete' ? { ...column, isVirtual: false } : column,
+  );
   const decoded = isWhole ? tryOr(() => decodeTuple(tuple, columns, catalog.types), null) : null;
   const unread = table.columns.flatMap(({ name }) => name ?? []);
   if (action !== 'delete') return { ...row, ...(decoded ?? (unread.length > 0 && { unread })) };
