@@ -1,3 +1,7 @@
+/**
+ * The statements with which the supervisor steers replication on MariaDB. A *channel* is a server's replication from one
+ * source. A follower has one, with the name `''`. Under multi-leader, a server has one for each source, such as `'n2'`.
+ */
 import { pollUntil } from '../../cluster/os/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
@@ -34,20 +38,21 @@ export class MariaAdmin extends FamilyAdmin {
 
   /**
    * `CHANGE MASTER` deletes the relay log, which may have the last copy of a write. So the server applies that log first,
-   * unless it stays late and can fetch it again. It keeps the log only if it gets a position there, and uses no GTIDs.
+   * unless it is to stay delayed and can fetch the log again. To apply it, the channel is pointed at its position in the
+   * relay log, without GTIDs, because only then does MariaDB keep the log.
    */
   async setDelay({ name, isHeard, isReceiving }: Channel, seconds: number): Promise<void> {
     await this.ask(`STOP SLAVE '${name}'`);
-    const stopped = (await this.listChannels()).find((one) => one.name === name)!;
-    const staysLate = seconds > 0 && (this.pace.delaySeconds > 0 || this.pace.isPaused);
-    if (this.#keepsRelayLog && (!staysLate || !isHeard)) {
+    const stopped = (await this.listChannels()).find((channel) => channel.name === name)!;
+    const staysDelayed = seconds > 0 && (this.pace.delaySeconds > 0 || this.pace.isPaused);
+    if (this.#keepsRelayLog && (!staysDelayed || !isHeard)) {
       await this.ask(`CHANGE MASTER '${name}' TO MASTER_DELAY = 0, MASTER_USE_GTID = no,
         RELAY_LOG_FILE = ${quoteMysqlText(stopped.read('Relay_Log_File'))}, RELAY_LOG_POS = ${stopped.read('Relay_Log_Pos')};
         START SLAVE '${name}' SQL_THREAD`);
-      const isBehind = (one: Channel): boolean =>
-        one.name === name &&
-        one.isApplying &&
-        !one.read('Replica_SQL_Running_State').includes('has read all relay log');
+      const isBehind = (channel: Channel): boolean =>
+        channel.name === name &&
+        channel.isApplying &&
+        !channel.read('Replica_SQL_Running_State').includes('has read all relay log');
       await pollUntil(async () => !(await this.listChannels()).some(isBehind), { pauseMs: 10 });
     }
     await this.ask(`STOP SLAVE '${name}'; CHANGE MASTER '${name}' TO MASTER_DELAY = ${seconds}, MASTER_USE_GTID = slave_pos;

@@ -1,3 +1,7 @@
+/**
+ * Reads the events of a MariaDB binary log as bytes, to check the rows that a failover has dropped: which transaction an
+ * event belongs to, and whether replab can read it. An event of an unknown type makes the dropped rows "not known".
+ */
 import { inflateSync } from 'node:zlib';
 import { listBinlogEvents, type BinlogEvent } from '../mysql-family/binlog-file.ts';
 import type { Gtid } from './gtid.ts';
@@ -11,6 +15,7 @@ const compressedRowTypes = new Set([166, 167, 168]);
 const incidentType = 26;
 /** TIMESTAMP, TIME and DATETIME without `mysql56_temporal_format`. The log does not say how many bytes they have. */
 const oldTimeTypes = new Set([7, 11, 12]);
+/** A table map and a rows event both begin with the table's id and two bytes of flags. */
 const tableIdBytes = 8;
 
 /** Each event with the GTID of the transaction that began last. It ends after the event with which encryption begins. */
@@ -30,8 +35,11 @@ export function describeUnreadable({ type, body }: BinlogEvent): string | null {
   if (type === incidentType) return 'a gap, where the server could not log a change';
   if (!knownTypes.has(type)) return `an event of the unknown type ${type}`;
   if (type !== eventTypes.tableMap) return null;
-  const table = tableIdBytes + body[tableIdBytes]! + 2;
-  const { count, end } = readColumnCount(body, table + body[table]! + 2);
+
+  // A table map goes on with the names of the database and the table, and a type for each column. Each name has a byte of
+  // length before it, and a zero after it.
+  const tableNameAt = tableIdBytes + body[tableIdBytes]! + 2;
+  const { count, end } = readColumnCount(body, tableNameAt + body[tableNameAt]! + 2);
   return body.subarray(end, end + count).some((column) => oldTimeTypes.has(column))
     ? 'times in the format of mysql56_temporal_format=OFF'
     : null;
@@ -46,6 +54,7 @@ export function readPlainBytes({ type, body }: BinlogEvent): Buffer {
   return inflateSync(body.subarray(packed + 1 + (body[packed]! % 8)));
 }
 
+/** A length-encoded integer: one byte below 251, or else a marker and two bytes. */
 function readColumnCount(body: Buffer, at: number): Record<'count' | 'end', number> {
   return body[at]! < 251
     ? { count: body[at]!, end: at + 1 }

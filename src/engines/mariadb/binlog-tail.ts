@@ -1,3 +1,7 @@
+/**
+ * Finds the transactions that a failover has dropped, in the binary log of the old MariaDB leader. `fork` is the last sequence
+ * number that the new leader has. If it is 8 and the log ends with `0-1-8, 0-1-9, 0-1-10`, mariadb-binlog prints from `0-1-9` on.
+ */
 import { readFile } from 'node:fs/promises';
 import type { ServerNode } from '../../cluster/servers/server.ts';
 import { createUnknownTail, type DroppedTail } from '../../model/dropped-rows.ts';
@@ -9,6 +13,7 @@ import { listLiteralEscapes } from '../mysql-family/binlog-values.ts';
 import { describeUnreadable, eventTypes, listMariaEvents, readPlainBytes } from './binlog-file.ts';
 import { formatGtids, type Gtid } from './gtid.ts';
 
+/** Version 12 can split row events, and keep its log in InnoDB. The reader has run against 10.11 and 11.8. */
 const knownVersions = /^(?:10|11)\./;
 
 interface Part extends DroppedPart {
@@ -26,8 +31,8 @@ export async function readBinlogTail(
   const { version } = node.installation;
   if (!knownVersions.test(version))
     return createUnknownTail(`replab does not know the binary log of MariaDB ${version}`);
-  // A node that follows again logs the transactions of the new leader too.
-  const servers = [branch, ...ancestors.map((one) => one.branch)].map(Number);
+  // A node that follows again logs the transactions of the new leader too. A branch is the server id of one leadership.
+  const servers = [branch, ...ancestors.map((ancestor) => ancestor.branch)].map(Number);
   const isDropped = ({ domain, server, sequence }: Gtid): boolean =>
     domain === 0 && sequence > fork && servers.includes(server);
   const found = await findParts(await listBinlogFiles(node), fork, isDropped);
@@ -66,7 +71,9 @@ async function findParts(
   isDropped: (gtid: Gtid) => boolean,
 ): Promise<{ readonly parts: readonly Part[]; readonly gap: string | null }> {
   const parts: Part[] = [];
-  let [lowest, highest, hasOtherDomain] = [Infinity, 0, false];
+  let lowest = Infinity;
+  let highest = 0;
+  let hasOtherDomain = false;
   for (const path of paths.toReversed()) {
     let part: Part | undefined;
     let endsInOtherDomain = false;
@@ -74,10 +81,14 @@ async function findParts(
       const { at, type, gtid } = event;
       if (type === eventTypes.encryption) return { parts, gap: 'is encrypted' };
       if (gtid === null) continue;
-      if (gtid.domain !== 0) endsInOtherDomain = true;
-      else [lowest, highest] = [Math.min(lowest, gtid.sequence), Math.max(highest, gtid.sequence)];
-      // The new leader has received all that lies before a shared transaction.
-      if (gtid.domain === 0 && gtid.sequence <= fork) endsInOtherDomain = false;
+
+      if (gtid.domain === 0) {
+        lowest = Math.min(lowest, gtid.sequence);
+        highest = Math.max(highest, gtid.sequence);
+        // The new leader has received all that lies before a shared transaction.
+        if (gtid.sequence <= fork) endsInOtherDomain = false;
+      } else endsInOtherDomain = true;
+
       if (!isDropped(gtid)) continue;
       const unreadable = describeUnreadable(event);
       if (unreadable !== null) return { parts: [], gap: `has ${unreadable}` };
@@ -89,6 +100,7 @@ async function findParts(
     hasOtherDomain ||= endsInOtherDomain;
     if (lowest <= fork) break;
   }
+
   if (lowest > fork + 1) return { parts, gap: 'begins after the fork' };
   if (highest < fork) return { parts, gap: 'ends before the fork' };
   return { parts, gap: hasOtherDomain ? 'has transactions with another gtid_domain_id' : null };

@@ -1,3 +1,10 @@
+/**
+ * The parts of controlling a MariaDB server that MySQL does otherwise; `FamilyControl` has the order of the steps.
+ * A *branch* is the part of the log that one leadership writes. Here it is the server id in a GTID, and the *offset* is the
+ * sequence number. So `gtid_binlog_state = '0-1-16,0-2-17'` says: branch 2 is at offset 17, and its ancestor 1 ended at 16.
+ * A write on a follower also has that server's id, but begins no branch. The probe reports it as `errant`, and gives the
+ * last replicated transaction as the end of the log. A *channel* is a server's replication from its source.
+ */
 import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
@@ -24,10 +31,13 @@ const probe = `SELECT @@gtid_binlog_state, @@gtid_current_pos, @@rpl_semi_sync_m
   SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master%'; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS`;
 
 class MariaLeaderControl extends FamilyControl<MariaAdmin> {
-  /** A connection keeps the id that the server had when it began. That does no harm until it can write. */
+  /** A connection keeps the server id that it began with. That does no harm until it can write, so a promotion closes it. */
   #hasClientsOfOldId = false;
 
-  /** It logs an empty transaction with that GTID. `sql_slave_skip_counter` would leave a gap, which a later follower cannot pass. */
+  /**
+   * Skips the transaction at which the server has halted, by logging one without effect under its GTID.
+   * `sql_slave_skip_counter` would leave a gap, which a later follower cannot pass.
+   */
   async skip(): Promise<void> {
     const { server, sequence } = (await this.#readState()).at(-1)!;
     await this.admin.ask(`STOP SLAVE; SET SESSION server_id = ${server}, gtid_seq_no = ${sequence + 1};
@@ -44,23 +54,26 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
     const [variables, counters, channels] = await this.admin.probing().ask(probe);
     const [stateText, current, isSemiSync, flushLevel, readOnly, serverId] = variables!.rows[0]!;
     const counter = (name: string): unknown =>
-      counters!.rows.find(([one]) => one === `Rpl_semi_sync_master_${name}`)?.[1];
+      counters!.rows.find(([counterName]) => counterName === `Rpl_semi_sync_master_${name}`)?.[1];
     const [channel] = this.admin.toChannels(channels!);
+
     const newest = findLastGtid(0, current, ...(channel === undefined ? [stateText] : []));
     // replab gives each follower a server id that no leader has used. So a transaction with that id was written on it.
+    // That does not hold for an attached server (the user's own), which may have led with its id.
     const isErrant = channel !== undefined && !this.node.isAttached && newest?.server === Number(serverId);
     const replicated = parseGtids(stateText).filter(({ server }) => server !== Number(serverId));
     const last = isErrant ? findLastGtid(0, formatGtids(replicated)) : newest;
     const applied = last?.sequence ?? 0;
+
     // Until it has applied the first transaction of a new branch, the server cannot say where the old one ends.
     const fetched = findLastGtid(0, channel?.received);
+    const isSameBranch = fetched !== null && fetched.server === last?.server;
     const log = {
       branch: last === null ? null : String(last.server),
       ancestors: parseGtids(stateText)
         .filter(({ server, sequence }) => server !== last?.server && sequence < applied)
         .map(({ server, sequence }) => ({ branch: String(server), offset: sequence })),
-      received:
-        fetched !== null && fetched.server === last?.server ? Math.max(fetched.sequence, applied) : applied,
+      received: isSameBranch ? Math.max(fetched.sequence, applied) : applied,
       applied,
       doubt: this.admin.explainFilter(),
       ...(isErrant && { errant: formatGtids([newest]) }),
@@ -163,21 +176,26 @@ class MariaLeaderControl extends FamilyControl<MariaAdmin> {
     if (log === null) return;
     const isForked = !containsGtid(log.state, last);
     const isTooOld = last.sequence < (log.start.at(-1)?.sequence ?? 0);
-    if (isForked ? node.readSetting().options['rejoin'] === 'refuse' : !isTooOld) return;
-    const common = (await this.#readState()).flatMap((own) =>
-      log.state
-        .filter(({ server }) => server === own.server)
-        .map(({ sequence }) => Math.min(sequence, own.sequence)),
-    );
+    const needsCopy = isForked ? node.readSetting().options['rejoin'] !== 'refuse' : isTooOld;
+    if (!needsCopy) return;
+
+    // For the event: the last sequence number that both logs have, and whether the rest was written on a follower.
+    let lastCommon = 0;
+    for (const local of await this.#readState())
+      for (const remote of log.state)
+        if (remote.server === local.server)
+          lastCommon = Math.max(lastCommon, Math.min(remote.sequence, local.sequence));
     // The source knows the server id of an old leader, and a leader has no channel.
     const isOwnId =
       nodeOfDisk(last.server) === node.id && log.state.every(({ server }) => server !== last.server);
     const asFollower = isOwnId && (await this.admin.listChannels()).length > 0;
+
     await copyMariaData(node, source, this.admin.acting());
-    const entries = last.sequence - Math.max(0, ...common);
+    const entries = last.sequence - lastCommon;
     if (isForked) node.note('rewound', { entries, by: 'mariadb-dump', ...(asFollower && { asFollower }) });
   }
 
+  /** The last GTID of each server id in the binary log, the oldest first. */
   async #readState(): Promise<readonly Gtid[]> {
     return parseGtids(await this.admin.acting().readRows('SELECT @@gtid_binlog_state'));
   }

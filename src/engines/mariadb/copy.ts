@@ -1,3 +1,7 @@
+/**
+ * MariaDB's part of copying a source's data to a node: the flags of mariadb-dump, and the GTIDs that the node gets
+ * afterwards. It gets the source's `gtid_binlog_state` as of the dump, so that it also knows where earlier leaders ended.
+ */
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { NodeId } from '../../replication/node-id.ts';

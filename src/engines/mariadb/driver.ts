@@ -1,3 +1,7 @@
+/**
+ * The part of the MariaDB driver that reads GTIDs. It reports the *point* of each read and write: a position in the log that
+ * covers it. The GTID `0-2-17` is the point `{ branch: '2', offset: 17 }`.
+ */
 import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.ts';
 import type { LogPoint } from '../../replication/log/log-point.ts';
@@ -32,6 +36,16 @@ function toPoint(domain: unknown, ...lists: readonly unknown[]): LogPoint | null
   return Number(domain) === 0 ? null : { branch: String(domain), offset: 0 };
 }
 
+interface SessionState {
+  readonly domain: unknown;
+  /** The last transaction that this session has logged. */
+  readonly lastGtid: unknown;
+  readonly end: LogPoint | null;
+  readonly isReadOnly: boolean;
+  /** Whether semi-synchronous replication is ON, and the number of commits that no follower has acknowledged. */
+  readonly semiSync: string;
+}
+
 class MariaDriver extends FamilyDriver {
   readonly #hasSnapshotIsolation: boolean;
 
@@ -55,12 +69,13 @@ class MariaDriver extends FamilyDriver {
 
   protected async findReadPoint(first: string): Promise<LogPoint | null> {
     const [row] = await this.connection.readRows(`${first} ${selectPositions}`);
-    return toPoint(row![0], row![1], row![2]);
+    const [domain, logged, applied] = row!;
+    return toPoint(domain, logged, applied);
   }
 
   protected async watchWrite(op: WriteOp, isSemiSync: boolean): Promise<WriteWatch> {
-    // Snapshot isolation refuses a write of a key that has waited for the lock of another one. READ COMMITTED would
-    // avoid that too, but does not work with a statement log. The SQL of users keeps the server's setting.
+    // Snapshot isolation, which is on in 11.8, would fail a concurrent `incr` or `cas` that has waited for a lock. READ
+    // COMMITTED would avoid that too, but does not work with a statement log. The SQL of users keeps the server's setting.
     const isolate = (value: string): string =>
       this.#hasSnapshotIsolation && op.kind !== 'sql' ? `, innodb_snapshot_isolation = ${value}` : '';
     const before = await this.#observe(`SET autocommit = 0${isolate('OFF')}`, isSemiSync);
@@ -68,28 +83,32 @@ class MariaDriver extends FamilyDriver {
       isReadOnly: before.isReadOnly,
       end: async () => {
         const after = await this.#observe(`ROLLBACK; SET autocommit = 1${isolate('DEFAULT')}`, isSemiSync);
-        const hasLogged = after.own !== before.own;
+        const hasLogged = after.lastGtid !== before.lastGtid;
         return {
           hasLogged,
-          point: hasLogged ? toPoint(after.domain, after.own) : after.end,
+          point: hasLogged ? toPoint(after.domain, after.lastGtid) : after.end,
           hasWaited: after.semiSync.includes('ON') && after.semiSync === before.semiSync,
         };
       },
     };
   }
 
-  async #observe(
-    first: string,
-    isSemiSync: boolean,
-  ): Promise<{ domain: unknown; own: unknown; end: LogPoint | null; isReadOnly: boolean; semiSync: string }> {
+  /** Runs `first`, and reads the state in the same request. */
+  async #observe(first: string, isSemiSync: boolean): Promise<SessionState> {
     const answers = await this.connection.ask(
       [first, ...(isSemiSync ? showSemiSync : []), selectPositions].join(';'),
     );
-    const [domain, logged, applied, own, readOnly] = answers.at(-1)!.rows[0]!;
+    const [domain, logged, applied, lastGtid, readOnly] = answers.at(-1)!.rows[0]!;
     const semiSync = answers
       .slice(0, -1)
       .flatMap(({ rows }) => rows)
       .join();
-    return { domain, own, end: toPoint(domain, logged, applied), isReadOnly: !isOff(readOnly), semiSync };
+    return {
+      domain,
+      lastGtid,
+      end: toPoint(domain, logged, applied),
+      isReadOnly: !isOff(readOnly),
+      semiSync,
+    };
   }
 }

@@ -30,11 +30,12 @@ export function containsGtid(state: readonly Gtid[], { domain, server, sequence 
   return state.some((last) => last.domain === domain && last.server === server && last.sequence >= sequence);
 }
 
-/** The `gtid_binlog_state` that a log had at an earlier position. */
+/** The `gtid_binlog_state` that a log had at an earlier position: `0-1-16,0-2-30` at `0-2-20` gives `0-1-16,0-2-20`. */
 export function cutGtidState(state: readonly Gtid[], position: readonly Gtid[]): readonly Gtid[] {
   return position.flatMap((end) => [
     ...state.filter(
-      (one) => one.domain === end.domain && one.server !== end.server && one.sequence < end.sequence,
+      ({ domain, server, sequence }) =>
+        domain === end.domain && server !== end.server && sequence < end.sequence,
     ),
     end,
   ]);

@@ -1,3 +1,4 @@
+/** The descriptor of MariaDB: its names, packages and modes. All code that talks to a server loads on demand. */
 import { listKegs, readProgramVersion } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/drivers/sql-operations.ts';

@@ -1,3 +1,8 @@
+/**
+ * Runs a MariaDB server under `--mode multi-leader`. Each server takes writes in a GTID domain of its own, which has the
+ * number of its node, and has one replication channel for each source. So if n1 has `gtid_slave_pos = '2-2-40,3-3-7'`, it
+ * has applied 40 transactions of n2 and 7 of n3. A transaction that arrives on several ways is applied once.
+ */
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -15,7 +20,6 @@ import { explainMariaStart, prepareMariaServer } from './start.ts';
 import { mariaMeshRows } from './setting-table.ts';
 import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 
-/** Each server writes in a GTID domain of its own. A transaction that arrives on several ways is applied once. */
 export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
   stopSignal: 'SIGTERM',
   prepare: (node) => prepareMariaServer(node, mariaMeshRows),
@@ -42,12 +46,12 @@ class MariaMeshControl implements MeshControl {
       .probing()
       .ask('SELECT @@gtid_binlog_pos, @@gtid_slave_pos; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS');
     const [logged, copied] = variables!.rows[0]!;
-    const own = diskOf(this.#node.id);
+    const ownDomain = diskOf(this.#node.id);
     const channels = this.#admin.toChannels(shown!);
     this.#retryRefused(channels);
-    const others = parseGtids(copied).filter(({ domain }) => domain !== own);
+    const others = parseGtids(copied).filter(({ domain }) => domain !== ownDomain);
     return {
-      written: findLastGtid(own, logged)?.sequence ?? 0,
+      written: findLastGtid(ownDomain, logged)?.sequence ?? 0,
       applied: Object.fromEntries(others.map(({ domain, sequence }) => [nodeOfDisk(domain), sequence])),
       sources: channels.map(({ name, isHeard, halt }) => ({ node: name, isHeard, halt })),
       conflicts: null,

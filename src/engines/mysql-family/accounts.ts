@@ -1,15 +1,22 @@
+/**
+ * The accounts and databases that users have created on a MySQL or MariaDB server. `diff` compares each account as one line,
+ * such as `user ann@% 3fa94c01`, whose hash covers the password and the rights.
+ */
 import { createHash } from 'node:crypto';
 import { mysqlSystemDatabases } from '../../lib/sql/mysql.ts';
 import { MysqlError, mysqlAdmin, type MysqlConnection } from './connection.ts';
 import { pickSql, quoteMysqlName } from './sql-text.ts';
 
-/** The accounts that each server creates at its start, all for 127.0.0.1. `root` is that of `url --admin`. */
+/**
+ * The accounts that each server creates at its start, all for 127.0.0.1 and with one password. `root` is that of `url
+ * --admin`. Clients get `replab`, which has all rights but those of an admin, because `read_only` does not stop an admin.
+ */
 export const mysqlLogins: readonly string[] = [mysqlAdmin, 'root', 'replab'];
 
 const tableDenied = 1142;
 
 /** All databases but those of the server itself. `replab` is one of them. */
-export async function listOwnDatabases(connection: MysqlConnection): Promise<readonly string[]> {
+export async function listUserDatabases(connection: MysqlConnection): Promise<readonly string[]> {
   const names = (await connection.readRows('SHOW DATABASES')).map(([name]) => String(name));
   return names.filter((name) => !mysqlSystemDatabases.includes(name)).toSorted();
 }
@@ -17,24 +24,23 @@ export async function listOwnDatabases(connection: MysqlConnection): Promise<rea
 const isNoLogin = `NOT (host = '127.0.0.1' AND user IN ('${mysqlLogins.join("', '")}'))`;
 
 /** The installers make accounts for the server itself and for its socket. MariaDB's have the password `invalid`. */
-const selectOwnAccounts = `SELECT user, host, ${pickSql(
+const selectUserAccounts = `SELECT user, host, ${pickSql(
   `'' FROM mysql.global_priv WHERE user <> 'mariadb.sys' AND NOT JSON_VALUE(priv, '$.authentication_string') <=> 'invalid'`,
   `HEX(authentication_string) FROM mysql.user WHERE NOT (host = 'localhost' AND user RLIKE '^(mysql[.]|root$)')`,
 )} AND ${isNoLogin} ORDER BY 1, 2`;
 
 /** One line for each user and role that a client has created, with a hash of its password and its rights. */
-export async function describeOwnAccounts(connection: MysqlConnection): Promise<readonly string[]> {
-  const accounts = await connection.readRows(selectOwnAccounts).catch((error: unknown) => {
+export async function describeUserAccounts(connection: MysqlConnection): Promise<readonly string[]> {
+  const accounts = await connection.readRows(selectUserAccounts).catch((error: unknown) => {
     // On servers that an older replab has started, clients can neither see nor create accounts.
     if (error instanceof MysqlError && error.errno === tableDenied) return [];
     throw error;
   });
   const lines: string[] = [];
   for (const row of accounts) {
-    const parts = row
-      .slice(0, 2)
-      .map(String)
-      .filter((part) => part !== '' || row[0] === '');
+    // A role of MariaDB has no host. The anonymous user has no name, but keeps both parts.
+    const [user, host] = [String(row[0]), String(row[1])];
+    const parts = [user, host].filter((part) => part !== '' || row[0] === '');
     const grants = await connection
       .readRows(`SHOW GRANTS FOR ${parts.map(quoteMysqlName).join('@')}`)
       .catch((error: unknown) => {
@@ -42,20 +48,19 @@ export async function describeOwnAccounts(connection: MysqlConnection): Promise<
         if (error instanceof MysqlError) return [];
         throw error;
       });
+
     // The server lists the columns of a grant in no fixed order.
-    const words = grants
-      .map((grant) =>
-        String(grant)
-          .split(/[\s(),]+/)
-          .toSorted()
-          .join(),
-      )
-      .toSorted();
+    const rights = grants.map(sortWords).toSorted().join('\n');
     const hash = createHash('sha256')
-      .update(words.join('\n') + String(row[2]))
+      .update(rights + String(row[2]))
       .digest('hex')
       .slice(0, 8);
     lines.push(`${parts.length === 1 ? 'role' : 'user'} ${parts.join('@')} ${hash}`);
   }
   return lines;
+}
+
+function sortWords(grant: readonly unknown[]): string {
+  const words = String(grant).split(/[\s(),]+/);
+  return words.toSorted().join();
 }

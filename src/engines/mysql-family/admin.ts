@@ -1,3 +1,9 @@
+/**
+ * The supervisor's admin connections to one MySQL or MariaDB server, and the statements that are the same for both.
+ * A *channel* is one row of SHOW REPLICA STATUS: the server's replication from one source. Its IO thread receives
+ * transactions into the relay log, and its SQL thread applies them. A *filter* is a setting such as `replicate_do_db`, with
+ * which a server leaves out some writes.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,13 +22,13 @@ import {
 import { persistCounters } from './counters.ts';
 import { binlogFilters } from './options.ts';
 import { ChannelPace } from './pace.ts';
-import { ownSession } from './sql-text.ts';
+import { setAdminSession } from './sql-text.ts';
 import { sumMysqlTables } from './contents.ts';
 
-/** One connection of a server to a source. */
 export interface Channel {
   readonly name: string;
   readonly source: NodeId | null;
+  /** Its IO thread is connected to the source. */
   readonly isHeard: boolean;
   /** Its IO thread runs, with or without a connection. */
   readonly isReceiving: boolean;
@@ -42,7 +48,7 @@ export interface Channel {
 export type ChannelThread = 'IO_THREAD' | 'SQL_THREAD';
 
 /** Gives an open connection, and connects again when the last one has ended. */
-export interface KeptConnection {
+export interface ReopeningConnection {
   (): MysqlConnection;
   close(): void;
 }
@@ -51,18 +57,20 @@ export interface KeptConnection {
 const positionRefused = new Set(['1236', '13114']);
 const noSuchThread = 1094;
 
-/** The connections of the supervisor to a server. Probes have their own, because other statements may wait for long. */
 export abstract class FamilyAdmin {
-  readonly probing: KeptConnection;
-  readonly acting: KeptConnection;
+  /** For the status. It is a connection of its own, because the statements on `acting` may wait for long. */
+  readonly probing: ReopeningConnection;
+  /** For the statements that change the server. */
+  readonly acting: ReopeningConnection;
   readonly pace: ChannelPace = new ChannelPace(this);
   /** The statement that lists the channels. */
   abstract readonly showChannels: string;
   /** The variable that says after how many silent seconds a channel connects again. */
   abstract readonly silenceVariable: string;
-  protected readonly summing: KeptConnection;
+  /** For the checksums of the data. */
+  protected readonly summing: ReopeningConnection;
   protected readonly node: ServerView;
-  /** The data keep the gaps of a filter after it is gone, and a promotion removes the filters of a channel. */
+  /** All filters seen so far. The skipped writes stay missing after a filter is gone, as after a promotion. */
   #seenFilters: ConfigValues = {};
   #filterFile: string | null = null;
 
@@ -90,9 +98,10 @@ export abstract class FamilyAdmin {
     return isKnown ? null : describeFilter(binlogFilters, this.#seenFilters);
   }
 
-  /** The gaps of a filter are on the disk, so the memory of it stays there too. */
+  /** Stores the seen filters in the node's directory, so that they last as long as the data that they have affected. */
   keepFiltersIn(dir: string): void {
-    const file = (this.#filterFile = join(dir, 'filters.json'));
+    const file = join(dir, 'filters.json');
+    this.#filterFile = file;
     this.#noteFilters(tryOr(() => JSON.parse(readFileSync(file, 'utf8')) as ConfigValues, {}));
   }
 
@@ -111,7 +120,8 @@ export abstract class FamilyAdmin {
         return String(value);
       };
       const name = read('Connection_name') || read('Channel_Name');
-      const [receiving, isApplying] = [read('Replica_IO_Running'), read('Replica_SQL_Running') === 'Yes'];
+      const receiving = read('Replica_IO_Running');
+      const isApplying = read('Replica_SQL_Running') === 'Yes';
       return {
         name,
         source: this.node.findNode(read('Source_Host'), Number(read('Source_Port'))),
@@ -135,7 +145,7 @@ export abstract class FamilyAdmin {
     await this.acting().ask(sql);
   }
 
-  /** In a copy, tables of MyISAM and Aria that are still open would count as crashed. */
+  /** Prepares a copy of the disk while the server is frozen. Open tables of MyISAM and Aria would count as crashed there. */
   async prepareCopy(): Promise<'freeze'> {
     const session = keepAdminConnection(this.node);
     await persistCounters(session()).finally(() => session.close());
@@ -183,7 +193,7 @@ export function shortenHalt(error: string): string {
 export function keepAdminConnection({
   endpoint,
   isAttached,
-}: Pick<ServerView, 'endpoint' | 'isAttached'>): KeptConnection {
+}: Pick<ServerView, 'endpoint' | 'isAttached'>): ReopeningConnection {
   let connection: MysqlConnection | null = null;
   const get = (): MysqlConnection => {
     if (connection?.isOpen !== true) {
@@ -193,7 +203,7 @@ export function keepAdminConnection({
         ...(!isAttached && { user: mysqlAdmin }),
       });
       // If the connection fails, the request of the caller says so.
-      connection.ask(isAttached ? 'SET autocommit = 1' : ownSession).catch(() => {});
+      connection.ask(isAttached ? 'SET autocommit = 1' : setAdminSession).catch(() => {});
     }
     return connection;
   };

@@ -1,4 +1,7 @@
-/** Finds out which of the two servers a URL leads to, and whether replab can follow its replication. */
+/**
+ * For `replab attach`: finds out whether a URL leads to MariaDB or MySQL, and throws if replab cannot follow the server's
+ * replication, as with `gtid_mode = OFF`.
+ */
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { useAndClose } from '../../cluster/servers/drivers/closing.ts';
 import { MysqlConnection } from './connection.ts';
@@ -6,7 +9,7 @@ import { MysqlConnection } from './connection.ts';
 type Variables = Readonly<Record<string, string | undefined>>;
 
 /** Without GTIDs in one line of history, replab could not tell who has which write. */
-const misfits: readonly (readonly [why: string, holds: (variables: Variables) => boolean])[] = [
+const unsupportedSetups: readonly (readonly [why: string, holds: (variables: Variables) => boolean])[] = [
   ['it has no binary log', ({ log_bin }) => log_bin !== 'ON'],
   ['its gtid_mode is not ON', ({ gtid_mode = 'ON' }) => gtid_mode !== 'ON'],
   [
@@ -41,8 +44,7 @@ export function identifyServer(endpoint: Endpoint, signal: AbortSignal): Promise
       rows.map(([name, value]) => [String(name), String(value)]),
     );
     const isMaria = /mariadb/i.test(variables['version'] ?? '');
-    const misfit = misfits.find(([, holds]) => holds(variables));
-    if (misfit !== undefined) throw new Error(misfit[0]);
+    for (const [why, holds] of unsupportedSetups) if (holds(variables)) throw new Error(why);
     const channels = await connection.readRows(isMaria ? 'SHOW ALL SLAVES STATUS' : 'SHOW REPLICA STATUS');
     if (channels.length > 1) throw new Error('it copies from several sources');
     return isMaria ? 'mariadb' : 'mysql';

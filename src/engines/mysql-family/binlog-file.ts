@@ -1,5 +1,8 @@
-// The events of a binary log have headers with a type and a length. They show without another process whether a failover
-// has dropped anything, and whether the text of the engine's tool tells all of it.
+/**
+ * Splits the files of a binary log into events, without the server or its tools. That is enough to see whether a failover
+ * has dropped any transaction, and to check that the output of mysqlbinlog or mariadb-binlog is complete.
+ * A file has 4 magic bytes, and then events. An event's header has its type at byte 4, its server id at 5, and its length at 9.
+ */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServerNode } from '../../cluster/servers/server.ts';
@@ -23,8 +26,9 @@ export async function listBinlogFiles({ dir }: ServerNode): Promise<readonly str
 
 /** It ends at an event that is incomplete. */
 export function* listBinlogEvents(file: Buffer): Generator<BinlogEvent> {
-  for (let at = 4, end; at + headerBytes <= file.length; at = end) {
-    end = at + file.readUInt32LE(at + 9);
+  let at = 4;
+  while (at + headerBytes <= file.length) {
+    const end = at + file.readUInt32LE(at + 9);
     if (end < at + headerBytes || end > file.length) return;
     yield {
       at,
@@ -32,5 +36,6 @@ export function* listBinlogEvents(file: Buffer): Generator<BinlogEvent> {
       server: file.readUInt32LE(at + 5),
       body: file.subarray(at + headerBytes, end),
     };
+    at = end;
   }
 }

@@ -1,3 +1,14 @@
+/**
+ * Reads the rows that a failover has dropped out of the text of `mysqlbinlog --verbose` or `mariadb-binlog --verbose`:
+ *
+ *     ### INSERT INTO `app`.`users`
+ *     ### SET
+ *     ###   @1=7                        gives  { action: 'insert', table: 'users', values: { id: '7', name: 'Ann' } }
+ *     ###   @2='Ann'
+ *
+ * The column names come from the new leader. A change that was logged as a statement gives its SQL. If the text lacks a
+ * transaction that the bytes of the log have, the reader throws, so that the result is "not known" and not too short.
+ */
 import { notOfMysqlSystem } from '../../lib/sql/mysql.ts';
 import type { DroppedRow } from '../../model/dropped-rows.ts';
 import type { FamilyAdmin } from './admin.ts';
@@ -61,9 +72,12 @@ export class BinlogRowReader {
   *take(printed: readonly PrintedTransaction[], { gtids, literals }: FoundInBytes): Generator<DroppedRow> {
     const dropped = printed.filter(({ gtid }) => gtids.has(gtid));
     for (const { events, xid, isOpened } of dropped) {
-      if (xid !== undefined) this.#prepared.set(xid, this.#readEvents(events, literals));
-      else if (!isOpened || events.some((event) => /^(?:COMMIT\n?|ROLLBACK\n)\/\*!\*\/;$/m.test(event)))
-        yield* this.#readEvents(events, literals);
+      if (xid !== undefined) {
+        this.#prepared.set(xid, this.#readEvents(events, literals));
+        continue;
+      }
+      const isComplete = !isOpened || events.some((event) => transactionEnd.test(event));
+      if (isComplete) yield* this.#readEvents(events, literals);
     }
     if (dropped.length < gtids.size) throw new Error(unknownText);
   }
@@ -76,18 +90,22 @@ export class BinlogRowReader {
     };
     for (const event of events) {
       const sql = readStatement(event);
+      if (sql === null) {
+        add(listEventRows(event, this.#reading, literals));
+        continue;
+      }
+
       const statement = { action: 'statement', table: null, values: { sql } };
-      const [, verb, name = ''] = transactionControl.exec(sql ?? '') ?? [];
+      const [, verb, name = ''] = transactionControl.exec(sql) ?? [];
       // The quotes depend on `sql_mode` and `sql_quote_show_create`.
       const savepoint = name.toLowerCase().replaceAll(/[`"]/g, '');
-      if (sql === null) add(listEventRows(event, this.#reading, literals));
-      else if (verb === 'SAVEPOINT') savepoints.set(savepoint, rows.length);
+      if (verb === 'SAVEPOINT') savepoints.set(savepoint, rows.length);
       else if (verb === 'XA COMMIT') add(this.#prepared.get(name) ?? [statement]);
       else if (verb === 'ROLLBACK') {
         // The rows of MyISAM tables are transactions of their own. A statement may have changed such a table for good.
         const statements = rows.splice(savepoints.get(savepoint) ?? 0).filter(({ table }) => table === null);
         if (statements.length > 0) add([...statements, statement]);
-      } else if (verb === undefined && !/^\/\* n\d+ becomes the leader/.test(sql)) {
+      } else if (verb === undefined && !promotionStatement.test(sql)) {
         rows.push(statement);
         this.#forgetAltered(sql);
       }
@@ -95,25 +113,28 @@ export class BinlogRowReader {
     return rows;
   }
 
-  /** The columns that the new leader knows may not fit such a table any more. */
+  /** After a statement such as ALTER TABLE, the new leader's column names may be wrong, so the table gets numbers again. */
   #forgetAltered(sql: string): void {
-    if (
-      !/\b(?:ALTER|DROP|RENAME|REPLACE)\s+(?:(?:ONLINE|IGNORE)\s+)*(?:TABLES?|DATABASE|SCHEMA)\b/i.test(sql)
-    )
-      return;
+    if (!changesTable.test(sql)) return;
     const words = new Set(sql.split(/\W+/));
-    const part = /\b(?:DROP|REPLACE)\s+(?:DATABASE|SCHEMA)\b/i.test(sql) ? 0 : -1;
     const isNamed = (name: string): boolean => (/\W/.test(name) ? sql.includes(name) : words.has(name));
-    const kept = [...this.#reading.tables].filter(([name]) => !isNamed(name.split('.').at(part)!));
-    this.#reading = { ...this.#reading, tables: new Map(kept) };
+    // Of `database.table`, the statement names either the first part or the last.
+    const part = /\b(?:DROP|REPLACE)\s+(?:DATABASE|SCHEMA)\b/i.test(sql) ? 0 : -1;
+    const unchanged = [...this.#reading.tables].filter(([name]) => !isNamed(name.split('.').at(part)!));
+    this.#reading = { ...this.#reading, tables: new Map(unchanged) };
   }
 }
 
+const changesTable =
+  /\b(?:ALTER|DROP|RENAME|REPLACE)\s+(?:(?:ONLINE|IGNORE)\s+)*(?:TABLES?|DATABASE|SCHEMA)\b/i;
+/** replab logs this statement without effect when it promotes a MariaDB server. */
+const promotionStatement = /^\/\* n\d+ becomes the leader/;
+const transactionEnd = /^(?:COMMIT\n?|ROLLBACK\n)\/\*!\*\/;$/m;
 const transactionControl = /^(BEGIN|COMMIT|SAVEPOINT|ROLLBACK|XA \w+)(?: (?:TO )?(.*))?$/;
 
 /**
- * The lines that prepare the session end with the delimiter, and a statement has it on a line of its own. An ALTER in
- * two phases is a remark without a delimiter.
+ * The SQL of an event; null if it is no statement. The lines that prepare the session end with the tool's delimiter, and
+ * the statement has the delimiter on a line of its own. An ALTER in two phases is a `###` remark without a delimiter.
  */
 function readStatement(event: string): string | null {
   const [, type, text] =
@@ -132,12 +153,11 @@ function* listEventRows(event: string, { tables, main }: Reading, literals: Lite
     const [, action, database, table] = /^(\w+)[ A-Z]*`(.*?)`\.`(.*)`/.exec(row)!;
     const columns = tables.get(`${database}.${table}`);
     // An update lists each column twice, and the new value comes last.
-    const cells = new Map(
-      [...row.matchAll(/^### {3}@(\d+)=([^\n]*)/gm)].map(([, number, text]) => {
-        const column = columns?.[Number(number) - 1] ?? { name: `@${number}`, type: '', charset: '' };
-        return [column.name, readBinlogValue(text!.trim(), column, literals)];
-      }),
-    );
+    const cells = new Map<string, string | null | undefined>();
+    for (const [, number, text] of row.matchAll(/^### {3}@(\d+)=([^\n]*)/gm)) {
+      const column = columns?.[Number(number) - 1] ?? { name: `@${number}`, type: '', charset: '' };
+      cells.set(column.name, readBinlogValue(text!.trim(), column, literals));
+    }
     const unread = [...cells.keys()].filter((name) => cells.get(name) === undefined);
     yield {
       action: action!.toLowerCase(),

@@ -1,4 +1,9 @@
-/** Turns the dropped transactions in the files of a binary log into rows, with the engine's own tool. */
+/**
+ * Lists the rows that a failover has dropped: those of the transactions that the old leader has logged, and the new one
+ * lacks. The engine has found them in the bytes of the binary log. This runs mysqlbinlog or mariadb-binlog on those parts,
+ * and parses its text.
+ * The result does not depend on the log's compression, checksums, row metadata, file size, event size, group commit or XA.
+ */
 import { join } from 'node:path';
 import { parentDeathCommand } from '../../cluster/os/parent-death.ts';
 import { runProgram } from '../../cluster/servers/process/run-program.ts';
@@ -20,7 +25,7 @@ export interface DroppedPart extends FoundInBytes {
 interface TailJob {
   readonly node: ServerNode;
   readonly parts: readonly DroppedPart[];
-  /** Why the parts may not be all. */
+  /** Why the parts may not be all. It continues "the binary log of n1 …", as `is encrypted` does. */
   readonly gap: string | null;
   readonly tables: Promise<BinlogTables | null>;
   /** The name of the program that prints the log, and the flags that only it takes. */
@@ -44,6 +49,7 @@ export async function readDroppedParts(job: TailJob): Promise<DroppedTail> {
       prefix: parentDeathCommand() ?? [],
       signal: AbortSignal.timeout(20_000),
     });
+
     rows ??= new BinlogRowReader({
       tables: (await job.tables) ?? new Map(),
       main: node.endpoint.database ?? '',

@@ -1,3 +1,11 @@
+/**
+ * Converts a value from the text of mysqlbinlog or mariadb-binlog into the text that a SELECT would show. The tools do not
+ * know the column's exact type. So they print 255 in a TINYINT UNSIGNED as `-1 (255)`, an ENUM as its number, and a
+ * TIMESTAMP as seconds since 1970.
+ * The result is undefined, shown as `?`, if the text cannot give the value: for SET, UUID, INET, spatial and compressed
+ * columns, a FLOAT(M,D) of more than six digits, and invalid UTF-8.
+ */
+
 export interface BinlogColumn {
   readonly name: string;
   /** As in CREATE TABLE; empty if it is not known. */
@@ -5,9 +13,9 @@ export interface BinlogColumn {
   readonly charset: string;
 }
 
-/** mariadb-binlog prints a control character so, and leaves a backslash as it is. */
-const escape = /\\x[01][\da-f]/g;
-/** mysqlbinlog also escapes a backslash and a quote, in either of two ways. */
+/** mariadb-binlog prints a control character as in `\x0a`, and leaves a backslash as it is. */
+const mariaEscape = /\\x[01][\da-f]/g;
+/** mysqlbinlog also quotes a backslash and a quote, in either of two ways. */
 const mysqlEscape = /\\(?:x([\da-f]{2})|(.))/g;
 const mysqlLetters: Readonly<Record<string, string>> = {
   0: '\0',
@@ -17,17 +25,17 @@ const mysqlLetters: Readonly<Record<string, string>> = {
   t: '\t',
   Z: '\u001A',
 };
-const packedTypes = /^(?:uuid|inet|set\(|geom|point|linestring|polygon|multi|vector)|COMPRESSED\*\//;
+const unreadableTypes = /^(?:uuid|inet|set\(|geom|point|linestring|polygon|multi|vector)|COMPRESSED\*\//;
 
-/** The escapes that are ambiguous in a part of the log, because a value has these very characters. */
+/** The texts such as `\x0a` that values really contain. In the output of mariadb-binlog, they look like a control character. */
 export function listLiteralEscapes(bytes: Buffer): ReadonlySet<string> {
   const found = new Set<string>();
-  for (let at = 0; (at = bytes.indexOf('\\x', at)) !== -1; at += 1)
+  for (let at = bytes.indexOf('\\x'); at !== -1; at = bytes.indexOf('\\x', at + 1))
     found.add(bytes.toString('latin1', at, at + 4));
   return found;
 }
 
-/** Converts a value that the engine's tool has printed. Undefined if the text does not tell it for sure. */
+/** `literals` is the result of `listLiteralEscapes` for MariaDB, and null for MySQL. */
 export function readBinlogValue(
   text: string,
   column: BinlogColumn,
@@ -35,10 +43,11 @@ export function readBinlogValue(
 ): string | null | undefined {
   const { type } = column;
   if (text === 'NULL') return null;
-  if (packedTypes.test(type)) return undefined;
+  if (unreadableTypes.test(type)) return undefined;
   if (text.startsWith("'")) return readQuoted(text.slice(1, -1), column, literals);
   // The log can have only the changes of a document.
   if (type === 'json') return undefined;
+
   const [signed, unsigned = signed] = text.split(/ \(|\)/);
   if (type.startsWith('enum(')) {
     const label = type.match(/'(?:[^']|'')*'/g)?.[Number(unsigned) - 1];
@@ -69,17 +78,23 @@ function readQuoted(
   literals: ReadonlySet<string> | null,
 ): string | undefined {
   if (type === 'date') return text.replaceAll(':', '-');
-  const isUtf8 = /^(?:utf8|$)/.test(charset)
+
+  // In other character sets, only printable ASCII is certain, and only if the set encodes it as ASCII does.
+  const isReadable = /^(?:utf8|$)/.test(charset)
     ? !text.includes('\uFFFD')
     : !/^(?:utf|ucs|swe7)/.test(charset) && /^[ -~]*$/.test(text);
-  if (!isUtf8 || text.match(escape)?.some((one) => literals?.has(one))) return undefined;
+  const isAmbiguous = text.match(mariaEscape)?.some((match) => literals?.has(match));
+  if (!isReadable || isAmbiguous) return undefined;
+
   const decode = (hex: string): string => String.fromCodePoint(Number.parseInt(hex, 16));
   const value =
     literals === null
       ? text.replaceAll(mysqlEscape, (_, hex: string | undefined, letter: string) =>
           hex === undefined ? (mysqlLetters[letter] ?? letter) : decode(hex),
         )
-      : text.replaceAll(escape, (one) => decode(one.slice(2)));
+      : text.replaceAll(mariaEscape, (match) => decode(match.slice(2)));
+
+  // The log leaves out the zero bytes that fill a BINARY(n).
   const padding = Number(/^binary\((\d+)/.exec(type)?.[1] ?? 0) - Buffer.byteLength(value);
   return value + '\0'.repeat(Math.max(0, padding));
 }

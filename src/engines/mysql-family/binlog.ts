@@ -1,3 +1,8 @@
+/**
+ * Lists the transactions of a binary log for `replab log`, with SHOW BINLOG EVENTS. That statement does not decode rows, so
+ * a record shows the annotation that the server logs with them: `the rows of: INSERT INTO t VALUES (1)`. With
+ * `binlog_rows_query_log_events` or `binlog_annotate_row_events` off, it shows only the table: `rows of app.t`.
+ */
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
 import type { MysqlConnection } from './connection.ts';
 
@@ -33,7 +38,8 @@ export async function readBinlog(
   let records: readonly EngineLogRecord[] = [];
   for (const [file] of (await connection.readRows('SHOW BINARY LOGS')).toReversed()) {
     records = (await readFile(connection, String(file), makeRecords)).concat(records);
-    if (after === null ? records.length >= limit : (records[0]?.offset ?? Infinity) <= after) break;
+    const hasEnough = after === null ? records.length >= limit : (records[0]?.offset ?? Infinity) <= after;
+    if (hasEnough) break;
   }
   return after === null
     ? records.slice(-limit)
@@ -48,7 +54,8 @@ async function readFile(
   const transactions: ListedTransaction[] = [];
   let earlier = '';
   // A page begins with the last event of the one before, because newer servers give 0 as the end of most events.
-  for (let from = 4, skipped = 0, isFull = true; isFull; skipped = 1) {
+  let from = 4;
+  for (let skipped = 0; ; skipped = 1) {
     const rows = await connection.readRows(
       `SHOW BINLOG EVENTS IN '${file}' FROM ${from} LIMIT ${skipped}, ${eventsPerPage}`,
     );
@@ -60,9 +67,8 @@ async function readFile(
       else if (!framingEvents.has(String(type)))
         transactions.at(-1)?.events.push([String(type), String(info)]);
     }
-    isFull = rows.length === eventsPerPage;
+    if (rows.length !== eventsPerPage) return makeRecords(transactions, earlier);
   }
-  return makeRecords(transactions, earlier);
 }
 
 const annotations = new Set(['Annotate_rows', 'Rows_query']);
@@ -77,7 +83,6 @@ export function describeTransaction(
   };
 }
 
-/** The server does not decode rows, but it can log the statement that has changed them. */
 function describeEvent(type: string, info: string, isAnnotated: boolean): readonly string[] {
   if (annotations.has(type))
     return [`the rows of: ${type === 'Rows_query' ? info.replace(/^# /, '') : info}`];

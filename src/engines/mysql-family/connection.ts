@@ -1,3 +1,7 @@
+/**
+ * A connection to MySQL or MariaDB, on top of the library `mysql2`. It keeps two failures apart: a refused statement rejects
+ * with `MysqlError` and leaves the connection open, and any other error closes it, so that the outcome is unknown.
+ */
 import { on, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import mysql, {
@@ -16,11 +20,12 @@ import { prepareLongQuery } from './long-query.ts';
 /** The user with which the supervisor and other servers log in. `read_only` does not apply to it. */
 export const mysqlAdmin = 'replab_admin';
 
+/** The result of one statement. */
 export interface MysqlAnswer {
   readonly fields: readonly FieldPacket[];
   readonly rows: readonly (readonly unknown[])[];
   readonly changed: number;
-  /** The number of warnings. Only an answer without rows tells it. */
+  /** The number of warnings. Only a result without rows tells it. */
   readonly warnings?: number;
 }
 
@@ -30,7 +35,7 @@ export type MysqlRecord = Readonly<Record<string, unknown>>;
 export class MysqlError extends Error {
   override name = 'MysqlError';
   readonly errno: number;
-  /** The number of answers that the request had got before. */
+  /** The number of results that the request had got before. */
   readonly answered: number;
 
   constructor(errno: number, message: string, answered = 0) {
@@ -100,7 +105,7 @@ export class MysqlConnection {
     return this.#ending === null;
   }
 
-  /** Runs statements, and returns one answer for each. It ends at the first one that fails. */
+  /** Runs statements, and returns one result for each. It ends at the first one that fails. */
   ask(sql: string): Promise<readonly MysqlAnswer[]> {
     return new Promise((resolve, reject) => {
       if (this.#ending !== null) return reject(this.#ending);
@@ -128,7 +133,10 @@ export class MysqlConnection {
       let answered = 0;
       this.#client
         .query(sql)
-        .on('fields', (all: unknown) => ([fields, answered] = [all as MysqlAnswer['fields'], answered + 1]))
+        .on('fields', (all: unknown) => {
+          fields = all as MysqlAnswer['fields'];
+          answered += 1;
+        })
         .on('result', (row: unknown) => take(row as readonly unknown[], fields, answered - 1))
         .on('error', (error) => this.#fail(error, reject, answered))
         .on('end', () => {
@@ -139,7 +147,10 @@ export class MysqlConnection {
     });
   }
 
-  /** Runs statements, keeps no row, and returns the number of rows that they have changed. `rest` needs `sendsBytes`. */
+  /**
+   * Runs statements, keeps no row, and returns the number of rows that they have changed. `rest` continues a statement that
+   * is too long for one string, and needs `sendsBytes`.
+   */
   async execute(start: string, rest?: LongText): Promise<number> {
     const sql = rest === undefined ? start : prepareLongQuery(this.#client, this.#socket, start, rest);
     let changed = 0;
@@ -160,7 +171,7 @@ export class MysqlConnection {
     return (await this.ask(sql)).at(-1)!.rows;
   }
 
-  /** Takes the socket from the driver, which must be idle. It needs a connection without TLS. */
+  /** Takes the socket from mysql2, which must be idle. It needs a connection without TLS. */
   turnRaw(): { readonly write: (bytes: Uint8Array) => void; readonly read: () => Promise<Uint8Array> } {
     const chunks = on(this.#socket.removeAllListeners('data'), 'data', { close: ['close'] });
     const read = async (): Promise<Uint8Array> => {
@@ -205,7 +216,8 @@ function offersTls(greeting: Buffer): boolean {
 function listAnswers(results: unknown, fields: unknown): readonly MysqlAnswer[] {
   const areSeveral = Array.isArray(fields) && (fields[0] === undefined || Array.isArray(fields[0]));
   const allFields = (areSeveral ? fields : [fields]) as readonly (FieldPacket[] | undefined)[];
-  return ((areSeveral ? results : [results]) as readonly (unknown[][] | ResultSetHeader)[]).map((result, i) =>
+  const allResults = (areSeveral ? results : [results]) as readonly (unknown[][] | ResultSetHeader)[];
+  return allResults.map((result, i) =>
     Array.isArray(result)
       ? { fields: allFields[i] ?? [], rows: result, changed: 0 }
       : { fields: [], rows: [], changed: result.affectedRows, warnings: result.warningStatus },

@@ -1,4 +1,10 @@
-/** The part of steering a leader and its followers that is the same on MariaDB and MySQL. */
+/**
+ * Controls one MariaDB or MySQL server for the supervisor: the order of the steps in a start, a promotion and a rejoin. The
+ * two engines differ mostly in their GTIDs, so a subclass supplies all that reads or writes those.
+ * A promotion of n2 stops its IO thread, applies its relay log, logs a first transaction, and turns `read_only` off. That
+ * transaction begins a *branch*: the part of the log that one leadership writes. A *channel* is a server's replication from
+ * its source. Neither engine can rewind, so a server whose log has forked answers `restart`, and then takes a dump.
+ */
 import { within } from '../../cluster/os/poll.ts';
 import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
 import type { FailoverSteps, LeaderControl, TailReader } from '../../cluster/servers/leader-control.ts';
@@ -25,7 +31,7 @@ export type LogStatus = Pick<
   'branch' | 'ancestors' | 'received' | 'applied' | 'gtids' | 'errant' | 'doubt'
 >;
 
-/** The answers of a server to one probe. */
+/** What one status query has found on a server. */
 export interface FamilyProbe {
   readonly log: LogStatus;
   /** The end of the log, as the server writes it. */
@@ -63,9 +69,9 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   protected last: ServerStatus | null = null;
   readonly #repeater = new MysqlReadRepeater();
   #started: ServerNode | null = null;
-  #rows: MysqlRowReset | undefined;
+  #rowReset: MysqlRowReset | undefined;
   /** The last offset as a leader. Only a reset of the binary log takes a leader below it. */
-  #highest = 0;
+  #highestOffset = 0;
   #hasResetLog = false;
 
   constructor(node: ServerView, admin: A) {
@@ -92,7 +98,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   protected abstract readTail(fork: BinlogFork): Promise<DroppedTail>;
 
   get baseline(): BaselineControl {
-    return { prepareCopy: () => this.admin.prepareCopy(), rows: this.#rows };
+    return { prepareCopy: () => this.admin.prepareCopy(), rows: this.#rowReset };
   }
 
   async status(): Promise<ServerStatus> {
@@ -103,27 +109,37 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
       ...buildStatus(probe, leads),
       ...(this.node.isAttached && { reusesBranches: true as const }),
     };
+
     if (leads && status.degraded !== (this.last?.degraded ?? false))
       this.node.note(status.degraded ? 'sync-degraded' : 'sync-restored', { gtid: probe.gtid });
-    this.#hasResetLog ||= leads && status.applied < this.#highest;
-    this.#highest = leads ? status.applied : 0;
+    this.#hasResetLog ||= leads && status.applied < this.#highestOffset;
+    this.#highestOffset = leads ? status.applied : 0;
     this.last = status;
     return status;
   }
 
+  /** Gives a server its role after each start. */
   async begin(node: ServerNode): Promise<void> {
-    [this.#started, this.#highest, this.#hasResetLog] = [node, 0, false];
+    this.#started = node;
+    this.#highestOffset = 0;
+    this.#hasResetLog = false;
     this.leads = false;
-    this.#rows = new MysqlRowReset(node, this.admin);
+    this.#rowReset = new MysqlRowReset(node, this.admin);
     this.admin.keepFiltersIn(node.dir);
     await this.admin.pace.change(node);
+
     const [channel] = await this.admin.listChannels();
-    if (node.source !== null || (channel !== undefined && !node.leads)) await this.#openMemoryTables();
-    if (node.source !== null && !node.isFirstStart) return this.join(node, node.source);
+    const willFollow = node.source !== null || (channel !== undefined && !node.leads);
+    if (willFollow) await this.#openMemoryTables();
+
     if (node.source !== null) {
+      if (!node.isFirstStart) return this.join(node, node.source);
+      // All nodes of a new cluster have the same data, so there is nothing to compare or copy.
       await node.awaitNode(node.source);
       return this.startFollowing(node.source);
     }
+
+    // The supervisor names no source, so the server goes on as its disk says.
     if (channel === undefined || node.leads) return this.#resumeLeading(node.leads);
     if (channel.source !== null) await this.startFollowing(channel.source);
   }
@@ -137,14 +153,15 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
     return this.admin.digest();
   }
 
+  /** On an old leader: reads the transactions after `offset`, which the new leader `next` lacks. */
   openTail(last: ServerStatus, offset: number, next: FamilyControl<A>): TailReader {
-    // Without an answer, columns have numbers in place of names.
+    // If `next` does not reply, columns have numbers in place of names.
     const tables = within(readBinlogTables(next.admin), 10_000).catch(() => null);
     const fork = { last, offset, next: next.last!, tables };
     const filter = next.#findFilter();
     const hasResetLog = this.#hasResetLog;
     const config = readNodeConfig(this.node);
-    const waitsAlone =
+    const waitsWithoutFollowers =
       config['rpl_semi_sync_master_wait_no_slave'] ?? config['rpl_semi_sync_source_wait_no_replica'] ?? 'ON';
     return {
       read: async () => {
@@ -154,7 +171,8 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
         return { ...tail, unknown: tail.unknown ?? (await filter) };
       },
       waitsForFollowers:
-        next.node.readSetting().options['on-sync-lost'] === 'block' && /^(?:on|1|true)$/i.test(waitsAlone),
+        next.node.readSetting().options['on-sync-lost'] === 'block' &&
+        /^(?:on|1|true)$/i.test(waitsWithoutFollowers),
     };
   }
 
@@ -165,7 +183,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
 
   close(): void {
     this.admin.close();
-    this.#rows?.close();
+    this.#rowReset?.close();
   }
 
   async promote(taken: readonly string[]): Promise<void> {
@@ -178,6 +196,7 @@ export abstract class FamilyControl<A extends FamilyAdmin> implements LeaderCont
   async follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
     if (isForked) return 'restart';
     const [channel] = await this.admin.listChannels();
+    // The source no longer has the transactions that this server needs.
     if (channel?.isRefused === true && channel.source === source) return 'restart';
     if (this.leads && (await this.stepDown()) === 'restart') return 'restart';
     await this.detach();

@@ -1,14 +1,21 @@
-/** Gives a server the data of another one, by a dump that it takes through the link. */
+/**
+ * Gives a MySQL or MariaDB server the data of another one, by a dump that it takes through the link. A new node needs that,
+ * and so does one whose log has forked, or is older than the start of its source's log.
+ * 1. Dump the databases and the accounts. The dumper connects through the *relay* of exact-dump.ts, which edits its queries
+ *    so that values such as a FLOAT arrive unchanged.
+ * 2. Dump again if the source has meanwhile changed something that the dump's snapshot does not cover, such as an account.
+ * 3. Load the files without the binary log, and give the empty log the GTID position of the dump.
+ */
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { pollUntil } from '../../cluster/os/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
-import { listOwnDatabases } from './accounts.ts';
+import { listUserDatabases } from './accounts.ts';
 import { MysqlConnection, mysqlAdmin } from './connection.ts';
 import { listEdits, listExactColumns, withExactRelay, type ExactColumns } from './exact-dump.ts';
-import { ownSession, pickSql, quoteMysqlName } from './sql-text.ts';
+import { setAdminSession, pickSql, quoteMysqlName } from './sql-text.ts';
 import { locateIncompleteMark } from './start.ts';
 import { liftMysqlRowLimit } from './tables.ts';
 
@@ -38,7 +45,7 @@ const programOptions = { env: { MYSQL_TEST_LOGIN_FILE: '/dev/null' } };
  * out the header, and `loadSession` replaces it. The other flags restore what `--compact` also turns off.
  */
 const withoutHeader = ['--compact', '--add-drop-table', '--add-locks', '--disable-keys'];
-const loadSession = `${ownSession}, NAMES utf8mb4, sql_log_bin = 0, time_zone = '+00:00', unique_checks = 0, foreign_key_checks = 0,
+const loadSession = `${setAdminSession}, NAMES utf8mb4, sql_log_bin = 0, time_zone = '+00:00', unique_checks = 0, foreign_key_checks = 0,
   sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES' ${pickSql(', check_constraint_checks = 0', '')}`;
 
 const askMs = 10_000;
@@ -106,14 +113,15 @@ export async function findUneditedTable(
 }
 
 interface FinishedDump {
+  /** The statements that give an empty log the position of the dump. */
   readonly adoptPosition: string;
   /** See `findUneditedTable`. */
   readonly unedited: string | null;
 }
 
 /**
- * Repeats `dump` until it is exact, and returns its `adoptPosition`. It gives null if the source has changed meanwhile in a way
- * that its snapshot does not cover. Throws if those changes do not end, or if the relay does not recognize the dumper's query.
+ * Repeats `dump` until it is exact, and returns its `adoptPosition`. `dump` gives null if the source has changed in a way that
+ * the snapshot does not cover. Throws if those changes do not end, or if the relay does not recognize the dumper's query.
  */
 export async function repeatDump(
   source: NodeId,
@@ -151,7 +159,7 @@ async function dumpSource(
       sums: await connection.readRows(
         `${liftMysqlRowLimit}; CHECKSUM TABLE mysql.${systemTables.join(', mysql.')}`,
       ),
-      databases: await listOwnDatabases(connection),
+      databases: await listUserDatabases(connection),
       columns: await listExactColumns(connection),
     }));
   const [dumper, ...usual] = plan.dumper;
@@ -163,6 +171,7 @@ async function dumpSource(
     ...withoutHeader,
     ...usual,
   ];
+
   return await repeatDump(source, basename(dumper), async () => {
     const before = await pollSource();
     const dumpedTables = new Set<string>();
@@ -174,7 +183,7 @@ async function dumpSource(
       withExactRelay(node.readSetting().peers[source]!, findColumns, (port) =>
         node.run([...program, `--port=${port}`, ...flags], programOptions),
       );
-    const all = [
+    const dataFlags = [
       '--routines',
       '--events',
       `--result-file=${files.dump}`,
@@ -183,7 +192,7 @@ async function dumpSource(
       ...before.databases,
     ];
     const [adoptPosition] = await Promise.all([
-      plan.dump((flags) => run(...flags, ...all), files.dump),
+      plan.dump((flags) => run(...flags, ...dataFlags), files.dump),
       run('--skip-triggers', `--result-file=${files.accounts}`, 'mysql', ...systemTables),
     ]);
     if (!isDumpValid(before, await pollSource(), dumpedTables)) return null;
@@ -220,8 +229,10 @@ export async function copyData(
   ];
   await writeFile(files.login, `${lines.join('\n')}\n`, { mode: 0o600 });
   const adoptPosition = await dumpSource(node, source, files, plan);
+
+  // If a kill leaves this mark, the next start discards the data.
   await writeFile(locateIncompleteMark(node), '');
-  const drops = (await listOwnDatabases(admin)).map((name) => `DROP DATABASE ${quoteMysqlName(name)};`);
+  const drops = (await listUserDatabases(admin)).map((name) => `DROP DATABASE ${quoteMysqlName(name)};`);
   await admin.ask(`SET sql_log_bin = 0, foreign_key_checks = 0; ${drops.join('')} SET sql_log_bin = 1`);
   for (const file of [files.accounts, files.dump])
     await node.run(
@@ -243,6 +254,7 @@ export async function copyData(
     );
   await admin.ask(`FLUSH LOCAL PRIVILEGES; ${adoptPosition}`);
   await rm(locateIncompleteMark(node));
+
   const { size } = await stat(files.dump);
   await Promise.all([rm(files.dump), rm(files.accounts)]);
   node.note('snapshot-installed', { from: source, bytes: size, ms: Math.round(performance.now() - began) });

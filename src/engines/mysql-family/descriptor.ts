@@ -1,4 +1,6 @@
-/** The parts of a row that MariaDB and MySQL share. */
+/**
+ * The parts of an engine's descriptor that MariaDB and MySQL share: logins, URLs, variables and the options of `single-leader`.
+ */
 import { findTool } from '../../cluster/servers/process/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
 import type { ServerEngine } from '../../cluster/servers/server-engine.ts';

@@ -1,3 +1,9 @@
+/**
+ * Runs replab's operations on one connection to MariaDB or MySQL. A subclass supplies all that reads GTIDs.
+ * Besides its result, an operation reports a *point* (a position in the binary log that covers it) and `copies` (how many
+ * servers are known to have the write). For that, a write observes the session before and after its transaction. If it fails
+ * although the log has grown, as with `CREATE TABLE …; bad statement`, the outcome is `unknown` and not `refused`.
+ */
 import { parseDuration } from '../../lib/duration.ts';
 import type { DataChoice, StoredData } from '../../model/dataset.ts';
 import type { LogPoint } from '../../replication/log/log-point.ts';
@@ -51,14 +57,17 @@ export interface WriteWatch {
   readonly isReadOnly: boolean;
   /** Rolls back what is still open, and turns autocommit on again. */
   end(hasCommitted: boolean): Promise<{
+    /** The write has added a transaction to the binary log. */
     readonly hasLogged: boolean;
     readonly point: LogPoint | null;
-    /** A client is not told about a fallback. This is true if the server has counted none meanwhile. */
+    /**
+     * The commit has waited for its followers. A client is not told when semi-synchronous replication falls back to
+     * asynchronous, so this is true only if the server has counted no unacknowledged commit meanwhile.
+     */
     readonly hasWaited: boolean;
   }>;
 }
 
-/** The part of a driver that does not read GTIDs. */
 export abstract class FamilyDriver implements Driver {
   protected readonly connection: MysqlConnection;
   /** The deadline of the operation that runs. */
@@ -109,13 +118,13 @@ export abstract class FamilyDriver implements Driver {
   }
 
   async #read(op: ReadOp): Promise<DriverOutcome> {
-    const effect = await this.#answer(op).catch(toRefusal);
+    const effect = await this.#runRead(op).catch(toRefusal);
     const point = await this.findReadPoint(op.kind === 'query' ? 'ROLLBACK;' : '');
     if (!effect.ok) return refuse(effect);
     return point === null ? noData : { type: 'ok', result: effect.result, point, copies: 1 };
   }
 
-  async #answer(op: ReadOp): Promise<Effect> {
+  async #runRead(op: ReadOp): Promise<Effect> {
     if (readsState(op)) return { ok: true, result: await readMysqlKeys(this.connection, op) };
     if (op.kind === 'tables') return { ok: true, result: await listMysqlTables(this.connection) };
     if (op.kind !== 'query') return { ok: false, code: 'unsupported' };
@@ -127,17 +136,17 @@ export abstract class FamilyDriver implements Driver {
   async #write(op: WriteOp, { options, members }: DriverContext): Promise<DriverOutcome> {
     const followers = countSyncFollowers(options, members);
     if (followers === 0) return this.#transact(op, 0);
-    let isOver = false;
+    let hasTimedOut = false;
     const limitMs =
       parseDuration(options['write-timeout'] ?? '5s')! + (op.kind === 'sql' ? (op.holdMs ?? 0) : 0);
     const timer = setTimeout(() => {
-      isOver = true;
+      hasTimedOut = true;
       this.close();
     }, limitMs);
     try {
       return await this.#transact(op, followers);
     } catch (error) {
-      if (isOver) return { type: 'unknown', code: 'not-replicated' };
+      if (hasTimedOut) return { type: 'unknown', code: 'not-replicated' };
       throw error;
     } finally {
       clearTimeout(timer);
@@ -161,6 +170,7 @@ export abstract class FamilyDriver implements Driver {
     return point === null ? noData : { type: 'ok', result: effect.result, point, copies };
   }
 
+  /** Runs the write and commits. A write of keys is repeated if it has lost a race with another client. */
   async #commit(op: WriteOp): Promise<Effect> {
     for (let attempt = 1; ; attempt += 1) {
       try {

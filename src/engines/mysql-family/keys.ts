@@ -1,3 +1,7 @@
+/**
+ * Runs operations on keys as SQL on the table `replab_kv`. A write such as `incr x` reads the key FOR UPDATE, computes the
+ * new value here, and writes it back.
+ */
 import { answerRead, pageOf, type Pair } from '../../replication/store/read-answer.ts';
 import {
   namedKeys,

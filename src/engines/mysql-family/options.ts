@@ -1,3 +1,4 @@
+/** The options and settings of replication that MariaDB and MySQL share. */
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -19,11 +20,11 @@ export function readBinlogFormat(options: ModeOptions): string {
   return formats.find((format) => format === options['log']) ?? 'row';
 }
 
-/** The servers take this timeout only in whole seconds. */
+/** After how long a silence a follower connects to its source again. The servers take only whole seconds. */
 export function readSilenceSeconds(options: ModeOptions): number {
   return Math.ceil(parseDuration(options['election-timeout'] ?? electionTimeout.fallback)! / 1000);
 }
 
-/** With these, a leader logs only some changes, or a follower applies only some. */
+/** Matches settings such as `replicate_do_db=shop`, with which a leader logs only some changes, or a follower applies only some. */
 export const binlogFilters =
   /^(?:(?:binlog|replicate)_(?:wild_)?(?:do|ignore|rewrite)_\w+=.|replicate_events_marked_for_skip=f|(?:slave|replica)_skip_errors=(?!off|$))/i;

@@ -1,3 +1,12 @@
+/**
+ * Puts the faults that slow replication into force on a MariaDB or MySQL follower, for each of its replication channels:
+ *
+ *     applyDelay: 5000       the channel gets a delay of 5 s (SOURCE_DELAY or MASTER_DELAY)
+ *     applyDelay: 'paused'   its SQL thread stops
+ *     isPatient              the link is slow, so the timeouts become endless, and the IO thread connects again
+ *
+ * It acts only on changes, so that settings which a user has made by hand stay.
+ */
 import { pollUntil } from '../../cluster/os/poll.ts';
 import { endlessMs } from '../../cluster/servers/lagging.ts';
 import type { Channel, FamilyAdmin } from './admin.ts';
@@ -7,12 +16,11 @@ import { readNodeConfig } from '../../cluster/servers/setting-table.ts';
 /** A channel that was connected gets this long to connect again. */
 const reconnectMs = 2000;
 
-/** Puts a lag and the timeouts for a slow link into force. It acts only on changes, so settings by hand stay. */
 export class ChannelPace {
   /** The delay and the state of the SQL thread, which a new channel gets too. */
   delaySeconds = 0;
   isPaused = false;
-  /** The channels that are connected except for a change of their pace. That must not look like a lost leader. */
+  /** The channels that are disconnected only for such a change. That must not look like a lost leader. */
   restarting: readonly string[] = [];
   readonly #admin: FamilyAdmin;
   /** The timeouts from before the link became slow; null while it is not. */
@@ -26,10 +34,12 @@ export class ChannelPace {
     const { applyDelay = 0, isPatient } = node.readSetting();
     const isPaused = applyDelay === 'paused';
     const seconds = isPaused ? this.delaySeconds : Math.ceil(applyDelay / 1000);
-    const changesTimeouts =
-      !(this.#admin.silenceVariable in readNodeConfig(node)) &&
-      (isPatient === true) !== (this.#usualTimeouts !== null);
+    const hasUserTimeout = this.#admin.silenceVariable in readNodeConfig(node);
+    const wantsEndlessTimeouts = isPatient === true;
+    const hasEndlessTimeouts = this.#usualTimeouts !== null;
+    const changesTimeouts = !hasUserTimeout && wantsEndlessTimeouts !== hasEndlessTimeouts;
     if (!changesTimeouts && seconds === this.delaySeconds && isPaused === this.isPaused) return;
+
     const channels = await this.#admin.listChannels();
     this.restarting = channels.filter(({ isHeard }) => isHeard).map(({ name }) => name);
     try {
@@ -40,18 +50,23 @@ export class ChannelPace {
           await this.#admin.ask(
             this.#admin.formatSwitch(isPaused ? 'STOP' : 'START', channel.name, 'SQL_THREAD'),
           );
-        // Only a new connection takes the timeout. Under a pause that costs MariaDB its relay log, so the source must be there.
-        if (changesTimeouts && channel.isReceiving && (!isPaused || isPatient === true))
+
+        // Only a new connection takes the timeout. During a pause, stopping the IO thread too makes MariaDB delete its relay
+        // log. That is safe only while the link is merely slow, so that the source can send it again.
+        const mayReconnect = channel.isReceiving && (!isPaused || wantsEndlessTimeouts);
+        if (changesTimeouts && mayReconnect)
           for (const verb of ['STOP', 'START'] as const)
             await this.#admin.ask(this.#admin.formatSwitch(verb, channel.name, 'IO_THREAD'));
       }
-      [this.delaySeconds, this.isPaused] = [seconds, isPaused];
-      if (isPatient === true || applyDelay !== 0) await this.#awaitStreams();
+      this.delaySeconds = seconds;
+      this.isPaused = isPaused;
+      if (wantsEndlessTimeouts || applyDelay !== 0) await this.#awaitStreams();
     } finally {
       this.restarting = [];
     }
   }
 
+  /** Switches from the usual timeouts to endless ones, or back. */
   async #swapTimeouts(): Promise<void> {
     const { silenceVariable } = this.#admin;
     const [now] = await this.#admin.acting().readRows(`SELECT @@${silenceVariable}, @@connect_timeout`);

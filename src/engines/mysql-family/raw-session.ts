@@ -1,3 +1,8 @@
+/**
+ * Speaks MySQL's protocol on a connection that has logged in, to repeat a program's read at the leader. It sends the very
+ * bytes that the program has sent, and returns the bytes of the rows, because a client library would convert both.
+ * A result is a column count, the column definitions, an EOF packet, the rows, and another EOF packet.
+ */
 import { MysqlPeer } from '../../wire/mysql/packets.ts';
 import { mysqlCommands as commands, MysqlFields, mysqlReplies } from '../../wire/mysql/protocol.ts';
 import type { MysqlRawRows } from '../../wire/mysql/reads/answer.ts';
@@ -9,7 +14,6 @@ export interface MysqlRawResult extends MysqlRawRows {
   readonly definitions: readonly Uint8Array[];
 }
 
-/** Runs statements with the very bytes that a program has sent, and returns those of the rows. A driver would convert both. */
 export class MysqlRawSession {
   readonly #server: MysqlPeer;
   readonly #read: () => Promise<Uint8Array>;
@@ -26,15 +30,21 @@ export class MysqlRawSession {
     await this.#ask(commands.query, Buffer.from(sql));
   }
 
-  /** Null if the answer is too long. The session is of no use then. */
+  /** Null if the result is too long. The session is of no use then. */
   async repeat({ sql, way, binding }: MysqlRepeat): Promise<MysqlRawResult | null> {
     if (way === 'query') return this.#readResult(await this.#ask(commands.query, sql));
+
+    // The reply to a prepare has the statement's id, two counts, and the definitions of its parameters and its columns.
     const fields = new MysqlFields(await this.#ask(commands.prepare, sql), 1);
     const id = fields.readBytes(4);
-    for (const count of [fields.readInt(2), fields.readInt(2)]) if (count > 0) await this.#readGroup();
+    const columnCount = fields.readInt(2);
+    const parameterCount = fields.readInt(2);
+    if (parameterCount > 0) await this.#readGroup();
+    if (columnCount > 0) await this.#readGroup();
     if (way === 'prepare') return null;
-    // It runs once, and without a cursor.
-    return this.#readResult(await this.#ask(commands.execute, id, Uint8Array.of(0, 1, 0, 0, 0), binding));
+
+    const onceWithoutCursor = Uint8Array.of(0, 1, 0, 0, 0);
+    return this.#readResult(await this.#ask(commands.execute, id, onceWithoutCursor, binding));
   }
 
   #ask(command: number, ...parts: readonly Uint8Array[]): Promise<Uint8Array> {
@@ -65,14 +75,19 @@ export class MysqlRawSession {
   async #readMessage(): Promise<Uint8Array> {
     const server = this.#server;
     for (;;) {
-      if (this.#at === this.#chunk.length) [this.#chunk, this.#at] = [await this.#read(), 0];
+      if (this.#at === this.#chunk.length) {
+        this.#chunk = await this.#read();
+        this.#at = 0;
+      }
       this.#at = server.readHeader(this.#chunk, this.#at, server);
       if (!server.hasHeader) continue;
+      // The peer collects the payload, where a proxy would pass it on.
       server.passage = 'gathered';
       this.#at = server.readPayload(this.#chunk, this.#at, server);
       const message = server.takeMessage();
       if (message === null) continue;
       if (message[0] !== mysqlReplies.error) return message;
+      // An error has its number at byte 1, and its text after the SQLSTATE.
       throw new MysqlError(
         new MysqlFields(message, 1).readInt(2),
         Buffer.from(message.subarray(9)).toString(),

@@ -1,3 +1,9 @@
+/**
+ * The leader's part of `--check stale-reads` on MariaDB and MySQL. A read at a replica is *suspect* if the replica may have
+ * lacked a write. This repeats such a read at the leader, and compares the rows: if the replica gave a balance of 10 and the
+ * leader gives 20, the result is `differs`. It is `unknown`, with a reason, if the read cannot be repeated safely, or if it
+ * may differ for another cause, as with RAND().
+ */
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { MysqlCatalog, mysqlSourceQuestions } from '../../wire/mysql/catalog.ts';
@@ -26,13 +32,13 @@ const setLimits = `SET lock_wait_timeout = 1, innodb_lock_wait_timeout = 1, ${pi
 const askAboutSnapshot = `SELECT CURRENT_USER(),
   ${pickSql('@@global.gtid_binlog_state', "CONCAT(@@global.gtid_owned, ',', @@global.gtid_executed)")} LIMIT 1`;
 
-/** Repeats the suspect reads of replicas at this server. Each has its own session, so no setting or lock outlasts it. */
+/** Runs up to `maxConnections` reads at a time. Each has its own session, so no setting or lock outlasts it. */
 export class MysqlReadRepeater {
   readonly #lanes = Array.from({ length: maxConnections }, () => ({ turns: new SerialQueue(), load: 0 }));
 
   /** The user of `endpoint` is that of programs, which has no right to steer the server. */
   repeat(endpoint: Endpoint, read: MysqlSuspectRead): Promise<Repeated> {
-    const lane = this.#lanes.reduce((best, one) => (one.load < best.load ? one : best));
+    const lane = this.#lanes.reduce((best, next) => (next.load < best.load ? next : best));
     lane.load += 1;
     return lane.turns.run(async () => {
       const connection = new MysqlConnection({ ...endpoint, database: null }, { turnsRaw: true });
@@ -57,31 +63,37 @@ async function judgeAtLeader(connection: MysqlConnection, read: MysqlSuspectRead
   await connection.ask('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ');
   await connection.ask('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY');
   const [user, gtids] = (await connection.readRows(askAboutSnapshot))[0]!.map(String);
+
   // The replica may have older definitions, so only the leader's catalog can say what the repeat would run.
   const answers = await Promise.all(mysqlSourceQuestions.map((question) => connection.readRows(question)));
   const catalog = new MysqlCatalog(
-    answers.flat().map((row) => row.map((one) => String((one as string | Buffer | null) ?? ''))),
+    answers.flat().map((row) => row.map((cell) => String((cell as string | Buffer | null) ?? ''))),
   );
   const sources = findMysqlSources(catalog, code ?? '', database);
   const { codes, unfollowed } = sources;
   const isKnown = code !== null && sources.isComplete;
   const tables = isKnown ? sources.tables.map((table) => qualifyTable(table.database, table.name)) : null;
+
+  // Is it safe to run? If `run` is a string, it says why the read cannot be sent again.
   if (unfollowed !== null) return { kind: 'unknown', reason: unfollowed };
   if (typeof run === 'string') return { kind: 'unknown', reason: run, tables };
   const obstacle = isKnown
     ? findMysqlRepeatObstacle(codes, Number(read.errorCode), user === read.user)
     : 'it uses a view or a routine whose code replab cannot read';
   if (obstacle !== null) return { kind: 'unknown', reason: obstacle, tables };
-  const doubt = read.errorCode === null ? findMysqlDoubt(codes) : null;
-  // Such a statement may wait for a position of the replica.
-  if (doubt !== null && tables?.length === 0) return { kind: 'unknown', reason: doubt, tables };
+
+  // A read that may differ for another cause still runs, because equal rows clear it. But one without tables does not, as
+  // it may wait for a position of the replica.
+  const otherCause = read.errorCode === null ? findMysqlDoubt(codes) : null;
+  if (otherCause !== null && tables?.length === 0) return { kind: 'unknown', reason: otherCause, tables };
+
   const compared = await compareWithLeader(connection, read, run, codes).catch((error: unknown) => {
     if (!(error instanceof MysqlError)) throw error;
     return String(error.errno) === read.errorCode ? ({ kind: 'same' } as const) : explainError(error);
   });
   if (compared.kind === 'same') return compared;
   if (compared.kind === 'unknown') return { ...compared, tables };
-  if (doubt !== null) return { kind: 'unknown', reason: doubt, tables };
+  if (otherCause !== null) return { kind: 'unknown', reason: otherCause, tables };
   // A table without transactions has no snapshot.
   const hasSnapshot = sources.tables.every((table) => table.hasTransactions);
   return { ...compared, tables, snapshot: hasSnapshot ? { gtids: readGtids(gtids!) } : null };
@@ -103,13 +115,16 @@ async function compareWithLeader(
   const first = await session.repeat(run);
   if (errorCode !== null) return { kind: 'differs', detail: 'the leader gave no error' };
   if (first === null) return { kind: 'unknown', reason: answerTooLong };
+
   const isBinary = run.way === 'execute';
-  const columns = first.definitions.map((one) => readMysqlColumn(one, isBinary));
-  const [atReplica, atFirst] = [run.answer, first].map((one) => splitMysqlRows(one, columns, isBinary));
+  const columns = first.definitions.map((definition) => readMysqlColumn(definition, isBinary));
+  const atReplica = splitMysqlRows(run.answer, columns, isBinary);
+  const atFirst = splitMysqlRows(first, columns, isBinary);
   const shape = { isOrdered: asksForMysqlOrder(codes), dataless: countMysqlDatalessColumns(code!) };
   const compare = (second: MysqlRawResult): Compared =>
-    compareAnswers(atReplica!, [atFirst!, splitMysqlRows(second, columns, isBinary)], columns, shape);
+    compareAnswers(atReplica, [atFirst, splitMysqlRows(second, columns, isBinary)], columns, shape);
   if (compare(first).kind === 'same') return { kind: 'same' };
+
   const before = Number(new Map(settings).get('timestamp'));
   await session.query(`SET timestamp = ${(Math.max(before, Date.now() / 1000) + 1).toFixed(6)}`);
   const second = await session.repeat(run);

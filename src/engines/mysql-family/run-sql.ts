@@ -1,3 +1,9 @@
+/**
+ * Runs the SQL of a user's request on MariaDB or MySQL. The servers keep only the warnings of the last statement, so the
+ * statements are sent one by one, each with the time that is left:
+ *
+ *     SET max_statement_time = …; INSERT …      and then, if it may have warned or is the last:  SHOW WARNINGS
+ */
 import { maxResult } from '../../replication/requests/limits.ts';
 import type { OrRefused, SqlResult, SqlText, StatementResult } from '../../replication/sql/tables.ts';
 import { MysqlError, type MysqlAnswer, type MysqlConnection } from './connection.ts';
@@ -8,9 +14,10 @@ const liftLimit = `SET ${timeLimitVariable} = DEFAULT`;
 /** The highest limit that both servers take. */
 const longestMs = 2 ** 32 - 1;
 
+/** Such a statement asks about the one before it, so no statement of replab may come between the two. */
 const asksAboutLast = /\b(?:row_count|found_rows|warning_count|diagnostics|show\s+warnings)\b/i;
 
-/** A lower limit of the user stays. */
+/** The statement that limits the next one to the time until `endMs`. A lower limit of the user stays. */
 function limitUntil(endMs: number): string {
   const ms = Math.ceil(Math.min(Math.max(1, endMs - performance.now()), longestMs));
   const lower = (name: string, limit: number): string =>
@@ -24,8 +31,9 @@ export async function runMysqlSql(
   { sql, params = [], isNumbered }: SqlText,
   endMs: number,
 ): Promise<OrRefused<{ readonly result: SqlResult }>> {
+  // Only the meaning of a backslash depends on `sql_mode`, so other requests save this round trip.
   const hasBackslash = [sql, ...params].some(
-    (one) => typeof one === 'string' && (one.includes('\\') || one.includes('\0')),
+    (text) => typeof text === 'string' && (text.includes('\\') || text.includes('\0')),
   );
   const mode = hasBackslash ? String(await connection.readRows('SELECT @@sql_mode LIMIT 1')) : '';
   const parts = splitMysqlStatements(sql, params, mode);
@@ -34,23 +42,28 @@ export async function runMysqlSql(
     const detail = 'a request is one transaction, so it cannot begin or end others, or lock tables';
     return { ok: false, code: 'sql-not-allowed', detail };
   }
+
   const statements: StatementResult[] = [];
   const warnings = new Set<string>();
-  for (let i = 0, end = 1; i < parts.length; i = end, end += 1) {
-    // No statement of replab may come between one that asks about the last statement and that one.
+  let end = 0;
+  while (end < parts.length) {
+    const start = end;
+    end += 1;
     while (end < parts.length && asksAboutLast.test(parts[end]!.text)) end += 1;
-    const joined = parts.slice(i, end);
+    const joined = parts.slice(start, end);
+
     const [, ...answers] = await connection
       .ask(`${limitUntil(endMs)};${joined.map(({ text }) => text).join('\n;')}`)
       .catch(async (error: unknown) => {
         await connection.ask(liftLimit);
         if (isNumbered && error instanceof MysqlError)
-          error.message += ` (statement ${Math.min(end, i + Math.max(1, error.answered))})`;
+          error.message += ` (statement ${Math.min(end, start + Math.max(1, error.answered))})`;
         throw error;
       });
     statements.push(
       ...answers.map((answer, k) => toStatementResult(answer, (joined[k] ?? joined[0]!).outline)),
     );
+
     if (end < parts.length && answers.every((answer) => answer.warnings === 0)) continue;
     // A statement without a table keeps the warnings of the one before it, so the second query clears them.
     const [shown] = await connection.ask(
@@ -62,7 +75,8 @@ export async function runMysqlSql(
 }
 
 function toStatementResult(answer: MysqlAnswer, outline: string): StatementResult {
-  let [count, chars] = [0, 0];
+  let count = 0;
+  let chars = 0;
   for (const row of answer.rows) {
     chars += row.join().length;
     if (count > 0 && (count >= maxResult.rows || chars > maxResult.chars)) break;

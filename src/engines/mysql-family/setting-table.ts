@@ -1,4 +1,8 @@
-/** The settings that MariaDB and MySQL share. */
+/**
+ * The settings that replab gives to both MariaDB and MySQL, each with the reason that `replab engines NAME` prints. With
+ * `ofNode`, each node computes its own value, and `value` is only for display. `--config` can override a setting unless it
+ * is `owned`; a text there says what to use instead.
+ */
 import { join } from 'node:path';
 import {
   setElsewhere,
@@ -17,7 +21,7 @@ type UnnamedRow = Omit<SettingRow, 'name'>;
 
 export const oneMachine = 'all servers share one machine';
 
-/** The rows for which each engine has a name of its own. */
+/** The settings whose name differs, as with `log_slave_updates` and `log_replica_updates`. Each engine adds its `name`. */
 export const unnamedRows = {
   nodeNumber: {
     value: '(the number of the node)',
@@ -140,6 +144,7 @@ export function defineSettingTable(
       { names: /^(?:help|version|bootstrap)$/, why: 'the server would not serve' },
     ],
     separator: '_',
+    // With `--help`, the server checks the user's settings and does not start.
     planTrial: ({ server }, settings, dir) => ({
       command: [
         server,

@@ -1,3 +1,4 @@
+/** Writes and splits SQL text for MariaDB and MySQL: quoting, parameters, and statements that differ between the two. */
 import { findMysqlGrammar, followSqlMode } from '../../lib/sql/mysql.ts';
 import { outlineSql, replaceTokens, scanStatement, type SqlGrammar } from '../../lib/sql/split.ts';
 import type { ColumnValue } from '../../replication/log/entry.ts';
@@ -10,8 +11,8 @@ export function pickSql(onMaria: string, onMysql: string): string {
 /** The variable that limits the time of a statement. MySQL applies it only to SELECT. */
 export const timeLimitVariable: string = pickSql('max_statement_time', 'max_execution_time');
 
-/** The user's values of these would break replab's own statements, or fill the logs with them. */
-export const ownSession = `SET autocommit = 1, sql_mode = '', ${timeLimitVariable} = 0, wait_timeout = 28800, sql_safe_updates = 0, sql_log_off = 1`;
+/** For the supervisor's sessions. The user's global values would break its statements, or fill the logs with them. */
+export const setAdminSession = `SET autocommit = 1, sql_mode = '', ${timeLimitVariable} = 0, wait_timeout = 28800, sql_safe_updates = 0, sql_log_off = 1`;
 
 /** Newer versions of MariaDB show `read_only` as a word. */
 export function isOff(value: unknown): boolean {
@@ -55,26 +56,36 @@ export function outlineMysqlStatement(text: string, grammar: SqlGrammar): string
 /** The outline of a BEGIN that a request may have around its statements. */
 export const mysqlBegin = /^(?:begin|start\s+transaction)$/;
 
-/** Splits a request, and puts in the parameters. Returns a sentence if the number of parameters is wrong. */
+/**
+ * Splits a request, puts in the parameters, and removes a BEGIN and COMMIT around it. `BEGIN; SELECT ?; COMMIT` with the
+ * parameter `a` gives `SELECT 'a'`. Returns a sentence if the number of parameters is wrong.
+ */
 export function splitMysqlStatements(
   sql: string,
   params: readonly ColumnValue[],
   sqlMode = '',
 ): readonly MysqlStatement[] | string {
   const statements: MysqlStatement[] = [];
-  const first = findMysqlGrammar(sqlMode);
+  const initialGrammar = findMysqlGrammar(sqlMode);
   let quoting: Backslash = sqlMode.includes('NO_BACKSLASH_ESCAPES') ? 'plain' : 'escapes';
   let marks = 0;
   const fill = (token: string): string | undefined =>
     token === '?' ? quoteMysqlValue(params[marks++] ?? null, quoting) : undefined;
-  for (let at = 0, grammar = first; at < sql.length;) {
+
+  let at = 0;
+  let grammar = initialGrammar;
+  while (at < sql.length) {
     const { from, to, end } = scanStatement(sql, at, grammar);
     const text = replaceTokens(sql.slice(at, end), grammar, fill).trim();
     const outline = outlineMysqlStatement(sql.slice(from, to), grammar);
     if (from < to) statements.push({ text, outline });
+    at = end + 1;
+
+    // After a statement that may change `sql_mode`, only hex is a safe way to quote a backslash.
     if (/sql_mode/i.test(text) && /\bset\b|^(?:prepare|execute)\b/.test(outline)) quoting = 'unknown';
-    [at, grammar] = [end + 1, followSqlMode(text, grammar, first)];
+    grammar = followSqlMode(text, grammar, initialGrammar);
   }
+
   if (marks !== params.length)
     return `the text has ${marks} of \`?\`, but the request has ${params.length} parameters`;
   const isWrapped = mysqlBegin.test(statements[0]?.outline ?? '') && statements.at(-1)!.outline === 'commit';

@@ -13,6 +13,7 @@ import { createKeyTable } from './tables.ts';
 
 /** The parts of a start in which MariaDB and MySQL differ. */
 export interface StartPlan {
+  /** The settings of the server. */
   readonly rows: readonly SettingRow[];
   /** Fills `data`, an empty directory. `format`: the user's settings that shape the data files. */
   install(data: string, format: ConfigValues): Promise<void>;
@@ -40,7 +41,8 @@ export async function prepareFamilyServer(node: ServerNode, plan: StartPlan): Pr
     await plan.install(data, Object.fromEntries(format));
     await rm(mark);
   }
-  // Each server runs these itself. In its binary log, they would be transactions that no other server has.
+
+  // Each server runs these itself, at each start. In its binary log, they would be transactions that no other server has.
   const statements = [
     'SET sql_log_bin = 0',
     // MySQL runs this file with the character set of its build, and not with that of its settings.

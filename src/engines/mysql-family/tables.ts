@@ -1,9 +1,15 @@
+/**
+ * Reads the schema of a MariaDB or MySQL server, in a form that `diff` can compare, and under settings that fix how values
+ * print. Columns and constraints become `definitions`, such as `int NOT NULL`. Indexes, views, triggers and routines become
+ * `objects`, each with a hash of its definition, such as `index users.by_name 3fa94c01`.
+ * The file also defines `replab_kv`, the table in which replab stores keys.
+ */
 import { compareText } from '../../lib/text.ts';
 import type { ColumnValue } from '../../replication/log/entry.ts';
 import type { TableDefinition, TableShape, TablesResult } from '../../replication/sql/tables.ts';
 import { scalarValueOf } from '../../replication/sql/values.ts';
 import type { MysqlAnswer, MysqlConnection } from './connection.ts';
-import { describeOwnAccounts, listOwnDatabases } from './accounts.ts';
+import { describeUserAccounts, listUserDatabases } from './accounts.ts';
 import { hashSql, type MysqlColumn } from './row-hash.ts';
 import { pickSql, quoteMysqlName, quoteMysqlText, timeLimitVariable } from './sql-text.ts';
 
@@ -100,23 +106,24 @@ async function listDefinitions(
     .toSorted((a, b) => compareText(JSON.stringify(a), JSON.stringify(b)));
 }
 
-export async function listWalkedTables(
+/** The base tables of a database, with their stored columns and their primary keys. */
+export async function listScannedTables(
   connection: MysqlConnection,
   database: string,
-): Promise<readonly WalkedTable[]> {
+): Promise<readonly ScannedTable[]> {
   const [tables, columns, keys] = (await connection.ask(shapeQueries(quoteMysqlText(database)))).map(
     ({ rows }) => Map.groupBy(rows, ([table]) => String(table)),
   );
   return [...tables!.keys()]
     .filter((name) => `${database}.${name}` !== mysqlKeyTable)
     .map((name) => {
-      const own = columns!.get(name) ?? [];
+      const tableColumns = columns!.get(name) ?? [];
       return {
         name,
-        columns: own.map(([, column]) => String(column)),
+        columns: tableColumns.map(([, column]) => String(column)),
         key: (keys!.get(name) ?? []).map(([, column]) => String(column)),
         path: `${quoteMysqlName(database)}.${quoteMysqlName(name)}`,
-        types: own.map(([, column, type, charset, isGenerated]) => ({
+        types: tableColumns.map(([, column, type, charset, isGenerated]) => ({
           name: String(column),
           type: String(type),
           charset: charset as string | null,
@@ -127,12 +134,12 @@ export async function listWalkedTables(
 }
 
 /** Only the columns that a statement can write. */
-export function omitGenerated(table: WalkedTable): WalkedTable {
+export function omitGenerated(table: ScannedTable): ScannedTable {
   const types = table.types.filter(({ isGenerated }) => !isGenerated);
   return { ...table, columns: types.map(({ name }) => name), types };
 }
 
-export function toTableShape({ name, columns, key }: WalkedTable): TableShape {
+export function toTableShape({ name, columns, key }: ScannedTable): TableShape {
   return { name, columns, key };
 }
 
@@ -140,17 +147,18 @@ async function listObjects(connection: MysqlConnection, database: string): Promi
   return (await connection.readRows(objectQuery(quoteMysqlText(database)))).map(([text]) => String(text));
 }
 
-export async function findHomeDatabase(connection: MysqlConnection): Promise<string> {
+/** The database of the connection. */
+export async function findDefaultDatabase(connection: MysqlConnection): Promise<string> {
   return String(await connection.readRows("SELECT IFNULL(DATABASE(), 'replab')"));
 }
 
-/** Those of the connection's database. */
+/** The tables and objects of the connection's database. */
 export async function listMysqlTables(connection: MysqlConnection): Promise<TablesResult> {
-  const home = await findHomeDatabase(connection);
+  const defaultDatabase = await findDefaultDatabase(connection);
   return {
     kind: 'tables',
-    tables: (await listWalkedTables(connection, home)).map(toTableShape),
-    objects: await listObjects(connection, home),
+    tables: (await listScannedTables(connection, defaultDatabase)).map(toTableShape),
+    objects: await listObjects(connection, defaultDatabase),
   };
 }
 
@@ -167,7 +175,7 @@ export const pinMysqlSettings = `${liftMysqlRowLimit}, ${timeLimitVariable} = 0,
     )};
   SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ`;
 
-/** The settings stay, so the connection must not run the statements of users afterwards. */
+/** Runs `read` in one snapshot. The settings stay, so the connection must not run the statements of users afterwards. */
 export async function inMysqlSnapshot<T>(connection: MysqlConnection, read: () => Promise<T>): Promise<T> {
   await connection.ask(`${pinMysqlSettings}; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`);
   try {
@@ -177,15 +185,15 @@ export async function inMysqlSnapshot<T>(connection: MysqlConnection, read: () =
   }
 }
 
-export interface WalkedTable extends TableShape {
+export interface ScannedTable extends TableShape {
   /** The name for statements, with its database and quotes. */
   readonly path: string;
   /** One for each of `columns`. */
   readonly types: readonly MysqlColumn[];
 }
 
-/** `listWalkedTables` leaves this one out. */
-export const walkedKeyTable: WalkedTable = {
+/** `listScannedTables` leaves this one out. */
+export const scannedKeyTable: ScannedTable = {
   name: 'replab_kv',
   columns: ['key', 'value'],
   key: ['key'],
@@ -197,27 +205,27 @@ export const walkedKeyTable: WalkedTable = {
 };
 
 interface MysqlSchema {
-  readonly tables: WalkedTable[];
+  readonly tables: ScannedTable[];
   readonly objects: string[];
   readonly definitions: TableDefinition[];
 }
 
-/** All databases and accounts of users, or `only` some databases. A name outside the connection's database begins with that of its own. */
+/** All databases and accounts of users, or `only` some databases. Other databases than the default one give a prefix. */
 export async function readMysqlSchema(
   connection: MysqlConnection,
   only?: readonly string[],
 ): Promise<MysqlSchema> {
-  const home = await findHomeDatabase(connection);
+  const defaultDatabase = await findDefaultDatabase(connection);
   const all: MysqlSchema = {
     tables: [],
-    objects: only === undefined ? [...(await describeOwnAccounts(connection))] : [],
+    objects: only === undefined ? [...(await describeUserAccounts(connection))] : [],
     definitions: [],
   };
-  for (const database of only ?? (await listOwnDatabases(connection))) {
-    const prefix = database === home ? '' : `${database}.`;
-    const shapes = await listWalkedTables(connection, database);
+  for (const database of only ?? (await listUserDatabases(connection))) {
+    const prefix = database === defaultDatabase ? '' : `${database}.`;
+    const shapes = await listScannedTables(connection, database);
     for (const shape of shapes) all.tables.push({ ...shape, name: prefix + shape.name });
-    if (database !== home) all.objects.push(`database ${database}`);
+    if (database !== defaultDatabase) all.objects.push(`database ${database}`);
     for (const object of await listObjects(connection, database))
       all.objects.push(object.replace(' ', () => ` ${prefix}`));
     for (const part of await listDefinitions(connection, database, shapes))

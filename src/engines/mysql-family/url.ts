@@ -1,3 +1,7 @@
+/**
+ * Turns a MySQL or MariaDB URL into the servers to connect to, as MySQL Shell does. `mysql://db/shop?ssl-mode=REQUIRED` gives the
+ * user root at db:3306, with TLS and the password of MYSQL_PWD. Without `ssl-mode`, TLS is used if the server has it.
+ */
 import { readSchemeTls, tlsParameters } from '../../cluster/servers/urls/scheme-tls.ts';
 import { chooseValue, findSetting } from '../../cluster/servers/urls/setting.ts';
 import {
@@ -7,7 +11,7 @@ import {
   type UrlReader,
 } from '../../cluster/servers/urls/url-parts.ts';
 
-/** The words of MySQL's clients, and those that replab takes for all engines. */
+/** Translates the parameters and values of MySQL's clients into those of libpq, which replab takes for all engines. */
 const tlsNames: Readonly<Record<string, string>> = {
   'ssl-mode': 'sslmode',
   'ssl-ca': 'sslrootcert',
@@ -22,7 +26,6 @@ const tlsModes: Readonly<Record<string, string>> = {
   verify_identity: 'verify-full',
 };
 
-/** Reads a URL as MySQL Shell does. Without `ssl-mode`, a connection uses TLS if the server has it. */
 export const readMysqlUrl: UrlReader = (url, { env }) => {
   // The URLs of applications often have `charset`. replab always reads in utf8mb4.
   refuseOtherParameters(url.parameters.keys(), [...Object.keys(tlsNames), ...tlsParameters, 'charset']);
@@ -32,8 +35,10 @@ export const readMysqlUrl: UrlReader = (url, { env }) => {
     Object.entries(tlsModes).flat(),
   );
   const mode = tlsModes[given ?? ''] ?? given ?? (parameters.has('sslrootcert') ? 'verify-ca' : 'prefer');
+  // `prefer` is read as `require`, and marked as optional below.
   parameters.set('sslmode', mode === 'prefer' ? 'require' : mode);
   const secure = readSchemeTls({ ...url, parameters }, false);
+
   const password = url.password || env['MYSQL_PWD'] || null;
   return url.hosts.map(({ host: named, port }) => {
     const host = named || '127.0.0.1';

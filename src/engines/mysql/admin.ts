@@ -1,3 +1,7 @@
+/**
+ * The statements with which the supervisor steers replication on MySQL. A *channel* is a server's replication from its
+ * source. The relay log stays whenever it can, because it may have the last copy of an acknowledged write.
+ */
 import { within } from '../../cluster/os/poll.ts';
 import { parseGtidSet, subtractGtids, type GtidSet } from '../../replication/log/gtid-set.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -17,11 +21,11 @@ export class MysqlAdmin extends FamilyAdmin {
     return `${verb} REPLICA ${thread ?? ''}`;
   }
 
-  /** MySQL deletes the relay log at a change while both threads stand still, and that log may have the last copy of a write. */
+  /** MySQL deletes the relay log at a change while both threads are stopped, so the IO thread may have to run meanwhile. */
   async setDelay(channel: Channel, seconds: number): Promise<void> {
-    const [now] = await this.listChannels();
-    if (Number(now!.read('SQL_Delay')) !== seconds) {
-      const needsThread = !channel.isReceiving && (await this.readUnapplied(now!)).size > 0;
+    const [current] = await this.listChannels();
+    if (Number(current!.read('SQL_Delay')) !== seconds) {
+      const needsThread = !channel.isReceiving && (await this.readUnapplied(current!)).size > 0;
       const change = `STOP REPLICA SQL_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = ${seconds}`;
       await this.ask(needsThread ? `START REPLICA IO_THREAD; ${change}; STOP REPLICA IO_THREAD` : change);
     }

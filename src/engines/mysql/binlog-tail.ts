@@ -1,3 +1,8 @@
+/**
+ * Finds the transactions that a failover has dropped, in the binary log of the old MySQL leader: those whose GTID the new
+ * leader lacks. If the log ends with `A:8, A:9, A:10` and the new leader has `A:1-8`, mysqlbinlog prints from `A:9` on.
+ * A *mark* is the empty transaction with which a leader begins its branch, the part of the log that it writes.
+ */
 import { readFile } from 'node:fs/promises';
 import { countGtids, parseGtidSet, subtractGtids } from '../../replication/log/gtid-set.ts';
 import type { DroppedTail } from '../../model/dropped-rows.ts';
@@ -8,6 +13,7 @@ import type { BinlogFork } from '../mysql-family/control.ts';
 import { isMark } from './lineage.ts';
 
 const eventTypes = { incident: 26, gtid: 33, taggedGtid: 42 };
+/** An encrypted file begins with other bytes. */
 const plainStart = Buffer.from('\u00FEbin', 'latin1');
 
 /** The rows of the transactions in the log of an old leader that the new one lacks. */
@@ -15,7 +21,7 @@ export async function readBinlogTail({ node, last, next, tables }: BinlogFork): 
   const shared = parseGtidSet(next.gtids!.all);
   const isShared = (gtid: string): boolean => countGtids(subtractGtids(parseGtidSet(gtid), shared)) === 0;
   const branches = [last.branch, ...last.ancestors.map(({ branch }) => branch)];
-  // A node that follows again logs the transactions of the new leader too.
+  // A node that follows again logs the transactions of later leaders too. Nothing from such a leader's mark on is dropped.
   const isLaterMark = (gtid: string): boolean => isMark(gtid) && !branches.includes(gtid.split(':')[0]!);
   const found = await findParts(await listBinlogFiles(node), isShared, isLaterMark);
   return readDroppedParts({
@@ -40,22 +46,33 @@ async function findParts(
     const file = await readFile(path);
     if (file.length >= plainStart.length && !file.subarray(0, plainStart.length).equals(plainStart))
       return { parts, gap: 'is encrypted' };
+
     const gtids = new Set<string>();
-    let [at, hasShared, unreadable] = [0, false, null as string | null];
+    let at = 0;
+    let hasShared = false;
+    let unreadable: string | null = null;
     for (const event of listBinlogEvents(file)) {
       if (event.type === eventTypes.incident)
         unreadable = 'has a gap, where the server could not log a change';
       if (event.type === eventTypes.taggedGtid) unreadable = 'has a GTID with a tag';
       if (event.type !== eventTypes.gtid) continue;
+
       const gtid = readGtid(event.body);
       if (isLaterMark(gtid)) {
-        [parts, gap] = [[], null];
+        parts = [];
+        gap = null;
         break;
       }
-      // The new leader has received all that lies before a shared transaction.
-      if (isShared(gtid)) [hasShared, unreadable] = [true, null];
-      else if (gtids.add(gtid).size === 1) at = event.at;
+      if (isShared(gtid)) {
+        // The new leader has received all that lies before a shared transaction.
+        hasShared = true;
+        unreadable = null;
+      } else {
+        gtids.add(gtid);
+        if (gtids.size === 1) at = event.at;
+      }
     }
+
     if (gtids.size > 0) parts.unshift({ path, at, gtids, literals: null });
     gap ??= unreadable;
     if (hasShared) return { parts, gap };

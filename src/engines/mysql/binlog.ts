@@ -1,3 +1,7 @@
+/**
+ * Lists MySQL's binary log for `replab log`. A GTID has no global order, so the `offset` of a transaction is a count: after
+ * `A:1-5,B:1-2`, the next one has the offset 8. A *mark* is the empty transaction with which a new leader begins.
+ */
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
 import { countGtids, parseGtidSet } from '../../replication/log/gtid-set.ts';
 import { describeTransaction, readBinlog } from '../mysql-family/binlog.ts';
@@ -11,6 +15,7 @@ export async function readMysqlLog(
   // The head of a file lacks the transactions that came in a dump.
   const purged = String(await connection.readRows('SELECT @@gtid_purged'));
   return readBinlog(connection, range, (transactions, earlier) => {
+    // `earlier` is that head: the GTIDs before the file.
     const before = countGtids(parseGtidSet(earlier, purged));
     return transactions.map(({ head, events }, i) => {
       const native = /'(.*)'/.exec(head)![1]!;

@@ -1,3 +1,8 @@
+/**
+ * The parts of controlling a MySQL server that MariaDB does otherwise; `FamilyControl` has the order of the steps.
+ * A *branch* is the part of the log that one leadership writes. A new leader begins it with a *mark*, an empty transaction
+ * whose GTID names the branch. A *channel* is a server's replication from its source.
+ */
 import { pollUntil } from '../../cluster/os/poll.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
 import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
@@ -30,7 +35,7 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     await this.probe();
   }
 
-  /** In an orderly end, MySQL acknowledges the commits that wait for a follower. */
+  /** In a clean shutdown, MySQL acknowledges the commits that wait for a follower. So their clients are disconnected first. */
   async prepareStop(): Promise<void> {
     const { options, members } = this.node.readSetting();
     if (this.leads && countSyncFollowers(options, members) > 0) await this.#dropWaitingCommits();
@@ -68,21 +73,27 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     await pollUntil(isDone, { pauseMs: 10 });
   }
 
-  /** MySQL would let a server with other transactions follow without an error. So it follows only after a comparison. */
+  /** MySQL accepts a follower whose log has forked. So a server compares its GTIDs with those of the source first. */
   protected async join(node: ServerNode, source: NodeId): Promise<void> {
-    const [[channel], { executed, uuid }] = [await this.admin.listChannels(), await this.admin.readGtids()];
-    const own = parseGtidSet(formatGtidSet(executed), channel?.received);
+    const [channel] = await this.admin.listChannels();
+    const { executed, uuid } = await this.admin.readGtids();
+    const received = parseGtidSet(formatGtidSet(executed), channel?.received);
     if (executed.size === 0) return this.#copy(node, source);
+
     const log = node.reaches(source) ? await inspectSourceLog(node, source).catch(() => null) : null;
-    // Without its source, the server waits for the order of the supervisor.
+    // If the source is out of reach, only a server that followed it before goes on. Others wait for the supervisor.
     if (log === null) return channel?.source === source ? this.startFollowing(source) : undefined;
-    const entries = countDiverged(own, log.executed);
-    if (entries > 0 && node.readSetting().options['rejoin'] === 'refuse') return;
+
+    const entries = countDiverged(received, log.executed);
+    const isForked = entries > 0;
+    if (isForked && node.readSetting().options['rejoin'] === 'refuse') return;
+    // The source must still have all transactions that this server lacks.
     if (entries === 0 && subtractGtids(log.purged, executed).size === 0) return this.startFollowing(source);
+
     await this.#copy(node, source);
-    const errant = formatGtidSet(subtractGtids(own, log.executed));
+    const errant = formatGtidSet(subtractGtids(received, log.executed));
     const asFollower = errant.includes(uuid) && countFollowerWrites(executed, uuid) > 0;
-    if (entries > 0)
+    if (isForked)
       node.note('rewound', {
         entries,
         by: 'mysqldump',
@@ -112,12 +123,12 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
 
   /** A commit that waits for a follower blocks `read_only`. One can also begin just after the probe. */
   async resign(): Promise<'done'> {
-    const hold = (): Promise<boolean> =>
+    const tryToHoldWrites = (): Promise<boolean> =>
       this.holdWrites(true).then(
         () => true,
         () => false,
       );
-    if ((await this.probe()).pending > 0 || !(await hold()))
+    if ((await this.probe()).pending > 0 || !(await tryToHoldWrites()))
       try {
         await this.#dropWaitingCommits();
         await this.holdWrites(true);
@@ -146,9 +157,12 @@ class MysqlLeaderControl extends FamilyControl<MysqlAdmin> {
     return readBinlogTail(fork);
   }
 
-  /** Their clients go first, so that none gets an answer. The server then stays closed to clients. */
+  /**
+   * Ends the commits that wait for a follower. Their clients are disconnected first, so that none gets an acknowledgement.
+   * The server then stays closed to clients.
+   */
   async #dropWaitingCommits(): Promise<void> {
-    // The connection for orders may wait for such a commit itself.
+    // The usual admin connection may wait for such a commit itself.
     const admin = new MysqlAdmin(this.node);
     try {
       await admin.ask('SET GLOBAL offline_mode = ON');

@@ -1,3 +1,7 @@
+/**
+ * MySQL's part of copying a source's data to a node: the flags of mysqldump, and the GTIDs that the dump contains. The copy
+ * is a dump and not a clone, because a clone lacks MyISAM tables, needs a restart, and cannot share code with MariaDB.
+ */
 import { createReadStream } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { text } from 'node:stream/consumers';
@@ -33,7 +37,7 @@ export function copyMysqlData(node: ServerNode, source: NodeId, admin: MysqlConn
   const readPosition = async (): Promise<string> =>
     formatGtidSet((await inspectSourceLog(node, source)).executed);
   const resetLog = /^8\.[01]\./.test(version) ? 'RESET MASTER' : 'RESET BINARY LOGS AND GTIDS';
-  const adopt = (position: string): string => `${resetLog}; SET GLOBAL gtid_purged = '${position}'`;
+  const formatAdoption = (position: string): string => `${resetLog}; SET GLOBAL gtid_purged = '${position}'`;
   return copyData(node, source, admin, {
     dumper: [programs['mysqldump']!, '--set-gtid-purged=OFF', '--no-tablespaces'],
     client: programs['mysql']!,
@@ -47,10 +51,10 @@ export function copyMysqlData(node: ServerNode, source: NodeId, admin: MysqlConn
       await wait(quietMs);
       if (await standsStill()) {
         await run([]);
-        if (await standsStill()) return adopt(before);
+        if (await standsStill()) return formatAdoption(before);
       }
       await run(['--source-data=2', '--set-gtid-purged=COMMENTED']);
-      return adopt(await readDumpPosition(file));
+      return formatAdoption(await readDumpPosition(file));
     },
   });
 }

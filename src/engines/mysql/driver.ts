@@ -1,3 +1,7 @@
+/**
+ * The part of the MySQL driver that reads GTIDs. It reports the *point* of each read and write: a position in the log that
+ * covers it. The point comes from `gtid_executed` alone, which gives the current leadership and a count of transactions.
+ */
 import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 import type { Driver, LogRange, OpenDriver } from '../../cluster/servers/driver.ts';
 import { parseGtidSet } from '../../replication/log/gtid-set.ts';
@@ -11,6 +15,7 @@ import { readMysqlLog } from './binlog.ts';
 import { findLogEnd, findWriter, isForeign, listMarks } from './lineage.ts';
 
 const selectState = 'SELECT @@gtid_executed, @@server_uuid, @@read_only';
+/** `no_tx` counts the commits that no follower has acknowledged, and `wait_sessions` those that wait now. */
 const showSemiSync = (...names: readonly string[]): string =>
   `SHOW GLOBAL STATUS WHERE variable_name IN (${names.map((name) => `'Rpl_semi_sync_source_${name}'`).join()})`;
 /** These statements never commit by themselves. */
@@ -45,11 +50,13 @@ class MysqlDriver extends FamilyDriver {
    */
   protected async findReadPoint(first: string): Promise<LogPoint | null> {
     const answers = await this.connection.ask(`${first} SELECT @@global.gtid_owned; ${selectState}`);
-    const [running, state] = [String(answers.at(-2)!.rows), answers.at(-1)!.rows[0]!];
+    const running = String(answers.at(-2)!.rows);
+    const state = answers.at(-1)!.rows[0]!;
     if (running === '') return (await this.#toState(state)).point;
+
     const [waiting, later] = await this.connection.ask(`${showSemiSync('wait_sessions')}; ${selectState}`);
-    return (await this.#toState(later!.rows[0]!, Number(waiting!.rows[0]?.[1] ?? 0) > 0 ? '' : running))
-      .point;
+    const isCommitWaiting = Number(waiting!.rows[0]?.[1] ?? 0) > 0;
+    return (await this.#toState(later!.rows[0]!, isCommitWaiting ? '' : running)).point;
   }
 
   protected async watchWrite(op: WriteOp, isSemiSync: boolean): Promise<WriteWatch> {
@@ -83,10 +90,12 @@ class MysqlDriver extends FamilyDriver {
     };
   }
 
-  /** `row` answers `selectState`. `more`: further GTIDs that count. */
+  /** Takes the row of `selectState`. `more`: further GTIDs that count. */
   async #toState([executed, ownUuid, readOnly]: readonly unknown[], more = ''): Promise<ServerState> {
-    const [set, uuid] = [parseGtidSet(executed, more), String(ownUuid)];
+    const set = parseGtidSet(executed, more);
+    const uuid = String(ownUuid);
     const state = { executed: String(executed), isReadOnly: !isOff(readOnly) };
+    // On a server that replab did not start, the log does not say who leads. The UUID of its source stands for that.
     const needsWriter = isForeign(uuid) && listMarks(set).length === 0;
     const [channel] = needsWriter ? nameColumns((await this.connection.ask('SHOW REPLICA STATUS'))[0]!) : [];
     const writer = findWriter(uuid, state.isReadOnly, (column) => channel?.[column]);

@@ -1,6 +1,12 @@
 /**
- * A set of GTIDs has no order, so it does not say who led when. Each new leader therefore logs an empty transaction, a
- * mark, whose GTID says that. Its UUID names the branch and ends like that of the server, and its number is its own offset.
+ * Derives a position and a history of leaders from a MySQL GTID set, which itself has no order. Each new leader logs an empty
+ * transaction, a *mark*. Its UUID names the leader's *branch*, and its number is its own *offset*: a count of transactions.
+ *
+ *     markA:1, n1:1-4            n1 leads on branch A, at offset 5
+ *     markA:1, n1:1-4, markB:6   n2 has taken over: branch B is at offset 6, and its ancestor A ended at 5
+ *
+ * So `gtid_executed` alone gives all this, also to a client. A mark's UUID ends like that of its server. A server that replab did
+ * not start has no marks. Offsets leave out *errant* transactions, those written on a follower, until that server leads.
  */
 import { randomBytes } from 'node:crypto';
 import { countGtids, splitGtids, subtractGtids, type GtidSet } from '../../replication/log/gtid-set.ts';
@@ -25,11 +31,16 @@ export function createMark(set: GtidSet, uuid: string): string {
 
 /** Each branch with the offset of its mark, the oldest first. */
 export function listMarks(set: GtidSet): readonly LogPoint[] {
-  return [...set]
-    .flatMap(([branch, ranges]) => (isMark(branch) ? [{ branch, offset: ranges[0]![0] }] : []))
-    .toSorted((a, b) => a.offset - b.offset);
+  const marks: LogPoint[] = [];
+  for (const [branch, ranges] of set) {
+    if (!isMark(branch)) continue;
+    const [offset] = ranges[0]!;
+    marks.push({ branch, offset });
+  }
+  return marks.toSorted((a, b) => a.offset - b.offset);
 }
 
+/** Whether the server `uuid` has led this branch. */
 export function isBranchOf(branch: string, uuid: string): boolean {
   return branch.endsWith(uuid.slice(ownChars));
 }
@@ -56,18 +67,19 @@ function countErrant(set: GtidSet): number {
 
 /** The transactions that the server `uuid` has written outside its own branches. The fork of an old leader has none. */
 export function countFollowerWrites(set: GtidSet, uuid: string): number {
-  const [marks, ends] = [listMarks(set), listAncestors(set)];
-  if (isForeign(uuid) || isBranchOf(marks.at(-1)?.branch ?? '', uuid)) return 0;
-  const led = ends.reduce(
-    (sum, end, i) => sum + (isBranchOf(end.branch, uuid) ? end.offset - marks[i]!.offset : 0),
-    0,
-  );
-  return Math.max(0, countGtids(splitGtids(set, uuid).own) - led);
+  const marks = listMarks(set);
+  const isLastLeader = isBranchOf(marks.at(-1)?.branch ?? '', uuid);
+  if (isForeign(uuid) || isLastLeader) return 0;
+
+  let writtenAsLeader = 0;
+  for (const [i, end] of listAncestors(set).entries())
+    if (isBranchOf(end.branch, uuid)) writtenAsLeader += end.offset - marks[i]!.offset;
+  return Math.max(0, countGtids(splitGtids(set, uuid).own) - writtenAsLeader);
 }
 
 /** An admin can give a transaction any GTID. Then nothing shows whether a leader or a follower has written it. */
 export function explainForeignGtids(set: GtidSet): string | null {
-  const origin = [...set.keys()].find((one) => isForeign(one) && !isMark(one));
+  const origin = [...set.keys()].find((uuid) => isForeign(uuid) && !isMark(uuid));
   return origin === undefined || listMarks(set).length === 0
     ? null
     : `no node has the UUID ${origin} of some transactions, so positions can count wrong`;
@@ -104,8 +116,9 @@ export function findWriter(uuid: string, isReadOnly: boolean, read: (column: str
  */
 export function countDiverged(own: GtidSet, other: GtidSet): number {
   const marks = listMarks(own);
-  const common = listAncestors(other).findLast(({ branch }) => marks.some((one) => one.branch === branch));
-  const isOnLast = marks.some(({ branch }) => branch === listMarks(other).at(-1)?.branch);
-  const beyondFork = common === undefined || isOnLast ? 0 : findOffset(own) - common.offset;
+  const isInOwn = (branch: string | undefined): boolean => marks.some((mark) => mark.branch === branch);
+  const lastCommon = listAncestors(other).findLast(({ branch }) => isInOwn(branch));
+  const hasNewestBranch = isInOwn(listMarks(other).at(-1)?.branch);
+  const beyondFork = lastCommon === undefined || hasNewestBranch ? 0 : findOffset(own) - lastCommon.offset;
   return Math.max(beyondFork, countGtids(subtractGtids(own, other)));
 }

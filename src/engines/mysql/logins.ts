@@ -1,3 +1,4 @@
+/** replab's accounts on a MySQL server. They use `caching_sha2_password` on all versions, because version 9 has nothing else. */
 import type { Endpoint } from '../../cluster/state/attachment.ts';
 import { mysqlLogins } from '../mysql-family/accounts.ts';
 import { MysqlConnection } from '../mysql-family/connection.ts';

@@ -1,3 +1,4 @@
+/** The descriptor of MySQL: its names, packages and modes, and how to tell its programs from those of MariaDB. */
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { listKegs, readProgramVersion } from '../../cluster/servers/process/find-program.ts';

@@ -1,3 +1,8 @@
+/**
+ * Reads the replication status of one MySQL server. The GTID set gives its `branch` (the current leadership) and its offsets
+ * (counts of transactions): `applied` counts `gtid_executed`, and `received` adds the relay log.
+ * The status carries the set itself too, because offsets cannot show an errant transaction, one written on a follower.
+ */
 import { formatGtidSet, parseGtidSet } from '../../replication/log/gtid-set.ts';
 import { shortenHalt, type Channel } from '../mysql-family/admin.ts';
 import type { FamilyProbe } from '../mysql-family/control.ts';
@@ -32,25 +37,28 @@ const probe = `SHOW REPLICA STATUS;
 export async function probeMysql(admin: MysqlAdmin): Promise<MysqlProbe> {
   const [channels, variables, counters, waits] = await admin.probing().ask(probe);
   const [executedText, ownUuid, readOnly, flushLevel] = variables!.rows[0]!;
-  const counter = (name: string): unknown => counters!.rows.find(([one]) => one === name)?.[1];
+  const counter = (name: string): unknown =>
+    counters!.rows.find(([counterName]) => counterName === name)?.[1];
   const [listed] = admin.toChannels(channels!);
   const channel = listed?.halt ? { ...listed, halt: await explainHalt(admin, listed) } : listed;
-  const [uuid, executed] = [String(ownUuid), parseGtidSet(executedText)];
+
+  const uuid = String(ownUuid);
+  const executed = parseGtidSet(executedText);
   // A halted server cannot use the rest of its relay log.
-  const all = parseGtidSet(executedText, channel?.halt === null ? channel.received : '');
-  const end = findLogEnd(
-    all,
-    uuid,
-    findWriter(uuid, !isOff(readOnly), (column) => channel?.read(column)),
-  );
+  const received = parseGtidSet(executedText, channel?.halt === null ? channel.received : '');
+  const writer = findWriter(uuid, !isOff(readOnly), (column) => channel?.read(column));
+  const end = findLogEnd(received, uuid, writer);
   const log = {
     branch: end?.branch ?? null,
-    ancestors: listAncestors(all),
+    ancestors: listAncestors(received),
     received: end?.offset ?? 0,
     applied: findOffset(executed),
-    doubt: admin.explainFilter() ?? explainForeignGtids(all),
-    gtids: { all: formatGtidSet(all), uuid, followerWrites: countFollowerWrites(executed, uuid) },
+    // Why the log may reach an offset and still lack the write.
+    doubt: admin.explainFilter() ?? explainForeignGtids(received),
+    gtids: { all: formatGtidSet(received), uuid, followerWrites: countFollowerWrites(executed, uuid) },
   };
+
+  // Messages show only the GTIDs that the current leader has written.
   const ofLeader = [...executed].filter(
     ([origin]) => !isMark(origin) && isBranchOf(log.branch ?? '', origin),
   );

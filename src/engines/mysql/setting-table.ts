@@ -1,3 +1,7 @@
+/**
+ * Every setting of MySQL that replab does not leave at its default, with the reason that `replab engines mysql` prints. With
+ * `ofNode`, each node computes its own value. `--config` can override a setting unless it is `owned`.
+ */
 import { join } from 'node:path';
 import {
   setElsewhere,

@@ -1,4 +1,8 @@
-/** The ways in which a dump of another server has to change to fit a cluster of replab. */
+/**
+ * Changes the statements of a dump that do not fit a cluster of replab. For example, `SET @@SESSION.SQL_LOG_BIN = 0` is left
+ * out, because the followers would not get the data, and `DEFINER=root@localhost` becomes `DEFINER=CURRENT_USER`.
+ * Most patterns match a statement's `outline`: its first words in lower case, without comments and quotes.
+ */
 import { mysqlLogins } from '../accounts.ts';
 import { mysqlGrammar } from '../../../lib/sql/mysql.ts';
 import { blankComments, replaceTokens } from '../../../lib/sql/split.ts';
@@ -6,7 +10,7 @@ import type { DumpAdaptation } from '../../../cluster/init/dumps/contract.ts';
 
 const steersReplication =
   /^(?:change (?:master|replication)|(?:start|stop) (?:all )?(?:slave|replica)|set (?:@@)?(?:global|session)?[ .]?(?:sql_log_bin|gtid_slave_pos|gtid_purged)\b)/;
-const ownLogin = new RegExp(
+const changesReservedLogin = new RegExp(
   `^(?:(?:create|alter|drop) (?:or replace )?user(?: if (?:not )?exists)?|grant .* to|revoke .* from|set (?:password|default role .*) for) (?:(?:${mysqlLogins.join('|')})@127\\.0\\.0\\.1|(?:root|mysql(?:\\.\\w+)?|mariadb\\.sys)@localhost)`,
 );
 const hasDefiner =
@@ -25,15 +29,20 @@ export function setsDatabaseOptions(outline: string): boolean {
   return /\b(?:char|character|charset|collate|comment)\b/.test(outline.replace(namesDatabase, ''));
 }
 
+/** `CREATE DATABASE IF NOT EXISTS app CHARSET latin1` becomes `ALTER DATABASE app CHARSET latin1`. */
 export function alterInsteadOfCreate(text: string): string {
   let count = 0;
   return replaceTokens(text, mysqlGrammar, (token) => {
     count += 1;
-    return count === 1 ? 'ALTER' : count <= 5 && /^(?:if|not|exists)$/i.test(token) ? '' : undefined;
+    if (count === 1) return 'ALTER';
+    return count <= 5 && /^(?:if|not|exists)$/i.test(token) ? '' : undefined;
   });
 }
 
-/** A request would give this statement another meaning, or fail after it has committed earlier ones. */
+/**
+ * Whether the statement needs the loader's own session. As a plain request, like those of `replab sql`, it would have
+ * another meaning, or fail after earlier statements have committed.
+ */
 export function needsMysqlSession({ text, outline }: Readonly<Record<'text' | 'outline', string>>): boolean {
   return (
     setsOtherEncoding.test(outline) ||
@@ -47,7 +56,7 @@ export function needsMysqlSession({ text, outline }: Readonly<Record<'text' | 'o
 export function needsMysqlAdaptation(outline: string): boolean {
   return [
     steersReplication,
-    ownLogin,
+    changesReservedLogin,
     hasDefiner,
     grantsAll,
     /^create (?:database|schema)(?: if not exists)? (?!replab\b|if )/,
@@ -67,7 +76,7 @@ export function adaptMysqlStatement(text: string, outline: string, rights: strin
       text: '',
       warning: 'SET GLOBAL is left out, because it reaches only one node. --config reaches all.',
     };
-  if (ownLogin.test(outline))
+  if (changesReservedLogin.test(outline))
     return {
       text: '',
       warning: 'The accounts of replab and of the server keep their passwords and their rights.',
@@ -96,7 +105,7 @@ function replaceCode(text: string, pattern: RegExp, other: string): string {
     : text.slice(0, found.index) + other + text.slice(found.index + found[0].length);
 }
 
-/** MariaDB knows the collations of MySQL 8 from version 11.4.5 on, as other names of these. */
+/** MariaDB knows the collations of MySQL 8 only from version 11.4.5 on, as aliases of these replacements. */
 export function replaceMysqlCollations(text: string): DumpAdaptation {
   return {
     text: replaceTokens(text, mysqlGrammar, (token) =>

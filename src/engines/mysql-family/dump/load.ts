@@ -1,3 +1,9 @@
+/**
+ * Runs SQL files and dumps on the leader of a MariaDB or MySQL cluster, for `--init` and `sql --file`. Short inserts share a
+ * request, and an error names its place in the file.
+ * The cluster's default database exists already. So `CREATE DATABASE app CHARSET latin1` runs as ALTER DATABASE while `app`
+ * has no tables. Statements that would change the server's own databases, such as `mysql`, are left out with a warning.
+ */
 import {
   DumpError,
   DumpLimitError,
@@ -24,6 +30,7 @@ import {
 } from './adapt.ts';
 
 export interface MysqlDumpStatement extends DumpStatement {
+  /** The first words, in lower case and without comments or quotes. For any INSERT, it is only `insert`. */
   readonly outline: string;
 }
 
@@ -52,7 +59,7 @@ export function loadMysqlDumps(dumps: Iterable<MysqlDump>, target: DumpTarget, t
       const rights = /^GRANT (.*) ON \*\.\*/m.exec(grants.join('\n'))![1]!;
       const packetBytes = Number(String(await connection.readRows('SELECT @@max_allowed_packet LIMIT 1')));
       const load = new MysqlDumpLoad(connection, target, {
-        home: endpoint.database ?? '',
+        defaultDatabase: endpoint.database ?? '',
         title,
         rights,
         packetBytes,
@@ -65,7 +72,7 @@ export function loadMysqlDumps(dumps: Iterable<MysqlDump>, target: DumpTarget, t
 interface ServerFacts {
   readonly title: string;
   /** The database of the cluster. */
-  readonly home: string;
+  readonly defaultDatabase: string;
   /** The global rights of the user who loads. */
   readonly rights: string;
   readonly packetBytes: number;
@@ -75,7 +82,7 @@ class MysqlDumpLoad {
   readonly #connection: MysqlConnection;
   readonly #target: DumpTarget;
   readonly #facts: ServerFacts;
-  #isInSystem = false;
+  #isInSystemDatabase = false;
   #hasDroppedKeys = false;
 
   constructor(connection: MysqlConnection, target: DumpTarget, facts: ServerFacts) {
@@ -85,7 +92,7 @@ class MysqlDumpLoad {
   }
 
   async run(dump: MysqlDump): Promise<void> {
-    const { title, home, packetBytes } = this.#facts;
+    const { title, defaultDatabase, packetBytes } = this.#facts;
     if (dump.longest.bytes + 1 >= packetBytes)
       throw new DumpLimitError(
         dump.longest.at,
@@ -94,21 +101,20 @@ class MysqlDumpLoad {
     if (dump.doubt !== null) this.#target.warn(dump.doubt);
     if (dump.resetsSession)
       await this.#connection.ask(
-        `SET foreign_key_checks = DEFAULT, sql_safe_updates = DEFAULT; USE ${quoteMysqlName(home)}`,
+        `SET foreign_key_checks = DEFAULT, sql_safe_updates = DEFAULT; USE ${quoteMysqlName(defaultDatabase)}`,
       );
+
     // The server commits each statement of a request by itself, and stops at the first error.
     const mayShare = ({ text, outline }: MysqlDumpStatement): boolean =>
       outline === 'insert' && text.length < shortBytes && !/returning/i.test(text);
+    const maxBatchBytes = Math.min(2 ** 16, packetBytes / 2);
     let at = 0;
-    for (const batch of batchStatements(
-      dump.listStatements(),
-      mayShare,
-      Math.min(2 ** 16, packetBytes / 2),
-    )) {
-      ({ at } = batch[0]!);
+    for (const batch of batchStatements(dump.listStatements(), mayShare, maxBatchBytes)) {
+      at = batch[0]!.at;
       this.#target.advance(at);
       await this.#runBatch(batch).catch((error: unknown) => Promise.reject(locateError(batch, error)));
     }
+
     if (await this.#isInTransaction()) {
       if (!dump.commitsAtEnd) throw refuseOpenTransaction(at);
       await this.#connection.ask('COMMIT');
@@ -132,31 +138,34 @@ class MysqlDumpLoad {
   }
 
   async #runBatch(batch: readonly MysqlDumpStatement[]): Promise<void> {
-    const { home, rights } = this.#facts;
+    const { defaultDatabase, rights } = this.#facts;
     const { outline } = batch[0]!;
-    const text = batch.map((one) => one.text).join('\n;');
+    const text = batch.map((statement) => statement.text).join('\n;');
     const [, verb, named = ''] = namesDatabase.exec(outline) ?? [];
-    if (mysqlSystemDatabases.includes(named) || (this.#isInSystem && changesTables.test(outline)))
+    if (mysqlSystemDatabases.includes(named) || (this.#isInSystemDatabase && changesTables.test(outline)))
       return this.#target.warn(
         'The databases of the server itself, such as mysql with its users, are left out.',
       );
     this.#hasDroppedKeys ||= verb === 'drop' && named === 'replab';
-    const namesHome = verb === 'create' && named === home.toLowerCase() && text.includes(home);
-    if (namesHome && (await this.#keepsHome(batch[0]!))) return;
+    const createsDefaultDatabase =
+      verb === 'create' && named === defaultDatabase.toLowerCase() && text.includes(defaultDatabase);
+    if (createsDefaultDatabase && (await this.#reusesDefaultDatabase(batch[0]!))) return;
+
     const changed = await this.#send(adaptMysqlStatement(text, outline, rights), batch[0]!);
     if (/^(?:insert|replace|update|delete)\b/.test(outline)) this.#target.countRows(changed);
+
     if (!/^use\b/.test(outline)) return;
     const database = String(await this.#connection.readRows('SELECT DATABASE()'));
-    this.#isInSystem = mysqlSystemDatabases.includes(database);
-    if (!this.#isInSystem && database !== home && database !== 'replab')
-      this.#target.warn(describeOtherDatabase(database, home));
+    this.#isInSystemDatabase = mysqlSystemDatabases.includes(database);
+    if (!this.#isInSystemDatabase && database !== defaultDatabase && database !== 'replab')
+      this.#target.warn(describeOtherDatabase(database, defaultDatabase));
   }
 
-  /** The database of the cluster stands in for a new one, and takes its options as long as it has no tables. */
-  async #keepsHome(create: MysqlDumpStatement): Promise<boolean> {
+  /** False if the default database is missing, so that the CREATE must run. Without tables, it takes the CREATE's options. */
+  async #reusesDefaultDatabase(create: MysqlDumpStatement): Promise<boolean> {
     const { text, outline } = create;
-    const { home } = this.#facts;
-    const name = quoteMysqlText(home);
+    const { defaultDatabase } = this.#facts;
+    const name = quoteMysqlText(defaultDatabase);
     const [[databases, tables] = []] = await this.#connection.readRows(`SELECT
       (SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = ${name}),
       (SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = ${name} AND table_name <> 'replab_kv') LIMIT 1`);
@@ -164,7 +173,9 @@ class MysqlDumpLoad {
     if (!setsDatabaseOptions(outline)) return true;
     if (String(tables) === '0') await this.#send({ text: alterInsteadOfCreate(text) }, create);
     else if (!outline.includes(' if not exists '))
-      this.#target.warn(`The database ${home} has tables, so it keeps its character set and its collation.`);
+      this.#target.warn(
+        `The database ${defaultDatabase} has tables, so it keeps its character set and its collation.`,
+      );
     return true;
   }
 
@@ -174,6 +185,7 @@ class MysqlDumpLoad {
     try {
       return text === '' ? 0 : await this.#connection.execute(text, findRest(original, this.#target));
     } catch (error) {
+      // An older MariaDB refuses the collations of MySQL 8, so the statement runs again with others.
       const isCollation = error instanceof MysqlError && error.errno === errors.unknownCollation;
       if (!isCollation || error.answered > 0) throw error;
       const replaced = replaceMysqlCollations(text);
@@ -189,8 +201,8 @@ class MysqlDumpLoad {
 function locateError(batch: readonly DumpStatement[], error: unknown): unknown {
   if (!(error instanceof MysqlError)) return error;
   // The server counts lines from the start of the statement.
-  const [location = '', line = 1] =
-    (error.errno === errors.syntax && / at line (\d+)$/.exec(error.message)) || [];
+  const atLine = error.errno === errors.syntax ? / at line (\d+)$/.exec(error.message) : null;
+  const [location = '', line = 1] = atLine ?? [];
   const words = decodeDumpText(error.message.slice(0, error.message.length - location.length));
   const { at } = batch[error.answered] ?? batch.at(-1)!;
   return new DumpError(at, `${words} (error ${error.errno})`, Number(line) - 1);

@@ -1,3 +1,8 @@
+/**
+ * Checks a script or dump for MariaDB or MySQL before any of it runs, and splits it as the engine's client would. Of the client's
+ * commands, `DELIMITER $$` and `USE shop` work. Those that reach the machine, such as `source` and `system`, are refused.
+ * A few plain statements fit into one request, as with `replab sql`. Any other file needs a session of its own.
+ */
 import { DumpError, type DumpReader, type DumpStatement } from '../../../cluster/init/dumps/contract.ts';
 import { DumpCursor, type SplitState } from '../../../cluster/init/dumps/cursor.ts';
 import { describeMissingEnd, refuseClientCommand } from '../../../cluster/init/dumps/sentences.ts';
@@ -21,20 +26,28 @@ export const createDumpReader = ({
   load: (dumps, target) => loadMysqlDumps(dumps, target, title),
   *check(text, { config, resetsSession = false }) {
     const firstGrammar = findMysqlGrammar(config['sql_mode'] ?? '');
-    const [cursor, state] = [new DumpCursor(text), { grammar: firstGrammar, needsSession: false }];
-    let [count, controls, first, last, isAdapted] = [0, 0, '', '', false];
+    const cursor = new DumpCursor(text);
+    const state = { grammar: firstGrammar, needsSession: false };
+    let count = 0;
+    let transactionControls = 0;
+    let firstOutline = '';
+    let lastOutline = '';
+    let isAdapted = false;
     let longest = { at: 0, bytes: 0 };
     for (const statement of splitMysqlDump(cursor, state, client)) {
-      [count, last] = [count + 1, statement.outline];
-      if (count === 1) first = last;
-      if (controlsMysqlTransaction(statement)) controls += 1;
-      isAdapted ||= needsMysqlAdaptation(last);
+      count += 1;
+      if (count === 1) firstOutline = statement.outline;
+      lastOutline = statement.outline;
+      if (controlsMysqlTransaction(statement)) transactionControls += 1;
+      isAdapted ||= needsMysqlAdaptation(statement.outline);
       state.needsSession ||= needsMysqlSession(statement);
       const bytes = measureStatement(statement);
       if (bytes > longest.bytes) longest = { at: statement.at, bytes };
       yield statement;
     }
-    const isWrapped = mysqlBegin.test(first) && last === 'commit';
+
+    const isWrapped = mysqlBegin.test(firstOutline) && lastOutline === 'commit';
+    const isOneTransaction = transactionControls === (isWrapped ? 2 : 0);
     return {
       listStatements: () =>
         splitMysqlDump(new DumpCursor(text), { grammar: firstGrammar, needsSession: false }, client),
@@ -43,21 +56,22 @@ export const createDumpReader = ({
       resetsSession,
       longest,
       configAfter: { ...config, sql_mode: findSqlMode(state.grammar) },
-      commitsAtEnd: controls === 0,
+      commitsAtEnd: transactionControls === 0,
       doubt: describeMissingEnd(text, dumpHeader, '-- Dump completed'),
-      fitsRequest: !state.needsSession && (count === 1 || (!isAdapted && controls === (isWrapped ? 2 : 0))),
+      fitsRequest: !state.needsSession && (count === 1 || (!isAdapted && isOneTransaction)),
       mayLoadAfter: () => isAdapted,
     };
   },
 });
 
-/** Splits a script as the engine's client does, but also knows the end of a body without `DELIMITER`. */
+/** Unlike the engine's client, this also finds the end of a routine's body without `DELIMITER`. */
 function* splitMysqlDump(
   cursor: DumpCursor,
   state: SplitState,
   program: string,
 ): Generator<MysqlDumpStatement> {
-  const [{ file }, first] = [cursor, state.grammar];
+  const { file } = cursor;
+  const initialGrammar = state.grammar;
   const client = `the ${program} client`;
   let delimiter = ';';
   const describe = ({ at, text }: DumpStatement): MysqlDumpStatement => ({
@@ -67,10 +81,12 @@ function* splitMysqlDump(
   });
   while (cursor.skipComments(state.grammar)) {
     const { at } = cursor;
-    const [line, newDelimiter, refused] =
-      (commandStart.test(cursor.peek()) && lineCommand.exec(file.read(at, at + 1000).split('\n', 1)[0]!)) ||
-      [];
+    const command = commandStart.test(cursor.peek())
+      ? lineCommand.exec(file.read(at, at + 1000).split('\n', 1)[0]!)
+      : null;
+    const [line, newDelimiter, refused] = command ?? [];
     if (refused !== undefined) throw refuseClientCommand(at, refused, client);
+    // DELIMITER ends with its line, and so does a USE without a delimiter.
     if (line !== undefined && (newDelimiter !== undefined || !line.endsWith(delimiter))) {
       if (newDelimiter === undefined) yield describe({ at, text: line });
       else if (newDelimiter.includes('\\')) throw new DumpError(at, 'a delimiter cannot contain a backslash');
@@ -79,11 +95,12 @@ function* splitMysqlDump(
       cursor.takeLine();
       continue;
     }
+
     const { text, whole, backslash } = cursor.takeStatement(state.grammar, delimiter);
     if (backslash !== -1) throw refuseClientCommand(backslash, file.read(backslash, backslash + 2), client);
     if (text !== '') yield { ...describe({ at, text }), whole };
     // The check of a request knows only one meaning of a backslash.
-    if (state.grammar !== first && text.includes('\\')) state.needsSession = true;
-    state.grammar = followSqlMode(text, state.grammar, first);
+    if (state.grammar !== initialGrammar && text.includes('\\')) state.needsSession = true;
+    state.grammar = followSqlMode(text, state.grammar, initialGrammar);
   }
 }

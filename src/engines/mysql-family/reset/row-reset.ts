@@ -1,13 +1,20 @@
+/**
+ * Returns a running MariaDB or MySQL server to its baseline between the runs of a sweep, without a restart. `keep` copies each
+ * table into a temporary table. After a run that has inserted an order, `restore` deletes that row, and sets AUTO_INCREMENT back.
+ * Each server restores its own rows, without the binary log. So the result depends on neither the log's format nor a filter,
+ * and no commit waits for a follower. All logs must end at one position before and after.
+ * If the result would not be exact, a method throws. The sweep then prints that reason, and resets from copies of the disks.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { pollUntil } from '../../../cluster/os/poll.ts';
 import type { RowReset } from '../../../cluster/servers/baseline-control.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { notOfMysqlSystem } from '../../../lib/sql/mysql.ts';
-import { listOwnDatabases } from '../accounts.ts';
-import { keepAdminConnection, type FamilyAdmin, type KeptConnection } from '../admin.ts';
+import { listUserDatabases } from '../accounts.ts';
+import { keepAdminConnection, type FamilyAdmin, type ReopeningConnection } from '../admin.ts';
 import { mysqlAdmin, type MysqlConnection } from '../connection.ts';
 import { pickSql, quoteMysqlName } from '../sql-text.ts';
-import { listWalkedTables, omitGenerated, walkedKeyTable } from '../tables.ts';
+import { listScannedTables, omitGenerated, scannedKeyTable } from '../tables.ts';
 import { listSystemTables, readOuterState } from './outer-state.ts';
 import {
   copyRows,
@@ -41,7 +48,7 @@ const inexactIndexes: Readonly<Record<string, RegExp>> = {
 const selectClients = `SELECT id FROM information_schema.processlist
   WHERE user NOT IN ('${mysqlAdmin}', 'system user', 'event_scheduler')`;
 
-interface Kept {
+interface SavedBaseline {
   /** The copies end with this session, and no other one sees them. */
   readonly connection: MysqlConnection;
   readonly tables: ReadonlyMap<CopiedTable, TableState>;
@@ -52,8 +59,8 @@ interface Kept {
 export class MysqlRowReset implements RowReset {
   readonly #node: ServerNode;
   readonly #admin: FamilyAdmin;
-  readonly #session: KeptConnection;
-  #kept: Kept | null = null;
+  readonly #session: ReopeningConnection;
+  #saved: SavedBaseline | null = null;
 
   constructor(node: ServerNode, admin: FamilyAdmin) {
     this.#node = node;
@@ -73,6 +80,7 @@ export class MysqlRowReset implements RowReset {
     await connection.ask(copySettings);
     const [obstacle] = (await connection.ask(selectObstacles)).flatMap(({ rows }) => rows);
     if (obstacle !== undefined) throw new Error(`the baseline has ${String(obstacle)}`);
+
     const listed = await listTables(connection);
     await requireSmall(connection, listed);
     const tables = new Map<CopiedTable, TableState>();
@@ -81,7 +89,7 @@ export class MysqlRowReset implements RowReset {
       tables.set(table, await readTableState(connection, table));
     }
     const systemTables = await listSystemTables(connection);
-    this.#kept = {
+    this.#saved = {
       connection,
       tables,
       systemTables,
@@ -105,8 +113,9 @@ export class MysqlRowReset implements RowReset {
   }
 
   async restore(): Promise<void> {
-    const { connection, tables, systemTables, outerState } = this.#kept!;
+    const { connection, tables, systemTables, outerState } = this.#saved!;
     for (const [table, saved] of tables) await restoreTable(connection, table, saved);
+
     // This comes last, so that it also checks the triggers that were created again.
     const changed = (await readOuterState(connection, systemTables)).symmetricDifference(outerState);
     const names = new Set(Array.from(changed, (fact) => (JSON.parse(fact) as string[])[0]));
@@ -122,9 +131,9 @@ export class MysqlRowReset implements RowReset {
 }
 
 async function listTables(connection: MysqlConnection): Promise<readonly CopiedTable[]> {
-  const tables = [{ ...walkedKeyTable, database: 'replab' }];
-  for (const database of await listOwnDatabases(connection))
-    for (const table of await listWalkedTables(connection, database)) tables.push({ ...table, database });
+  const tables = [{ ...scannedKeyTable, database: 'replab' }];
+  for (const database of await listUserDatabases(connection))
+    for (const table of await listScannedTables(connection, database)) tables.push({ ...table, database });
   return tables.map((table, i) => ({
     ...omitGenerated(table),
     database: table.database,
@@ -136,7 +145,8 @@ async function listTables(connection: MysqlConnection): Promise<readonly CopiedT
 /** It counts, because the server's statistics lag behind a load. */
 async function requireSmall(connection: MysqlConnection, tables: readonly CopiedTable[]): Promise<void> {
   const maxValues = Number(await connection.readRows(selectMaxValues));
-  let [count, bytes] = [0, 0];
+  let count = 0;
+  let bytes = 0;
   for (const { path, columns } of tables) {
     const length = columns.map((column) => `IFNULL(LENGTH(${quoteMysqlName(column)}), 0)`).join(' + ');
     const [size] = await connection.readRows(
@@ -156,11 +166,13 @@ async function restoreTable(
 ): Promise<void> {
   const found = await readTableState(connection, table);
   if (isDeepStrictEqual(found, saved)) return;
+
   if (found.definition !== saved.definition) throw new Error(`a run has altered ${table.path}`);
   for (const [name, pattern] of Object.entries(inexactIndexes))
     if (pattern.test(saved.definition)) throw new Error(`${table.path} has ${name}`);
   if (table.key.some((column) => !table.columns.includes(column)))
     throw new Error(`${table.path} has a generated primary key`);
+
   if (found.sum !== saved.sum) await restoreRows(connection, table);
   if (found.counter !== saved.counter)
     await connection.ask(`ALTER TABLE ${table.path} AUTO_INCREMENT = ${saved.counter}`);

@@ -1,8 +1,13 @@
+/**
+ * Saves one table in a temporary table, and restores it from there, for the reset between the runs of a sweep. The copy has
+ * each row with its hash. A restore deletes the rows whose hash the copy lacks, and inserts the saved rows whose key is then
+ * missing. So if a run has updated row 7, only row 7 is deleted and inserted again.
+ */
 import { nameColumns, type MysqlConnection, type MysqlRecord } from '../connection.ts';
 import { hashMysqlRow, type MysqlColumn } from '../row-hash.ts';
 import { quoteMysqlName, quoteMysqlText } from '../sql-text.ts';
 import { readRowStrictly } from '../strict-query.ts';
-import { pinMysqlSettings, type WalkedTable } from '../tables.ts';
+import { pinMysqlSettings, type ScannedTable } from '../tables.ts';
 
 /** With these, a row returns as it was: also with the id 0 or an invalid date, and without a cascade. */
 export const copySettings = `${pinMysqlSettings};
@@ -10,7 +15,7 @@ export const copySettings = `${pinMysqlSettings};
   SET sql_log_bin = 0, foreign_key_checks = 0, sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',
     lock_wait_timeout = 1, innodb_lock_wait_timeout = 1, group_concat_max_len = ${2 ** 30}, timestamp = DEFAULT`;
 
-export interface CopiedTable extends WalkedTable {
+export interface CopiedTable extends ScannedTable {
   readonly database: string;
   /** The path of a temporary table. */
   readonly copy: string;
@@ -32,9 +37,8 @@ const counterOption = /(?<=^\) ENGINE=\w+) AUTO_INCREMENT=(\d+)/m;
  * of that date have the same text. So the list of these types counts too. On MariaDB, no column has the type `json`.
  */
 function hashStoredRow(columns: readonly MysqlColumn[]): string {
-  const listTypes = ({
-    name,
-  }: MysqlColumn): string => `(SELECT GROUP_CONCAT(JSON_TYPE(replab_value)) FROM JSON_TABLE(
+  const listTypes = ({ name }: MysqlColumn): string =>
+    `(SELECT GROUP_CONCAT(JSON_TYPE(replab_value)) FROM JSON_TABLE(
     JSON_EXTRACT(${quoteMysqlName(name)}, '$', '$**.*', '$**[*]'), '$[*]' COLUMNS (replab_value JSON PATH '$')) replab_values)`;
   return hashMysqlRow(columns, columns.filter(({ type }) => type === 'json').map(listTypes));
 }
@@ -61,7 +65,7 @@ export async function copyRows(connection: MysqlConnection, table: CopiedTable):
     FROM ${table.path} USE INDEX ()`);
 }
 
-/** With a key, it writes only the rows that differ. No session can switch off triggers, so they are gone meanwhile. */
+/** Without a key, all rows are replaced. No session can switch off triggers, so they are dropped meanwhile. */
 export async function restoreRows(connection: MysqlConnection, table: CopiedTable): Promise<void> {
   const { path, copy, key } = table;
   const columns = table.columns.map(quoteMysqlName).join(', ');
@@ -93,6 +97,7 @@ async function dropTriggers(
   return triggers;
 }
 
+/** Creates a trigger again with the settings and the time of creation that it had, so that the catalog is as before. */
 async function createTrigger(connection: MysqlConnection, trigger: MysqlRecord): Promise<void> {
   const quote = (column: string): string => quoteMysqlText(String(trigger[column]));
   const statement = String(trigger['SQL Original Statement']);
