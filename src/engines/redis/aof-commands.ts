@@ -1,3 +1,8 @@
+/**
+ * Parses the commands in a Redis append-only file or replication stream, and describes them for the list of writes that a
+ * failover has dropped. `*3\r\n$3\r\nSET\r\n$1\r\nx\r\n$1\r\n1\r\n` is the command `SET x 1`, which is described as
+ * `{ action: 'set', values: { key: 'x', value: '1' } }`.
+ */
 import { isUtf8 } from 'node:buffer';
 import type { DroppedRow } from '../../model/dropped-rows.ts';
 import { ByteFeed } from '../../node/process/byte-feed.ts';
@@ -19,7 +24,8 @@ const valueIndexes = new Map(
 export async function* decodeCommands(source: AsyncIterable<Buffer>): AsyncGenerator<RedisCommand> {
   const feed = new ByteFeed();
   let command: string[] = [];
-  let size = 0;
+  let wordCount = 0;
+  /** The length of the word that comes next; null if a line with a count or a length comes next. */
   let bulkBytes: number | null = null;
   for await (const chunk of source) {
     feed.push(chunk);
@@ -28,20 +34,24 @@ export async function* decodeCommands(source: AsyncIterable<Buffer>): AsyncGener
         bulkBytes === null ? takeLine(feed, 1024, 'latin1') : takeBulk(feed, bulkBytes, 'latin1');
       if (text === null) break;
       if (text === false) throw new Error('a command is damaged');
+
       if (bulkBytes !== null) {
         bulkBytes = null;
-        if (command.push(text) < size) continue;
+        command.push(text);
+        if (command.length < wordCount) continue;
         yield command;
-        [command, size] = [[], 0];
-      } else if (size > 0 && /^\$\d+$/.test(text)) bulkBytes = Number(text.slice(1));
-      else if (size === 0 && /^\*\d+$/.test(text)) size = Number(text.slice(1));
+        command = [];
+        wordCount = 0;
+      } else if (wordCount > 0 && /^\$\d+$/.test(text)) bulkBytes = Number(text.slice(1));
+      else if (wordCount === 0 && /^\*\d+$/.test(text)) wordCount = Number(text.slice(1));
       // The stream begins with `+` replies, and `aof-timestamp-enabled` writes `#` lines.
-      else if (size > 0 || !/^(?:[+#]|$)/.test(text))
+      else if (wordCount > 0 || !/^(?:[+#]|$)/.test(text))
         throw new Error(`it has the line ${JSON.stringify(text.slice(0, 80))}`);
     }
   }
 }
 
+/** `database` is null for the cluster's default database. */
 export function describeWrite(command: RedisCommand, database: string | null): DroppedRow {
   const [name, ...logged] = command.map((bytes) => printBytes(bytes));
   const action = name!.toLowerCase();
@@ -64,5 +74,8 @@ export function describeWrite(command: RedisCommand, database: string | null): D
 function printBytes(latin1: string): string {
   const bytes = Buffer.from(latin1, 'latin1');
   if (isUtf8(bytes)) return bytes.toString();
-  return latin1.replaceAll(/[^ -~]|\\/g, (one) => `\\x${one.codePointAt(0)!.toString(16).padStart(2, '0')}`);
+  return latin1.replaceAll(
+    /[^ -~]|\\/g,
+    (byte) => `\\x${byte.codePointAt(0)!.toString(16).padStart(2, '0')}`,
+  );
 }

@@ -1,3 +1,12 @@
+/**
+ * Lists the writes that a failover has dropped, from the append-only file (AOF) of the old Redis master. The *fork* is the
+ * replication offset at which the new master took over. But the file has no offsets. So each status probe records a *mark*,
+ * the offset together with the file's size:
+ *
+ *     mark: offset 900 is at byte 5000      fork: offset 1000
+ *
+ * The reader starts at byte 5000, and skips the writes that the new master's backlog has from 900 to 1000. The rest is dropped.
+ */
 import { once } from 'node:events';
 import { createReadStream, linkSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createConnection } from 'node:net';
@@ -29,32 +38,41 @@ interface Server {
 /** These change no key, and the stream and the file differ in them. */
 const notWrites = /^(?:select|multi|exec|ping|replconf|s?publish)$/i;
 const maxMarks = 100_000;
-/** The files of these versions were compared with real writes. Valkey also claims a version of Redis. */
+/**
+ * The marks rely on the meaning of fields of INFO. Before you add a version, compare the dropped commands with real writes,
+ * also after a rewrite, a restart and a full copy. Valkey also claims a version of Redis.
+ */
 const knownVersions = /^(?:Redis (?:7\.\d+|8\.[0-8])|Valkey (?:[78]\.\d+|9\.[01]))\./;
 
-/** Remembers where the offsets of a master are in its append-only file, to find the writes after a fork there. */
-export class AofMarks {
+export class AofOffsets {
   readonly #node: { readonly id: string; readonly dir: string };
   readonly #line: RedisLine;
   #marks: Mark[] = [];
-  /** The marks hold for one branch, and until a rewrite. */
+  /** The marks hold for one replication id (`branch`), and until a rewrite of the file. */
   #branch = '';
   #files: readonly string[] = [];
-  /** With `appendfsync everysec`, Redis keeps answered writes in memory while an fsync runs. */
+  /** With `appendfsync everysec`, Redis keeps acknowledged writes in memory while an fsync runs. */
   #delaysWrites = false;
   #info: RedisInfo | null = null;
 
   constructor(node: { readonly id: string; readonly dir: string }, line: RedisLine) {
-    [this.#node, this.#line] = [node, line];
+    this.#node = node;
+    this.#line = line;
   }
 
+  /** Takes the INFO of a probe, and records a mark if the offset has moved. */
   note(info: RedisInfo): void {
-    const isNew = ['master_replid', 'aof_enabled', 'aof_rewrites', 'aof_rewrite_in_progress'].some(
+    const areMarksOutdated = ['master_replid', 'aof_enabled', 'aof_rewrites', 'aof_rewrite_in_progress'].some(
       (name) => info.get(name) !== this.#info?.get(name),
     );
     this.#info = info;
     if (!isRedisMaster(info)) return;
-    if (isNew) [this.#marks, this.#branch, this.#files] = [[], info.get('master_replid')!, this.#listFiles()];
+    if (areMarksOutdated) {
+      this.#marks = [];
+      this.#branch = info.get('master_replid')!;
+      this.#files = this.#listFiles();
+    }
+
     if (info.get('aof_enabled') !== '1') return;
     const offset = Number(info.get('master_repl_offset'));
     if (this.#marks.at(-1)?.offset === offset || info.get('aof_rewrite_in_progress') === '1') return;
@@ -70,13 +88,16 @@ export class AofMarks {
     });
   }
 
-  /** `filter`: why the new master may also lack writes from before the fork. */
+  /** `next` is the new master. `filter`: why the new master may also lack writes from before the fork. */
   openTail(fork: number, next: Server, filter: string | null): TailReader {
     const { id } = this.#node;
-    const [marks, branch, files] = [this.#marks, this.#branch, this.#files];
+    const marks = this.#marks;
+    const branch = this.#branch;
+    const files = this.#files;
     const mark = marks.findLast(({ offset }) => offset <= fork);
-    const file = mark === undefined ? null : tryOr(() => this.#keepFile(mark), null);
+    const file = mark === undefined ? null : tryOr(() => this.#linkFile(mark), null);
     let shared: readonly RedisCommand[] | undefined;
+
     const read = async (): Promise<DroppedTail> => {
       const valkey = this.#info!.get('valkey_version');
       const version = valkey === undefined ? `Redis ${this.#info!.get('redis_version')}` : `Valkey ${valkey}`;
@@ -85,6 +106,7 @@ export class AofMarks {
       if (this.#info!.get('aof_enabled') !== '1' && file === null)
         return createUnknownTail('Redis keeps a log of its writes only with --persistence aof');
       if (file === null) return createUnknownTail(`the append-only file of ${id} does not show the fork`);
+
       const before = await this.#askInfo();
       const tail = await readWrites(
         file,
@@ -92,6 +114,8 @@ export class AofMarks {
         async () => (shared ??= await readStream(next, branch, mark!.offset, fork)),
       );
       const now = tail.count > 0 ? await this.#askInfo() : before;
+
+      // The server may have changed its files meanwhile, so check whether the result holds.
       // A replica that needed no full copy had nothing after the fork, and its file goes on with the new master's writes.
       if (tail.count > 0 && (now ?? this.#info!).get('master_replid2') === branch)
         return new TailBuilder().finish(filter);
@@ -125,14 +149,15 @@ export class AofMarks {
     return [...manifest.matchAll(/^file (\S+) .*type [bi]/gm)].map(([, name]) => join(dir, name!));
   }
 
-  /** A second name keeps the file when a full copy replaces it. */
-  #keepFile({ bytes, countsBase }: Mark): { readonly path: string; readonly start: number } | null {
+  /** Makes a hard link to the newest file, which outlasts a full copy. `start` is the place of the mark in that file. */
+  #linkFile({ bytes, countsBase }: Mark): { readonly path: string; readonly start: number } | null {
     const files = [...this.#listFiles()];
     if (files.join() !== this.#files.join()) return null;
     const path = join(this.#node.dir, 'forked.aof');
     rmSync(path, { force: true });
     linkSync(files.pop()!, path);
-    const start = files.slice(countsBase ? 0 : 1).reduce((rest, file) => rest - statSync(file).size, bytes);
+    let start = bytes;
+    for (const earlier of files.slice(countsBase ? 0 : 1)) start -= statSync(earlier).size;
     return start >= 0 && start <= statSync(path).size ? { path, start } : null;
   }
 }
@@ -144,16 +169,17 @@ async function readWrites(
   readShared: () => Promise<readonly RedisCommand[]>,
 ): Promise<DroppedTail> {
   const tail = new TailBuilder();
-  let seen = 0;
+  let writeCount = 0;
   let database: string | undefined;
   for await (const command of decodeCommands(createReadStream(path, { start }))) {
     if (/^select$/i.test(command[0]!)) database = command[1];
     if (notWrites.test(command[0]!)) continue;
-    const shared = (await readShared())[seen];
-    seen += 1;
+    const shared = (await readShared())[writeCount];
+    writeCount += 1;
     if (shared === undefined) {
-      const own = (database ??= await findSelected(path, start));
-      tail.add(() => describeWrite(command, own === main ? null : own));
+      database ??= await findSelected(path, start);
+      const otherDatabase = database === main ? null : database;
+      tail.add(() => describeWrite(command, otherDatabase));
     } else if (shared.join() !== command.join())
       throw new Error('it differs from the stream of the new master');
   }
@@ -162,7 +188,8 @@ async function readWrites(
 
 /** The database at a place in the file, which has a SELECT only where that changes. */
 async function findSelected(path: string, end: number): Promise<string> {
-  let [database, text] = ['0', ''];
+  let database = '0';
+  let text = '';
   for await (const chunk of createReadStream(path, { end, encoding: 'latin1' })) {
     text = text.slice(-40) + String(chunk);
     for (const [, number] of text.matchAll(/\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n(\d+)\r\n/g)) database = number!;
@@ -191,14 +218,14 @@ async function readStream(
   // Redis refuses PSYNC while it owes the client an answer.
   await once(socket, 'readable');
   socket.write(encodeCommand(['PSYNC', branch, String(from + 1)]));
+
   const writes: RedisCommand[] = [];
   let offset = from;
   for await (const command of decodeCommands(socket)) {
     if (!notWrites.test(command[0]!)) writes.push(command);
-    offset += command.reduce(
-      (sum, { length }) => sum + `$${length}\r\n\r\n`.length + length,
-      `*${command.length}\r\n`.length,
-    );
+    // The offset counts the bytes of each command in RESP.
+    offset += `*${command.length}\r\n`.length;
+    for (const { length } of command) offset += `$${length}\r\n\r\n`.length + length;
     if (offset >= to) return writes;
   }
   throw new Error('the new master has closed its stream');

@@ -1,3 +1,7 @@
+/**
+ * Saves and restores the baseline of a Redis cluster: the data to which `replab reset` returns. A copy of the disk would not
+ * do, because a server may have its data only in memory. So the baseline is an RDB snapshot.
+ */
 import { existsSync } from 'node:fs';
 import { copyFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,7 +11,7 @@ import { parseRedisInfo } from './info.ts';
 
 const baselineFile = 'baseline.rdb';
 
-/** The disk of a server may lack its data, so the baseline is a snapshot. */
+/** `disk` is the server's directory, and `to` that of the baseline. */
 export async function exportRedisBaseline(line: RedisLine, disk: string, to: string): Promise<void> {
   const isSaving = async (): Promise<boolean> =>
     parseRedisInfo(await line.call(['INFO', 'persistence'])).get('rdb_bgsave_in_progress') === '1';

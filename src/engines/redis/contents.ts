@@ -1,3 +1,11 @@
+/**
+ * Reads all keys of a Redis server for `diff` and for the digest in `status`. Each value becomes a text that depends on
+ * neither its encoding nor the server's version:
+ *
+ *     SADD s b a          (set) "a", "b"
+ *     PFADD h x           (hyperloglog) sha256 3fa9…     a hash of its registers
+ *     a string of 2 MiB   (2097152 bytes) sha256 91c0…
+ */
 import { createHash, type Hash } from 'node:crypto';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { Pair } from '../../replication/store/read-answer.ts';
@@ -12,14 +20,14 @@ import { listRedisDatabases, walkRedisKeys } from './walk.ts';
 /** A longer value is compared by its hash, and a longer string is read in pieces of this size. */
 const longValue = 1 << 20;
 
-/** The keys of all databases, each with a text that depends only on its value. */
+/** The keys of all databases. `unread` lists those that cannot be compared, with the reason. */
 export async function readRedisContents(
   connection: RedisConnection,
-  home: string,
+  defaultDatabase: string,
 ): Promise<{ readonly pairs: Paged<Pair>; readonly unread: readonly UnreadPart[] }> {
   const pairs = new PagePacker<Pair>();
   const unread: UnreadPart[] = [];
-  const refused = await walkRedisKeys(connection, home, async ({ prefix, keys, types }) => {
+  const refused = await walkRedisKeys(connection, defaultDatabase, async ({ prefix, keys, types }) => {
     const reads = keys.map((key, i) => {
       const type = readScalar(types[i]) ?? 'none';
       return type === 'string' ? ['GETRANGE', key, '0', String(longValue - 1)] : findRedisRead(type, key);
@@ -55,6 +63,7 @@ async function showValue(
   return text.length < longValue ? text : showHash(type, createHash('sha256').update(text));
 }
 
+/** `first` is the start of the value. If it is long, the rest is read in pieces. */
 export async function showRedisString(
   connection: RedisConnection,
   key: string,
@@ -75,7 +84,7 @@ export async function showRedisString(
   return showHash(`${bytes} bytes`, hash);
 }
 
-/** The other fields of a group differ between versions, or are not replicated. */
+/** The consumer groups of a stream. The other fields of a group differ between versions, or are not replicated. */
 async function showGroups(connection: RedisConnection, key: string): Promise<string> {
   const groups = listItems(await connection.call(['XINFO', 'GROUPS', key])).map((group) => {
     const fields = listItems(group).map(showRedisReply);

@@ -1,3 +1,10 @@
+/**
+ * The supervisor's connection to one Redis server: it reads the status, and carries out the steps of a failover with
+ * REPLICAOF. With `--failover sentinel`, the Sentinel beside the server does that instead. An *attached* server is the
+ * user's own, and is only read.
+ * In a status, the `branch` is the replication id, and offsets count the bytes of the replication stream. Pings and the
+ * messages of Sentinels move the offset too, so an old leader can count as forked without any write.
+ */
 import { within } from '../../cluster/os/poll.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
@@ -16,12 +23,12 @@ import { describeFilter, resolveRows } from '../../cluster/servers/setting-table
 import { redisLiveRows } from './setting-table.ts';
 import type { BaselineControl } from '../../cluster/servers/baseline-control.ts';
 import { exportRedisBaseline } from './baseline.ts';
-import { AofMarks } from './aof-tail.ts';
+import { AofOffsets } from './aof-tail.ts';
 
 const hourMs = 3_600_000;
 
 /** The data change only together with one of these fields of INFO. A snapshot or a full copy resets the first one. */
-const changeMarks = [
+const changeFields = [
   'rdb_changes_since_last_save',
   'rdb_bgsave_in_progress',
   'rdb_last_save_time',
@@ -34,7 +41,6 @@ const changeMarks = [
   'repl_backlog_first_byte_offset',
 ];
 
-/** The supervisor's connection to one Redis server, and to the Sentinel beside it. */
 export class RedisControl implements LeaderControl {
   readonly handsOver = true;
   readonly steps: FailoverSteps | undefined;
@@ -42,20 +48,21 @@ export class RedisControl implements LeaderControl {
   readonly namesLeader: LeaderControl['namesLeader'];
   readonly elect: LeaderControl['elect'];
   readonly baseline: BaselineControl = {
-    exportTo: (dir) => exportRedisBaseline(this.#slowLine, this.#own!.dir, dir),
+    exportTo: (dir) => exportRedisBaseline(this.#slowLine, this.#started!.dir, dir),
   };
   readonly #view: ServerView;
   readonly #line: RedisLine;
   /** Digests take long, and `status` must not wait behind them. */
   readonly #slowLine: RedisLine;
   readonly #sentinel: SentinelControl | null;
-  #own: { readonly dir: string; readonly resyncs: ResyncWatcher } | null = null;
-  #saved: { readonly source: NodeId | null; readonly done: Promise<void> } | null = null;
+  /** Null until `begin`. */
+  #started: { readonly dir: string; readonly resyncs: ResyncWatcher } | null = null;
+  #savedSource: { readonly source: NodeId | null; readonly done: Promise<void> } | null = null;
   readonly #saves = new SerialQueue();
-  #heard = { state: '', atMs: 0 };
-  #backlog: Promise<void> | null = null;
+  #lastHeard = { state: '', atMs: 0 };
+  #creatingBacklog: Promise<void> | null = null;
   #isHeld = false;
-  #marks: AofMarks | null = null;
+  #aofOffsets: AofOffsets | null = null;
 
   constructor(view: ServerView, hasSentinel: boolean) {
     this.#view = view;
@@ -71,15 +78,16 @@ export class RedisControl implements LeaderControl {
 
   async status(): Promise<ServerStatus> {
     const info = await this.#readInfo();
-    this.#marks?.note(info);
+    this.#aofOffsets?.note(info);
     const leads = isRedisMaster(info);
     const point = readRedisPoint(info);
     const source = leads
       ? null
       : this.#view.findNode(info.get('master_host')!, Number(info.get('master_port')));
     if (leads || source !== null) await this.#save(source);
-    this.#own?.resyncs.read(info.get('process_id')!);
+    this.#started?.resyncs.read(info.get('process_id')!);
     void this.#sentinel?.forgetRemoved();
+
     const totalBytes = Number(info.get('master_sync_total_bytes'));
     const hearsSource = !leads && this.#hears(info);
     return {
@@ -93,7 +101,7 @@ export class RedisControl implements LeaderControl {
       hearsSource,
       copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,
       degraded: false,
-      dataVersion: changeMarks.map((name) => info.get(name)).join(),
+      dataVersion: changeFields.map((name) => info.get(name)).join(),
       digest: null,
       keys: countKeys(info),
       // Redis gives up a silent connection up to two seconds after `hearsSource` has become false.
@@ -109,8 +117,8 @@ export class RedisControl implements LeaderControl {
   }
 
   async begin(node: ServerNode): Promise<void> {
-    this.#marks = new AofMarks(node, this.#line);
-    this.#own = { dir: node.dir, resyncs: new ResyncWatcher(node) };
+    this.#aofOffsets = new AofOffsets(node, this.#line);
+    this.#started = { dir: node.dir, resyncs: new ResyncWatcher(node) };
     await this.#sentinel?.awaitStart(node);
   }
 
@@ -131,7 +139,7 @@ export class RedisControl implements LeaderControl {
 
   openTail(_last: ServerStatus, fork: number, next: RedisControl): TailReader {
     const filter = describeFilter(redisFilters, this.#view.readSetting().config);
-    return this.#marks!.openTail(fork, { endpoint: next.#view.endpoint, line: next.#line }, filter);
+    return this.#aofOffsets!.openTail(fork, { endpoint: next.#view.endpoint, line: next.#line }, filter);
   }
 
   close(): void {
@@ -165,6 +173,7 @@ export class RedisControl implements LeaderControl {
     };
   }
 
+  /** For a switchover: pauses writes and pings, so that this master needs no full copy when it follows. */
   async #hold(isHeld: boolean): Promise<void> {
     this.#isHeld = isHeld;
     await this.configure();
@@ -176,9 +185,10 @@ export class RedisControl implements LeaderControl {
       const info = parseRedisInfo(await this.#line.call(['INFO']));
       if (this.#view.isAttached) return info;
       // A replica that loads a full copy has started long ago.
-      if (info.get('loading') === '1' && this.#own === null) throw new Error('Redis still loads its data');
+      if (info.get('loading') === '1' && this.#started === null)
+        throw new Error('Redis still loads its data');
       if (!isRedisMaster(info) || info.get('repl_backlog_active') === '1') return info;
-      await (this.#backlog ??= this.#createBacklog().finally(() => (this.#backlog = null)));
+      await (this.#creatingBacklog ??= this.#createBacklog().finally(() => (this.#creatingBacklog = null)));
     }
   }
 
@@ -192,7 +202,7 @@ export class RedisControl implements LeaderControl {
     caller.close();
   }
 
-  /** Each ping of the master moves the offset. That is more exact than the whole seconds of INFO. */
+  /** Whether a replica hears its master. Each ping moves the offset, which is more exact than the whole seconds in INFO. */
   #hears(info: RedisInfo): boolean {
     const isUp = info.get('master_link_status') === 'up';
     const isCopying = info.get('master_sync_in_progress') === '1';
@@ -200,20 +210,21 @@ export class RedisControl implements LeaderControl {
     if (this.#view.isAttached) return isUp || isCopying;
     const state = [isUp, info.get('master_port'), info.get('slave_read_repl_offset')].join();
     const { options, isPatient } = this.#view.readSetting();
-    if (state !== this.#heard.state || isPatient) this.#heard = { state, atMs: performance.now() };
+    // `isPatient`: a fault slows the link, so silence does not count.
+    if (state !== this.#lastHeard.state || isPatient) this.#lastHeard = { state, atMs: performance.now() };
     const timeoutMs = readRedisMs(options, 'election-timeout');
-    return isCopying || (isUp && performance.now() - this.#heard.atMs < timeoutMs);
+    return isCopying || (isUp && performance.now() - this.#lastHeard.atMs < timeoutMs);
   }
 
-  /** Sentinels and users change the role too, so every status saves it. */
+  /** Stores on disk whom the server follows, for its next start. Sentinels and users change that too, so every status does. */
   #save(source: NodeId | null): Promise<void> {
-    const dir = this.#own?.dir;
+    const dir = this.#started?.dir;
     if (dir === undefined) return Promise.resolve();
-    if (this.#saved?.source !== source) {
+    if (this.#savedSource?.source !== source) {
       const done = this.#saves.run(() => saveSource(dir, source).catch(console.error));
-      this.#saved = { source, done };
+      this.#savedSource = { source, done };
     }
-    return this.#saved.done;
+    return this.#savedSource.done;
   }
 }
 

@@ -1,3 +1,9 @@
+/**
+ * Runs replab's operations on one Redis connection. replab's keys are plain keys of Redis.
+ * Besides its result, an operation reports a *point* (the replication id and offset that cover it) and `copies` (how many
+ * servers are known to have the write). So with `--sync 1`, `put x 1` is `SET x 1`, `INFO replication`, and
+ * `WAIT 1 TIMEOUT`. If WAIT counts too few replicas, the outcome is `unknown`, because the master has the write.
+ */
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { pageOf } from '../../replication/store/read-answer.ts';
 import type { KeyWriteOp, Op, RefusedCode, Result } from '../../replication/requests/request.ts';
@@ -28,7 +34,10 @@ import { readRedisData } from './stored-data.ts';
 
 const askPoint = ['INFO', 'replication'];
 
-/** Each argument is empty for an absent key, or `=` and a value. */
+/**
+ * The arguments are the expected and the new value: `=a` for the value a, or empty for an absent key. Returns {1} after a
+ * swap, and otherwise {0, the current value}.
+ */
 const compareAndSet = `local found = redis.call('GET', KEYS[1])
 if (found and '=' .. found or '') ~= ARGV[1] then return {0, found} end
 if ARGV[2] == '' then redis.call('DEL', KEYS[1]) else redis.call('SET', KEYS[1], ARGV[2]:sub(2)) end
@@ -101,7 +110,7 @@ async function read(
   readResult: (reply: RespValue) => Result,
 ): Promise<DriverOutcome> {
   const [reply, info] = await connection.transact([command.map(toRedisBytes), askPoint]);
-  return answerAt(parseRedisInfo(info!), readResult(requireReply(reply!)));
+  return succeedAt(parseRedisInfo(info!), readResult(requireReply(reply!)));
 }
 
 /** Redis has no order of keys, so each page looks at all of them. */
@@ -124,11 +133,11 @@ async function scan(
     const page = pageOf(pairs, limit);
     const more = page.more || keys.length > from + limit;
     // Other clients may have deleted all keys of the page.
-    if (pairs.length > 0 || !more) return answerAt(info, { ...page, more });
+    if (pairs.length > 0 || !more) return succeedAt(info, { ...page, more });
   }
 }
 
-function answerAt(info: RedisInfo, result: Result): DriverOutcome {
+function succeedAt(info: RedisInfo, result: Result): DriverOutcome {
   const point = readRedisPoint(info);
   return point === null ? { type: 'refused', code: 'copying' } : { type: 'ok', result, point, copies: 1 };
 }
@@ -140,18 +149,22 @@ async function write(
   op: RedisWrite,
   context: DriverContext,
 ): Promise<DriverOutcome> {
+  // A dry run on an empty store finds the writes that all engines refuse, such as a value that is too large.
   const plan = planWrite(op, () => null);
   if (!plan.ok) return { type: 'refused', code: plan.code };
+
   // Inside a transaction, INFO would show the offset before the write.
   const [reply, infoReply] = await connection.send(buildWrite(op).map(toRedisBytes), askPoint);
   const result = readWritten(op, requireReply(reply!));
   if (infoReply!.kind === 'error')
     return { type: 'unknown', code: 'turn-failed', detail: `Redis answers: ${infoReply!.text}` };
   const info = parseRedisInfo(infoReply!);
+  // The server is a replica by now. Only a `cas` that has not swapped has certainly written nothing.
   if (!isRedisMaster(info))
     return result.kind === 'cas' && !result.swapped
       ? { type: 'refused', code: 'not-leader' }
       : { type: 'unknown', code: 'stepped-down' };
+
   const point = readRedisPoint(info)!;
   const needed = countSyncFollowers(context.options, context.members);
   if (needed === 0) return { type: 'ok', result, point, copies: 1 };
@@ -192,7 +205,7 @@ function readCount(reply: RespValue): Result {
 }
 
 /** Redis has no snapshots for readers. So the point is from the end, and earlier keys may be older than it. */
-async function readContents(connection: RedisConnection, home: string): Promise<EngineContents> {
-  const contents = await readRedisContents(connection, home);
+async function readContents(connection: RedisConnection, defaultDatabase: string): Promise<EngineContents> {
+  const contents = await readRedisContents(connection, defaultDatabase);
   return { point: readRedisPoint(parseRedisInfo(await connection.call(askPoint))), ...contents, tables: [] };
 }

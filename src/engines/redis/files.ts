@@ -1,3 +1,4 @@
+/** The files in the directory of a Redis node that replab writes: its configuration, and the name of the node that it follows. */
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeId } from '../../replication/node-id.ts';

@@ -1,4 +1,13 @@
-/** Reads a command of a file that is too long for the memory, such as a SET of a large value. */
+/**
+ * Reads a command of a file that is too long for the memory, such as a SET of a large value. A command in RESP is only skipped. A
+ * line in the syntax of redis-cli must be converted to RESP, so it is cut into *pieces*, and each is split into words.
+ * A piece may end inside a word or a quote. A placeholder letter `x` then stands for the missing part, so that the usual
+ * splitter can take the piece, and is removed afterwards:
+ *
+ *     line        SET k "aaa   |   bbb"
+ *     split as    x SET k "aaax"   "xbbb"
+ *     parts       '', SET, k, aaa   bbb       the first part of a piece continues the last word of the piece before
+ */
 import type { DumpRange } from '../../cluster/init/dumps/contract.ts';
 import type { DumpCursor } from '../../cluster/init/dumps/cursor.ts';
 import { splitCliLine } from '../../wire/resp/command-text.ts';
@@ -12,7 +21,7 @@ export interface LongLine {
 interface LinePiece {
   readonly words: readonly string[] | null;
   readonly bytes: number;
-  /** The text to put before the next piece. */
+  /** The text to put before the next piece: the placeholder, after the quote that is still open. */
   readonly next: string;
 }
 
@@ -42,13 +51,18 @@ export function skipRespCommand(cursor: DumpCursor): string | null {
 export function measureLongLine(line: DumpRange, pieceBytes = 2 ** 13): LongLine | null {
   /** For each piece, the bytes that its last word gains in later ones. */
   const gains: number[] = [];
-  let [name, count, last] = ['', 0, 0];
+  let name = '';
+  let count = 0;
+  let pieceOfLastWord = 0;
   for (const parts of listWordParts(line, pieceBytes)) {
     if (parts === null) return null;
     gains.push(0);
-    gains[last]! += parts[0]!.length;
+    gains[pieceOfLastWord]! += parts[0]!.length;
     if (count === 0) name = parts[1]!;
-    if (parts.length > 1) [count, last] = [count + parts.length - 1, gains.length - 1];
+    if (parts.length > 1) {
+      count += parts.length - 1;
+      pieceOfLastWord = gains.length - 1;
+    }
   }
   return { name, encode: () => encodeParts(listWordParts(line, pieceBytes), count, gains) };
 }
@@ -73,16 +87,19 @@ function* listWordParts(
   { file, at, end }: DumpRange,
   pieceBytes: number,
 ): Generator<readonly string[] | null, void, void> {
-  // The letter stands for the word so far, after the quote that is still open.
-  for (let [from, before] = [at, 'x ']; from < end;) {
+  let from = at;
+  let before = 'x ';
+  while (from < end) {
     const window = file.read(from, Math.min(end, from + pieceBytes + maxCuts));
-    const piece: LinePiece | null =
-      from + window.length === end
-        ? { words: splitCliLine(before + window), bytes: window.length, next: '' }
-        : cutPiece(before, window);
+    const isLast = from + window.length === end;
+    const piece: LinePiece | null = isLast
+      ? { words: splitCliLine(before + window), bytes: window.length, next: '' }
+      : cutPiece(before, window);
+    // The first word loses its placeholder.
     yield piece?.words?.with(0, piece.words[0]!.slice(1)) ?? null;
     if (piece === null) return;
-    [from, before] = [from + piece.bytes, piece.next];
+    from += piece.bytes;
+    before = piece.next;
   }
 }
 
@@ -96,13 +113,15 @@ function cutPiece(before: string, window: string): LinePiece | null {
       backslashes % 2 === 1 ||
       (backslashes > 0 && window[bytes] === "'") ||
       (/\\x.?$/.test(text.slice(-3)) && /[\da-f]/i.test(window[bytes]!));
-    for (const quote of cutsEscape ? [] : ['', '"', "'"]) {
-      // The letter stands for the rest of the word.
+    if (cutsEscape) continue;
+
+    // Find out which quote is open at the cut, by trying to close each. The letter stands for the rest of the word.
+    for (const quote of ['', '"', "'"]) {
       const words = splitCliLine(`${text}x${quote}`);
       if (words === null) continue;
-      return quote === '' && /[ \t\r]/.test(text.at(-1)!)
-        ? { words: words.slice(0, -1), bytes, next: 'x ' }
-        : { words: [...words.slice(0, -1), words.at(-1)!.slice(0, -1)], bytes, next: `${quote}x` };
+      const isBetweenWords = quote === '' && /[ \t\r]/.test(text.at(-1)!);
+      if (isBetweenWords) return { words: words.slice(0, -1), bytes, next: 'x ' };
+      return { words: [...words.slice(0, -1), words.at(-1)!.slice(0, -1)], bytes, next: `${quote}x` };
     }
   }
   return null;

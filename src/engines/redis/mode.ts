@@ -1,3 +1,4 @@
+/** Redis in the mode `single-leader`: its options, and the checks of their values. */
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';

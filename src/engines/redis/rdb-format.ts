@@ -1,3 +1,7 @@
+/**
+ * Decides whether an installed Redis or Valkey can start on the data of a stopped cluster, as after `down --keep`. That depends
+ * on the format number at the start of each RDB file: Redis 7.4 writes `REDIS0012`, which Redis 7.2 and Valkey cannot read.
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { readFilePart } from '../../cluster/os/file-part.ts';
@@ -29,12 +33,13 @@ export function readsRedisData(
     )
     .map((path) => readFilePart(join(dir, path), 9, () => 0).bytes.toString())
     .map((header) => Number(/^(?:REDIS|VALKEY)(\d+)/.exec(header)?.[1] ?? 0));
-  // A newer server may have appended commands to an older snapshot.
+  // `writer` is the server that ran last. It may have appended newer commands to an older snapshot.
   if (writer !== null && persistence === 'aof')
     formats.push(findFormat(writer.product, `${writer.version}.0`));
-  const own = findFormat(variant, version);
-  // A server in the newest row may know later formats. If it does not, it refuses to start.
-  const newest = own === Object.values(formatsSince[variant]!)[0] ? Infinity : own;
+
+  const installedFormat = findFormat(variant, version);
+  // A server in the newest entry of `formatsSince` may know later formats. If it does not, it refuses to start.
+  const newest = installedFormat === Object.values(formatsSince[variant]!)[0] ? Infinity : installedFormat;
   // Both products read the formats up to 11. Those from 12 to 79 belong to Redis, and later ones to Valkey.
   return formats.every(
     (format) => format <= newest && (format <= 11 || variant === (format < 80 ? 'redis' : 'valkey')),

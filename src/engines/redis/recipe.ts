@@ -1,3 +1,7 @@
+/**
+ * How to start a Redis node: `prepare` cleans its directory and writes redis.conf, with `replicaof` if the node has a
+ * `source` to follow. With `--failover sentinel`, a Sentinel runs beside each server.
+ */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServerCommands, ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
@@ -24,12 +28,14 @@ async function prepare(node: ServerNode, hasSentinels: boolean): Promise<ServerC
   const source = node.leads ? null : (node.source ?? (await readSavedSource(node.dir)));
   // A replica whose first call fails waits a second for the next one.
   if (node.isFirstStart && source !== null) await node.awaitNode(source);
+
   const setting = node.readSetting();
   const persistence = readRedisOption(setting.options, 'persistence');
   // Every full copy leaves a snapshot at both ends, which Redis would load at its start.
   const stale = persistence === 'rdb' ? /^temp-/ : /^temp-|^dump\.rdb$/;
   for (const name of await readdir(node.dir)) if (stale.test(name)) await rm(join(node.dir, name));
   await placeRedisBaseline(node.dir, persistence === 'aof');
+
   await saveSource(node.dir, source);
   const config = await writeRedisConfig(node, 'redis.conf', [
     ...Object.entries(resolveSettings(redisServerRows, node)),

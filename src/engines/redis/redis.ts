@@ -1,3 +1,6 @@
+/**
+ * The descriptor of Redis and its fork Valkey: names, packages and abilities. All code that talks to a server loads on demand.
+ */
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { respVariables } from '../../cluster/servers/client-variables.ts';

@@ -1,3 +1,8 @@
+/**
+ * `--failover sentinel`: each node runs a Sentinel beside its server. This writes the Sentinel's file, and asks it for failovers.
+ * Sentinels tell each other, and apps, one address for each server. So all addresses here are *hubs*: ports of the proxy that
+ * every caller uses, such as `hubs.n2.server` for the server of n2. Network faults then also affect the apps that ask a Sentinel.
+ */
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -43,18 +48,23 @@ export async function prepareSentinel(node: ServerNode, leader: NodeId): Promise
   const epochs = old.match(/^sentinel (?:current|config|leader)-epoch .*$/gm) ?? [];
   const setting = node.readSetting();
   const { quorum } = listSentinelSettings(setting);
-  const at = (id: NodeId, service: string) => ['127.0.0.1', setting.hubs[id]![service]!];
+  const addressOf = (id: NodeId, service: string) => ['127.0.0.1', setting.hubs[id]![service]!];
   const master = setting.members.includes(leader) ? leader : node.id;
-  const but = (id: NodeId): readonly NodeId[] => setting.members.filter((member) => member !== id);
+  const membersExcept = (id: NodeId): readonly NodeId[] => setting.members.filter((member) => member !== id);
   const lines = [
     ['myid', nameSentinel(node.id)],
     ['announce-ip', '127.0.0.1'],
     ['announce-port', setting.hubs[node.id]!['sentinel']!],
-    ['monitor', masterName, ...at(master, 'server'), quorum],
+    ['monitor', masterName, ...addressOf(master, 'server'), quorum],
     ['auth-pass', masterName, node.endpoint.password!],
     ['parallel-syncs', masterName, 64],
-    ...but(master).map((id) => ['known-replica', masterName, ...at(id, 'server')]),
-    ...but(node.id).map((id) => ['known-sentinel', masterName, ...at(id, 'sentinel'), nameSentinel(id)]),
+    ...membersExcept(master).map((id) => ['known-replica', masterName, ...addressOf(id, 'server')]),
+    ...membersExcept(node.id).map((id) => [
+      'known-sentinel',
+      masterName,
+      ...addressOf(id, 'sentinel'),
+      nameSentinel(id),
+    ]),
   ];
   return await writeRedisConfig(node, 'sentinel.conf', [
     ...Object.entries(resolveRows(redisProcessRows, node)),
@@ -114,10 +124,8 @@ export class SentinelControl {
   /** After a reset, a Sentinel knows no replica until the master has named them. It could not fail over before that. */
   async knowsMembers(running: number): Promise<boolean> {
     const master = await this.#readMaster();
-    const [sentinels, replicas] = [
-      Number(master.get('num-other-sentinels')),
-      Number(master.get('num-slaves')),
-    ];
+    const sentinels = Number(master.get('num-other-sentinels'));
+    const replicas = Number(master.get('num-slaves'));
     return (
       Math.min(sentinels, replicas) >= running - 1 && sentinels < this.#view.readSetting().members.length
     );
@@ -171,6 +179,7 @@ export class SentinelControl {
       );
       if (Number(readScalar(copies)) < Number(replicas))
         throw new Error('A follower does not receive the rest of the log, and the Sentinels might choose it');
+
       await this.#failOver();
       const findSuccessor = async (): Promise<string | null> => {
         const address = await this.#line.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName]);

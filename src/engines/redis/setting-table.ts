@@ -1,3 +1,7 @@
+/**
+ * Every setting of Redis that replab does not leave at its default, with the reason that `replab engines redis` prints. With
+ * `ofNode`, each node computes its own value. `--config` can override a setting unless it is `owned`.
+ */
 import {
   sharedReserves,
   sharedRows,

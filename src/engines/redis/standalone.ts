@@ -1,3 +1,4 @@
+/** For `replab attach`: refuses a Sentinel and a node of a Redis Cluster, with advice on which servers to name instead. */
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { formatServerAddress } from '../../model/address.ts';
 import type { Endpoint } from '../../cluster/state/attachment.ts';

@@ -1,3 +1,8 @@
+/**
+ * Reads the keys of a Redis server for `sweep`, which compares the data that two runs of a program have left. A value keeps
+ * its structure: `HSET u name Ann` gives the `fields` `[['name', 'Ann']]`, and a list, set or stream gives `members`, each
+ * with its own fields. A plain value is a field with an empty name.
+ */
 import { PagePacker } from '../../cluster/servers/drivers/page-packer.ts';
 import type { DataChoice, DataFields, DataKey, StoredData } from '../../model/dataset.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
@@ -11,7 +16,7 @@ type KeyValue = { readonly fields: DataFields } | { readonly members: readonly D
 /** The keys of all databases, with the fields or members of their values. */
 export async function readRedisData(
   connection: RedisConnection,
-  home: string,
+  defaultDatabase: string,
   only?: DataChoice,
 ): Promise<StoredData> {
   const keys = new PagePacker<DataKey>();
@@ -21,21 +26,24 @@ export async function readRedisData(
     for (const key of read.keys) keys.add(key);
     unread.push(...read.unread);
   };
-  const refused = await walkRedisKeys(connection, home, visit, only);
+  const refused = await walkRedisKeys(connection, defaultDatabase, visit, only);
   return { tables: [], keys: keys.finish(), unread: [...unread, ...refused] };
 }
 
 async function readPage(connection: RedisConnection, page: RedisPage): Promise<Omit<StoredData, 'tables'>> {
   const { prefix, keys: batch } = page;
-  const types = page.types.map((one) => readScalar(one) ?? 'none');
+  const types = page.types.map((reply) => readScalar(reply) ?? 'none');
   const reads = batch.map((key, i) => findRead(types[i]!, key));
+  // Each key gets two replies. PING holds the place of a type that cannot be read.
   const replies = await connection.send(...batch.flatMap((key, i) => [reads[i] ?? ['PING'], ['PTTL', key]]));
   const nowMs = Date.now();
   const keys: DataKey[] = [];
   const unread: StoredData['unread'][number][] = [];
   for (const [i, key] of batch.entries()) {
     const name = prefix + showRedisBytes(key);
-    const [reply, leftMs] = [replies[2 * i]!, Number(readScalar(replies[2 * i + 1]))];
+    const reply = replies[2 * i]!;
+    // PTTL gives -1 for a key that never expires, and -2 for one that has gone meanwhile.
+    const leftMs = Number(readScalar(replies[2 * i + 1]));
     if (leftMs === -2) continue;
     if (reads[i] === null) unread.push({ name, reason: `it has the type ${types[i]}` });
     else if (reply.kind === 'error') unread.push({ name, reason: reply.text });
@@ -76,7 +84,7 @@ async function parseValue(
   return { members: (type === 'set' ? texts.toSorted() : texts).map((text) => [['', text]]) };
 }
 
-/** A lost XACK shows only here. */
+/** The number of pending entries of each consumer group. A lost XACK shows only here. */
 async function readGroups(
   connection: RedisConnection,
   key: string,

@@ -1,3 +1,7 @@
+/**
+ * Turns a Redis URL into the servers to connect to, as `redis-cli -u` does. A server may get `fallbacks`: other logins to
+ * try if the error matches `after`. For example, `redis://word@host` first tries `word` as a password, and then as a user.
+ */
 import { readSchemeTls, tlsParameters } from '../../cluster/servers/urls/scheme-tls.ts';
 import {
   readPort,
@@ -9,16 +13,16 @@ import {
 
 const needsNoPassword = /without any password configured|no password is set/;
 
-/** Reads a URL as `redis-cli -u` does. */
 export const readRedisUrl: UrlReader = (url, { env }) => {
   refuseOtherParameters(url.parameters.keys(), ['db', ...tlsParameters]);
   const secure = readSchemeTls(url, ['rediss', 'valkeys'].includes(url.scheme));
-  const variables = ['REDISCLI_AUTH', 'VALKEYCLI_AUTH'];
-  const variable = (url.scheme.startsWith('valkey') ? variables.toReversed() : variables).find(
-    (name) => env[name],
-  );
+  const variables = url.scheme.startsWith('valkey')
+    ? ['VALKEYCLI_AUTH', 'REDISCLI_AUTH']
+    : ['REDISCLI_AUTH', 'VALKEYCLI_AUTH'];
+  const variable = variables.find((name) => env[name]);
   const login = { user: url.user || null, password: url.password || (variable ? env[variable]! : null) };
-  const isOneWord = url.user !== '' && url.password === null;
+  const hasUserOnly = url.user !== '' && url.password === null;
+
   return url.hosts.map(({ host: named, port }) => {
     const host = named || '127.0.0.1';
     const location = { host, port: readPort(port, 6379), database: readDatabase(url), ...secure(host) };
@@ -26,7 +30,7 @@ export const readRedisUrl: UrlReader = (url, { env }) => {
     // redis-cli also goes on if the server wants no password.
     const anonymous = { after: needsNoPassword, endpoint: { ...location, user: null, password: null } };
     const hint = variable && !url.password ? { hint: `the password is from ${variable}` } : {};
-    if (!isOneWord) return { endpoint, fallbacks: [anonymous], ...hint };
+    if (!hasUserOnly) return { endpoint, fallbacks: [anonymous], ...hint };
     // For redis-cli the word is a password. For client libraries and for replab 0.1, it is a user.
     return {
       endpoint: { ...location, user: null, password: url.user },
@@ -37,7 +41,8 @@ export const readRedisUrl: UrlReader = (url, { env }) => {
 
 function readDatabase({ path, parameters }: UrlParts): string | null {
   const named = [path.replace(/\/$/, ''), parameters.get('db') ?? ''].filter(Boolean);
-  if (!named.every((one) => /^\d{1,9}$/.test(one))) throw new UrlError('has a database that is not a number');
+  if (!named.every((text) => /^\d{1,9}$/.test(text)))
+    throw new UrlError('has a database that is not a number');
   if (new Set(named.map(Number)).size > 1)
     throw new UrlError('names one database in its path, and another with db');
   return named.length === 0 ? null : String(Number(named[0]));

@@ -1,3 +1,7 @@
+/**
+ * Reads Redis values of any type, and shows them as text that is equal whenever the values are. `HSET u name Ann age 30`
+ * shows as `(hash) "age": "30", "name": "Ann"`. Strings from the connection have one character for each byte.
+ */
 import { isUtf8 } from 'node:buffer';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { Pair } from '../../replication/store/read-answer.ts';
@@ -24,7 +28,7 @@ export function showRedisReply(reply: RespValue): unknown {
   return reply.kind === 'array' ? reply.items.map(showRedisReply) : showRedisBytes(readScalar(reply) ?? '');
 }
 
-/** Null for vector sets and the types of modules. Their only general read is DUMP, whose bytes differ for equal values. */
+/** The command that reads a key. Null for vector sets and types of modules: only DUMP reads all those, and its bytes vary. */
 export function findRedisRead(type: string, key: string): RedisCommand | null {
   const commands: Readonly<Record<string, RedisCommand>> = {
     none: ['GET', key],

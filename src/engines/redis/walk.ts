@@ -14,12 +14,12 @@ export interface RedisPage {
 }
 
 /**
- * Visits the keys of all databases for `diff` and `sweep`, those of `home` first. The database of a page is selected while
- * `visit` runs. Returns the databases that the server refuses. It sends no MULTI, which a user who only reads may not use.
+ * Visits the keys of all databases for `diff` and `sweep`, those of the default database first. The database of a page is
+ * selected while `visit` runs. Returns the databases that the server refuses. It sends no MULTI, which a read-only user may lack.
  */
 export async function walkRedisKeys(
   connection: RedisConnection,
-  home: string,
+  defaultDatabase: string,
   visit: (page: RedisPage) => Promise<void>,
   only?: DataChoice,
 ): Promise<readonly UnreadPart[]> {
@@ -33,7 +33,7 @@ export async function walkRedisKeys(
   const refused: UnreadPart[] = [];
   await walkDatabase('');
   for (const database of await listRedisDatabases(connection)) {
-    if (database === home) continue;
+    if (database === defaultDatabase) continue;
     const prefix = `(db ${database}) `;
     const [selected] = await connection.send(['SELECT', database]);
     if (selected!.kind === 'error') {
@@ -44,7 +44,7 @@ export async function walkRedisKeys(
     try {
       await walkDatabase(prefix);
     } finally {
-      await connection.call(['SELECT', home]);
+      await connection.call(['SELECT', defaultDatabase]);
     }
   }
   return refused;

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { decodeCommands, describeWrite } from '../../../src/engines/redis/aof-commands.ts';
 import { describeDrops } from '../../../src/model/drops-text.ts';
 import { plain } from '../../../src/lib/style.ts';
-import { AofMarks } from '../../../src/engines/redis/aof-tail.ts';
+import { AofOffsets } from '../../../src/engines/redis/aof-tail.ts';
 import type { RedisLine } from '../../../src/engines/redis/connection.ts';
 import { encodeCommand } from '../../../src/node/process/resp-writer.ts';
 
@@ -32,7 +32,7 @@ function strand(text: string, fields: Record<string, string> = {}, appendfsync =
       return { kind: 'array', items: [{ kind: 'bulk', text: appendfsync }] };
     },
   } as unknown as RedisLine;
-  const marks = new AofMarks({ id: 'n1', dir }, line);
+  const marks = new AofOffsets({ id: 'n1', dir }, line);
   const info = {
     role: 'master',
     redis_version: '8.8.0',
