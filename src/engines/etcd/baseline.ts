@@ -1,4 +1,8 @@
-/** The disk of a member names all other members, and these may change. So the baseline is a list of keys and leases. */
+/**
+ * Saves and restores the baseline of an etcd cluster: the data to which `replab reset` returns. A copy of a disk would not
+ * do, because it names all other members, and these may change. So the baseline is a JSON file with the keys and leases,
+ * which the first node writes into the new cluster.
+ */
 import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -28,6 +32,7 @@ export async function exportEtcdBaseline(gateway: EtcdGateway, to: string): Prom
     });
     if (TTL !== undefined) leases.push({ ID, TTL });
   }
+  // A key stays if it has no lease, or one that has not expired meanwhile.
   const living = new Set([undefined, ...leases.map(({ ID }) => ID)]);
   const baseline: EtcdBaseline = {
     leases,
@@ -56,13 +61,15 @@ export async function importEtcdBaseline({ dir, endpoint, signal }: ServerNode):
 
 /** Keys from different revisions get different ones again, because queues and locks sort by them. */
 function* splitIntoBatches(pairs: readonly SavedPair[]): Generator<readonly SavedPair[]> {
-  let [batch, chars]: [SavedPair[], number] = [[], 0];
+  let batch: SavedPair[] = [];
+  let chars = 0;
   for (const pair of pairs) {
     const size = pair.key.length + (pair.value?.length ?? 0);
     const isFull = batch.length === batchLimits.pairs || chars + size > batchLimits.chars;
     if (batch.length > 0 && (isFull || batch[0]!.create_revision !== pair.create_revision)) {
       yield batch;
-      [batch, chars] = [[], 0];
+      batch = [];
+      chars = 0;
     }
     batch.push(pair);
     chars += size;

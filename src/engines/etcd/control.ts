@@ -1,3 +1,7 @@
+/**
+ * The supervisor's connection to one etcd member. The members elect their leader with Raft, so the supervisor only reads the
+ * status, asks for a handover (`elect`), and adds or removes members (`admit`, `dismiss`).
+ */
 import { createHash } from 'node:crypto';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
@@ -20,8 +24,14 @@ const changeMs = 20_000;
 const memberNodes = new Map<string, NodeId>();
 
 export class EtcdControl implements LeaderControl {
+  /** A member with an empty disk starts only after the others have added it. */
   readonly needsAdmission = true;
+  /**
+   * A follower aborts if it lacks entries that it has confirmed to the current leader. So during `disk restore` of a
+   * follower, the leader hands over and takes over again.
+   */
   readonly remembersProgress = true;
+  /** Before a change, the leader sends the rest of its log to the next one. */
   readonly handsOver = true;
   readonly baseline: BaselineControl = {
     exportTo: (dir) => this.#use((gateway) => exportEtcdBaseline(gateway, dir)),
@@ -38,8 +48,8 @@ export class EtcdControl implements LeaderControl {
 
   async status(): Promise<ServerStatus> {
     const [status, keys] = await this.#probe(async (gateway) => {
-      const answer = await gateway.call<EtcdStatus>('maintenance/status');
-      return [answer, await this.#countKeys(gateway, Number(answer.header.revision))] as const;
+      const reply = await gateway.call<EtcdStatus>('maintenance/status');
+      return [reply, await this.#countKeys(gateway, Number(reply.header.revision))] as const;
     });
     const { header, leader } = status;
     // A server that has just started has not applied its log yet.
@@ -157,9 +167,9 @@ export class EtcdControl implements LeaderControl {
 
   /** Probes keep their connection. One that begins while another runs opens a second one. */
   async #probe<T>(ask: (gateway: EtcdGateway) => Promise<T>): Promise<T> {
-    const kept = this.#idle;
+    const idle = this.#idle;
     this.#idle = null;
-    const gateway = kept?.isOpen() ? kept : await EtcdGateway.open(this.#view.endpoint, this.#limit(probeMs));
+    const gateway = idle?.isOpen() ? idle : await EtcdGateway.open(this.#view.endpoint, this.#limit(probeMs));
     const timer = setTimeout(() => gateway.close(), probeMs).unref();
     try {
       return await ask(gateway);

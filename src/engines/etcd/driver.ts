@@ -1,3 +1,7 @@
+/**
+ * Runs replab's operations on one connection to etcd, and decides what an error means. "no leader" comes before a write enters
+ * the Raft log, so the write is `refused`. After "request timed out", it may still be committed, so its outcome is `unknown`.
+ */
 import { majorityOf } from '../../replication/quorum.ts';
 import { isWrite, type Op, type RefusedCode } from '../../replication/requests/request.ts';
 import type {
@@ -20,7 +24,7 @@ import {
   readEtcdPoint,
   type EtcdStatus,
 } from './gateway.ts';
-import { decodeEtcdText, encodeEtcdText, ownEtcdRange, readEtcdPages, watchEtcdChanges } from './keys.ts';
+import { decodeEtcdText, encodeEtcdText, replabKeyRange, readEtcdPages, watchEtcdChanges } from './keys.ts';
 import { runEtcdOperation } from './operations.ts';
 import { finishOpening } from '../../cluster/servers/drivers/closing.ts';
 
@@ -66,6 +70,7 @@ class EtcdDriver implements Driver {
       return { type: 'ok', result: done.result, point: readEtcdPoint(done), copies };
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
+
       const detail = `etcd answers "${error.message}"`;
       const code = refusals.find(([pattern]) => pattern.test(error.message))?.[1];
       if (code !== undefined) return { type: 'refused', code, detail };
@@ -81,6 +86,7 @@ class EtcdDriver implements Driver {
     return { leads: status.leader === status.header.member_id, point: readEtcdPoint(status) };
   }
 
+  /** If the user may not read all keys, this reads only those with replab's prefix, and reports the rest as `unread`. */
   async readContents(): Promise<EngineContents> {
     try {
       return await this.#readRange();
@@ -88,11 +94,11 @@ class EtcdDriver implements Driver {
       if (!isEtcdDenial(error)) throw error;
       const keys = (key: string): boolean => !key.startsWith(ownKeyPrefix);
       const rest = { name: `the keys outside \`${ownKeyPrefix}\``, reason: error.message, keys };
-      return { ...(await this.#readRange(ownEtcdRange)), unread: [rest] };
+      return { ...(await this.#readRange(replabKeyRange)), unread: [rest] };
     }
   }
 
-  async #readRange(range?: typeof ownEtcdRange): Promise<EngineContents> {
+  async #readRange(range?: typeof replabKeyRange): Promise<EngineContents> {
     const pairs = new PagePacker<readonly [string, string]>();
     let point: EngineContents['point'] = null;
     for await (const page of readEtcdPages(this.#gateway, range)) {
@@ -105,14 +111,15 @@ class EtcdDriver implements Driver {
   async readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string> {
     const end = (await this.locate()).point!.offset;
     try {
-      for (let rest = range; ;) {
-        const asked = rest;
+      let after = range.after;
+      for (;;) {
+        const remaining = { ...range, after };
         const found = await withEtcdGateway(this.#endpoint, this.#closing.signal, (gateway) =>
-          watchEtcdChanges(gateway, asked, end),
+          watchEtcdChanges(gateway, remaining, end),
         );
         if (typeof found !== 'number') return found;
-        // A compaction may have removed the changes of its own revision too.
-        rest = { ...range, after: found };
+        // A number is the revision of a compaction, which may have removed the changes of that revision too.
+        after = found;
       }
     } catch (error) {
       if (error instanceof EtcdError) return `etcd answers "${error.message}".`;

@@ -1,3 +1,4 @@
+/** The descriptor of etcd: its names, packages, variables, and its options in the mode `single-leader`. */
 import { inspectLoneServer, listKegs } from '../../cluster/servers/process/find-program.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { opensOlderData } from '../../cluster/servers/server-choice.ts';

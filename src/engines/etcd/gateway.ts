@@ -1,3 +1,7 @@
+/**
+ * replab's client for etcd. It posts JSON to etcd's HTTP gateway, as in `call('kv/range', { key })`, and never retries on
+ * another connection, so that the caller can tell "not sent" from "lost". It uses only calls that 3.4, 3.5 and 3.6 document.
+ */
 import { request, type IncomingMessage } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -22,7 +26,7 @@ export interface EtcdReply {
   };
 }
 
-/** An answer of the server that says that it failed. */
+/** An error response of the server. */
 export class EtcdError extends Error {}
 
 /** etcd grants rights by ranges of keys, and refuses a request that reaches beyond them. */
@@ -82,7 +86,7 @@ export class EtcdGateway {
     }
   }
 
-  /** The messages of an answer that never ends. The connection is of no use afterwards. */
+  /** The messages of a response that never ends. The connection is of no use afterwards. */
   async *stream<T>(path: string, body: object): AsyncGenerator<T> {
     const response = await this.#post(path, body, false);
     if (response.statusCode !== 200) throw readFailure(await text(response));
@@ -140,6 +144,7 @@ export class EtcdGateway {
   #post(path: string, body: object, failsFast: boolean): Promise<IncomingMessage> {
     if (!this.isOpen()) return Promise.reject(new Error(connectionEndings.earlier));
     const { host, port, user, password, tls } = this.#endpoint;
+    // A cluster of replab has no login. Its password goes into the host name, which the server checks.
     const name = user === null && password !== null ? nameSecretHost(password) : (tls?.name ?? host);
     const headers = {
       host: `${isIP(name) === 6 ? `[${name}]` : name}:${port}`,
@@ -179,6 +184,11 @@ export interface EtcdStatus extends EtcdReply {
   readonly leader?: string;
 }
 
+/**
+ * The position of a reply, `term/revision`. Each reply names its revision, so the position is exact. The Raft index is only
+ * in the status, and also counts entries that may be truncated. Revisions count committed changes, so all terms form one
+ * history, and no node is ever forked. The term is that of the last applied entry: an isolated candidate's term does not show.
+ */
 export function readEtcdPoint({ header }: EtcdReply): LogPoint {
   const branch = nameTermBranch(header.cluster_id, Number(header.raft_term ?? 0));
   return { branch, offset: Number(header.revision ?? 0) };

@@ -1,3 +1,7 @@
+/**
+ * Reads ranges of keys, and their changes, through etcd's JSON gateway. Keys and values are base64 there. A range goes from
+ * `key` up to, but not including, `range_end`, and an end of one zero byte means all later keys.
+ */
 import { isUtf8 } from 'node:buffer';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import type { EngineLogRecord, LogRange } from '../../cluster/servers/driver.ts';
@@ -44,8 +48,8 @@ export function rangeEtcdKeys(after: string | null): { readonly key: string; rea
   return { key, range_end: encodeEtcdText('\0') };
 }
 
-/** The keys with replab's prefix. The user of an attached cluster may have rights only for them. `;` follows `:`. */
-export const ownEtcdRange = {
+/** The keys with replab's prefix. The login of `attach` may have rights only for them. In ASCII, `;` follows `:`. */
+export const replabKeyRange = {
   key: encodeEtcdText(ownKeyPrefix),
   range_end: encodeEtcdText(ownKeyPrefix.replace(/:$/, ';')),
 };

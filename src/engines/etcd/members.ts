@@ -1,3 +1,4 @@
+/** Lists and changes the members of an etcd cluster. replab knows a member by its peer URL, a port of the proxy. */
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import type { EtcdGateway } from './gateway.ts';

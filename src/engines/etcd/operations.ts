@@ -1,3 +1,7 @@
+/**
+ * Translates replab's operations on keys into calls of etcd's JSON gateway. Each write is one transaction: a compare-and-set
+ * of `x` from 1 to 2 compares the value with 1, puts 2 on success, and otherwise reads the key.
+ */
 import type { Op, Refusal, Result } from '../../replication/requests/request.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import { isEtcdDenial, type EtcdGateway, type EtcdReply } from './gateway.ts';
@@ -5,7 +9,7 @@ import {
   decodeEtcdText,
   encodeEtcdCursor,
   encodeEtcdText,
-  ownEtcdRange,
+  replabKeyRange,
   rangeEtcdKeys,
   type EtcdPair,
   type EtcdRange,
@@ -23,7 +27,7 @@ interface Transaction extends EtcdReply {
 
 const pageBytes = 1 << 20;
 
-/** Translates an operation into calls. It throws the errors of the server. */
+/** Throws the errors of the server. With `serializable`, a read uses the member's own copy, and needs no majority. */
 export async function runEtcdOperation(
   gateway: EtcdGateway,
   op: Op,
@@ -45,7 +49,7 @@ export async function runEtcdOperation(
     const page = await read(range).catch((error: unknown) => {
       // A load looks only for its own keys.
       if (!isEtcdDenial(error) || op.after?.startsWith(ownKeyPrefix) !== true) throw error;
-      return read({ ...range, range_end: ownEtcdRange.range_end });
+      return read({ ...range, range_end: replabKeyRange.range_end });
     });
     return cutPage(page);
   }

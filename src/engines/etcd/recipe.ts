@@ -1,3 +1,10 @@
+/**
+ * How to start an etcd member. `prepare` writes its configuration, which depends on the kind of start:
+ *
+ *     a disk with data                  restarts as the member that it was, at the same address
+ *     an empty disk in a new cluster    founds the cluster together with the other nodes
+ *     an empty disk later               first asks another member to add it, which needs a majority
+ */
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
@@ -23,11 +30,13 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
   // After SIGTERM, a leader first tries to hand over, which takes seconds when the others stop too. The log is safe.
   stopSignal: 'SIGKILL',
   control: (view) => new EtcdControl(view),
-  // A new member first asks each other one for the cluster, and waits a second if that listens but does not serve yet.
+  // A new member listens first, and then asks each other one whether the cluster exists. Members that start together would
+  // wait a second for each other, so the proxy refuses calls to a member until it serves.
   async awaitServices(node) {
     if (node.isFirstStart)
       await pollUntil(() => servesPeers(node), { pauseMs: startPause, signal: node.signal });
   },
+  // Without a majority, a member cannot reply. It then counts as started all the same.
   missesPeers(node) {
     const { members } = node.readSetting();
     const reached = members.filter((id) => id === node.id || node.reaches(id));

@@ -1,3 +1,7 @@
+/**
+ * Every setting of etcd that replab does not leave at its default, with the reason that `replab engines etcd` prints. With
+ * `ofNode`, each node computes its own value. `--config` can override a setting unless it is `owned`.
+ */
 import { join } from 'node:path';
 import {
   readNodeConfig,

@@ -1,3 +1,7 @@
+/**
+ * Turns an endpoint of etcdctl into the servers to connect to, with the ETCDCTL_* variables for TLS and the login.
+ * `https://db:2379` uses TLS. A plain `db:2379` uses it only if a variable asks for it, as ETCDCTL_CACERT does.
+ */
 import { readSchemeTls, tlsParameters } from '../../cluster/servers/urls/scheme-tls.ts';
 import { findSetting } from '../../cluster/servers/urls/setting.ts';
 import {
@@ -9,7 +13,6 @@ import {
   type UrlReader,
 } from '../../cluster/servers/urls/url-parts.ts';
 
-/** Reads an endpoint of etcdctl, with the variables of that program. The endpoint may lack a scheme. */
 export const readEtcdUrl: UrlReader = (url, { env }) => {
   refuseOtherParameters(url.parameters.keys(), tlsParameters);
   const skipsCheck = /^(?:1|t|true)$/i.test(env['ETCDCTL_INSECURE_SKIP_TLS_VERIFY'] ?? '');
@@ -25,6 +28,7 @@ export const readEtcdUrl: UrlReader = (url, { env }) => {
   const isSecure = url.scheme === '' ? variablesAskForTls : url.scheme.endsWith('s');
   const sslmode = isSecure && skipsCheck ? { value: 'require', from: 'sslmode' } : undefined;
   const secure = readSchemeTls(url, isSecure, { ...files, sslmode });
+
   return url.hosts.map(({ host, port }) => {
     if (host === '') throw new UrlError('names no host');
     const location = { host, port: readPort(port, 2379), database: null, ...secure(host) };
@@ -43,9 +47,13 @@ export const readEtcdUrl: UrlReader = (url, { env }) => {
 
 function readLogin(url: UrlParts, env: NodeJS.ProcessEnv): Record<'user' | 'password', string | null> {
   if (url.password) return { user: url.user || null, password: url.password };
-  const [both, separate] = [env['ETCDCTL_USER'] ?? '', env['ETCDCTL_PASSWORD']];
-  // With a password of its own, the name may contain a colon.
-  const [name, password] = separate ? [both, separate] : splitAtFirst(both, ':');
+  const userVariable = env['ETCDCTL_USER'] ?? '';
+  const passwordVariable = env['ETCDCTL_PASSWORD'];
+  // ETCDCTL_USER is NAME:PASSWORD. If the password has its own variable, the name may contain a colon.
+  const [name, password] = passwordVariable
+    ? [userVariable, passwordVariable]
+    : splitAtFirst(userVariable, ':');
   const user = url.user || name || null;
+  // The password of the variables does not belong to another user whom the URL names.
   return { user, password: user !== null && (name === '' || name === user) ? password : null };
 }
