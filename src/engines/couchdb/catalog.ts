@@ -1,4 +1,8 @@
-/** Changes the catalog of one node. Equal changes give equal revisions, so nodes that all make them stay equal. */
+/**
+ * Writes the *catalog* of one CouchDB node directly, at the first start and at a reset. The catalog is the node-local database
+ * `_dbs`, whose documents say which nodes have the shard files of each database. Equal changes give equal revisions, so nodes
+ * that all make them stay equal. `_users` is not created, because its documents would count as keys in `status` and `diff`.
+ */
 import { hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { nullOnStatus, path, type CouchConnection } from './connection.ts';
@@ -6,9 +10,9 @@ import { catalogDatabase, locateDocument, nameErlangNode } from './documents.ts'
 import { listShardsOf, locateShard, readLeafDocuments, walkDocuments } from './shards.ts';
 
 const wholeRange = '00000000-ffffffff';
-const ownCatalog = locateShard(catalogDatabase);
+const localCatalog = locateShard(catalogDatabase);
 
-/** A server that has got the document from another one by then answers 409. */
+/** Adds the nodes to the server's `_nodes`. A server that has got such a document from another one by then replies 409. */
 export async function enrollMembers(connection: CouchConnection, members: readonly NodeId[]): Promise<void> {
   for (const id of members)
     await connection
@@ -17,8 +21,9 @@ export async function enrollMembers(connection: CouchConnection, members: readon
 }
 
 /**
- * `PUT /DATABASE` would name the files after the current second. Two incarnations of a cluster could then share a name, and a
- * late message of the first would bring its data back.
+ * Creates a database with one shard on all nodes. The name of its file depends on `incarnation`, which each reset changes.
+ * `PUT /DATABASE` would use the current second. The files before and after a reset could then share a name, and a late
+ * message would bring old data back.
  */
 export async function createDatabase(
   connection: CouchConnection,
@@ -34,7 +39,7 @@ export async function createDatabase(
     by_range: { [wholeRange]: names },
     props: {},
   };
-  await connection.send('PUT', ownCatalog + path`/${database}`, map).catch(nullOnStatus(409));
+  await connection.send('PUT', localCatalog + path`/${database}`, map).catch(nullOnStatus(409));
   // The server creates the file a moment later by itself, and would refuse the first request until then.
   await connection.send('PUT', locateShard(listShardsOf(database, map)[0]!.name)).catch(nullOnStatus(412));
 }
@@ -46,10 +51,10 @@ export async function hasLocalDatabases(connection: CouchConnection): Promise<bo
 }
 
 export async function deleteAllDatabases(connection: CouchConnection): Promise<void> {
-  for await (const { id, leaves } of walkDocuments(connection, ownCatalog))
+  for await (const { id, leaves } of walkDocuments(connection, localCatalog))
     for (const { id: rev } of leaves.filter(({ value }) => value !== null))
       await connection
-        .send('PUT', ownCatalog + locateDocument(id), { _rev: rev, _deleted: true })
+        .send('PUT', localCatalog + locateDocument(id), { _rev: rev, _deleted: true })
         .catch(nullOnStatus(409));
   for (const name of await connection.get<readonly string[]>('/_node/_local/_all_dbs'))
     if (name.startsWith('shards/'))
@@ -61,6 +66,6 @@ export async function pullCatalog(connection: CouchConnection, from: NodeId): Pr
   const theirs = locateShard(catalogDatabase, from);
   for await (const { id } of walkDocuments(connection, theirs)) {
     const docs = await readLeafDocuments(connection, theirs, id);
-    await connection.send('POST', `${ownCatalog}/_bulk_docs`, { docs, new_edits: false });
+    await connection.send('POST', `${localCatalog}/_bulk_docs`, { docs, new_edits: false });
   }
 }

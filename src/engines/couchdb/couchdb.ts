@@ -1,3 +1,7 @@
+/**
+ * The descriptor of CouchDB: its names, packages and modes. `leaderless` is a CouchDB cluster, and `multi-leader` is
+ * standalone servers that replicate one database.
+ */
 import { globSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { listKegs } from '../../cluster/servers/process/find-program.ts';

@@ -1,4 +1,10 @@
-/** Translates between replab's keys and values, and the documents of CouchDB. */
+/**
+ * Translates between replab's keys and values, and the documents of CouchDB:
+ *
+ *     the key x with the value 1    { _id: 'x', value: '1' } in the cluster's default database
+ *     the key _db/shop/o1           the document o1 of the database shop
+ *     the key _db/shop              the entry of the database shop in the catalog
+ */
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Revision } from '../../replication/causality/revisions.ts';
 
@@ -39,21 +45,20 @@ export function parseErlangNode(name: string): NodeId {
   return name.split('@')[0]!;
 }
 
-/** `home` is the database of replab's keys. Other keys are `_db/DATABASE/ID`, and `_db/DATABASE` in the catalog. */
-export function nameKey(home: string, { database, id }: DocumentLocation): string {
-  if (database === home) return id;
+export function nameKey(defaultDatabase: string, { database, id }: DocumentLocation): string {
+  if (database === defaultDatabase) return id;
   const escape = (name: string): string => name.replaceAll('/', '%2F');
   return otherDatabases + (database === catalogDatabase ? escape(id) : `${escape(database)}/${id}`);
 }
 
-export function placeKey(home: string, key: string): DocumentLocation {
-  if (!key.startsWith(otherDatabases)) return { database: home, id: key };
+export function placeKey(defaultDatabase: string, key: string): DocumentLocation {
+  if (!key.startsWith(otherDatabases)) return { database: defaultDatabase, id: key };
   const [first = '', ...rest] = key.slice(otherDatabases.length).split('/');
   const name = first.replaceAll('%2F', '/');
   return rest.length === 0 ? { database: catalogDatabase, id: name } : { database: name, id: rest.join('/') };
 }
 
-/** A document of replab has one field, `value`. Any other document shows as its JSON. */
+/** A document of replab has one field, `value`. Any other shows as its JSON. `replaces` lists the revision's ancestors. */
 export function readRevision(document: CouchDocument): Revision {
   const { _id, _rev: id, _deleted: isDeleted, _conflicts, _revisions: history, ...fields } = document;
   const replaces = history?.ids.slice(1).map((hash, i) => `${history.start - 1 - i}-${hash}`) ?? [];

@@ -1,3 +1,9 @@
+/**
+ * Runs replab's operations on one connection to a CouchDB node. Each key is a document.
+ * Concurrent writes leave a document with several *leaves* in its tree of revisions, which replab shows as siblings. So
+ * `get x` may give the values 1 and 2, and a *context* that names their revisions. A later `put x 3` with that context
+ * replaces both. The *level* of an operation is its quorum, `r` or `w`.
+ */
 import type {
   CopyPart,
   Driver,
@@ -20,14 +26,14 @@ import { CouchConnection, CouchError, nullOnStatus } from './connection.ts';
 import { catalogDatabase, nameKey, placeKey, type DocumentLocation } from './documents.ts';
 import {
   listAnswered,
-  readOwnLeaves,
+  readLocalLeaves,
   readReplicaCopies,
   readSiblings,
   refuseUnreached,
-  scanOwnCopy,
+  scanLocalCopy,
 } from './reads.ts';
 import { replicatedSetting } from './setting-table.ts';
-import { catalogShard, listOwnShards, locateShard, readOwnNode, walkDocuments } from './shards.ts';
+import { catalogShard, listLocalShards, locateShard, readLocalNode, walkDocuments } from './shards.ts';
 import { deleteDocument, putDocument } from './writes.ts';
 
 /** The key is part of the URL, where each byte may need three, and CouchDB limits the first line of a request. */
@@ -35,13 +41,13 @@ const longestKeyBytes = 2048;
 
 export const openCouchDriver: OpenDriver = async (endpoint, signal) => {
   const connection = await CouchConnection.open(endpoint, signal);
-  const home = endpoint.database!;
+  const defaultDatabase = endpoint.database!;
   return {
-    run: (op, context) => runOperation(connection, home, op, context).catch(refuseAfter),
+    run: (op, context) => runOperation(connection, defaultDatabase, op, context).catch(refuseAfter),
     locate: () => Promise.resolve({ leads: true, point: null }),
     ownCopy: {
-      readParts: (prefix) => readParts(connection, home, prefix),
-      readKey: (key) => readOwnLeaves(connection, placeKey(home, key)),
+      readParts: (prefix) => readParts(connection, defaultDatabase, prefix),
+      readKey: (key) => readLocalLeaves(connection, placeKey(defaultDatabase, key)),
     },
     readLog: () =>
       Promise.resolve('CouchDB keeps no log of its writes, only the newest change of each document'),
@@ -59,27 +65,32 @@ function refuseAfter(error: unknown): DriverOutcome {
 
 async function runOperation(
   connection: CouchConnection,
-  home: string,
+  defaultDatabase: string,
   op: Op,
   context: DriverContext,
 ): Promise<DriverOutcome> {
-  if (op.kind === 'scan') return { type: 'ok', result: await scanOwnCopy(connection, home, op), copies: 1 };
+  if (op.kind === 'scan')
+    return { type: 'ok', result: await scanLocalCopy(connection, defaultDatabase, op), copies: 1 };
+
   const [key = '', ...more] = namedKeys(op) ?? [];
   if (more.length > 0)
     return refusalOf('unsupported', 'CouchDB changes each document by itself, so name one key');
   if (Buffer.byteLength(key) > longestKeyBytes)
     return refusalOf('too-large', `On CouchDB, a key has at most ${longestKeyBytes} bytes`);
-  const location = placeKey(home, key.toWellFormed());
+  const location = placeKey(defaultDatabase, key.toWellFormed());
   const isWrite = op.kind === 'put' || op.kind === 'del';
   if (isReserved(location, isWrite))
     return refusalOf('unsupported', 'CouchDB keeps ids that begin with _ for itself, and allows no empty id');
+
   const level = countLevel(isWrite ? 'w' : 'r', context);
   if (typeof level !== 'number') return level;
   if (op.kind === 'versions') return await showVersions(connection, location, context);
   if (op.kind === 'get') return await readKey(connection, location, level, context);
-  const known = parseRevisionContext(context.context ?? '');
-  // A user with a name replaces only what it has seen. As on the built-in nodes, its first deletion reads the key.
-  const seen = known ?? (context.client === undefined || op.kind === 'del' ? null : []);
+
+  // The revisions that the write replaces; null stands for all that a read finds. A user with a name replaces only what it
+  // has seen. As on the built-in nodes, its first deletion reads the key.
+  const replacesAll = context.client === undefined || op.kind === 'del';
+  const seen = parseRevisionContext(context.context ?? '') ?? (replacesAll ? null : []);
   const write = { connection, location, members: context.members, w: level, seen };
   return await (op.kind === 'put' ? putDocument(write, op.value) : deleteDocument(write));
 }
@@ -90,7 +101,10 @@ function isReserved({ database, id }: DocumentLocation, isWrite: boolean): boole
   return id.startsWith('_') && !id.startsWith('_design/') && database !== catalogDatabase;
 }
 
-/** CouchDB would take a level above n, and then answer each write with 202. A mode without levels has one replica. */
+/**
+ * The quorum as a number, or a refusal. CouchDB would take a level above n, and then reply 202 to each write. A mode without
+ * levels has one replica.
+ */
 function countLevel(name: 'w' | 'r', { level, options, members }: DriverContext): number | DriverOutcome {
   const text = level ?? options[name] ?? 'one';
   if (isRegional(text))
@@ -101,7 +115,7 @@ function countLevel(name: 'w' | 'r', { level, options, members }: DriverContext)
     : needed;
 }
 
-function answerWith(leaves: readonly Revision[], copies: number): DriverOutcome {
+function succeedWith(leaves: readonly Revision[], copies: number): DriverOutcome {
   const context = formatRevisionContext(listLiveIds(leaves));
   return { type: 'ok', result: { kind: 'siblings', values: listRevisionValues(leaves) }, copies, context };
 }
@@ -114,8 +128,10 @@ async function readKey(
   { replicas, level, members, isLocal }: DriverContext,
 ): Promise<DriverOutcome> {
   if (isLocal || (replicas === undefined && location.database === catalogDatabase))
-    return answerWith(await readOwnLeaves(connection, location), 1);
-  if (replicas === undefined) return answerWith(await readSiblings(connection, location, r), 1);
+    return succeedWith(await readLocalLeaves(connection, location), 1);
+  if (replicas === undefined) return succeedWith(await readSiblings(connection, location, r), 1);
+
+  // The user has named the replicas to read.
   const needed = level === undefined ? replicas.length : r;
   if (needed > replicas.length)
     return refusalOf('bad-quorum', `The level is ${needed}, and the read names only ${nodeList(replicas)}`);
@@ -123,7 +139,7 @@ async function readKey(
   const answered = listAnswered(copies);
   return answered.length < needed
     ? refuseUnreached(copies)
-    : answerWith(joinRevisions(answered), answered.length);
+    : succeedWith(joinRevisions(answered), answered.length);
 }
 
 async function showVersions(
@@ -139,28 +155,28 @@ async function showVersions(
   return { type: 'ok', result: { kind: 'replicas', replicas }, copies };
 }
 
+/** For `diff`: the keys with this prefix in each shard file of the node. The local changes feed triggers no read repair. */
 async function readParts(
   connection: CouchConnection,
-  home: string,
+  defaultDatabase: string,
   prefix: string,
 ): Promise<readonly CopyPart[]> {
   const setting = `/_node/_local/_config/${replicatedSetting.replace('.', '/')}`;
+  // Only the standalone servers of `--mode multi-leader` have this setting.
   const isSingle = (await connection.get(setting).catch(nullOnStatus(404))) !== null;
   const parts: CopyPart[] = [];
-  for (const { name, database } of [
-    catalogShard,
-    ...(await listOwnShards(connection, await readOwnNode(connection))),
-  ]) {
-    if (isSingle && database !== home) continue;
+  const shards = await listLocalShards(connection, await readLocalNode(connection));
+  for (const { name, database } of [catalogShard, ...shards]) {
+    if (isSingle && database !== defaultDatabase) continue;
     const keys = new Map<string, readonly Revision[]>();
     for await (const { id, leaves } of walkDocuments(connection, locateShard(name))) {
-      const key = nameKey(home, { database, id });
+      const key = nameKey(defaultDatabase, { database, id });
       if (key.startsWith(prefix)) keys.set(key, leaves);
     }
     parts.push({ name, isCatalog: database === catalogDatabase, keys });
   }
   // Single nodes have files with names of their own, and a node that lacks the database lacks all its keys.
   return isSingle
-    ? [{ name: home, isCatalog: false, keys: new Map(parts.flatMap(({ keys }) => [...keys])) }]
+    ? [{ name: defaultDatabase, isCatalog: false, keys: new Map(parts.flatMap(({ keys }) => [...keys])) }]
     : parts;
 }

@@ -1,3 +1,10 @@
+/**
+ * The supervisor's summary of the documents on one CouchDB node, from which `status` gets its counts and digests. It follows
+ * the changes feed of each shard file, and keeps a hash of each leaf revision. A digest is the sum of these hashes, so an
+ * update of `x` from revision 1-a to 2-b subtracts one hash and adds another.
+ * So a probe reads only what is new, and the digests are known while clients write. The memory grows with the documents.
+ * The *catalog* is the file that lists the databases. It counts as data: a node that lacks a database differs, even an empty one.
+ */
 import { addHash, hash48, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -7,7 +14,7 @@ import type { PartitionSummary } from '../../replication/leaderless/stale-replic
 import { nullOnStatus, type CouchConnection } from './connection.ts';
 import {
   catalogShard,
-  listOwnShards,
+  listLocalShards,
   locateShard,
   readChanges,
   type ChangedDocument,
@@ -19,7 +26,7 @@ import {
 export type ReadPage = (connection: CouchConnection, shard: Shard, seq: number) => Promise<ChangePage>;
 
 const updateMs = 100;
-/** A database has few files, so writes keep all of them busy. Of so many partitions, most are at rest. */
+/** Digests compare only at rest, and writes keep all of a database's few files busy. So each file has many partial digests. */
 const partitionsPerFile = 128;
 
 const readPlainPage: ReadPage = (connection, { name }, seq) =>
@@ -31,6 +38,7 @@ interface DocumentSummary {
   readonly replaces: readonly string[];
   /** One for each of `revs`. It covers the id of the document, the revision and its value. */
   readonly hashes: readonly Hash48[];
+  /** The number of live values: 0 if it is deleted, and more than 1 with siblings. */
   readonly values: number;
 }
 
@@ -46,8 +54,10 @@ export class ShardInventory {
   /** It does not depend on the order in which the documents came. */
   digest: Hash48 = 0;
   readonly partitions = new Map<number, Omit<PartitionSummary, 'id'>>();
+  /** The documents that have a value, and those that have several. */
   keys = 0;
   siblings = 0;
+  /** The feed has been read up to this sequence number. */
   seq = 0;
   /** A new file of the same name starts its numbers again, and a purge leaves no change in the feed. */
   #generation = '';
@@ -58,39 +68,47 @@ export class ShardInventory {
     const generation = `${info?.uuid} ${info?.purge_seq}`;
     if (generation !== this.#generation) this.#clear(generation);
     // A document that changes meanwhile moves to the end of the feed, so only the last page completes the list.
-    for (let isRead = this.seq >= (info?.update_seq ?? 0); !isRead;) {
+    if (this.seq >= (info?.update_seq ?? 0)) return true;
+    for (;;) {
       const page = await read(connection, shard, this.seq);
       for (const document of page.documents) this.#replace(document);
       this.seq = page.isLast ? Math.max(page.seq, info!.update_seq) : page.seq;
-      isRead = page.isLast;
-      if (!isRead && performance.now() > endMs) return false;
+      if (page.isLast) return true;
+      if (performance.now() > endMs) return false;
     }
-    return true;
   }
 
   #clear(generation: string): void {
     this.#generation = generation;
     this.documents.clear();
     this.partitions.clear();
-    [this.digest, this.keys, this.siblings, this.seq] = [0, 0, 0, 0];
+    this.digest = 0;
+    this.keys = 0;
+    this.siblings = 0;
+    this.seq = 0;
   }
 
   #replace({ id, leaves }: ChangedDocument): void {
-    const { hashes: oldHashes = [], values: before = 0 } = this.documents.get(id) ?? {};
+    const { hashes: oldHashes = [], values: oldValues = 0 } = this.documents.get(id) ?? {};
     const hashes = leaves.map((leaf) => hash48(identifyRevisions([leaf]), hash48(id)));
     const values = listRevisionValues(leaves).length;
-    const replaces = leaves.flatMap((leaf) => leaf.replaces);
+    const updateDigest = (digest: Hash48): Hash48 =>
+      hashes.reduce(addHash, oldHashes.reduce(subtractHash, digest));
+    const addedKeys = Number(values > 0) - Number(oldValues > 0);
+
     const partition = hash48(id) % partitionsPerFile;
     const { digest = 0, rows = 0, live = 0 } = this.partitions.get(partition) ?? {};
     this.partitions.set(partition, {
-      digest: hashes.reduce(addHash, oldHashes.reduce(subtractHash, digest)),
+      digest: updateDigest(digest),
       rows: rows + Number(!this.documents.has(id)),
-      live: live + Number(values > 0) - Number(before > 0),
+      live: live + addedKeys,
     });
+
+    const replaces = leaves.flatMap((leaf) => leaf.replaces);
     this.documents.set(id, { revs: leaves.map((leaf) => leaf.id), replaces, hashes, values });
-    this.digest = hashes.reduce(addHash, oldHashes.reduce(subtractHash, this.digest));
-    this.keys += Number(values > 0) - Number(before > 0);
-    this.siblings += Number(values > 1) - Number(before > 1);
+    this.digest = updateDigest(this.digest);
+    this.keys += addedKeys;
+    this.siblings += Number(values > 1) - Number(oldValues > 1);
   }
 }
 
@@ -98,7 +116,7 @@ export interface InventoriedShard extends Shard {
   readonly inventory: ShardInventory;
 }
 
-/** Follows the changes of all files of one server, so that a probe reads only what is new. */
+/** The inventories of all files of one server. */
 export class ServerInventory {
   readonly catalog: InventoriedShard = { ...catalogShard, inventory: new ShardInventory() };
   /** The files with the data of users. */
@@ -127,7 +145,7 @@ export class ServerInventory {
       if (!(await catalog.follow(connection, this.catalog, endMs, this.#read))) return false;
       if (catalog.digest !== this.#listedAt) {
         const known = new Map(this.shards.map(({ name, inventory }) => [name, inventory]));
-        const listed = await listOwnShards(connection, this.#node);
+        const listed = await listLocalShards(connection, this.#node);
         this.shards = listed.map((shard) => ({
           ...shard,
           inventory: known.get(shard.name) ?? new ShardInventory(),
@@ -140,6 +158,7 @@ export class ServerInventory {
     });
   }
 
+  /** `homes` lists the nodes that have a replica of the file. */
   listPartitions(): QuorumStatus['partitions'] {
     return [this.catalog, ...this.shards].flatMap(({ name, homes, inventory }) =>
       Array.from(inventory.partitions, ([number, summary]) => ({

@@ -1,3 +1,9 @@
+/**
+ * The supervisor's connection to one CouchDB node under `--mode multi-leader`. Each node is a standalone server that pulls the
+ * cluster's database from its sources, with continuous replication jobs. Status probes also replace the jobs that have failed.
+ * A status lists the revisions that the node holds (`held`). Whether a node is behind follows from those, and never from
+ * checkpoints: n2 is behind if it has `x` at 1-a, and n1 has 2-b, whose ancestor is 1-a.
+ */
 import type { ServerControl, ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import { addHash, formatHash } from '../../lib/hash.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
@@ -12,7 +18,6 @@ import { locateShard, readChanges } from './shards.ts';
 
 const tendEveryMs = 400;
 
-/** The supervisor's connection to a single CouchDB node that pulls the database of the cluster from others. */
 export class CouchMeshControl implements ServerControl<MeshStatus> {
   readonly #view: ServerView;
   readonly #inventory: ServerInventory;
@@ -22,7 +27,7 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
   /** `begin` sets it. */
   #jobs: PullJobs | null = null;
   #tendAtMs = 0;
-  #copied: { readonly digest: string; readonly keys: HeldRevisions['keys'] } | null = null;
+  #lastHeld: { readonly digest: string; readonly keys: HeldRevisions['keys'] } | null = null;
 
   constructor(view: ServerView) {
     this.#view = view;
@@ -33,20 +38,22 @@ export class CouchMeshControl implements ServerControl<MeshStatus> {
     const { id, endpoint, readSetting } = this.#view;
     if (this.#probing?.isOpen() !== true)
       this.#probing = await CouchConnection.open(endpoint, this.#closed.signal);
+    // False while the inventory has not read all changes, so that the digest is not known.
     const isAudited = await this.#inventory.update(this.#probing);
     this.#tendIfDue();
+
     const shards = this.#listShards();
     const parts = shards.map(({ inventory }) => inventory);
     const digest = formatHash(parts.map((part) => part.digest).reduce(addHash, 0));
     // The observer needs the documents as they were at this probe.
-    if (this.#copied?.digest !== digest)
-      this.#copied = { digest, keys: new Map(parts.flatMap(({ documents }) => [...documents])) };
+    if (this.#lastHeld?.digest !== digest)
+      this.#lastHeld = { digest, keys: new Map(parts.flatMap(({ documents }) => [...documents])) };
     const database = endpoint.database!;
     const others = this.#inventory.shards.map((shard) => shard.database).filter((name) => name !== database);
     return {
       written: sumShards(shards, 'seq'),
       applied: {},
-      held: { database, unreplicated: others, keys: this.#copied.keys },
+      held: { database, unreplicated: others, keys: this.#lastHeld.keys },
       sources: listMeshSources(id, readSetting()).map((node) => ({
         node,
         isHeard: this.#jobs?.heard.includes(node) === true,
@@ -105,20 +112,21 @@ interface FoundRevisions {
 /** Only the ancestors show that a node has overtaken the revision of another one. */
 const readChangesWithAncestors: ReadPage = (connection, { name, database, homes }, seq) =>
   readChanges(connection, locateShard(name), seq, async (results) => {
-    const docs = results.flatMap(({ id, changes }) =>
-      changes.length === 1 && !mayHaveAncestors(changes[0]!.rev)
-        ? []
-        : changes.map(({ rev }) => ({ id, rev })),
-    );
+    // The feed has the body of the winner. That is enough for a document with one revision that has no ancestors.
+    const docs = results.flatMap(({ id, changes }) => {
+      const isComplete = changes.length === 1 && !mayHaveAncestors(changes[0]!.rev);
+      return isComplete ? [] : changes.map(({ rev }) => ({ id, rev }));
+    });
     // With `latest`, a revision that a write has just replaced gives its successor, even after a compaction.
     const target = path`/${database}/_bulk_get?revs=true&latest=true`;
-    const answer =
-      homes === null || docs.length === 0
+    const isCatalog = homes === null;
+    const response =
+      isCatalog || docs.length === 0
         ? null
         : await connection.send<FoundRevisions>('POST', target, { docs }).catch(nullOnStatus(404));
-    const found = answer?.body.results.flatMap((result) => result.docs.map(({ ok }) => ok)) ?? [];
+    const found = response?.body.results.flatMap((result) => result.docs.map(({ ok }) => ok)) ?? [];
     // The next probe reads the page again. A part of the leaves would give a wrong digest.
-    if (!found.every((one) => one !== undefined))
+    if (!found.every((document) => document !== undefined))
       throw new Error('CouchDB did not show a revision that it had listed');
     const byId = Map.groupBy(found, ({ _id }) => _id);
     return results.map(({ id, doc }) => ({

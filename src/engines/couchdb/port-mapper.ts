@@ -1,6 +1,7 @@
 /**
- * An Erlang node asks a port mapper (epmd) where another node listens. Each node gets a mapper of its own here, which
- * names the links of that node. So all traffic passes the proxy, and the epmd of the system plays no part.
+ * An Erlang node asks a port mapper (epmd) where another node listens. Each node gets its own mapper here, in the supervisor,
+ * which names the proxy's links of that node. So all traffic passes the proxy without a port that all callers share. And no
+ * real epmd starts, which would outlive the node.
  */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -39,6 +40,7 @@ function answer(socket: Socket, request: Buffer, peers: Readonly<Record<string, 
   if (request[0] !== requests.findPort) return void socket.destroy();
   const name = request.subarray(1);
   const port = Object.hasOwn(peers, name.toString()) ? peers[name.toString()]! : null;
+  // A result code, and for a known node its port, its protocol, its name, and no extra data.
   const found =
     port === null ? [1] : [0, ...splitWord(port), ...nodeFacts, ...splitWord(name.length), ...name, 0, 0];
   socket.end(Buffer.from([answers.port, ...found]));

@@ -1,3 +1,9 @@
+/**
+ * Keeps the replication jobs of one CouchDB node running, under `--mode multi-leader`. The node pulls from each source with
+ * one transient, continuous job. The jobs keep no checkpoints, so a restored disk misses nothing.
+ * CouchDB 3.3 drops a job that fails, and 3.2 waits longer after each failure. So if the link from n1 was cut and works
+ * again, `tend` cancels the job for n1, and posts a new one.
+ */
 import { statSync } from 'node:fs';
 import { followLogFile } from '../../cluster/servers/process/log-tail.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
@@ -7,14 +13,10 @@ import { nullOnStatus, path, type CouchConnection } from './connection.ts';
 
 const logTailBytes = 262_144;
 
-/**
- * The continuous jobs with which a server pulls from its sources. CouchDB 3.3 drops such a job when it fails, and 3.2
- * waits longer after each failure. So `tend` replaces a failed job.
- */
 export class PullJobs {
   /** The sources whose jobs have opened both databases, and have not failed since. */
   heard: readonly NodeId[] = [];
-  /** For each source that may have a job, the own files into which that job has copied; null if it has failed. */
+  /** For each source that may have a job: the value of `files` when the job was posted, or null if it has failed. */
   readonly #posted = new Map<NodeId, string | null>();
   readonly #node: ServerNode;
   readonly #readLog: () => readonly string[];
@@ -24,7 +26,10 @@ export class PullJobs {
     this.#readLog = followLogFile(node.logFile, statSync(node.logFile).size, logTailBytes);
   }
 
-  /** `files` changes if a client replaces the database. A job would not notice, and would leave out what it had copied. */
+  /**
+   * `files` names the shard files of the local database, and changes if a client replaces that database. A job would not
+   * notice, and would leave out what it had copied, so it is replaced then.
+   */
   async tend(connection: CouchConnection, files: string): Promise<void> {
     const node = this.#node;
     const setting = node.readSetting();
@@ -35,20 +40,23 @@ export class PullJobs {
     this.heard = wanted.filter(
       (id) => isCurrent(id) && tasks.some(({ source = '' }) => this.#mentions(source, id)),
     );
+
     // Across a cut, a new job would only fill the log, and the end of an old one blocks the server's scheduler for 5 s.
-    const due = wanted.filter((id) => !this.heard.includes(id) && node.reaches(id));
-    const ending = [...this.#posted.keys()]
-      .filter((id) => !wanted.includes(id) || (due.includes(id) && !isCurrent(id)))
+    const toPost = wanted.filter((id) => !this.heard.includes(id) && node.reaches(id));
+    // Jobs whose link works are cancelled first.
+    const toCancel = [...this.#posted.keys()]
+      .filter((id) => !wanted.includes(id) || (toPost.includes(id) && !isCurrent(id)))
       .toSorted((a, b) => Number(node.reaches(b)) - Number(node.reaches(a)));
-    for (const source of ending) {
+    for (const source of toCancel) {
       const job = { ...this.#describeJob(source), cancel: true };
       await connection.send('POST', '/_replicate', job).catch(nullOnStatus(404));
       this.#posted.delete(source);
     }
+
     // The end of an old job may log a failure, which must not count against the new one.
     this.#noteFailures();
     // The server ignores a job that it has already.
-    for (const source of due) {
+    for (const source of toPost) {
       this.#posted.set(source, files);
       await connection.send('POST', '/_replicate', this.#describeJob(source));
     }

@@ -1,3 +1,9 @@
+/**
+ * The supervisor's connection to one node of a CouchDB cluster, under `--mode leaderless`. There is no log position to report. So
+ * a status has a digest for each peer, over the data that both should have: n1 and n2 agree if n1's digest for n2 equals n2's for
+ * n1. The digests come from the *inventory*, a summary of the node's documents that each probe brings up to date.
+ * The *catalog* is the node-local database `_dbs`, which lists all databases and their shard files.
+ */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -33,8 +39,11 @@ const catalogWaitMs = 5000;
 const revsPerRequest = 2000;
 const redialMs = 1000;
 
-/** The supervisor's connection to one node of a cluster of CouchDB. */
 export class CouchQuorumControl implements QuorumControl {
+  /**
+   * A reset deletes the databases without a restart, unless there is a baseline, a node is down, or a client has changed a
+   * setting, started a replication job or created a node-local database.
+   */
   readonly emptying: InPlaceEmptying = {
     readFingerprint: () => this.#readFingerprint(),
     empty: () => this.#use(deleteAllDatabases),
@@ -71,7 +80,7 @@ export class CouchQuorumControl implements QuorumControl {
       siblings: sumShards(inventory.shards, 'siblings'),
       stored: sumShards(inventory.shards, 'seq'),
       isAudited,
-      divergence: describeTwins(inventory.catalog),
+      divergence: describeDuplicateDatabase(inventory.catalog),
       shared: Object.fromEntries(peers.map((id) => [id, inventory.digestSharedWith(id)])),
       partitions: inventory.listPartitions(),
       suspects,
@@ -94,13 +103,13 @@ export class CouchQuorumControl implements QuorumControl {
   async #fillCatalog(reached: readonly NodeId[]): Promise<void> {
     const isEmpty = this.#inventory.catalog.inventory.documents.size === 0;
     if (!isEmpty || this.#isFilling || this.#node?.isFirstStart !== false) return;
-    const { id: own, endpoint, readSetting } = this.#view;
+    const { id: self, endpoint, readSetting } = this.#view;
     const { members } = readSetting();
     this.#isFilling = true;
     await this.#use(async (connection) => {
       for (const id of reached) await pullCatalog(connection, id);
       // A second database of this name would hide the data of the first. So all nodes must lack it, and only one creates it.
-      if (reached.length === members.length - 1 && own === members[0])
+      if (reached.length === members.length - 1 && self === members[0])
         await connection.send('PUT', path`/${endpoint.database!}`).catch(nullOnStatus(412));
     }).catch((error: unknown) => console.error(messageOf(error)));
     this.#isFilling = false;
@@ -133,6 +142,7 @@ export class CouchQuorumControl implements QuorumControl {
     );
   }
 
+  /** Which of the `wanted` revisions this node should have, but has neither as a leaf nor as an ancestor of one. */
   findLacking(wanted: VersionIds): ReturnType<QuorumControl['findLacking']> {
     return this.#use(async (connection) => {
       await this.#inventory.complete(connection);
@@ -150,7 +160,7 @@ export class CouchQuorumControl implements QuorumControl {
 
   async findDivergence(): ReturnType<QuorumControl['findDivergence']> {
     await this.#use((connection) => this.#inventory.complete(connection));
-    return { divergence: describeTwins(this.#inventory.catalog) };
+    return { divergence: describeDuplicateDatabase(this.#inventory.catalog) };
   }
 
   async pushTo(peers: readonly NodeId[], signal: AbortSignal): Promise<void> {
@@ -170,7 +180,7 @@ export class CouchQuorumControl implements QuorumControl {
     this.#probing?.close();
   }
 
-  /** Equal catalogs get equal deletions. A client may also have changed settings, started a replication, or made a local database. */
+  /** Deleting the databases is an exact reset if all nodes give the same text. Null: this node has state that would stay. */
   #readFingerprint(): Promise<string | null> {
     return this.#use(async (connection) => {
       const { jobs } = await connection.get<{ readonly jobs: readonly unknown[] }>('/_scheduler/jobs');
@@ -186,7 +196,7 @@ export class CouchQuorumControl implements QuorumControl {
     });
   }
 
-  /** Before 3.3, a server opens a lost connection again only for a request. Without one, a suspicion would never end. */
+  /** Before 3.3, a server opens a lost connection again only for a request. Without one, the peer would stay a suspect. */
   async #redial(id: NodeId): Promise<void> {
     if (this.#dialled.has(id)) return;
     this.#dialled.add(id);
@@ -206,7 +216,7 @@ export class CouchQuorumControl implements QuorumControl {
 }
 
 /** Each side of a cut can create a database of the same name. The two have different files, and never merge. */
-function describeTwins({ inventory }: InventoriedShard): string | null {
+function describeDuplicateDatabase({ inventory }: InventoriedShard): string | null {
   if (inventory.siblings === 0) return null;
   const [name] = [...inventory.documents].find(([, { values }]) => values > 1)!;
   return `has two databases named ${name}, which were created apart, and shows only the documents of one`;
@@ -230,11 +240,11 @@ async function listLackingIds(
 ): Promise<readonly string[]> {
   const all = [...(wanted.get(name) ?? [])];
   const lacking = all.flatMap(([id]) => (inventory.documents.has(id) ? [] : [id]));
-  const doubted = all.filter(([id, revs]) =>
+  const uncertain = all.filter(([id, revs]) =>
     revs.some((rev) => inventory.documents.get(id)?.revs.includes(rev) === false),
   );
-  for (let at = 0; at < doubted.length; at += revsPerRequest) {
-    const asked = Object.fromEntries(doubted.slice(at, at + revsPerRequest));
+  for (let at = 0; at < uncertain.length; at += revsPerRequest) {
+    const asked = Object.fromEntries(uncertain.slice(at, at + revsPerRequest));
     const answer = await connection
       .send<object>('POST', `${locateShard(name)}/_revs_diff`, asked)
       .catch(nullOnStatus(404));

@@ -1,3 +1,9 @@
+/**
+ * Reads documents from a CouchDB cluster in three ways: with a quorum (`readSiblings`), from each replica by itself
+ * (`readReplicaCopies`), or from the server's own copy (`readLocalLeaves`). Only the first triggers read repair.
+ * A read gives the *leaves* of the document's revision tree. After concurrent writes there are several, which replab calls
+ * siblings. CouchDB chooses one of them as the *winner*.
+ */
 import type { DriverOutcome } from '../../cluster/servers/driver.ts';
 import { compareNodes, nodeList, type NodeId } from '../../replication/node-id.ts';
 import type { Result } from '../../replication/requests/request.ts';
@@ -48,6 +54,8 @@ export async function readSiblings(
       .catch(nullOnStatus(404));
     return sortRevisions((found ?? []).flatMap(({ ok }) => (ok === undefined ? [] : [readRevision(ok)])));
   }
+
+  // With r=1, the winner names the other leaves.
   if (winner === null) return [];
   const readLoser = (rev: string, replicas: number): Promise<CouchDocument> =>
     connection.get(document + path`?rev=${rev}&r=${replicas}`);
@@ -71,6 +79,7 @@ export async function readReplicaCopies(
   // A call to a node without a connection would wait until the attempt to connect has failed.
   const connected = await listConnected(connection);
   const copies: ReplicaCopy[] = [];
+  // `homes` lists the replicas of the shard.
   for (const node of (only ?? shard.homes ?? members).toSorted(compareNodes)) {
     const read = connected.includes(node)
       ? readLeaves(connection, locateShard(shard.name, node), location.id)
@@ -91,7 +100,7 @@ export function refuseUnreached(copies: readonly ReplicaCopy[]): DriverOutcome {
 }
 
 /** The leaves of a document in the server's own copy. */
-export async function readOwnLeaves(
+export async function readLocalLeaves(
   connection: CouchConnection,
   location: DocumentLocation,
 ): Promise<readonly Revision[]> {
@@ -100,7 +109,7 @@ export async function readOwnLeaves(
 }
 
 /** A page of the server's own copy, with the winner of each key. */
-export async function scanOwnCopy(
+export async function scanLocalCopy(
   connection: CouchConnection,
   database: string,
   { after, limit }: { readonly after: string | null; readonly limit: number },
@@ -109,6 +118,7 @@ export async function scanOwnCopy(
     .get<ShardMap>(locateShard(catalogDatabase) + path`/${database}`)
     .catch(nullOnStatus(404));
   const query = path`/_all_docs?include_docs=true&startkey=${JSON.stringify(after ?? '')}&limit=${limit + 2}`;
+  // Each shard may begin with `after` itself, and one more document shows that a next page exists.
   const found: CouchDocument[] = [];
   for (const { name } of map === null ? [] : listShardsOf(database, map)) {
     const page = await connection

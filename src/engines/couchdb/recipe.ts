@@ -1,3 +1,8 @@
+/**
+ * How to start a CouchDB node. `prepare` writes its ini file and its Erlang cookie, and builds the command line. Under
+ * `leaderless` (`couchQuorumRecipe`), the nodes join into one Erlang cluster. Under `multi-leader` (`couchMeshRecipe`), each
+ * is a standalone server.
+ */
 import { existsSync, realpathSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -57,15 +62,16 @@ async function prepareCouchServer(
 ): Promise<ServerCommands> {
   const settings = resolveSettings([...couchRows, ...modeRows], node);
   const { dir, installation, id } = node;
-  const [cookie, ownIni, userIni] = ['.erlang.cookie', 'replab.ini', 'local.ini'].map((name) =>
-    join(dir, name),
-  ) as [string, string, string];
+  const cookie = join(dir, '.erlang.cookie');
+  const replabIni = join(dir, 'replab.ini');
+  const userIni = join(dir, 'local.ini');
   // Erlang reads the cookie from HOME. As an argument it would show in `ps`.
   await rm(cookie, { force: true });
   await writeFile(cookie, deriveSecret(node, 'cookie'), { mode: 0o400 });
-  await writeFile(ownIni, formatIni(settings), { mode: 0o600 });
+  await writeFile(replabIni, formatIni(settings), { mode: 0o600 });
   // CouchDB saves the settings that clients change in its last file.
   if (!existsSync(userIni)) await writeFile(userIni, '', { mode: 0o600 });
+
   const env = {
     HOME: dir,
     ERL_EPMD_PORT: await startPortMapper(node),
@@ -83,12 +89,12 @@ async function prepareCouchServer(
       ...Object.entries(env).map(([name, value]) => `${name}=${value}`),
       script,
       ...['-name', nameErlangNode(id), ...flags, ...usualArguments],
-      ...['-couch_ini', join(script, '../../etc/default.ini'), ownIni, userIni],
+      ...['-couch_ini', join(script, '../../etc/default.ini'), replabIni, userIni],
     ],
   };
 }
 
-/** The first dot of a name ends its section, except for the few sections that have a dot themselves. */
+/** `log.level` becomes `level` in `[log]`. The first dot ends the section, except in the few that have a dot themselves. */
 function formatIni(settings: ConfigValues): string {
   return Object.entries(settings)
     .map(([name, value]) => {

@@ -15,7 +15,8 @@ export function quoteErlangBinary(text: string): string {
 
 /**
  * Runs Erlang code in a server, as CouchDB's `remsh` does. It starts a hidden node, which listens nowhere and dials the
- * server past the proxy. The code goes on in the server if `signal` aborts.
+ * server past the proxy. The code goes on in the server if `signal` aborts. `erl_call` would be lighter, but it needs a
+ * host name that resolves.
  */
 export async function runInServer(node: ServerNode, code: string, signal?: AbortSignal): Promise<void> {
   const { erlexec, boot } = node.installation.programs as Record<'erlexec' | 'boot', string>;

@@ -1,3 +1,8 @@
+/**
+ * Every setting of CouchDB and of its Erlang VM that replab does not leave at its default, with the reason that
+ * `replab engines couchdb` prints. With `ofNode`, each node computes its own value. `--config` can override a setting unless
+ * it is `owned`.
+ */
 import { createHash, pbkdf2Sync } from 'node:crypto';
 import { join } from 'node:path';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';

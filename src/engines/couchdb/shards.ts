@@ -1,4 +1,9 @@
-/** Reads the files of single nodes. These requests ask no other replica, and so they repair nothing. */
+/**
+ * Reads the shard files of single CouchDB nodes. A request to `/DATABASE` may repair replicas, and so hide a difference. A
+ * request to a file, such as `/_node/n2@127.0.0.1/shards%2F00000000-ffffffff%2Fshop.1700000000`, asks no other replica.
+ * The *catalog* is the node-local database `_dbs`, which says which nodes have which files. The *leaves* of a document are
+ * the newest revisions in its revision tree; there are several after concurrent writes.
+ */
 import type { NodeId } from '../../replication/node-id.ts';
 import { sortRevisions, type Revision } from '../../replication/causality/revisions.ts';
 import { nullOnStatus, path, type CouchConnection } from './connection.ts';
@@ -16,7 +21,7 @@ import {
 export interface Shard {
   readonly name: string;
   readonly database: string;
-  /** Null for the catalog, which every node has. */
+  /** The nodes that have a replica of the file. Null for the catalog, which every node has. */
   readonly homes: readonly NodeId[] | null;
 }
 
@@ -65,7 +70,7 @@ export function listShardsOf(
   }));
 }
 
-export async function readOwnNode(connection: CouchConnection): Promise<NodeId> {
+export async function readLocalNode(connection: CouchConnection): Promise<NodeId> {
   return parseErlangNode((await connection.get<{ readonly name: string }>('/_node/_local')).name);
 }
 
@@ -78,7 +83,7 @@ export async function listConnected(connection: CouchConnection): Promise<readon
 }
 
 /** The files that the server's catalog gives to `node`. */
-export async function listOwnShards(connection: CouchConnection, node: NodeId): Promise<readonly Shard[]> {
+export async function listLocalShards(connection: CouchConnection, node: NodeId): Promise<readonly Shard[]> {
   const { rows } = await connection.get<{ readonly rows: readonly { id: string; doc: ShardMap }[] }>(
     `${locateShard(catalogDatabase)}/_all_docs?include_docs=true`,
   );

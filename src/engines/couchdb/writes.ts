@@ -1,3 +1,13 @@
+/**
+ * Writes and deletes a key on CouchDB, as ordinary edits of its document. A write replaces the revisions that its client has
+ * `seen`. With the siblings 2-a and 2-b, of which 2-b is CouchDB's winner, `put x 3` is a PUT on 2-b and then a deletion of 2-a.
+ *
+ *     200 or 201   ok: `w` replicas have confirmed it
+ *     202          unknown: it is stored below the quorum, although the body says `ok: true`
+ *     409          refused as a conflict, or unknown if some replica may have stored it all the same
+ *
+ * `new_edits=false` would make siblings without any 409, but its response is 201 even below the quorum.
+ */
 import type { DriverOutcome } from '../../cluster/servers/driver.ts';
 import { count } from '../../lib/text.ts';
 import { nodeList, type NodeId } from '../../replication/node-id.ts';
@@ -10,7 +20,7 @@ import {
 } from '../../replication/causality/revisions.ts';
 import { CouchError, path, type CouchConnection } from './connection.ts';
 import type { DocumentLocation } from './documents.ts';
-import { listAnswered, readOwnLeaves, readReplicaCopies, readSiblings, refuseUnreached } from './reads.ts';
+import { listAnswered, readLocalLeaves, readReplicaCopies, readSiblings, refuseUnreached } from './reads.ts';
 
 export interface DocumentWrite {
   readonly connection: CouchConnection;
@@ -21,10 +31,10 @@ export interface DocumentWrite {
   readonly seen: readonly string[] | null;
 }
 
-/** The answer to one request. `isConfirmed` is false after 202. */
+/** The response to one request. `isConfirmed` is false after 202. */
 type Stored = { readonly rev: string; readonly isConfirmed: boolean };
 
-/** The answers by the revision that was to be deleted. */
+/** The responses by the revision that was to be deleted. */
 type Deletions = ReadonlyMap<string, Stored | CouchError>;
 
 /**
@@ -53,8 +63,9 @@ export async function deleteDocument(write: DocumentWrite): Promise<DriverOutcom
     return { type: 'ok', result: { kind: 'count', count: 0 }, copies: 0, context: formatRevisionContext([]) };
   if (write.seen?.length === 0)
     return { type: 'refused', code: 'conflict', detail: 'The key has got a value since this user saw it' };
+
   const deletions = await deleteRevisions(write, seen);
-  const rejections = [...deletions.values()].filter((one) => one instanceof CouchError);
+  const rejections = [...deletions.values()].filter((response) => response instanceof CouchError);
   if (rejections.length === seen.length) return await judgeRejection(write, rejections[0]!, null);
   return await conclude(write, null, deletions, { kind: 'count', count: 1 });
 }
@@ -93,10 +104,11 @@ async function conclude(
     const detail = `CouchDB has stored a part of the write, but the sibling ${shortenRevision(rev)} may be left: it answered ${answer.message}`;
     return { type: 'unknown', code: 'not-replicated', isBelowQuorum: true, detail, context };
   }
-  if (
-    [put, ...deletions.values()].every((one) => one === null || one instanceof CouchError || one.isConfirmed)
-  )
-    return { type: 'ok', result, copies: w, context };
+
+  const stored = [put, ...deletions.values()].filter(
+    (response): response is Stored => response !== null && !(response instanceof CouchError),
+  );
+  if (stored.every(({ isConfirmed }) => isConfirmed)) return { type: 'ok', result, copies: w, context };
   const detail = `CouchDB answered 202 Accepted: it has stored the write, but fewer than ${count(w, 'replica')} confirmed it`;
   return { type: 'unknown', code: 'not-replicated', isBelowQuorum: true, detail, context };
 }
@@ -110,9 +122,10 @@ async function isReplaced(
     if (error instanceof CouchError) return [];
     throw error;
   });
-  return (
-    listAnswered(copies).filter((leaves) => leaves.some(({ replaces }) => replaces.includes(rev))).length >= w
+  const withSuccessor = listAnswered(copies).filter((leaves) =>
+    leaves.some(({ replaces }) => replaces.includes(rev)),
   );
+  return withSuccessor.length >= w;
 }
 
 /** A server makes a 403 or a 409 from the replicas that have answered it. Any other replica may have stored the write. */
@@ -124,9 +137,9 @@ async function judgeRejection(
   const answered = `CouchDB answered ${error.message}`;
   if (error.status >= 500) return { type: 'unknown', code: 'turn-failed', detail: answered };
   if (![401, 403, 409].includes(error.status)) throw error;
-  const doubted = await listDoubted(write, value);
-  if (doubted.length > 0) {
-    const detail = `${answered}. But that answer may leave out ${nodeList(doubted)}, which may store the write`;
+  const uncertain = await listUncertainReplicas(write, value);
+  if (uncertain.length > 0) {
+    const detail = `${answered}. But that answer may leave out ${nodeList(uncertain)}, which may store the write`;
     return { type: 'unknown', code: 'not-replicated', isBelowQuorum: true, detail };
   }
   if (error.status !== 409) throw error;
@@ -135,14 +148,18 @@ async function judgeRejection(
 }
 
 /** The replicas that do not answer, or that have a revision with this value which the server that was asked lacks. */
-async function listDoubted(
+async function listUncertainReplicas(
   { connection, location, members }: DocumentWrite,
   value: string | null,
 ): Promise<readonly NodeId[]> {
   try {
-    const own = new Set((await readOwnLeaves(connection, location)).map(({ id }) => id));
-    return (await readReplicaCopies(connection, location, members))
-      .filter(({ leaves }) => leaves?.some((one) => one.value === value && !own.has(one.id)) ?? true)
+    const localIds = new Set((await readLocalLeaves(connection, location)).map(({ id }) => id));
+    const copies = await readReplicaCopies(connection, location, members);
+    return copies
+      .filter(
+        ({ leaves }) =>
+          leaves === null || leaves.some((leaf) => leaf.value === value && !localIds.has(leaf.id)),
+      )
       .map(({ node }) => node);
   } catch (error) {
     if (error instanceof CouchError) return members;
