@@ -1,3 +1,7 @@
+/**
+ * How commands reach replab's built-in nodes: they send operations in RESP, the protocol of Redis, and read a node's keys
+ * and log past the proxy.
+ */
 import { type EngineAccess, scanPrefix } from '../../cluster/client/engine-access.ts';
 import { openReplabConnection } from './connection.ts';
 import { parseEpoch } from '../../replication/log/position.ts';
@@ -11,6 +15,7 @@ export const replabAccess: EngineAccess = {
   checkpoint: ({ name }, view) => tryReading(view, name, (reader) => reader.checkpoint()),
   needsPassword: false,
   roundTrips: 1,
+  /** The epoch in which the node leads this shard; null if it does not lead, or does not reply. */
   async askLedEpoch(_cluster, { address }, shard, withinMs) {
     const connection = openReplabConnection(address);
     const answer = await connection.who(shard, withinMs);

@@ -1,3 +1,7 @@
+/**
+ * A client's connection to a built-in node. Only this file translates operations into commands of RESP: `put x 1` of the
+ * user ann becomes `RL.SESSION ann …` and `RL.PUT x 1`. `src/node/process/README.md` lists the commands.
+ */
 import { unreachable } from '../../lib/assert.ts';
 import { parseFailure } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
@@ -18,22 +22,18 @@ import type {
   NodeConnection,
 } from '../../cluster/client/node-connection.ts';
 
-/**
- * The client port of replab's own nodes. This file alone translates operations to RESP commands.
- * `src/node/process/README.md` lists the commands.
- */
 export interface ReplabConnection extends NodeConnection {
   /**
    * The facts that the node reports about its replica of a shard. In a mode without a leader these facts are missing.
    */
   who(shard: number, withinMs: number): Promise<Told<Partial<SingleLeaderFacts>>>;
-  /** The entries after `index`, up to `maxBytes`. If there are any, the answer has at least one. */
+  /** The entries after `index`, up to `maxBytes`. If there are any, the reply has at least one. */
   log(shard: number, index: number, maxBytes: number, withinMs: number): Promise<Told<readonly Entry[]>>;
   discarded(shard: number, withinMs: number): Promise<Told<readonly DiscardedEntry[]>>;
   checkpoint(shard: number, withinMs: number): Promise<Told<Checkpoint>>;
 }
 
-/** An answer that is not the outcome of an operation, or the reason why there is no answer. */
+/** The reply to a query about the node itself, such as `RL.WHO`, or else the error or the reason why there is no reply. */
 export type Told<T> = { readonly type: 'told'; readonly told: T } | Exchange;
 
 /** `address`: `127.0.0.1:41001`. */
@@ -58,6 +58,8 @@ export function openReplabConnection(address: string, asApp = false): ReplabConn
       if (command === null) return noSuchForm;
       // Nothing is sent then, so the state of the connection must not change.
       if (withinMs <= 0) return { type: 'late' };
+
+      // The session and READONLY last for the connection. `prefaces` are the commands that set them before this one.
       const isOfSession = parts.client !== undefined || parts.after !== undefined;
       const prefaces = isOfSession || hasSession ? [sessionOf(parts)] : [];
       hasSession = isOfSession;
@@ -65,6 +67,7 @@ export function openReplabConnection(address: string, asApp = false): ReplabConn
         readsLocally = !readsLocally;
         prefaces.push([readsLocally ? 'READONLY' : 'READWRITE']);
       }
+
       const exchange = await connection.ask(command, withinMs, prefaces);
       if (exchange.type !== 'reply') return exchange;
       if (exchange.value.kind === 'error') return answerOfError(exchange.value.text);

@@ -1,3 +1,7 @@
+/**
+ * How the supervisor starts the built-in nodes. Each is a Node.js process with an IPC channel, and exits when that channel
+ * closes. Loading a node's code takes time, so `startAhead` spawns the processes early, and `start` takes them over.
+ */
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
@@ -15,7 +19,6 @@ import { ReplabProcess } from './process.ts';
 import type { EngineHosting } from '../../cluster/supervisor/supervisor-kind.ts';
 import { findOlderFiles, migrateFile } from '../../node/store/migrations/migrate.ts';
 
-/** The built-in nodes: each is a Node.js process, connected to the supervisor by its IPC channel. */
 export const replabRunner: NodeRunner = {
   // Fifty nodes at once on two cores take several seconds.
   bootMs: 30_000,
@@ -40,6 +43,7 @@ function spawnNode(node: NodeId, logFile: string, mark: string) {
     const wrapper = parentDeathCommand() ?? [];
     const [command, ...args] = [...wrapper, process.execPath, ...nodeFlags, entryFile('node')] as const;
     // Not execa, which is made for commands with a result. A node has an IPC channel instead.
+    // From source, a node runs without tsx: Node.js strips the types itself, and a loader would take longer than the node.
     const child = spawn(command, args, {
       stdio: ['ignore', log, log, 'ipc'],
       env: { ...process.env, [markVariable]: mark },

@@ -1,4 +1,4 @@
-/** Reads the replies of replab's own nodes. `node-connection.ts` sends the commands. */
+/** Converts the RESP replies of the built-in nodes into results. `connection.ts` sends the commands. */
 import { unreachable } from '../../lib/assert.ts';
 import { parseHolders } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';

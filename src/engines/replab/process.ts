@@ -1,3 +1,7 @@
+/**
+ * The supervisor's handle on one built-in node: it sends requests over the IPC channel, matches the replies by their id, and
+ * signals the process. `stop` asks over IPC, sends SIGTERM after 2.5 s, and SIGKILL after 5 s.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { within } from '../../cluster/os/poll.ts';
 import {
@@ -134,7 +138,10 @@ export class ReplabProcess implements NodeProcess {
     if (!hasExited(this.#child)) await continueTree(this.identity);
   }
 
-  /** Kills a node that sends an invalid message, so that the supervisor does not fail with it. */
+  /**
+   * Kills a node that sends an invalid message, so that the supervisor does not fail with it. Half a message is dropped. But
+   * if a message is not even JSON, Node.js throws in the supervisor, which then ends with all its nodes.
+   */
   #onMessage(message: FromNode): void {
     try {
       this.#receive(message);

@@ -1,3 +1,7 @@
+/**
+ * Reads the replication log of a built-in node for `replab log`, once or with `--follow`. Besides entries, it yields
+ * `trimmed` if the node has removed the requested entries, and `rewound` if it has discarded entries that were shown.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Entry } from '../../replication/log/entry.ts';
 import { samePosition } from '../../replication/log/position.ts';
@@ -42,12 +46,16 @@ export async function* followLog(
     const read = await reader
       .log(last === undefined ? after : last.at.index - 1, readBytes)
       .catch(catchTrimmed);
+
     if ('base' in read) {
+      // The log now begins after `base`. If that is the last entry shown, nothing was missed.
       if (last === undefined || !samePosition(last.at, read.base)) yield { kind: 'trimmed', ...read };
-      [shown, after] = [[], read.base.index];
+      shown = [];
+      after = read.base.index;
     } else if (last !== undefined && !isSame(read[0], last)) {
+      // Go back to the newest entry shown that the node still has.
       shown.pop();
-      while (shown.length > 0 && !(await holds(reader, shown.at(-1)!))) shown.pop();
+      while (shown.length > 0 && !(await stillHas(reader, shown.at(-1)!))) shown.pop();
       yield { kind: 'rewound', index: shown.at(-1)?.at.index ?? after };
     } else {
       const fresh = last === undefined ? read : read.slice(1);
@@ -85,7 +93,7 @@ function isSame(entry: Entry | undefined, { at, chain }: Shown): boolean {
 }
 
 /** A trimmed entry cannot be compared, and is not known to be discarded. */
-async function holds(reader: Pick<NodeReader, 'log'>, shown: Shown): Promise<boolean> {
+async function stillHas(reader: Pick<NodeReader, 'log'>, shown: Shown): Promise<boolean> {
   const read = await reader.log(shown.at.index - 1, 1).catch(catchTrimmed);
   return 'base' in read || isSame(read[0], shown);
 }

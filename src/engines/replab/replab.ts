@@ -1,8 +1,13 @@
+/**
+ * The descriptor of the built-in nodes, replab's own database, which has all three modes. `Engine` in
+ * `cluster/servers/kind.ts` describes each field.
+ */
 import { respVariables } from '../../cluster/servers/client-variables.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { EngineDescriptor } from '../engine-descriptor.ts';
 import { laggingByLink, type Lagging } from '../../cluster/servers/lagging.ts';
 
+/** A lag delays only the classes of messages that carry data. */
 const lagging: Lagging = {
   ...laggingByLink,
   only: ['append', 'changes', 'state', 'store', 'hint', 'handoff', 'repaired'],

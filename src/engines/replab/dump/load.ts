@@ -1,3 +1,10 @@
+/**
+ * Loads SQL files and dumps of `sqlite3` into the built-in nodes, for `--init` and `sql --file`. The statements go to the
+ * leader in batches of 64 KiB, each of them one request. If a batch is refused, its halves are sent again, until one
+ * statement is left: so the error names that statement's line.
+ * Two kinds of state need extra work. The *write counters*, `last_insert_rowid()` and `changes()`, start at 0 in each
+ * request, so they are carried over. And SQL cannot write `sqlite_sequence`, so its rows are applied by `raiseSequence`.
+ */
 import {
   DumpError,
   DumpLimitError,
@@ -64,12 +71,12 @@ async function loadStatements(dump: SqliteDump, target: DumpTarget): Promise<num
       requests += 1;
     }
     if (kind === 'sql' || kind === 'left-out') continue;
+
+    // An INSERT of keys or of sequences. The node evaluates its VALUES, and each row is then applied by itself.
     const values = decodeDumpText(text).replace(/^.*?(?=\bvalues\b)/is, '');
-    for (const [key, value] of await readTexts(
-      target,
-      `select column1, cast(column2 as text) from (${values}\n)`,
-    )) {
-      if (kind === 'counter') await raiseCounter(target, key!, value!);
+    const rows = await readTexts(target, `select column1, cast(column2 as text) from (${values}\n)`);
+    for (const [key, value] of rows) {
+      if (kind === 'counter') await raiseSequence(target, key!, value!);
       else
         await target.client.write(
           { kind: 'put', key: key!, value: value! },
@@ -96,8 +103,8 @@ async function warnOfCounters(dump: SqliteDump, requests: number, target: DumpTa
 }
 
 /**
- * Returns the counters after the batch, if it gets those before it. A refused request changes nothing. Its halves then
- * find the statement, or fit the limits of a request. `joined` is sent in place of the batch, but not of its halves.
+ * Returns the write counters after the batch; `counters` is null if the file does not use them. A refused request changes
+ * nothing, so its halves can follow. `joined` has the batch's INSERTs as multi-row ones, and is not used for the halves.
  */
 async function writeBatch(
   batch: readonly DumpStatement[],
@@ -120,11 +127,13 @@ async function writeBatch(
     return counters && ['0', '0'];
   } catch (error) {
     if (!hasErrorCode(error, 'sql-error', 'sql-not-allowed', 'sql-time-limit', 'too-large')) throw error;
+
     const detail = String(error.given.detail ?? error.message).replace(/ \(statement 1\)$/, '');
     if (batch.length === 1)
       throw new (error.code === 'too-large' ? DumpLimitError : DumpError)(batch[0]!.at, detail);
-    const middle = await writeBatch(batch.slice(0, batch.length >> 1), counters, target);
-    return await writeBatch(batch.slice(batch.length >> 1), middle, target);
+    const half = batch.length >> 1;
+    const countersAtHalf = await writeBatch(batch.slice(0, half), counters, target);
+    return await writeBatch(batch.slice(half), countersAtHalf, target);
   }
 }
 
@@ -142,10 +151,11 @@ async function readTexts(
 }
 
 /**
- * AUTOINCREMENT never uses the id of a deleted row again. Only an insert raises its counter on all nodes, so a row gets
- * that id for a moment: the last one, which passes all checks, or else one of zeros.
+ * Makes AUTOINCREMENT of the table `name` go on after `last`, although the row with that id may have been deleted. Only an
+ * insert raises the sequence on all nodes, so a row gets that id for a moment: the row with the highest id, which passes
+ * all constraints, or in an empty table a row of zeros.
  */
-async function raiseCounter(target: DumpTarget, name: string, last: string): Promise<void> {
+async function raiseSequence(target: DumpTarget, name: string, last: string): Promise<void> {
   const reached = await readTexts(
     target,
     'select name from sqlite_sequence where name = ? and seq >= cast(? as integer)',
@@ -159,8 +169,12 @@ async function raiseCounter(target: DumpTarget, name: string, last: string): Pro
   );
   const pick = (...roles: readonly string[]): readonly string[] =>
     columns.filter(([, role]) => roles.includes(role!)).map(([column]) => quoteName(column!));
-  const [table, id, needed, rest] = [quoteName(name), pick('id')[0], pick('needed'), pick('needed', '')];
+  const table = quoteName(name);
+  const [id] = pick('id');
+  const needed = pick('needed');
+  const rest = pick('needed', '');
   if (reached.length > 0 || id === undefined || !/^[1-9]\d*$/.test(last)) return;
+
   const [[top] = []] = await readTexts(
     target,
     `select cast(${id} as text) from ${table} order by ${id} desc limit 1`,
@@ -170,6 +184,7 @@ async function raiseCounter(target: DumpTarget, name: string, last: string): Pro
       ? `insert into ${table} (${[id, ...needed].join()}) values (${last}${', 0'.repeat(needed.length)}); delete from ${table}`
       : `replace into ${table} (${[id, ...rest].join()}) select ${[last, ...rest].join()} from ${table} where ${id} = ${top};
         delete from ${table} where ${id} = ${top}; update ${table} set ${id} = ${top} where ${id} = ${last}`;
+
   const warning = `AUTOINCREMENT of ${name} goes on after its highest id, and not after ${last}.`;
   // A dump creates its triggers later. One that exists would see these writes.
   const triggers = await readTexts(

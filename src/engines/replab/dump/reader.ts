@@ -1,3 +1,13 @@
+/**
+ * Checks an SQL file or a dump of `sqlite3` for the built-in nodes, before any of it runs, and gives each statement a `kind`:
+ *
+ *     CREATE TABLE t …, INSERT INTO t …             sql
+ *     BEGIN, COMMIT, PRAGMA foreign_keys=OFF        left-out, because a node has its own transactions and settings
+ *     INSERT INTO sqlite_sequence VALUES('t',9)     counter
+ *     INSERT INTO kv VALUES('x','1')                key, if the file is a dump of a node's own database
+ *
+ * The patterns match a statement's `outline`: its first words, in lower case and without comments.
+ */
 import {
   DumpError,
   DumpLimitError,
@@ -21,26 +31,36 @@ const concernsNode =
 const changesMeaning =
   /^pragma (?:\w+\.)?(foreign_keys|recursive_triggers|case_sensitive_like|legacy_alter_table|ignore_check_constraints|reverse_unordered_selects|query_only|user_version|application_id) ?[=(] ?'?(?! |(?:off|false|no|0)\b)/;
 /** A dump of the file of a node has these. */
-const ownTable = /^CREATE TABLE kv \(key text primary key not null, value text not null\)/;
-const ownObject = /^(?:insert into|create (?:unique )?\w+(?: if not exists)?) replab_/;
+const nodeKeyTable = /^CREATE TABLE kv \(key text primary key not null, value text not null\)/;
+const nodeObject = /^(?:insert into|create (?:unique )?\w+(?: if not exists)?) replab_/;
 
 export const sqliteDumpReader: DumpReader<SqliteDump> = {
   load: loadSqliteDumps,
   *check(text) {
     const warnings = new Set<string>();
-    let [count, others, first, last, lastAt] = [0, 0, '', '', 0];
-    let [isOfNode, isOpen, readsWriteCounters, clearsSequences] = [false, false, false, false];
+    let count = 0;
+    let notSqlCount = 0;
+    let first = '';
+    let last = '';
+    let lastAt = 0;
+    let isOfNode = false;
+    let isInTransaction = false;
+    let readsWriteCounters = false;
+    let clearsSequences = false;
     const cursor = new DumpCursor(text);
     for (const statement of splitSqliteDump(cursor)) {
       const { kind, outline } = statement;
-      [count, last, lastAt] = [count + 1, outline, statement.at];
+      count += 1;
+      last = outline;
+      lastAt = statement.at;
       if (count === 1) first = outline;
-      isOfNode ||= ownTable.test(statement.text);
-      if (kind !== 'sql') others += 1;
-      isOpen = beginning.test(outline) || (isOpen && !ending.test(outline));
+      isOfNode ||= nodeKeyTable.test(statement.text);
+      if (kind !== 'sql') notSqlCount += 1;
+      isInTransaction = beginning.test(outline) || (isInTransaction && !ending.test(outline));
       readsWriteCounters ||= /\b(?:last_insert_rowid|changes)\b/i.test(statement.text);
-      clearsSequences =
-        kind !== 'counter' && (clearsSequences || /^delete from \S*sqlite_sequence\b/.test(outline));
+      if (kind === 'counter') clearsSequences = false;
+      else clearsSequences ||= /^delete from \S*sqlite_sequence\b/.test(outline);
+
       const pragma = changesMeaning.exec(outline)?.[1];
       if (pragma !== undefined)
         warnings.add(`PRAGMA ${pragma} is left out, because it concerns the whole node.`);
@@ -48,7 +68,8 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
         warnings.add('total_changes() also counts the writes of replab and of other clients.');
       yield statement;
     }
-    if (isOpen) throw refuseOpenTransaction(lastAt);
+
+    if (isInTransaction) throw refuseOpenTransaction(lastAt);
     const isWrapped = beginning.test(first) && ending.test(last);
     return {
       listStatements: () => splitSqliteDump(new DumpCursor(text), isOfNode),
@@ -57,7 +78,7 @@ export const sqliteDumpReader: DumpReader<SqliteDump> = {
       readsWriteCounters,
       clearsSequences,
       warnings: [...warnings],
-      fitsRequest: count === 1 || others === (isWrapped ? 2 : 0),
+      fitsRequest: count === 1 || notSqlCount === (isWrapped ? 2 : 0),
       mayLoadAfter: () => count === 1 && concernsNode.test(first),
     };
   },
@@ -74,7 +95,7 @@ function* splitSqliteDump(cursor: DumpCursor, isKnownOfNode = false): Generator<
     const isTooLong = measureStatement(statement) > statementLimit.bytes;
     const text = isTooLong ? statement.text : readStatement(statement);
     const outline = outlineSql(text, sqliteGrammar, 80);
-    isOfNode ||= ownTable.test(text);
+    isOfNode ||= nodeKeyTable.test(text);
     const kind = classify({ at, text }, outline, isOfNode);
     if (isTooLong && kind !== 'left-out') throw new DumpLimitError(at, describeSize(statementLimit));
     if (text !== '') yield { at, text, outline, kind };
@@ -97,6 +118,6 @@ function classify(
   if (/^rollback\b/.test(outline))
     throw new DumpError(at, 'the built-in nodes cannot roll a part of a file back');
   if (isOfNode && text.startsWith('INSERT INTO kv VALUES')) return 'key';
-  if (isOfNode && (ownTable.test(text) || ownObject.test(outline))) return 'left-out';
+  if (isOfNode && (nodeKeyTable.test(text) || nodeObject.test(outline))) return 'left-out';
   return beginning.test(outline) || ending.test(outline) || concernsNode.test(outline) ? 'left-out' : 'sql';
 }

@@ -1,6 +1,10 @@
 /**
- * `last_insert_rowid()` and `changes()` belong to a connection, but a node starts each request with 0 for both. So each
- * request of a file ends by reading them, and the next one has the values in its text. A row with the id 0 looks like no insert.
+ * `last_insert_rowid()` and `changes()` belong to a connection, but a built-in node starts each request with 0 for both. So
+ * each request of a file ends by reading them, and the next one has the values in its text. After an insert of the id 7:
+ *
+ *     last_insert_rowid()   becomes   coalesce(nullif(last_insert_rowid(), 0), 7)
+ *
+ * An insert of a row with the id 0 therefore looks like no insert.
  */
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
 import { listWords } from '../../../lib/sql/split.ts';
@@ -27,6 +31,7 @@ export function carryWriteCounters(
       !changesSchema(statement) ||
       /^create table [^(]* as /.test(listWords(text, sqliteGrammar, 9).join(' '));
     const replaced = runsNow ? replaceCalls(text, calls) : text;
+    // From the first write on, the node's own `changes()` is right.
     if (writesRows(statement)) calls.delete('changes');
     return replaced;
   });
@@ -34,17 +39,21 @@ export function carryWriteCounters(
 
 /** Only a call without arguments counts, because a table or a column may have the same name. */
 function replaceCalls(text: string, calls: ReadonlyMap<string, string>): string {
-  let [result, copied] = ['', 0];
-  let [before, last] = [
-    { word: '', at: 0 },
-    { word: '', at: 0 },
-  ];
-  for (const lexer = new SqlLexer(text, sqliteGrammar.lexicon); lexer.next();) {
+  let result = '';
+  let copied = 0;
+  let beforeLast = { word: '', at: 0 };
+  let last = { word: '', at: 0 };
+  const lexer = new SqlLexer(text, sqliteGrammar.lexicon);
+  while (lexer.next()) {
     if (!lexer.isCode) continue;
     const word = lexer.token.toLowerCase();
-    const value = word === ')' && last.word === '(' ? calls.get(before.word) : undefined;
-    if (value !== undefined) [result, copied] = [result + text.slice(copied, before.at) + value, lexer.end];
-    [before, last] = [last, { word, at: lexer.start }];
+    const value = word === ')' && last.word === '(' ? calls.get(beforeLast.word) : undefined;
+    if (value !== undefined) {
+      result += text.slice(copied, beforeLast.at) + value;
+      copied = lexer.end;
+    }
+    beforeLast = last;
+    last = { word, at: lexer.start };
   }
   return result + text.slice(copied);
 }
