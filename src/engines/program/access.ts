@@ -1,3 +1,8 @@
+/**
+ * How commands reach nodes that run the user's own program. Requests go to the program as Maelstrom messages. To show a
+ * node's data, replab sends it nothing, because even a read can change a node. It uses the *known* values: those that the
+ * program has printed in a state line, or else those in its latest replies.
+ */
 import type { EngineAccess, KnownValues } from '../../cluster/client/engine-access.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { NodeView } from '../../model/snapshot.ts';

@@ -1,3 +1,13 @@
+/**
+ * Connects the standard input and output of one user's program to the cluster. Each line that the program prints is a
+ * message of Maelstrom's protocol, such as `{"src":"n0","dest":"n1","body":{…}}`, and `route` sends it on by its `dest`:
+ *
+ *     another node   through the `Transport` of the built-in nodes, so that faults and the recording see single messages
+ *     a client, c7   to the open request that it replies to
+ *     a service      to a store in the supervisor, such as lin-kv
+ *
+ * A *mistake* of the program is reported as a clause that begins with `it`, and quotes the line.
+ */
 import type { Writable } from 'node:stream';
 import { createRng } from '../../lib/rng.ts';
 import { joinWithAnd, messageOf } from '../../lib/text.ts';
@@ -22,11 +32,9 @@ const clock = { now: () => performance.now(), wall: () => Date.now(), timerMs: (
 /** An older message says nothing about the present speed of the links. */
 const recentMs = 2000;
 
-/**
- * Connects the lines of one program to the cluster. Messages to other nodes become frames on the links of the proxy, as
- * those of the built-in nodes. A link belongs to the process that sends, whatever `src` says.
- */
+/** A link belongs to the process that sends, whatever `src` says. */
 export class ProgramAdapter {
+  /** Counts the starts of this node. */
   readonly boot: number;
   readonly #init: NodeInit;
   readonly #stdin: Writable;
@@ -44,9 +52,13 @@ export class ProgramAdapter {
   #lastHop = { sentMs: 0, passedMs: 0 };
 
   constructor(init: NodeInit, stdin: Writable, network: ProgramNetwork, emit: EmitEvent) {
-    [this.#init, this.#stdin, this.#network, this.#emit] = [init, stdin, network, emit];
+    this.#init = init;
+    this.#stdin = stdin;
+    this.#network = network;
+    this.#emit = emit;
     this.#totals = network.totalsOf(init.self);
-    this.boot = this.#totals.boots += 1;
+    this.#totals.boots += 1;
+    this.boot = this.#totals.boots;
     this.#recorder =
       init.recording && new MessageRecorder(init.recording, init.self, customNotes, init.members.length);
     this.#transport = new Transport({
@@ -76,7 +88,7 @@ export class ProgramAdapter {
     return { replicationPort, clientPort };
   }
 
-  /** Sends `init`, and resolves with the answer. */
+  /** Sends `init`, and resolves with the reply. A restarted program also gets the last `topology` again. */
   async greet(): Promise<PortAnswer> {
     const { self, members } = this.#init;
     const greeted = this.#ask({ type: 'init', node_id: self, node_ids: members });
@@ -102,15 +114,18 @@ export class ProgramAdapter {
     const isToPeer = dest !== self && members.includes(dest);
     const tooDeep = isToPeer ? null : describeTooDeep('it printed a message', line);
     if (tooDeep !== null) return tooDeep;
+
     if (isClientName(dest)) {
       this.#noteMistake(this.#network.clients.takeReply(envelope, line));
       return null;
     }
+
     if (!this.#network.reserveRoom(envelope, line.length))
       return `it wrote to ${dest} when the services held their limit of ${programLimits.serviceBytes / 2 ** 20} MiB: ${quoteStart(line)}`;
     this.#totals.sent += 1;
     if (dest === self) this.deliver(envelope);
     else if (isToPeer) {
+      // The line travels unchanged, except for the `id` that Maelstrom adds.
       const message: CustomMessage = {
         class: 'custom',
         line: 'id' in envelope ? line : `{"id":${this.#network.nextId()},${line.trimStart().slice(1)}`,
@@ -141,8 +156,8 @@ export class ProgramAdapter {
     const { sentMs, passedMs } = this.#lastHop;
     const hopMs = clock.now() - passedMs < recentMs ? Math.max(0, Math.round(passedMs - sentMs)) : 0;
     const known = this.#guard(() => this.#known.report()) ?? new KnownState().report();
-    const own = { sent, sentToServices, hopMs, mistake: this.#mistake, pending: this.#port.pending };
-    const status = { ...known, ...own, suspects: [], stopped: null };
+    const traffic = { sent, sentToServices, hopMs, mistake: this.#mistake, pending: this.#port.pending };
+    const status = { ...known, ...traffic, suspects: [], stopped: null };
     return { status, dropped: this.#counters.all() };
   }
 

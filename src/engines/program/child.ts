@@ -1,3 +1,7 @@
+/**
+ * Starts the process of a node that runs the user's program. It begins as a shell that waits for a script on its descriptor 3, so
+ * that the cluster's record has the pid before the program runs. `run` sends that script: `cd DIR && … exec /bin/sh -c COMMAND`.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -9,7 +13,6 @@ import { parentDeathCommand } from '../../cluster/os/parent-death.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';
 import type { NodeProgram } from '../../model/spec.ts';
 
-/** The process of a program. It begins as a shell that waits, so that the record has its pid before the program runs. */
 export interface ProgramChild {
   readonly identity: ProcessIdentity;
   readonly stdin: Socket;
@@ -23,7 +26,7 @@ export interface ProgramChild {
 export function spawnChild({ node, logFile, mark }: NodeStart): ProgramChild {
   // On macOS, Node.js never learns that a FIFO has ended, and `/dev/stdin` works with a socket.
   const pipes = process.platform === 'linux' ? openPipes(dirname(logFile)) : null;
-  const childEnds = pipes && [pipes[0].read, pipes[1].write, pipes[2].write];
+  const childEnds = pipes && [pipes.stdin.read, pipes.stdout.write, pipes.stderr.write];
   const [command, ...args] = [...(parentDeathCommand() ?? []), '/bin/sh', '-c', 'eval "$(cat <&3)"'];
   // The process leads a group of its own, so that its children can be ended after it.
   const child = spawn(command, args, {
@@ -33,13 +36,13 @@ export function spawnChild({ node, logFile, mark }: NodeStart): ProgramChild {
   });
   for (const fd of childEnds ?? []) closeSync(fd);
   const streams = {
-    stdin: pipes ? new Socket({ fd: pipes[0].write, readable: false }) : (child.stdin as Socket),
-    stdout: pipes ? new Socket({ fd: pipes[1].read, writable: false }) : (child.stdout as Socket),
-    stderr: pipes ? new Socket({ fd: pipes[2].read, writable: false }) : (child.stderr as Socket),
+    stdin: pipes ? new Socket({ fd: pipes.stdin.write, readable: false }) : (child.stdin as Socket),
+    stdout: pipes ? new Socket({ fd: pipes.stdout.read, writable: false }) : (child.stdout as Socket),
+    stderr: pipes ? new Socket({ fd: pipes.stderr.read, writable: false }) : (child.stderr as Socket),
   };
   const script = child.stdio[3] as Socket;
   // The event `exit`, or the missing pid below, reports every failure.
-  for (const one of [child, script, ...Object.values(streams)]) one?.on('error', () => {});
+  for (const emitter of [child, script, ...Object.values(streams)]) emitter?.on('error', () => {});
   const identity = identifyChild(child);
   if (identity === null) {
     for (const stream of Object.values(streams)) stream.destroy();
@@ -64,7 +67,7 @@ interface PipeEnds {
 }
 
 /** Node.js would give the program sockets. On Linux, a program could then not open `/dev/stdin` or `/dev/stderr`. */
-function openPipes(parent: string): readonly [PipeEnds, PipeEnds, PipeEnds] {
+function openPipes(parent: string): Record<'stdin' | 'stdout' | 'stderr', PipeEnds> {
   const dir = mkdtempSync(join(parent, 'pipes-'));
   const open = (name: string): PipeEnds => ({
     read: openSync(join(dir, name), constants.O_RDONLY | constants.O_NONBLOCK),
@@ -72,7 +75,7 @@ function openPipes(parent: string): readonly [PipeEnds, PipeEnds, PipeEnds] {
   });
   try {
     execFileSync('mkfifo', ['in', 'out', 'err'], { cwd: dir });
-    return [open('in'), open('out'), open('err')];
+    return { stdin: open('in'), stdout: open('out'), stderr: open('err') };
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }

@@ -1,3 +1,8 @@
+/**
+ * The TCP port at which replab's clients reach one user's program, through the proxy. It runs in the supervisor. A client sends
+ * JSON lines such as `{"id":1,"body":{"type":"read","key":"x"}}`. The port writes the body to the program, and returns the
+ * program's reply with the same `id`. A line with `isLook` gets the values that replab knows, and the program sees nothing.
+ */
 import { createServer, type Server, type Socket } from 'node:net';
 import { formatJson, isJsonObject, tryExactJson } from '../../lib/exact-json.ts';
 import type { Body } from '../../model/message-body.ts';
@@ -22,7 +27,6 @@ interface Waiting {
   answer(answer: PortAnswer): void;
 }
 
-/** The port at which replab's clients reach one program. The proxy's links of clients lead here. */
 export class ProgramPort {
   readonly #node: ServedNode;
   readonly #server: Server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
@@ -62,22 +66,26 @@ export class ProgramPort {
       for (const { close } of waiting) close();
     });
     const onLine = (line: string): void => {
-      const asked = tryExactJson(line);
-      if (!isClientLine(asked)) return void socket.destroy();
+      const clientLine = tryExactJson(line);
+      if (!isClientLine(clientLine)) return void socket.destroy();
       const write = (answer: PortAnswer): void =>
-        void socket.write(`${formatJson({ id: asked.id, ...answer })}\n`);
+        void socket.write(`${formatJson({ id: clientLine.id, ...answer })}\n`);
       const tooDeep = describeTooDeep('it cannot take a request', line);
       if (tooDeep !== null) return write({ mistake: tooDeep });
-      if ('isLook' in asked) return write({ known: known.listValues() });
+      if ('isLook' in clientLine) return write({ known: known.listValues() });
+
+      // `as` names a user. Without it, the connection is a client of its own.
       const client =
-        asked.as === undefined ? (anonymous ??= clients.findClient()) : clients.findClient(asked.as);
+        clientLine.as === undefined
+          ? (anonymous ??= clients.findClient())
+          : clients.findClient(clientLine.as);
       const askedMs = performance.now();
-      const answer = (given: PortAnswer): void => {
+      const answer = (reply: PortAnswer): void => {
         waiting.delete(request);
-        if ('body' in given) known.noteAnswer(asked.body, given.body, askedMs);
-        write(given);
+        if ('body' in reply) known.noteAnswer(clientLine.body, reply.body, askedMs);
+        write(reply);
       };
-      const { body, close } = clients.open({ client, body: asked.body, answer });
+      const { body, close } = clients.open({ client, body: clientLine.body, answer });
       const request = { close, answer };
       waiting.add(request);
       send(client.name, body);

@@ -1,3 +1,7 @@
+/**
+ * Matches the replies of the user's programs with the open requests of clients. The client c3 sends
+ * `{ type: 'read', msg_id: 5 }`, and any node may print a message to `dest: 'c3'` with `{ type: 'read_ok', in_reply_to: 5 }`.
+ */
 import type { Body } from '../../model/message-body.ts';
 import type { PortAnswer } from './client-wire.ts';
 import type { Envelope } from './protocol.ts';
@@ -52,29 +56,34 @@ export class ProgramClients {
   /** Returns the body to send, and a function that gives the request up. */
   open(request: OpenRequest): { readonly body: Body; readonly close: () => void } {
     const { client } = request;
-    const id = (client.lastId += 1);
-    const own = this.#open.get(client.name) ?? new Map<unknown, OpenRequest>();
-    this.#open.set(client.name, own.set(id, request));
+    client.lastId += 1;
+    const id = client.lastId;
+    const requests = this.#open.get(client.name) ?? new Map<unknown, OpenRequest>();
+    this.#open.set(client.name, requests.set(id, request));
     const { token } = client;
     const body = { ...request.body, ...(token !== undefined && { token }), msg_id: id };
     return { body, close: () => this.#close(client.name, id) };
   }
 
-  /** Takes a message to a client, which ignores late replies. Returns the mistake in it as a clause, or null. */
+  /** Takes a message to a client, and ignores a late reply. Returns what is wrong with it, as `it answered …`, or null. */
   takeReply({ dest, body }: Envelope, line: string): string | null {
-    const own = this.#open.get(dest) ?? new Map<unknown, OpenRequest>();
-    const isAnswerTo = ({ body: { type } }: OpenRequest): boolean =>
+    const requests = this.#open.get(dest) ?? new Map<unknown, OpenRequest>();
+    const hasReplyType = ({ body: { type } }: OpenRequest): boolean =>
       body.type === 'error' || body.type === `${type as string}_ok`;
-    const named = body.in_reply_to;
+
     // A late reply names an earlier request. A higher number belongs to no request of this client.
-    const isPossible =
-      typeof named === 'number' && [...own.values()].every(({ client }) => named <= client.lastId);
-    const [id, request] = isPossible
-      ? [named, own.get(named)]
-      : ([...own].find(([, one]) => isAnswerTo(one)) ?? []);
+    const repliedId = body.in_reply_to;
+    const isPossibleId =
+      typeof repliedId === 'number' &&
+      [...requests.values()].every(({ client }) => repliedId <= client.lastId);
+    // Without a possible id, the first request that fits the type gets the error.
+    const [id, request] = isPossibleId
+      ? [repliedId, requests.get(repliedId)]
+      : ([...requests].find(([, open]) => hasReplyType(open)) ?? []);
     if (request === undefined) return null;
+
     this.#close(dest, id);
-    const mistake = findReplyMistake({ ...request.body, msg_id: id }, body, isAnswerTo(request));
+    const mistake = findReplyMistake({ ...request.body, msg_id: id }, body, hasReplyType(request));
     if (mistake === null && body.token !== undefined) request.client.token = body.token;
     const clause = mistake && `${mistake}: ${quoteStart(line)}`;
     request.answer(clause === null ? { body } : { mistake: clause });
@@ -82,9 +91,9 @@ export class ProgramClients {
   }
 
   #close(name: string, id: unknown): void {
-    const own = this.#open.get(name);
-    own?.delete(id);
-    if (own?.size === 0) this.#open.delete(name);
+    const requests = this.#open.get(name);
+    requests?.delete(id);
+    if (requests?.size === 0) this.#open.delete(name);
   }
 }
 

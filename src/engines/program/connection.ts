@@ -12,7 +12,10 @@ import { ProgramMessenger, reportMistake } from './messenger.ts';
 import { quoteStart } from '../../lib/controls.ts';
 import { formatJson } from '../../lib/exact-json.ts';
 
-/** Translates `get`, `put` and `cas` to the requests of the workload lin-kv. */
+/**
+ * Sends `get`, `put` and `cas` to a node that runs the user's program, as the requests of Maelstrom's workload lin-kv: `put
+ * x 1` becomes `{ type: 'write', key: 'x', value: 1 }`.
+ */
 export class ProgramConnection implements NodeConnection {
   readonly #messenger: ProgramMessenger;
 

@@ -1,3 +1,11 @@
+/**
+ * All that replab knows about a user's program without sending it a request, for `status`, `diff` and the picture. A program
+ * can print a *state line* on standard error:
+ *
+ *     replab: {"role":"leader","epoch":3,"position":17,"values":{"x":1}}
+ *
+ * If it prints no `values`, replab remembers the values in its latest replies to clients instead.
+ */
 import type { KnownValues } from '../../cluster/client/engine-access.ts';
 import { formatCanonicalJson, isJsonObject, tryExactJson } from '../../lib/exact-json.ts';
 import { hash48 } from '../../lib/hash.ts';
@@ -39,23 +47,22 @@ const fields: Readonly<Record<keyof Told | 'values', Field>> = {
   values: { expected: 'an object', accepts: isJsonObject },
 };
 
-/** The values stay in their line, because as objects they can take thirty times the memory. */
+/** The last state line with `values`. They stay in their line, because as objects they can take thirty times the memory. */
 interface Printed {
   readonly line: string;
   readonly atMs: number;
   summary?: Pick<CustomStatus, 'keys' | 'digest'>;
 }
 
-/** All that replab knows of one process without asking it: its marked lines, and its answers to clients. */
 export class KnownState {
-  #told: Told = { role: null, leader: null, epoch: null, position: null };
+  #reported: Told = { role: null, leader: null, epoch: null, position: null };
   #printed: Printed | null = null;
-  #positionMs = Infinity;
-  #writtenMs = -Infinity;
+  #positionPrintedMs = Infinity;
+  #lastWriteAskedMs = -Infinity;
   #answerCharacters = 0;
   readonly #answers = new Map<string, { readonly value: string | null; readonly atMs: number }>();
 
-  /** Takes a marked line. A field that it lacks keeps its value. Returns the mistake in it as a clause, or null. */
+  /** Takes a state line. A field that it lacks keeps its value. Returns what is wrong with it, as `it printed …`, or null. */
   notePrinted(line: string): string | null {
     const given = tryExactJson(line.slice(stateMark.length));
     if (!isJsonObject(given))
@@ -66,21 +73,25 @@ export class KnownState {
       const { accepts, expected } = fields[name as keyof Told];
       if (value !== null && !accepts(value)) return `its "${name}" is not ${expected} in ${quoteStart(line)}`;
     }
-    const { values, ...told } = given;
-    this.#told = { ...this.#told, ...told };
-    if (told.position !== undefined) this.#positionMs = told.position === null ? Infinity : performance.now();
+
+    const { values, ...reported } = given;
+    this.#reported = { ...this.#reported, ...reported };
+    if (reported.position !== undefined)
+      this.#positionPrintedMs = reported.position === null ? Infinity : performance.now();
     if (values !== undefined) this.#printed = values === null ? null : { line, atMs: performance.now() };
     if (isJsonObject(values) && line.length > longCharacters) this.#printed!.summary = summarize(values);
     return null;
   }
 
-  /** `askedMs`: when the node got the request. */
+  /** Takes a reply to a client. `askedMs`: when the node got the request. */
   noteAnswer(request: Body, reply: Body, askedMs: number): void {
-    if (confirmsWrite(request, reply)) this.#writtenMs = Math.max(this.#writtenMs, askedMs);
+    if (confirmsWrite(request, reply)) this.#lastWriteAskedMs = Math.max(this.#lastWriteAskedMs, askedMs);
     const shown = findShownValue(request, reply);
     if (shown === undefined) return;
     const key = request.key === undefined ? 'read' : decodeText(request.key);
     const value = shown === null ? null : decodeText(shown);
+
+    // The map is in the order of insertion, so the oldest entries make room.
     this.#forgetAnswer(key);
     this.#answerCharacters += value?.length ?? 0;
     for (const oldest of this.#answers.keys()) {
@@ -91,10 +102,11 @@ export class KnownState {
   }
 
   report(): Told & Pick<CustomStatus, 'keys' | 'digest' | 'isOutdated'> {
-    const [printed, isOutdated] = [this.#printed, this.#isOutdated()];
-    if (printed === null) return { ...this.#told, keys: 0, digest: null, isOutdated };
+    const printed = this.#printed;
+    const isOutdated = this.#isOutdated();
+    if (printed === null) return { ...this.#reported, keys: 0, digest: null, isOutdated };
     printed.summary ??= summarize(parseValues(printed));
-    return { ...this.#told, ...printed.summary, isOutdated };
+    return { ...this.#reported, ...printed.summary, isOutdated };
   }
 
   listValues(): KnownValues {
@@ -119,8 +131,9 @@ export class KnownState {
     this.#answers.delete(key);
   }
 
+  /** The program has confirmed a write that it got after it last printed its position or its values. */
   #isOutdated(): boolean {
-    return Math.min(this.#positionMs, this.#printed?.atMs ?? Infinity) < this.#writtenMs;
+    return Math.min(this.#positionPrintedMs, this.#printed?.atMs ?? Infinity) < this.#lastWriteAskedMs;
   }
 }
 

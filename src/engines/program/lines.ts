@@ -1,3 +1,7 @@
+/**
+ * Splits a stream into lines, for output that replab cannot trust. A line above the limit is skipped and reported. And all
+ * programs share the supervisor's one thread, so after 50 ms of work on one chunk, all readers pause briefly to let commands run.
+ */
 import type { Readable } from 'node:stream';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 
@@ -38,11 +42,15 @@ export function readLines(stream: Readable, maxBytes: number, handlers: LineHand
       add(chunk.subarray(at, end === -1 ? undefined : end));
       if (end === -1) return;
       const line = bytes > maxBytes ? null : join();
-      [pieces, bytes, at] = [[], 0, end + 1];
+      pieces = [];
+      bytes = 0;
+      at = end + 1;
       if (line !== null) handlers.onLine(line.endsWith('\r') ? line.slice(0, -1) : line);
+
       const workedMs = performance.now() - startMs;
       if (workedMs < turnMs) continue;
       resting = setTimeout(Math.min(workedMs / 10, 200)).then(() => (resting = null));
+      // This stream goes on last, so that the other readers get their turn.
       const afterOthers = resting.then(() => setImmediate());
       return postpone(chunk.subarray(at), afterOthers);
     }

@@ -1,3 +1,7 @@
+/**
+ * A client's connection to a node that runs the user's program. It exchanges JSON lines with the node's port in the supervisor.
+ * An error reply of the program becomes an outcome: `refused` if Maelstrom defines its code as definite, and otherwise `unknown`.
+ */
 import { connect, type Socket } from 'node:net';
 import type { KnownValues, MessageExchange, Messenger } from '../../cluster/client/engine-access.ts';
 import { connectionEndings, type Unanswered } from '../../cluster/servers/drivers/unanswered.ts';
@@ -9,7 +13,7 @@ import { readLines } from './lines.ts';
 import { programLimits } from './protocol.ts';
 import { quoteStart } from '../../lib/controls.ts';
 
-/** A client's connection to the port of a program. It opens with its first request, and again after it has ended. */
+/** The connection opens with its first request, and again after it has ended. */
 export class ProgramMessenger implements Messenger {
   readonly #address: string;
   readonly #waiting = new Map<number, (answer: PortAnswer | Unanswered) => void>();
@@ -20,6 +24,7 @@ export class ProgramMessenger implements Messenger {
     this.#address = address;
   }
 
+  /** `as` names the user who sends. */
   async send(body: Body, as: string | undefined, withinMs: number): Promise<MessageExchange> {
     const answer = await this.#ask({ body, as }, withinMs);
     if ('type' in answer) return answer;
@@ -30,7 +35,7 @@ export class ProgramMessenger implements Messenger {
       : { type: 'reply', body: reply };
   }
 
-  /** The program gets no message for this. */
+  /** The values that replab knows of the node. The program gets no message for this. */
   async poll(withinMs: number): Promise<KnownValues | Unanswered> {
     const answer = await this.#ask({ isLook: true }, withinMs);
     return 'type' in answer ? answer : (answer as { readonly known: KnownValues }).known;
@@ -42,8 +47,10 @@ export class ProgramMessenger implements Messenger {
 
   #ask(request: object, withinMs: number): Promise<PortAnswer | Unanswered> {
     if (withinMs <= 0) return Promise.resolve({ type: 'late' });
-    const id = (this.#lastId += 1);
-    (this.#socket ??= this.#connect()).write(`${JSON.stringify({ id, ...request })}\n`);
+    this.#lastId += 1;
+    const id = this.#lastId;
+    this.#socket ??= this.#connect();
+    this.#socket.write(`${JSON.stringify({ id, ...request })}\n`);
     return new Promise((resolve) => {
       const settle = (answer: PortAnswer | Unanswered): void => {
         clearTimeout(timer);

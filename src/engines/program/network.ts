@@ -1,3 +1,7 @@
+/**
+ * The state that all nodes of a cluster of the user's programs share, in the supervisor: the clients, the numbers of messages,
+ * and the *services*. A service is a store of Maelstrom, such as `lin-kv`, which a program uses by naming it as `dest`.
+ */
 import { createRng } from '../../lib/rng.ts';
 import type { Body } from '../../model/message-body.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -23,7 +27,6 @@ export interface NodeTotals {
   topology?: Body;
 }
 
-/** The parts that the programs of one cluster share: clients, services, and the numbers of messages. */
 export class ProgramNetwork {
   readonly clients = new ProgramClients();
   readonly members = new Map<NodeId, Member>();
@@ -61,7 +64,8 @@ export class ProgramNetwork {
   /** Counts a request of this size. False if the services would then hold more than their limit. */
   reserveRoom({ dest, body }: Envelope, bytes: number): boolean {
     if (!this.#services.has(dest) || (body.type !== 'write' && body.type !== 'cas')) return true;
-    const [stored, key] = [this.#stored, `${dest} ${formatCanonicalJson(body.key)}`];
+    const stored = this.#stored;
+    const key = `${dest} ${formatCanonicalJson(body.key)}`;
     // A `cas` may fail, so the larger value may stay.
     const growth = Math.max(0, bytes - (stored.sizes.get(key) ?? 0));
     if (stored.bytes + growth > programLimits.serviceBytes) return false;

@@ -1,3 +1,9 @@
+/**
+ * Reads the output of a user's program. A line on standard output is a message. A line on standard error is a state line if
+ * it begins with `replab:`, and otherwise goes to the node's log.
+ * A program that exceeds a limit, such as 20,000 lines a second, is ended. Back-pressure would hide the mistake, and keep
+ * the supervisor busy.
+ */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { getHeapStatistics, queryObjects } from 'node:v8';
@@ -22,7 +28,6 @@ const tailCharacters = 200;
 const shortCharacters = 1000;
 const mebibyte = 1024 * 1024;
 
-/** Reads the two outputs of a program within its limits, and writes its standard error to the node's log. */
 export class ProgramOutput {
   /** Gives the text on standard output that no line break has followed yet. */
   readonly readUnfinished: () => string;
@@ -38,7 +43,7 @@ export class ProgramOutput {
       if (line.trim() !== '') handlers.onMessage(line);
     });
     this.#readUnfinishedError = readLimited(stderr, 'standard error', handlers.onExcess, (line) =>
-      line.startsWith(stateMark) ? handlers.onState(line) : this.#keep(line),
+      line.startsWith(stateMark) ? handlers.onState(line) : this.#addToLog(line),
     );
     // This listener comes after that of the lines, so each chunk causes one write.
     stderr.on('data', () => this.#writeLog());
@@ -52,18 +57,18 @@ export class ProgramOutput {
   /** `fault`: why replab has ended the program. The log gets it too, because errors send the user there. */
   close(fault: string | null): void {
     const rest = this.#readUnfinishedError();
-    if (rest !== '') this.#keep(rest);
+    if (rest !== '') this.#addToLog(rest);
     if (fault !== null) this.#unlogged += `replab ended the program: ${fault}\n`;
     this.#writeLog();
     this.#closeLog();
   }
 
-  #keep(line: string): void {
+  #addToLog(line: string): void {
     if (this.#log !== null) this.#unlogged += `${line}\n`;
     if (line.trim() === '') return;
     // Without the copy, the slice would keep the whole line in memory.
-    if (this.#tail.push(Buffer.from(line.slice(0, tailCharacters)).toString()) > tailLines)
-      this.#tail.shift();
+    this.#tail.push(Buffer.from(line.slice(0, tailCharacters)).toString());
+    if (this.#tail.length > tailLines) this.#tail.shift();
   }
 
   #writeLog(): void {

@@ -1,3 +1,8 @@
+/**
+ * One process of a node that runs the user's program. `boot` connects the links, starts the program, sends Maelstrom's `init`,
+ * and waits for the reply. If the program breaks the protocol, replab kills it, and the node's exit has the reason, such as "it
+ * did not answer `init` within 10 s". The methods for steering a node do nothing, because replab cannot steer a program.
+ */
 import { once } from 'node:events';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { within } from '../../cluster/os/poll.ts';
@@ -33,7 +38,6 @@ import { quoteStart } from '../../lib/controls.ts';
 /** A program has this long to end by itself, and its outputs this long to close after its end. */
 const endMs = 1000;
 
-/** One process of a node that runs the user's program. */
 export class ProgramProcess implements NodeProcess {
   readonly identity: ProcessIdentity;
   readonly exited: Promise<NodeExit>;
@@ -48,14 +52,16 @@ export class ProgramProcess implements NodeProcess {
   /** Set once the program has answered `init`. */
   #disk: DiskId | null = null;
   /** Why replab has ended the program, as a clause that begins with `it`. */
-  #fault: string | null = null;
+  #killReason: string | null = null;
   #isAskedToEnd = false;
   /** The lines that a killed program has left in its pipes die with it. */
   #isKilled = false;
   readonly #dying: ProcessIdentity[] = [];
 
   constructor(start: NodeStart, program: NodeProgram, network: ProgramNetwork) {
-    [this.#start, this.#program, this.#network] = [start, program, network];
+    this.#start = start;
+    this.#program = program;
+    this.#network = network;
     this.#child = spawnChild(start);
     this.identity = this.#child.identity;
     this.#output = new ProgramOutput(this.#child, start.logFile, {
@@ -103,20 +109,22 @@ export class ProgramProcess implements NodeProcess {
     else if ('mistake' in answer) this.#fail(answer.mistake);
     else if ('body' in answer && answer.body.type === 'error')
       this.#fail(`it answered \`init\` with ${quoteStart(formatJson(answer.body))}`);
-    return answer !== null && 'body' in answer && this.#fault === null;
+    return answer !== null && 'body' in answer && this.#killReason === null;
   }
 
   /** At the end of its input a program ends, and that flushes its output. So an answer that comes then was in a buffer. */
   async #explainSilence(greeted: Promise<unknown>): Promise<string> {
     const silence = `it did not answer \`init\` within ${programLimits.initMs / 1000} s`;
-    this.#fault = silence;
+    this.#killReason = silence;
     this.#child.stdin.end();
     const hasAnswered = (await within(greeted, endMs)) !== null;
     const rest = this.#output.readUnfinished();
     if (hasAnswered)
-      return (this.#fault = `${silence}, but only when its input ended; it must flush standard output after each message, and read its input line by line`);
-    return (this.#fault =
-      rest === '' ? silence : `${silence}, and printed no line break after ${quoteStart(rest)}`);
+      this.#killReason = `${silence}, but only when its input ended; it must flush standard output after each message, and read its input line by line`;
+    else
+      this.#killReason =
+        rest === '' ? silence : `${silence}, and printed no line break after ${quoteStart(rest)}`;
+    return this.#killReason;
   }
 
   probe(): Promise<ProbeReport | null> {
@@ -159,7 +167,8 @@ export class ProgramProcess implements NodeProcess {
   }
 
   async kill(): Promise<void> {
-    [this.#isAskedToEnd, this.#isKilled] = [true, true];
+    this.#isAskedToEnd = true;
+    this.#isKilled = true;
     this.#dying.push(...(await killTree(this.identity)));
   }
 
@@ -183,7 +192,7 @@ export class ProgramProcess implements NodeProcess {
   }
 
   #fail(clause: string): void {
-    this.#fault ??= clause;
+    this.#killReason ??= clause;
     void this.kill();
   }
 
@@ -198,10 +207,10 @@ export class ProgramProcess implements NodeProcess {
     await Promise.all([within(closed, endMs), waitGone(this.#dying, endMs)]);
     const { stdin, stdout, stderr } = this.#child;
     for (const stream of [stdin, stdout, stderr]) stream.destroy();
-    this.#output.close(this.#fault);
+    this.#output.close(this.#killReason);
     const { members } = this.#network;
     if (members.get(this.#start.node) === this.#member) members.delete(this.#start.node);
-    const reason = this.#fault ?? (this.#isAskedToEnd ? null : this.#describeEnd(code, signal));
+    const reason = this.#killReason ?? (this.#isAskedToEnd ? null : this.#describeEnd(code, signal));
     return { code, signal, reason };
   }
 

@@ -1,4 +1,11 @@
-/** The stores that Maelstrom offers to nodes as further destinations. They live in the supervisor's memory. */
+/**
+ * The *services* of Maelstrom: stores that a user's program can send requests to, as to a node. They live in the supervisor.
+ *
+ *     lin-kv    linearizable: a read shows the latest write
+ *     seq-kv    sequentially consistent: a read may be stale, but never older than what its sender has seen
+ *     lww-kv    two replicas, and the last write wins
+ *     lin-tso   gives rising timestamps
+ */
 import { formatCanonicalJson, formatJson, parseExactJson } from '../../lib/exact-json.ts';
 import { hash48 } from '../../lib/hash.ts';
 import type { Rng } from '../../lib/rng.ts';
@@ -68,25 +75,30 @@ function createLinearizable(): Service {
   };
 }
 
-/** A request that changes nothing sees any kept state since that of its sender's last request. */
+/** States are numbered by their writes. A request that changes nothing sees a random one since its sender's last. */
 function createSequential(rng: Rng): Service {
   const store = new Map<string, Stored>();
   /** The latest writes, the oldest first, each with the value that it replaced. */
   const undo: { readonly key: string; readonly before: Stored | undefined }[] = [];
-  /** By a hash of the sender, because a program can put any text into `src`. */
+  /** The last state that each sender has seen. It is by a hash of the sender, because a program can put any text into `src`. */
   const seenBy = new Map<number, number>();
   let newest = 0;
   return (body, src) => {
-    const [key, sender] = [formatCanonicalJson(body.key), hash48(src)];
+    const key = formatCanonicalJson(body.key);
+    const sender = hash48(src);
+
+    // Choose a state, and find the key's value in it: the value that the first later write of the key has replaced.
     const oldest = Math.max(seenBy.get(sender) ?? 0, newest - undo.length);
     const state = oldest + rng.below(newest - oldest + 1);
-    const later = undo.slice(undo.length - (newest - state)).find((one) => one.key === key);
+    const later = undo.slice(undo.length - (newest - state)).find((write) => write.key === key);
     const stored = later === undefined ? store.get(key) : later.before;
     const old = applyRequest(body, stored);
     if (old.wrote === undefined || stored?.json === old.wrote.json) {
       seenBy.set(sender, state);
       return old.reply;
     }
+
+    // The request would change that state, so it runs on the newest one.
     const { reply, wrote } = applyRequest(body, store.get(key));
     if (wrote !== undefined) {
       undo.push({ key, before: store.get(key) });
