@@ -1,10 +1,9 @@
 /**
- * An engine is a program that can serve as the nodes of a cluster: PostgreSQL, Redis, replab's built-in database, and
- * so on. Its row, in the table of `engines.ts`, is one object that says what it can do, and loads its code on demand.
- *
- * All database servers share most of a row, and `defineServerEngine` fills that in. For example, `redis/redis.ts` passes
- * the name `redis`, its packages, its replication modes and its own variable, REDIS_URL. It gets back a row that has
- * these, and also `steering: 'servers'`, `namesSuspects: 'followers'` and the two loaders.
+ * An engine is a program that can serve as the nodes of a cluster: PostgreSQL, Redis, replab's built-in database, and so on.
+ * Its *descriptor*, in the table of `engines.ts`, is one object that says what it can do, and loads its code on demand.
+ * All database servers share most of a descriptor, and `defineServerEngine` fills that in. For example, `redis/redis.ts`
+ * passes the name `redis`, its packages, its replication modes and its own variable, REDIS_URL. It gets back a descriptor
+ * that has these, and also `steering: 'servers'`, `namesSuspects: 'followers'` and the two loaders.
  */
 import type { DumpEngine } from '../cluster/init/host.ts';
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
@@ -13,7 +12,7 @@ import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import type { EngineHosting } from '../cluster/supervisor/supervisor-kind.ts';
 import { engineMisfits } from '../faults/on-engines.ts';
 
-/** Every command imports all rows. So a row holds only facts, and a process loads just the code that it needs. */
+/** Every command imports all descriptors. So they hold only facts, and a process loads just the code that it needs. */
 export interface EngineDescriptor extends DumpEngine {
   /**
    * How replab controls the nodes, as to promote one. `replicas`: by commands to its built-in nodes. `servers`: through
@@ -32,11 +31,11 @@ const listTables = `select table_name as name from information_schema.tables
   where table_schema not in ('information_schema', 'pg_catalog', 'mysql', 'performance_schema', 'sys')
   and left(table_name, 7) <> 'replab_' order by 1`;
 
-/** Completes the facts of one database server to a row. `Engine` in `cluster/servers/kind.ts` describes each field. */
+/** Completes the facts of one database server to a descriptor. `Engine` in `cluster/servers/kind.ts` describes each field. */
 export function defineServerEngine(
-  row: Omit<ServerEngine, 'find'> & Pick<EngineDescriptor, 'dumps' | 'lacks' | 'shardedProduct'>,
+  facts: Omit<ServerEngine, 'find'> & Pick<EngineDescriptor, 'dumps' | 'lacks' | 'shardedProduct'>,
 ): EngineDescriptor & ServerEngine {
-  const engine: ServerEngine = { ...row, find: (env) => findDefaultInstallation(row, env) };
+  const engine: ServerEngine = { ...facts, find: (env) => findDefaultInstallation(facts, env) };
   return {
     // Defaults, which the engine may override.
     namesSuspects: 'followers', // Only followers report the nodes that they cannot reach.

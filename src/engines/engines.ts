@@ -1,3 +1,6 @@
+/**
+ * The table of all engines, and look-ups in it. A cluster's *kind* is its mode on its engine, such as `single-leader` on `redis`.
+ */
 import type { ModeName } from '../replication/modes.ts';
 import { couchdbEngine } from './couchdb/couchdb.ts';
 import { etcdEngine } from './etcd/etcd.ts';
@@ -12,7 +15,10 @@ import { replabEngine } from './replab/replab.ts';
 import { usageError, ReplabError } from '../cluster/control/errors/errors.ts';
 import { programEngine } from './program/program.ts';
 
-/** One row for each engine that `--engine` chooses. README.md says what a new one needs. */
+/**
+ * The descriptor of each engine that `--engine` chooses. README.md says what a new one needs. `programEngine` is not here,
+ * because it needs a command from the user; `findEngine` knows it.
+ */
 export const engines: readonly EngineDescriptor[] = [
   replabEngine,
   postgresEngine,

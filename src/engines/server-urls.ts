@@ -1,3 +1,7 @@
+/**
+ * Reads the URLs of a user's own database servers, for `attach` and `sink`. The scheme chooses the engine, whose reader then
+ * follows the rules of that database's client. `postgres://a/shop,postgres://b/shop` gives PostgreSQL and two servers.
+ */
 import { maxNodes } from '../model/spec.ts';
 import { usageError } from '../cluster/control/errors/errors.ts';
 import { formatServerAddress } from '../model/address.ts';
@@ -8,18 +12,20 @@ import { splitUrl, UrlError, type UrlContext, type UrlServer } from '../cluster/
 /** Reads URLs that commas or white space separate. Each host of a URL is a server. */
 export async function parseServerUrls(text: string, env: NodeJS.ProcessEnv): Promise<EngineServers> {
   const urls = text.split(/,(?=[a-z]+:\/\/|\s|$)|\s+/i).filter((url) => url !== '');
-  const read: EngineServers[] = [];
+  const parsed: EngineServers[] = [];
   for (const [i, url] of urls.slice(0, maxNodes + 1).entries())
-    read.push(await readServerUrl(url, `URL ${i + 1}`, { command: 'attach', env }));
-  const [first] = read;
+    parsed.push(await readServerUrl(url, `URL ${i + 1}`, { command: 'attach', env }));
+
+  const [first] = parsed;
   if (first === undefined)
     throw refuse('Name the URL of each server, as an argument, with --from or in REPLAB_ATTACH');
-  const other = read.find(({ engine }) => engine !== first.engine);
+  const other = parsed.find(({ engine }) => engine !== first.engine);
   if (other !== undefined)
     throw refuse(
       `The URLs name ${first.engine.title} and ${other.engine.title}, but a cluster has one engine`,
     );
-  const servers = read.flatMap((one) => one.servers);
+
+  const servers = parsed.flatMap((url) => url.servers);
   if (servers.length > maxNodes) throw refuse(`A cluster has 1 to ${maxNodes} nodes`);
   if (servers.some(({ endpoint }) => /^[/@]/.test(endpoint.host)))
     throw refuse('A URL means a Unix socket, but `attach` needs TCP. Name a host, such as localhost');
@@ -29,7 +35,7 @@ export async function parseServerUrls(text: string, env: NodeJS.ProcessEnv): Pro
   return { engine: first.engine, servers };
 }
 
-/** Asks the servers if their scheme fits several engines. If none answers, the first contact reports why. */
+/** Asks the servers if their scheme fits several engines, as `mysql://` does. If none replies, a later step reports why. */
 export async function identifyEngine(
   { engine, servers }: EngineServers,
   signal: AbortSignal,
