@@ -1,3 +1,10 @@
+/**
+ * Finds the gaps in a node's journal of messages. A message may have arrived unrecorded in a gap, so it must not be called
+ * lost.
+ *
+ * A journal consists of batches, each of which covers a span of time. A process first writes a batch of the kind `begin`, and
+ * last an `end`, unless it is killed. If the last batch ends at 4.9 s and the node is killed at 5 s, 4.9 s to 5 s is a gap.
+ */
 import type { ClusterEvent } from '../../model/event.ts';
 import type { Batch } from '../../node/process/recording/batch-journal.ts';
 import { endsProcess } from '../../model/node-states.ts';
@@ -6,7 +13,7 @@ import { endsProcess } from '../../model/node-states.ts';
 export interface BlindTime {
   readonly fromUs: number;
   readonly toUs: number;
-  /** False for the last moments of a killed process, and for the present of a running one. */
+  /** The recording has failed, as on a full disk. False for the newest moments of a killed or running process. */
   readonly isFailure: boolean;
 }
 
@@ -20,23 +27,28 @@ export function findBlindTimes(
 ): readonly BlindTime[] {
   const blind: BlindTime[] = [];
   for (let i = 0; i <= batches.length; i += 1) {
-    const [before, next] = [batches[i - 1], batches[i]];
-    const fromUs = before?.toUs ?? 0;
+    const previous = batches[i - 1];
+    const next = batches[i];
+    const fromUs = previous?.toUs ?? 0;
     const toUs = next?.fromUs ?? Infinity;
     if (toUs <= fromUs) continue;
+
+    // The next batch continues the journal of a process, so batches of that process are missing.
     if (next !== undefined && next.kind !== 'begin') {
       blind.push({ fromUs, toUs, isFailure: true });
       continue;
     }
+
+    // Otherwise the gap lies between two processes, or at an end of the journal. It counts only while a process ran.
     const between = events.filter(({ tMs }) => tMs * 1000 > fromUs && tMs * 1000 < toUs);
-    const endUs = before === undefined || before.kind === 'end' ? fromUs : findStandstillUs(between, toUs);
-    // A later process has run, and has recorded nothing.
-    const hasRunAgain = between.some(({ name, tMs }) => name === 'started' && tMs * 1000 > endUs);
-    if (hasRunAgain) blind.push({ fromUs, toUs, isFailure: true });
-    else if (endUs > fromUs) {
-      const silentUs = Math.min(endUs, (events.at(-1)?.tMs ?? 0) * 1000) - fromUs;
-      const isPaused = between.some(({ name }) => name === 'paused' || name === 'up');
-      blind.push({ fromUs, toUs: endUs, isFailure: silentUs > maxLateUs && !isPaused });
+    const hasEndedCleanly = previous === undefined || previous.kind === 'end';
+    const ranUntilUs = hasEndedCleanly ? fromUs : findStandstillUs(between, toUs);
+    const hasRunUnrecorded = between.some(({ name, tMs }) => name === 'started' && tMs * 1000 > ranUntilUs);
+    if (hasRunUnrecorded) blind.push({ fromUs, toUs, isFailure: true });
+    else if (ranUntilUs > fromUs) {
+      const silentUs = Math.min(ranUntilUs, (events.at(-1)?.tMs ?? 0) * 1000) - fromUs;
+      const mayHaveStoodStill = between.some(({ name }) => name === 'paused' || name === 'up');
+      blind.push({ fromUs, toUs: ranUntilUs, isFailure: silentUs > maxLateUs && !mayHaveStoodStill });
     }
   }
   return blind;

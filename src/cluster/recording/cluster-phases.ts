@@ -1,3 +1,7 @@
+/**
+ * Reads two things from a cluster's events, for the interpretation of its messages: when a `reset` began the data anew, and
+ * when a node was absent only because the cluster was starting or stopping.
+ */
 import type { ClusterEvent } from '../../model/event.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { findBoundary } from '../../lib/sorted.ts';
@@ -12,27 +16,30 @@ export interface NewIncarnation {
 
 export function listNewIncarnations(events: readonly ClusterEvent[]): readonly NewIncarnation[] {
   return events.flatMap(({ name, tMs }, i) => {
-    const started = name === 'reset' && events.find((one, k) => k > i && one.name === 'started');
+    if (name !== 'reset') return [];
+    const started = events.find((later, k) => k > i && later.name === 'started');
     return started ? [{ resetMs: tMs, startedMs: started.tMs }] : [];
   });
 }
 
 /**
- * Nodes do not start or stop at the same moment. The result tells whether a node was not there at a time only because
- * of that: `up`, `reset` or `node add` had not started it yet, or `down` had begun.
+ * Nodes do not start or stop at the same moment: if n1 starts at 10 ms and n2 at 30 ms, a heartbeat at 20 ms misses n2. The
+ * returned function detects such an absence: `up`, `reset` or `node add` had not started the node yet, or `down` had begun.
  */
 export function createAbsenceCheck(events: readonly ClusterEvent[]): (node: NodeId, atMs: number) => boolean {
   const byNode = new Map<NodeId, readonly ClusterEvent[]>();
   return (id, atMs) => {
-    let own = byNode.get(id);
-    if (own === undefined) {
-      own = events.filter(({ name, node }) =>
+    let lifecycle = byNode.get(id);
+    if (lifecycle === undefined) {
+      lifecycle = events.filter(({ name, node }) =>
         node === id ? isOneOf(name, 'node-added', 'started') : isOneOf(name, 'up', 'reset', 'down'),
       );
-      byNode.set(id, own);
+      byNode.set(id, lifecycle);
     }
-    const next = findBoundary(own, ({ tMs }) => tMs <= atMs);
-    const last = own[next - 1]?.name;
-    return last === 'down' || (last !== 'started' && own[next]?.name === 'started');
+
+    const nextIndex = findBoundary(lifecycle, ({ tMs }) => tMs <= atMs);
+    const previous = lifecycle[nextIndex - 1]?.name;
+    const isAboutToStart = previous !== 'started' && lifecycle[nextIndex]?.name === 'started';
+    return previous === 'down' || isAboutToStart;
   };
 }

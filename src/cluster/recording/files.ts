@@ -1,3 +1,4 @@
+/** Reads a recording's files without throwing: a running cluster may be changing them, and a copy may be damaged. */
 import { isUtf8 } from 'node:buffer';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { decodeFile } from '../../lib/decode-file.ts';
@@ -7,7 +8,7 @@ import { paths } from '../state/state-dir.ts';
 import { listJournals, type JournalFile } from '../../node/process/recording/journal.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
-/** Null if the file cannot be read or is too large. A running cluster may delete an old file at any time. */
+/** Null if the file cannot be read or is too large. */
 export function readBytesOrNull(path: string): Buffer | null {
   try {
     const file = statSync(path);
@@ -17,7 +18,7 @@ export function readBytesOrNull(path: string): Buffer | null {
   }
 }
 
-/** A line with invalid bytes becomes one that is no JSON, so that its reader reports it and keeps the other lines. */
+/** A line with invalid UTF-8 becomes the word `damaged`, which is not JSON. So the caller loses only this line. */
 export function readTextOrNull(path: string): string | null {
   const bytes = readBytesOrNull(path);
   if (bytes === null) return null;
@@ -35,6 +36,7 @@ export function listNames(dir: string): readonly string[] {
   return tryOr(() => readdirSync(dir), []);
 }
 
+/** A journal is a series of numbered files, such as `n1.1.ndjson` and `n1.2.ndjson`. The map's key is its name: `n1`. */
 export function findJournals(dir: string): ReadonlyMap<string, readonly JournalFile[]> {
   return tryOr(() => listJournals(paths.recording(dir)), new Map());
 }
@@ -44,11 +46,15 @@ export function readWholeLines(path: string): readonly string[] | null {
   return readTextOrNull(path)?.split('\n').slice(0, -1) ?? null;
 }
 
-/** The lines that end in these bytes. Git on Windows gives a copy CRLF, which is no part of a line. */
+/** The complete lines, without their line ends. Git on Windows may have changed those of a copy to CRLF. */
 export function splitLines(bytes: Buffer): readonly Buffer[] {
   const lines: Buffer[] = [];
-  for (let at = 0, end = bytes.indexOf('\n'); end >= 0; at = end + 1, end = bytes.indexOf('\n', at))
-    lines.push(bytes.subarray(at, bytes[end - 1] === 13 ? end - 1 : end));
+  let start = 0;
+  for (let end = bytes.indexOf('\n'); end >= 0; end = bytes.indexOf('\n', start)) {
+    const hasCarriageReturn = bytes[end - 1] === 13;
+    lines.push(bytes.subarray(start, hasCarriageReturn ? end - 1 : end));
+    start = end + 1;
+  }
   return lines;
 }
 
@@ -58,7 +64,7 @@ export function parseOrNull(text: string): unknown {
   return tryOr((): unknown => JSON.parse(text), null);
 }
 
-/** A time on the axis, for the sentences about gaps. */
-export function formatAxisTime(ms: number): string {
+/** Formats the ms since the recording's origin: `1.50 s`. */
+export function formatRecordingTime(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }

@@ -1,3 +1,10 @@
+/**
+ * Follows the messages between the nodes of a running cluster for a live screen, as `tail -f` follows a file.
+ *
+ * Each node appends records of its messages to a journal. A poll reads only the new bytes, and forgets the records from
+ * before the time that the screen shows, so its cost does not grow with the cluster's age. One exception: a write that was
+ * sent at 2 s into a partition is still kept when the screen begins at 60 s, because the message is still under way.
+ */
 import { tryOr } from '../../lib/try-or.ts';
 import { createRecordingClock } from '../../node/process/recording/recording-clock.ts';
 import { parseBatch, type Batch } from '../../node/process/recording/batch-journal.ts';
@@ -17,7 +24,7 @@ import { isFollowed, listTraffic, findEndMs, type NodeTraffic, type PassingMessa
 
 /** The traffic of a running cluster, as far as one poll knows it. */
 export interface FollowedTraffic extends NodeTraffic {
-  /** The time of the poll, on the axis of the recording. */
+  /** The time of the poll, in ms since the recording's origin. */
   readonly atMs: number;
   /** A poll skips records if there are too many. None has been skipped since this time. */
   readonly wholeFromMs: number;
@@ -28,7 +35,6 @@ export interface FollowedTraffic extends NodeTraffic {
 /** Each poll handles all waiting messages again. More than these wait on a link only under load. */
 export const maxWaiting = 200;
 
-/** Reads what the nodes of a running cluster add to their journals. Its cost does not grow with the age of the cluster. */
 export class TrafficFollower {
   readonly nowMs: () => number;
   readonly #dir: string;
@@ -40,7 +46,7 @@ export class TrafficFollower {
   #wholeFromUs = 0;
   #fullLinks: ReadonlySet<string> = new Set();
 
-  /** Null for a cluster of a release without recordings. One poll reads at most `mostBytes`, and skips older records. */
+  /** Null for a cluster of a release without recordings. One poll reads at most `maxBytes`, and skips older records. */
   static open(dir: string, maxBytes: number): TrafficFollower | null {
     const read = readRecord(dir);
     if (read.type !== 'record' || read.record.recording === undefined) return null;
@@ -60,22 +66,23 @@ export class TrafficFollower {
     this.#maxBytes = maxBytes;
   }
 
-  /** Returns at least the traffic since `fromMs`. Later calls do not return what had ended before it. */
+  /** Returns at least the traffic since `fromMs`. Later calls omit the messages that had arrived or vanished before `fromMs`. */
   read(fromMs: number): FollowedTraffic {
     const atMs = this.nowMs();
     const files = findJournals(this.#dir);
     const ids = [...files.keys()].filter(isNodeName);
-    const share = this.#maxBytes / Math.max(1, ids.length);
+    const bytesPerJournal = this.#maxBytes / Math.max(1, ids.length);
     for (const id of ids) {
-      const added = this.#readBatches<NodeJournalRecord>(id, files.get(id)!, share);
+      const added = this.#readBatches<NodeJournalRecord>(id, files.get(id)!, bytesPerJournal);
       this.#journals.set(id, [...(this.#journals.get(id) ?? []), ...added]);
     }
     const losses = this.#readBatches<LossRecord>(
       proxyJournals.losses,
       files.get(proxyJournals.losses) ?? [],
-      share,
+      bytesPerJournal,
     );
     this.#losses = [...this.#losses, ...losses.flatMap((batch) => batch.read())];
+
     const wholeFromMs = this.#wholeFromUs / 1000;
     const { messages: all, answers } = listTraffic(this.#journals, this.#losses, this.#notes);
     // The arrival of an older message may be among the skipped records.
@@ -95,22 +102,23 @@ export class TrafficFollower {
     return batches.map((batch) => withRecords(batch, batch.read()));
   }
 
-  /** Keeps the first older messages of each link that carry writes and were under way at that time. */
+  /** Drops the records from before `fromMs`, except those of each link's first `maxWaiting` writes that were still under way. */
   #forgetBefore(fromMs: number, messages: readonly PassingMessage[]): void {
-    const fromUs = fromMs * 1000;
     const waiting = messages.filter(
-      (one) => isFollowed(one) && one.sentMs < fromMs && findEndMs(one) >= fromMs,
+      (message) => isFollowed(message) && message.sentMs < fromMs && findEndMs(message) >= fromMs,
     );
-    const links = [...Map.groupBy(waiting, ({ from, to }) => `${from} ${to}`)];
-    this.#fullLinks = new Set(
-      links.flatMap(([link, own]) => (own.length > maxWaiting || this.#fullLinks.has(link) ? link : [])),
-    );
-    const keptUs = new Set(
-      links.flatMap(([, own]) => own.slice(0, maxWaiting).map(({ sentMs }) => Math.round(sentMs * 1000))),
-    );
-    const isKept = (us: number): boolean => us >= fromUs || keptUs.has(us);
+    const fullLinks = new Set<string>();
+    const waitingSentUs = new Set<number>();
+    for (const [link, queue] of Map.groupBy(waiting, ({ from, to }) => `${from} ${to}`)) {
+      if (queue.length > maxWaiting || this.#fullLinks.has(link)) fullLinks.add(link);
+      for (const { sentMs } of queue.slice(0, maxWaiting)) waitingSentUs.add(Math.round(sentMs * 1000));
+    }
+    this.#fullLinks = fullLinks;
+
+    const fromUs = fromMs * 1000;
+    const isKept = (us: number): boolean => us >= fromUs || waitingSentUs.has(us);
     const thin = (batch: Batch<NodeJournalRecord>): readonly Batch<NodeJournalRecord>[] => {
-      const records = batch.read().filter((record) => isKept(record[1]));
+      const records = batch.read().filter(([, timeUs]) => isKept(timeUs));
       return records.length > 0 || batch.toUs >= fromUs ? [withRecords(batch, records)] : [];
     };
     this.#journals = new Map([...this.#journals].map(([id, batches]) => [id, batches.flatMap(thin)]));
@@ -127,25 +135,29 @@ class JournalTail {
   #number = 0;
   #offset = 0;
 
-  /** The whole lines that were added, or the newest `mostBytes` of them. */
+  /** The whole lines that were added, or the newest `maxBytes` of them. It reads the newest file first. */
   read(
     files: readonly JournalFile[],
     maxBytes: number,
   ): { readonly lines: readonly Buffer[]; readonly hasSkipped: boolean } {
-    const [number, offset] = [this.#number, this.#offset];
+    const number = this.#number;
+    const offset = this.#offset;
     const parts: (readonly Buffer[])[] = [];
-    let left = Math.floor(maxBytes);
-    for (const file of files.filter((one) => one.number >= number).toReversed()) {
+    let bytesLeft = Math.floor(maxBytes);
+    for (const file of files.filter((each) => each.number >= number).toReversed()) {
       const from = file.number === number ? offset : 0;
-      const { bytes, start } = tryOr(() => readFileEnd(file.path, from, left), {
+      const { bytes, start } = tryOr(() => readFileEnd(file.path, from, bytesLeft), {
         bytes: Buffer.alloc(0),
         start: from,
       });
       const end = bytes.lastIndexOf('\n') + 1;
       if (file === files.at(-1)) [this.#number, this.#offset] = [file.number, start + end];
-      parts.unshift(splitLines(bytes.subarray(0, end)).slice(start > from ? 1 : 0));
-      left -= bytes.length;
-      if (start > from) return { lines: parts.flat(), hasSkipped: true };
+
+      // A read that has skipped bytes may begin in the middle of a line.
+      const hasSkipped = start > from;
+      parts.unshift(splitLines(bytes.subarray(0, end)).slice(hasSkipped ? 1 : 0));
+      bytesLeft -= bytes.length;
+      if (hasSkipped) return { lines: parts.flat(), hasSkipped };
     }
     return { lines: parts.flat(), hasSkipped: false };
   }

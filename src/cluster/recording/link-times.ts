@@ -1,3 +1,7 @@
+/**
+ * The faults on one link between two nodes over time, from the proxy's journal. They explain why a message was late.
+ * If a partition stops the link from 2 s to 5 s, a message that was sent at 3 s and arrived at 5.01 s was `held`.
+ */
 import { judgeFlow, type Judgement } from '../../faults/faults.ts';
 import { isFor } from '../../faults/shape.ts';
 import type { FaultsRecord } from '../../node/process/recording/records.ts';
@@ -8,10 +12,10 @@ import { findBoundary } from '../../lib/sorted.ts';
 interface Period {
   readonly fromUs: number;
   readonly toUs: number;
+  /** The effect of the faults: `state` is `pass` unless they stop the link, and `shape` lists delays and other limits. */
   readonly judgement: Judgement;
 }
 
-/** The faults on one link over time, as the proxy has applied them. */
 export class LinkTimes {
   /** Only the periods with a fault. */
   readonly #periods: Period[] = [];
@@ -19,12 +23,14 @@ export class LinkTimes {
   constructor(changes: readonly FaultsRecord[], from: NodeId, to: NodeId) {
     for (const [i, [fromUs, faults]] of changes.entries()) {
       const judgement = judgeFlow(faults, { from, to, direction: 'forward' });
-      const toUs = changes[i + 1]?.[0] ?? Infinity;
+      const [toUs] = changes[i + 1] ?? [Infinity];
+      const isStopped = judgement.state !== 'pass';
+
+      // Adjacent periods in which the link is stopped count as one.
       const last = this.#periods.at(-1);
-      if (judgement.state !== 'pass' && last?.toUs === fromUs && last.judgement.state !== 'pass')
-        this.#periods[this.#periods.length - 1] = { ...last, toUs };
-      else if (judgement.state !== 'pass' || judgement.shape.length > 0)
-        this.#periods.push({ fromUs, toUs, judgement });
+      const wasStopped = last?.toUs === fromUs && last.judgement.state !== 'pass';
+      if (isStopped && wasStopped) this.#periods[this.#periods.length - 1] = { ...last, toUs };
+      else if (isStopped || judgement.shape.length > 0) this.#periods.push({ fromUs, toUs, judgement });
     }
   }
 
@@ -59,6 +65,7 @@ export class LinkTimes {
   }
 }
 
+/** Whether a fault delays, reorders or throttles this class of messages. The distance between regions is no fault. */
 function isSlow({ shape }: Judgement, messageClass: MessageClass): boolean {
   return shape.some(
     (part) =>

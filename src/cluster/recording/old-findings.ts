@@ -1,10 +1,12 @@
 /**
- * Earlier releases recorded findings and notes only as text. These patterns know the words of those releases, so
- * they never change when a sentence does.
+ * Upgrades the health notes in snapshots that an earlier release recorded as plain text. Screens also need each note's topic
+ * and short form: `2 leaders: n1, n2` gets the topic `several-leaders` and the `brief` text `2 leaders`.
+ * The patterns match the wording of those releases, so they must not change when a sentence of replab does.
  */
 import type { HealthView } from '../../model/snapshot.ts';
 import type { HealthNote, HealthTopic } from '../../replication/status/observer.ts';
 
+/** The first match decides, here and in `briefs`. */
 const topics: readonly (readonly [RegExp, HealthTopic])[] = [
   [/^(at least )?\d+ (acknowledged )?\w+ (is|are) lost/, 'lost-writes'],
   [/^\d+ leaders/, 'several-leaders'],
@@ -26,9 +28,9 @@ const briefs: readonly (readonly [RegExp, string])[] = [
 ];
 
 function readNote(text: string): HealthNote {
-  const topic = topics.find(([words]) => words.test(text))?.[1];
-  const brief = briefs.find(([words]) => words.test(text));
-  return { text, ...(topic && { topic }), ...(brief && { brief: text.replace(...brief) }) };
+  const [, topic] = topics.find(([pattern]) => pattern.test(text)) ?? [];
+  const replacement = briefs.find(([pattern]) => pattern.test(text));
+  return { text, ...(topic && { topic }), ...(replacement && { brief: text.replace(...replacement) }) };
 }
 
 export function addTopics(health: HealthView): HealthView {
@@ -38,7 +40,7 @@ export function addTopics(health: HealthView): HealthView {
     noteDetails: notes.map(readNote),
     shards: shards.map((shard) => ({
       ...shard,
-      findings: shard.findings.map((one) => ({ ...one, ...readNote(one.text) })),
+      findings: shard.findings.map((finding) => ({ ...finding, ...readNote(finding.text) })),
     })),
   };
 }

@@ -1,3 +1,13 @@
+/**
+ * Decides what became of each message between nodes. A missing arrival does not prove a loss, so `lost` needs one of two
+ * proofs:
+ *
+ * - A record says that a full queue or `link --loss` has dropped the message.
+ * - Its connection has ended, and the receiver cannot have read the message without recording it.
+ *
+ * Without a proof, the message is `held` if a fault has stopped its link ever since, and else `unknown`. For example, the
+ * newest messages of a running cluster, and those to a paused node, are `unknown`.
+ */
 import type { ClusterEvent } from '../../model/event.ts';
 import type { FaultsRecord } from '../../node/process/recording/records.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -10,6 +20,7 @@ import type { MessageOutcome } from './recording.ts';
 export interface OutcomeEvidence {
   readonly events: readonly ClusterEvent[];
   readonly faults: readonly FaultsRecord[];
+  /** The gaps in the journal of each node. */
   readonly blind: ReadonlyMap<NodeId, readonly BlindTime[]>;
   /** When each node began to run with a disk. */
   readonly beginningsUs: ReadonlyMap<NodeId, readonly number[]>;
@@ -20,7 +31,6 @@ export interface OutcomeEvidence {
 const drainUs = 100_000;
 const alwaysBlind: readonly BlindTime[] = [{ fromUs: 0, toUs: Infinity, isFailure: true }];
 
-/** Decides the outcomes of messages. It calls a message lost only if the records prove that. */
 export class OutcomeJudge {
   readonly #evidence: OutcomeEvidence;
   readonly #links = new Map<NodeId, Map<NodeId, LinkTimes>>();
@@ -35,10 +45,13 @@ export class OutcomeJudge {
     const link = this.#linkOf(from, to);
     if (arrivedUs !== null) return link.judgeArrival(message.class, sentUs, arrivedUs);
     if (message.end === 'dropped') return 'lost';
+
+    // From `goneUs` on, the message can no longer be under way.
     const { blind, endUs } = this.#evidence;
     const goneUs = Math.min(message.brokenUs ?? Infinity, this.#findDiscardUs(from, sentUs));
     if (goneUs === Infinity) return link.isStopped(sentUs, endUs) ? 'held' : 'unknown';
     if (link.isStopped(sentUs, goneUs)) return 'lost';
+
     const mayHaveArrived = (blind.get(to) ?? alwaysBlind).some(
       ({ fromUs, toUs }) => toUs > sentUs && fromUs < goneUs + drainUs && !link.isStopped(sentUs, toUs),
     );
@@ -61,6 +74,7 @@ export class OutcomeJudge {
   }
 }
 
+/** The proxy discards a node's frames at a `reset`, at the next `up`, and when the node is removed or its machine dies. */
 function listDiscardsUs(id: NodeId, { events, beginningsUs }: OutcomeEvidence): readonly number[] {
   const times = events.flatMap(({ name, node, tMs, fields }): readonly number[] => {
     const atUs = tMs * 1000;

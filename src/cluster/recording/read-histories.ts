@@ -1,3 +1,7 @@
+/**
+ * Reads the histories of a recorded cluster: what its clients did and saw. Each load has one, such as `l1`, and single commands
+ * share the history `manual`, which begins anew at each `reset`. A damaged file is left out, and a sentence in `gaps` says so.
+ */
 import { join, parse } from 'node:path';
 import { manualHistory, paths } from '../state/state-dir.ts';
 import { HistoryMistake } from '../../verify/history/mistake.ts';
@@ -5,7 +9,6 @@ import { readHistory } from '../../verify/history/read-history.ts';
 import { listNames, parseOrNull, readTextOrNull } from './files.ts';
 import type { RecordedHistory } from './recording.ts';
 
-/** Reads all histories, also those from before a reset, and adds to `gaps`. */
 export function readRecordedHistories(dir: string, gaps: string[]): readonly RecordedHistory[] {
   const files = [
     ...listHistories(paths.formerHistories(dir)).map((path) => ({ path, name: manualHistory })),
@@ -13,7 +16,7 @@ export function readRecordedHistories(dir: string, gaps: string[]): readonly Rec
   ];
   return files
     .flatMap(({ path, name }) => {
-      const read = readOne(path, name, gaps);
+      const read = readHistoryFile(path, name, gaps);
       if (typeof read === 'string') {
         gaps.push(`The history ${name} is left out, because ${read}.`);
         return [];
@@ -28,15 +31,17 @@ function listHistories(dir: string): readonly string[] {
 }
 
 /** Returns the reason if the history is of no use. */
-function readOne(path: string, name: string, gaps: string[]): RecordedHistory | string {
+function readHistoryFile(path: string, name: string, gaps: string[]): RecordedHistory | string {
   const whole = readTextOrNull(path);
   if (whole === null) return 'its file is too large, or cannot be read';
   // A command may be writing the last line just now.
   const text = whole.slice(0, whole.lastIndexOf('\n') + 1);
+
   const header = parseOrNull(text.slice(0, text.indexOf('\n'))) as { readonly beganMs?: unknown } | null;
-  // In a cluster of f0f1354, the axis begins with the history of single commands.
+  // Release 0.1.0 stored no `beganMs`. The recording time of such a cluster begins with its history `manual`.
   const beganMs = header?.beganMs ?? (name === manualHistory && header !== null ? 0 : null);
   if (typeof beganMs !== 'number') return 'its first line does not say when it began';
+
   try {
     const history = readHistory(text, 'ndjson');
     if (whole.slice(text.length).trim() !== '')

@@ -1,3 +1,8 @@
+/**
+ * Reads the messages between nodes from the journals of a recording, in three steps for each message: `matchMessages` joins
+ * the records of sender and receiver, `OutcomeJudge` decides the outcome, and `OperationLinker` finds the client operations.
+ * A result reads like "n1 → n2, `1@n1/5: x = 1`, sent at 3 s, held until 5 s, part of the first put".
+ */
 import type { ClusterEvent } from '../../model/event.ts';
 import type { JournalFile } from '../../node/process/recording/journal.ts';
 import {
@@ -11,7 +16,7 @@ import { isNodeName, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
 import { createAbsenceCheck, listNewIncarnations } from './cluster-phases.ts';
 import { OutcomeJudge } from './outcomes.ts';
-import { formatAxisTime, readBytesOrNull, splitLines } from './files.ts';
+import { formatRecordingTime, readBytesOrNull, splitLines } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
 import { findBoundary } from '../../lib/sorted.ts';
 import { matchMessages, type MatchedMessage } from './match-messages.ts';
@@ -22,75 +27,76 @@ import { listNodeAnswers, listTraffic } from './traffic.ts';
 interface Batches<R> {
   readonly batches: readonly Batch<R>[];
   /** The time from which the journal is complete; 0 unless old files were deleted. */
-  readonly keptFromUs: number;
+  readonly completeFromUs: number;
   readonly isDamaged: boolean;
 }
 
-type Known = Pick<Recording, 'spec' | 'events' | 'histories' | 'endMs'>;
+/** The parts of the recording that have been read before. */
+type RecordingSoFar = Pick<Recording, 'spec' | 'events' | 'histories' | 'endMs'>;
 
 /**
- * Checks the journals of messages, and adds to `gaps`. The first call of `readMessages` parses and links all messages.
+ * Verifies only the checksums, and adds a sentence to `gaps` for each missing part. The first call of `readMessages` then
+ * parses and links all messages, whatever time it asks for, because an acknowledgement depends on the messages before it.
  */
 export function openMessages(
   journals: ReadonlyMap<string, readonly JournalFile[]>,
-  known: Known,
+  recording: RecordingSoFar,
   gaps: string[],
 ): Pick<Recording, 'endMs' | 'readMessages' | 'readAnswers' | 'readTraffic'> {
   const faults = readBatches<FaultsRecord>(journals.get(proxyJournals.faults) ?? []);
   const losses = readBatches<LossRecord>(journals.get(proxyJournals.losses) ?? []);
-  const ids = [...new Set([...known.spec.nodes, ...journals.keys()])].filter(isNodeName);
+  const ids = [...new Set([...recording.spec.nodes, ...journals.keys()])].filter(isNodeName);
   const nodes = new Map(ids.map((id) => [id, readBatches<NodeJournalRecord>(journals.get(id) ?? [])]));
+
+  // A full journal deletes its oldest file. Messages are returned only from the time that all journals still cover.
   const all = [faults, losses, ...nodes.values()];
-  const keptFromUs = Math.max(...all.map((one) => one.keptFromUs));
-  const endMs = Math.max(known.endMs, ...all.map(({ batches }) => (batches.at(-1)?.toUs ?? 0) / 1000));
-  const blind = mapValues(nodes, ({ batches }, id) =>
+  const completeFromUs = Math.max(...all.map((journal) => journal.completeFromUs));
+  const endMs = Math.max(recording.endMs, ...all.map(({ batches }) => (batches.at(-1)?.toUs ?? 0) / 1000));
+  const blindTimes = mapValues(nodes, ({ batches }, id) =>
     findBlindTimes(
       batches,
-      known.events.filter(({ node }) => node === id || node === null),
+      recording.events.filter(({ node }) => node === id || node === null),
     ),
   );
-  if (keptFromUs > 0)
+  if (completeFromUs > 0)
     gaps.push(
-      `Messages begin at ${formatAxisTime(keptFromUs / 1000)}, because older ones were deleted to save space.`,
+      `Messages begin at ${formatRecordingTime(completeFromUs / 1000)}, because older ones were deleted to save space.`,
     );
   if (faults.isDamaged || losses.isDamaged)
     gaps.push('Some messages may have a wrong fate, because the record of the faults on links is damaged.');
-  gaps.push(...describeBlind(nodes, blind, keptFromUs, known.events));
+  gaps.push(...describeBlind(nodes, blindTimes, completeFromUs, recording.events));
 
   const ofNodes = mapValues(nodes, ({ batches }) => batches);
   const readLosses = (): readonly LossRecord[] => losses.batches.flatMap((batch) => batch.read());
   const readAll = (): readonly RecordedMessage[] => {
     const outcomeJudge = new OutcomeJudge({
-      events: known.events,
+      events: recording.events,
       faults: faults.batches.flatMap((batch) => batch.read()),
-      blind,
+      blind: blindTimes,
       beginningsUs: mapValues(nodes, ({ batches }) =>
-        batches.flatMap((one) => (one.kind === 'begin' ? [one.fromUs] : [])),
+        batches.flatMap(({ kind, fromUs }) => (kind === 'begin' ? [fromUs] : [])),
       ),
       endUs: endMs * 1000,
     });
+    // A heartbeat or acknowledgement that a newer one has `replaced` in the sender's queue has never left the node.
     const matched = matchMessages(ofNodes, readLosses());
     return explainMessages(
-      matched.filter(({ sentUs, end }) => sentUs >= keptFromUs && end !== 'replaced'),
+      matched.filter(({ sentUs, end }) => sentUs >= completeFromUs && end !== 'replaced'),
       outcomeJudge,
-      known,
+      recording,
     );
   };
   let messages: readonly RecordedMessage[] | null = null;
   return {
     endMs,
     readAnswers: () => listNodeAnswers(ofNodes),
-    readTraffic: () => listTraffic(ofNodes, readLosses(), findMode(known.spec.mode)?.notes),
+    readTraffic: () => listTraffic(ofNodes, readLosses(), findMode(recording.spec.mode)?.notes),
     readMessages(fromMs, toMs) {
       messages ??= readAll();
-      return messages
-        .slice(
-          0,
-          findBoundary(messages, ({ sentMs }) => sentMs <= toMs),
-        )
-        .filter(
-          ({ sentMs, arrivedMs, outcome }) => (arrivedMs ?? (outcome === 'held' ? endMs : sentMs)) >= fromMs,
-        );
+      const sentCount = findBoundary(messages, ({ sentMs }) => sentMs <= toMs);
+      const findLastMs = ({ sentMs, arrivedMs, outcome }: RecordedMessage): number =>
+        arrivedMs ?? (outcome === 'held' ? endMs : sentMs);
+      return messages.slice(0, sentCount).filter((message) => findLastMs(message) >= fromMs);
     },
   };
 }
@@ -106,7 +112,7 @@ export function readProxyFaults(
 function explainMessages(
   matched: readonly MatchedMessage[],
   outcomeJudge: OutcomeJudge,
-  { spec, histories, events }: Known,
+  { spec, histories, events }: RecordingSoFar,
 ): readonly RecordedMessage[] {
   const notes = findMode(spec.mode)?.notes;
   const linker = new OperationLinker(histories, listNewIncarnations(events));
@@ -117,18 +123,20 @@ function explainMessages(
     const meaning = (note && notes?.explain(message.class, note)) ?? { text: '' };
     const text = spec.shards > 1 && note !== null ? `shard ${shard}: ${meaning.text}` : meaning.text;
     const operations = linker.link(message, meaning);
-    // Such messages would show losses in every healthy run.
-    if (arrivedUs === null && message.end === null && operations.length === 0 && isAbsent(to, sentUs / 1000))
-      continue;
+
+    // A message that only misses a node while the cluster starts or stops would show a loss in every healthy run.
+    const hasVanished = arrivedUs === null && message.end === null;
+    if (hasVanished && operations.length === 0 && isAbsent(to, sentUs / 1000)) continue;
+
+    // Each arrival of a duplicate becomes a message of its own.
     for (const us of againUs === null ? [arrivedUs] : [arrivedUs, ...againUs]) {
-      const [arrivedMs, outcome] = [us === null ? null : us / 1000, outcomeJudge.judge(message, us)];
       messages.push({
         from,
         to,
         class: message.class,
         sentMs: sentUs / 1000,
-        arrivedMs,
-        outcome,
+        arrivedMs: us === null ? null : us / 1000,
+        outcome: outcomeJudge.judge(message, us),
         text,
         gist: meaning.gist,
         operations,
@@ -138,28 +146,29 @@ function explainMessages(
   return messages;
 }
 
-/** Times without a recording that have their own sentence are left out. */
+/** A sentence for each node whose journal has gaps. Deleted files and `--recording off` get their sentences elsewhere. */
 function describeBlind(
   nodes: ReadonlyMap<NodeId, Batches<unknown>>,
-  blind: ReadonlyMap<NodeId, readonly BlindTime[]>,
-  keptFromUs: number,
+  blindTimes: ReadonlyMap<NodeId, readonly BlindTime[]>,
+  completeFromUs: number,
   events: readonly ClusterEvent[],
 ): readonly string[] {
-  const offUs = events.flatMap(({ name, fields, tMs }) =>
+  const recordingOffUs = events.flatMap(({ name, fields, tMs }) =>
     name === 'up' && fields.recorded === false ? [tMs * 1000] : [],
   );
   return [...nodes].flatMap(([id, { isDamaged }]) => {
-    const holes = blind
+    const holes = blindTimes
       .get(id)!
-      .filter(({ isFailure, toUs }) => isFailure && toUs > keptFromUs)
-      .filter(({ fromUs, toUs }) => !offUs.some((us) => us >= fromUs && us <= toUs));
-    const [first, last] = [holes[0], holes.at(-1)];
+      .filter(({ isFailure, toUs }) => isFailure && toUs > completeFromUs)
+      .filter(({ fromUs, toUs }) => !recordingOffUs.some((us) => us >= fromUs && us <= toUs));
+    const first = holes[0];
+    const last = holes.at(-1);
     if (first === undefined || last === undefined)
       return isDamaged ? [`Some records of ${id} are missing, because a file is damaged.`] : [];
-    const until = last.toUs === Infinity ? 'the end' : formatAxisTime(last.toUs / 1000);
+    const until = last.toUs === Infinity ? 'the end' : formatRecordingTime(last.toUs / 1000);
     const why = isDamaged ? 'a file is damaged' : 'the disk was nearly full, or a file is gone';
     return [
-      `Records of the messages of ${id} are missing between ${formatAxisTime(first.fromUs / 1000)} and ${until}, because ${why}.`,
+      `Records of the messages of ${id} are missing between ${formatRecordingTime(first.fromUs / 1000)} and ${until}, because ${why}.`,
     ];
   });
 }
@@ -184,5 +193,5 @@ function readBatches<R>(files: readonly JournalFile[]): Batches<R> {
     }
   }
   const isRotated = (files[0]?.number ?? 1) > 1;
-  return { batches, keptFromUs: isRotated ? (batches[0]?.toUs ?? 0) : 0, isDamaged };
+  return { batches, completeFromUs: isRotated ? (batches[0]?.toUs ?? 0) : 0, isDamaged };
 }

@@ -1,3 +1,9 @@
+/**
+ * Reads or copies the recording of a cluster: its events, snapshots, histories and messages, from which reports are made.
+ *
+ * A missing or damaged part is no error. The result has all that can be read, and `gaps` has a sentence for each missing part,
+ * such as "The file of events lacks 2 events."
+ */
 import { chmodSync, copyFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inputLimits } from '../../lib/input-limits.ts';
@@ -8,7 +14,7 @@ import { ReplabError, stateFileError } from '../control/errors/errors.ts';
 import { snapshotJournal } from '../state/recording-facts.ts';
 import { makePrivateDir, paths } from '../state/state-dir.ts';
 import { tooLarge } from '../user-files/read.ts';
-import { findJournals, formatAxisTime, listNames, parseOrNull, readTextOrNull } from './files.ts';
+import { findJournals, formatRecordingTime, listNames, parseOrNull, readTextOrNull } from './files.ts';
 import { readRecordedEvents } from './read-events.ts';
 import { readRecordedHistories } from './read-histories.ts';
 import { openMessages } from './read-messages.ts';
@@ -19,7 +25,7 @@ import { isNamed } from '../../replication/events/event.ts';
 
 const aboutSchema = 'replab.recording/1';
 
-/** A copy has this in place of the record of the cluster, which contains the token and logins. */
+/** The contents of about.json. A copy has this file in place of cluster.json, which contains the token and logins. */
 interface About extends Pick<Recording, 'spec' | 'version' | 'originMs'> {
   readonly schema: typeof aboutSchema;
 }
@@ -35,6 +41,7 @@ export function readRecording(dir: string): Recording {
   const about = readAbout(dir);
   if (typeof about === 'string') throw new ReplabError('recording-unreadable', { path: dir, detail: about });
   const { spec, version, originMs } = about;
+
   const gaps: string[] = [];
   const journals = findJournals(dir);
   const snapshots = readRecordedSnapshots(journals.get(snapshotJournal) ?? [], gaps);
@@ -44,6 +51,7 @@ export function readRecording(dir: string): Recording {
   const endMs = Math.max(events.at(-1)?.tMs ?? 0, snapshots.at(-1)?.tMs ?? 0, ...histories.map(findEndMs));
   if ((snapshots.at(-1)?.events ?? 0) > (events.at(-1)?.seq ?? Infinity))
     gaps.push('The last events are missing, so lost writes and the states of nodes may be missing too.');
+
   const known = {
     spec,
     version,
@@ -90,7 +98,7 @@ export function hasRecording(dir: string): boolean {
   return existsSync(aboutPath(dir)) || existsSync(paths.events(dir)) || readRecord(dir).type === 'record';
 }
 
-/** In the directory of a cluster, such a file is only a gap, because the user has not chosen it. */
+/** Throws for a file that is too large. In a cluster's own directory that is only a gap: the user has not chosen it. */
 function checkCopySize(dir: string): void {
   const folders = [paths.recording(dir), paths.formerHistories(dir), paths.histories(dir)];
   const files = folders.flatMap((folder) => listNames(folder).map((name) => join(folder, name)));
@@ -128,22 +136,22 @@ function copyIfThere(from: string, to: string): void {
   }
 }
 
-function describeUnrecorded(events: readonly ClusterEvent[], snapshots: number): string[] {
+function describeUnrecorded(events: readonly ClusterEvent[], snapshotCount: number): string[] {
   const ups = events.filter(isNamed('up'));
   const gaps = ups.flatMap(({ tMs, fields }, i) => {
     if (fields.recorded !== false) return [];
     const next = ups[i + 1];
-    const until = next === undefined ? 'on' : `to ${formatAxisTime(next.tMs)}`;
-    const when = ups.length === 1 ? '' : ` from ${formatAxisTime(tMs)} ${until}`;
+    const until = next === undefined ? 'on' : `to ${formatRecordingTime(next.tMs)}`;
+    const when = ups.length === 1 ? '' : ` from ${formatRecordingTime(tMs)} ${until}`;
     return [
       `Messages and snapshots were not recorded${when}, because the cluster ran with \`--recording off\`.`,
     ];
   });
-  if (gaps.length === 0 && snapshots === 0)
+  if (gaps.length === 0 && snapshotCount === 0)
     gaps.push('No snapshot was recorded. The disk may have been nearly full.');
   return gaps;
 }
 
 function findEndMs({ history, beganMs }: RecordedHistory): number {
-  return beganMs + history.operations.reduce((last, one) => Math.max(last, one.endMs ?? one.startMs ?? 0), 0);
+  return beganMs + history.operations.reduce((last, op) => Math.max(last, op.endMs ?? op.startMs ?? 0), 0);
 }

@@ -9,8 +9,8 @@ import type { FailoverDrop } from '../../model/dropped-rows.ts';
 import type { NodeAnswer, NodeTraffic } from './traffic.ts';
 
 /**
- * The recorded life of a cluster. All times in it, also those of events, snapshots and faults, are milliseconds on one
- * axis. The axis begins at the first `up`, and continues after `reset` and after `down --keep`.
+ * The recorded life of a cluster. All times in it, also those of events, snapshots and faults, are recording times: ms since
+ * the first `up`. That clock continues after `reset` and after `down --keep`.
  */
 export interface Recording {
   readonly spec: ClusterSpec;
@@ -33,7 +33,7 @@ export interface Recording {
   readonly messageGaps: readonly string[];
   /** The messages between nodes that were sent or under way in this time, in the order in which they were sent. */
   readMessages(fromMs: number, toMs: number): readonly RecordedMessage[];
-  /** When the nodes have answered clients. The recordings of earlier releases lack this. */
+  /** The times of the nodes' responses to clients. The recordings of earlier releases lack this. */
   readAnswers(): readonly NodeAnswer[];
   /** All messages with their contents, but without their outcomes and operations. */
   readTraffic(): NodeTraffic;

@@ -1,3 +1,7 @@
+/**
+ * The recorded traffic of a cluster in the form that screens animate: when each message between nodes left and arrived, which
+ * writes it carries, and when nodes responded to clients. Unlike `readMessages`, it needs no histories and judges no outcomes.
+ */
 import type { Batch } from '../../node/process/recording/batch-journal.ts';
 import type { LossRecord, NodeJournalRecord } from '../../node/process/recording/records.ts';
 import { findBoundary } from '../../lib/sorted.ts';
@@ -39,11 +43,11 @@ export interface PassingMessage extends Pick<MessageMeaning, 'text' | 'gist' | '
 /** Writes whose positions follow each other: `1@n1/5` to `1@n1/7`. */
 export type WriteRun = readonly [epoch: string, first: number, last: number];
 
-/** The moment in which a node has answered a request about a key. */
+/** A node's response to a client's request about a key. */
 export interface NodeAnswer {
   readonly node: NodeId;
   readonly atMs: number;
-  /** Shortened as in notes. */
+  /** Shortened by `shortenForNote`. */
   readonly key: string;
   readonly isRead: boolean;
   /** The code of a refusal. */
@@ -59,18 +63,21 @@ export function listTraffic(
   losses: readonly LossRecord[],
   notes: MessageNotes | undefined,
 ): NodeTraffic {
-  const beginningsUs = new Map(
-    [...journals].map(([id, all]) => [id, all.flatMap((one) => (one.kind === 'begin' ? [one.fromUs] : []))]),
-  );
+  const processStartsUs = new Map<NodeId, readonly number[]>();
+  for (const [node, batches] of journals) {
+    const startsUs = batches.filter(({ kind }) => kind === 'begin').map(({ fromUs }) => fromUs);
+    processStartsUs.set(node, startsUs);
+  }
+
   const messages = matchMessages(journals, losses).flatMap((message): readonly PassingMessage[] => {
     const { from, to, shard, note, sentUs, arrivedUs, end, brokenUs } = message;
     if (note === null || end === 'replaced') return [];
     const { text, gist, confirms, serves, writes, bundled } = notes?.explain(message.class, note) ?? {
       text: '',
     };
-    const all = writes ?? bundled?.flatMap((one) => one.writes ?? []) ?? [];
+    const allWrites = writes ?? bundled?.flatMap((part) => part.writes ?? []) ?? [];
     // The queues of a node end with its process.
-    const restartUs = beginningsUs.get(from)!.find((us) => us > sentUs) ?? Infinity;
+    const restartUs = processStartsUs.get(from)!.find((us) => us > sentUs) ?? Infinity;
     const goneUs = end === 'dropped' ? sentUs : Math.min(brokenUs ?? Infinity, restartUs);
     const passing: PassingMessage = {
       from,
@@ -85,9 +92,9 @@ export function listTraffic(
       ...(gist && { gist }),
       ...(confirms && { confirms }),
       ...(serves && { serves }),
-      count: all.length,
-      writes: all.slice(-maxWrites),
-      ...(all[0]?.mark && { runs: listRuns(all) }),
+      count: allWrites.length,
+      writes: allWrites.slice(-maxWrites),
+      ...(allWrites[0]?.mark && { runs: listRuns(allWrites) }),
     };
     return [passing];
   });
@@ -95,22 +102,26 @@ export function listTraffic(
 }
 
 export function listRuns(writes: readonly CarriedWrite[]): readonly WriteRun[] {
-  const runs: [string, number, number][] = [];
+  const runs: { readonly epoch: string; readonly first: number; last: number }[] = [];
   for (const { at } of writes) {
-    const [epoch = '', index] = at.split('/');
-    const open = runs.at(-1);
-    if (open?.[0] === epoch && open[2] + 1 === Number(index)) open[2] += 1;
-    else runs.push([epoch, Number(index), Number(index)]);
+    const [epoch = '', digits] = at.split('/');
+    const index = Number(digits);
+    const run = runs.at(-1);
+    if (run?.epoch === epoch && run.last + 1 === index) run.last = index;
+    else runs.push({ epoch, first: index, last: index });
   }
-  return runs;
+  return runs.map(({ epoch, first, last }) => [epoch, first, last]);
 }
 
 export function listNodeAnswers(journals: NodeJournals): readonly NodeAnswer[] {
   const answers: NodeAnswer[] = [];
   for (const [node, batches] of journals) {
-    for (const record of batches.flatMap((batch) => batch.read().filter((one) => one[0] === 'answered'))) {
-      const [, atUs, key, isRead, refusal] = record;
-      answers.push({ node, atMs: atUs / 1000, key, isRead: isRead === 1, refusal });
+    for (const batch of batches) {
+      for (const record of batch.read()) {
+        if (record[0] !== 'answered') continue;
+        const [, atUs, key, isRead, refusal] = record;
+        answers.push({ node, atMs: atUs / 1000, key, isRead: isRead === 1, refusal });
+      }
     }
   }
   return answers.toSorted((a, b) => a.atMs - b.atMs);
@@ -124,7 +135,7 @@ interface TimedRequest {
   readonly endMs: number;
 }
 
-/** The answers that can belong to an operation. There are several if its client has tried several nodes, or others used the key too. */
+/** The responses that fit an operation. There are several if its client tried several nodes, or others used the key. */
 export function listAnswersTo(
   { key, isRead, startMs, endMs }: TimedRequest,
   answers: readonly NodeAnswer[],
@@ -135,16 +146,16 @@ export function listAnswersTo(
       findBoundary(answers, ({ atMs }) => atMs < startMs),
       findBoundary(answers, ({ atMs }) => atMs <= endMs),
     )
-    .filter((one) => one.key === noted && one.isRead === isRead);
+    .filter((response) => response.key === noted && response.isRead === isRead);
 }
 
-/** When `node` answered an operation. Null if that is not recorded, or if several answers fit. */
+/** When `node` answered an operation. Null if that is not recorded, or if several responses fit. */
 export function findAnswerMs(
   request: TimedRequest,
   node: NodeId | null,
   answers: readonly NodeAnswer[],
 ): number | null {
-  const [only, another] = listAnswersTo(request, answers).filter((one) => one.node === node);
+  const [only, another] = listAnswersTo(request, answers).filter((response) => response.node === node);
   return only === undefined || another !== undefined ? null : only.atMs;
 }
 
@@ -158,7 +169,7 @@ export function findEndMs({ arrivedMs, goneMs }: PassingMessage): number {
   return arrivedMs ?? goneMs ?? Infinity;
 }
 
-/** Pictures follow the messages with writes, and all messages of a user's program, whose writes they cannot tell. */
+/** Whether a screen animates the message: it carries writes, or it is of a user's program, whose writes replab cannot tell. */
 export function isFollowed({ count, class: name }: PassingMessage): boolean {
   return count > 0 || name === 'custom';
 }
