@@ -15,7 +15,8 @@ export interface Attempt {
 
 /**
  * Repeats an operation at the leader while the cluster chooses another leader by itself, until `end` on the clock of
- * `performance.now`. It repeats only after errors that say that the operation did not happen.
+ * `performance.now`. It repeats only after errors that say that the operation did not happen, and gives up at once if
+ * too few nodes run to choose a leader.
  */
 export async function awaitLeader<T>(
   cluster: ClusterConnection,

@@ -1,3 +1,8 @@
+/**
+ * The contract through which a replication mode tells general client code how to behave, so that this code never tests a
+ * mode's name. For example, a write asks `rules.leader`: the single-leader mode supplies a search for the leader, and in the
+ * leaderless mode the field is null, so any node takes the write. The implementations are in `modes/`.
+ */
 import type { Snapshot, NodeView } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -33,7 +38,7 @@ export interface ClientKind extends ClusterKind {
 export interface ClientRules {
   /** All nodes keep the same log of writes. Only then do positions say what a session has seen, and which writes are lost. */
   readonly hasCommonLog: boolean;
-  /** Answers name no position, because each node counts in a log of its own. */
+  /** Responses name no position, because each node counts in a log of its own. */
   readonly lacksPositions?: true;
   /** For modes whose nodes do not catch up by themselves: true if `repair` ends the difference between them. */
   needsRepair?(snapshot: Snapshot): boolean;
@@ -41,7 +46,7 @@ export interface ClientRules {
    * For modes in which one node takes the writes of a shard and the others follow it. Null: clients may use any node.
    */
   readonly leader: LeaderRules | null;
-  /** For a real engine whose nodes share one log. */
+  /** For a real engine whose nodes share one log: converts its offsets, such as LSNs, to replab's positions. */
   readonly points?: PointRules;
   /** For modes in which each region has one node that takes writes. */
   readonly regional?: RegionalRules;
@@ -49,9 +54,9 @@ export interface ClientRules {
   readonly conditions?: Readonly<Record<string, Omit<ConditionRow, 'summary'>>>;
   /** For modes in which nodes discard writes that other nodes lack. */
   readonly losses: LossRules | null;
-  /** The condition that is true once nodes that were down or cut off take part again. */
+  /** The condition of `wait` that is true once nodes that were down or cut off take part again. */
   readonly back: 'caught-up' | 'suspects' | 'running';
-  /** For modes in which each key has replicas of its own. `partition` is null if all nodes keep all keys. */
+  /** For modes with a ring. `homes` is the key's preference list. `partition` is null if all nodes keep all keys. */
   locateKey?(
     snapshot: Snapshot,
     key: string,
@@ -62,21 +67,19 @@ export interface ClientRules {
   readonly namesUsers?: true;
   /** `cas` cannot create a key. */
   readonly casNeedsKey?: true;
-  /** Versions are revisions, of which the last wins. */
+  /** Versions are revisions, as in CouchDB. The last one of a list is the winner. */
   readonly keepsRevisions?: true;
   /** For nodes that keep a log: the named node, or else the best one to read. The snapshot shows one shard. */
   chooseLog?(snapshot: Snapshot, named: NodeId | null): NodeView;
   /** The commands of an operator that `chaos` mixes with its faults. */
   readonly chaosCommands: readonly string[];
+  /** These three import the code for `diff`, for reading all data, and for loads, which most commands do not need. */
   loadDiff(): Promise<DiffNodes>;
   loadDataReader(): Promise<ReadStoredData>;
   importLoadRules?(): Promise<LoadRules>;
   /** The reason why a cluster with these options cannot give this guarantee to a session, as a clause; null: it can. */
   whyNotKept(guarantee: Guarantee, options: ModeOptions): string | null;
-  /**
-   * True if the cluster acknowledged the write, but the answer shows that a value which the write did not replace has
-   * won.
-   */
+  /** True if the cluster acknowledged the write, but the response shows that a concurrent value has won. */
   isOverruled(spec: ClusterSpec, op: WriteOp, answered: Answered): boolean;
   /** The write that each of these nodes shows for a key. Empty unless timestamps explain which write stays. */
   readTimestamps?(
@@ -101,20 +104,20 @@ export interface LeaderRules {
   missing<Given>(facts: OnlyFacts<Given, RequestFact>): ReplabError;
   /** For these reasons a node refuses writes that another node may take. */
   readonly refusals: readonly RefusedCode[];
-  /** Clients get `errors` while another node takes over. They wait for it if that is possible without an operator. */
+  /** A failover. Clients get `errors` during it, and retry while it `isPossible` without an operator, showing `progress`. */
   readonly succession: {
     readonly errors: readonly ErrorCode[];
     readonly progress: string;
     isPossible(snapshot: Snapshot): boolean;
   };
-  /** A warning if the leader has newer data than the answer to a read; else null. */
+  /** A warning if the leader has newer data than a read has returned; else null. */
   ahead(answered: Answered, snapshot: Snapshot): string | null;
 }
 
 interface RegionalRules {
   /** For these reasons a node refuses writes that another node may take. */
   readonly refusals: readonly RefusedCode[];
-  /** Facts about the cause of an error; null leaves that to the general rules. */
+  /** The cause of an error, for its message; null leaves that to the general rules. */
   explain(snapshot: Snapshot, error: ReplabError): ErrorFacts<CauseFact | 'writer'> | null;
   /** A warning if this region, or the region of this node, has no leader; else null. */
   describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
@@ -123,7 +126,7 @@ interface RegionalRules {
   readConflicts(snapshot: Snapshot, search: ConflictSearch): Promise<FoundConflicts>;
   /** The nodes of each region. */
   listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];
-  /** The nodes of the one region that takes the writes of this key. Empty if all regions do. */
+  /** The nodes of the key's home region, which alone takes its writes. Empty if all regions do. */
   findHomeNodes(snapshot: Snapshot, key: string): readonly NodeId[];
   /** True if data flow directly from one node to the other. */
   sendsTo(snapshot: Snapshot, from: NodeId, to: NodeId): boolean;

@@ -9,10 +9,11 @@ import { stateRoot } from '../state/state-dir.ts';
 import type { Attachment } from '../state/attachment.ts';
 import type { ClientKind } from './client-rules.ts';
 
-/** The connection to a cluster that is up. */
+/** The connection to a running cluster's supervisor, which probes the nodes and reports their status as snapshots. */
 export interface ClusterConnection {
   readonly name: string;
   readonly spec: ClusterSpec;
+  /** The rules of its mode, and the access to its engine. */
   readonly kind: ClientKind;
   readonly dir: string;
   /** Only for a cluster that runs elsewhere. It contains logins, which no output may show. */
@@ -21,7 +22,7 @@ export interface ClusterConnection {
    * Identifies the cluster's present data. It changes with a `reset`, and differs for another cluster of the same name.
    */
   incarnation(): string;
-  /** See `ClusterRecord`. */
+  /** The incarnation of data from release 0.1.0, whose session tokens name none. */
   readonly unnamedIncarnation?: string | undefined;
   /** It ends the requests and the waits of this connection. */
   readonly signal?: AbortSignal | undefined;
@@ -80,7 +81,7 @@ export async function connectCluster(
     client.close();
     throw error;
   });
-  const own = signal === undefined ? {} : { signal };
+  const withSignal = signal === undefined ? {} : { signal };
   return {
     name: spec.name,
     spec,
@@ -96,9 +97,9 @@ export async function connectCluster(
       const now = readRecord(dir);
       return now.type === 'record' ? now.record.life : incarnation;
     },
-    request: (method, params, options = {}) => client.request(method, params, { ...own, ...options }),
-    freshSnapshot: () => client.request('snapshot', { fresh: true }, own),
-    recentSnapshot: () => client.request('snapshot', { fresh: false }, own),
+    request: (method, params, options = {}) => client.request(method, params, { ...withSignal, ...options }),
+    freshSnapshot: () => client.request('snapshot', { fresh: true }, withSignal),
+    recentSnapshot: () => client.request('snapshot', { fresh: false }, withSignal),
     close: () => client.close(),
   };
 }

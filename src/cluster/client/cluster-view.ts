@@ -1,3 +1,8 @@
+/**
+ * Questions that a client asks of a snapshot, the last known status of the cluster: which nodes to ask, in which order, at
+ * which address. Each region has its own links through the proxy, so a client at the endpoint `client@eu` reaches n2 at
+ * another port than one at `client@us`.
+ */
 import { clientAt, regionOfClient, type ClientEndpoint } from '../../model/link-endpoint.ts';
 import { regionNames } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
@@ -37,12 +42,12 @@ export function endpointIn(
   });
 }
 
-/** A snapshot that is good enough for a selector: roles change, but a node keeps its name. */
+/** A selector such as `@leader` needs a fresh snapshot, because roles change. For a name such as `n2`, the last one will do. */
 export function snapshotFor(selector: string, cluster: ClusterConnection): Promise<Snapshot> {
   return isNodeId(selector) ? cluster.recentSnapshot() : snapshotToSelect([selector], cluster);
 }
 
-/** In a command on keys, a selector means the roles in the key's shard, unless it names another shard. */
+/** Narrows the snapshot to the key's shard, so that `@leader` means its leader, unless the selector names a shard: `@leader:0`. */
 export function shardFor(selector: string, snapshot: Snapshot, shard: number): Snapshot {
   return namesShard(selector) ? snapshot : ofShard(snapshot, shard);
 }
@@ -55,8 +60,8 @@ export function byDistance({ links }: Snapshot, endpoint: ClientEndpoint): (a: N
   const latency = new Map(
     links.filter(({ from }) => from === endpoint).map((link) => [link.to, link.latencyMs]),
   );
-  const far = (node: NodeId): number => latency.get(node) ?? Infinity;
-  return (a, b) => (far(a) === far(b) ? 0 : far(a) - far(b));
+  const latencyTo = (node: NodeId): number => latency.get(node) ?? Infinity;
+  return (a, b) => (latencyTo(a) === latencyTo(b) ? 0 : latencyTo(a) - latencyTo(b));
 }
 
 /** Puts these nodes first, and keeps the order otherwise. */
@@ -65,8 +70,8 @@ export function byPreference(preferred: readonly NodeId[]): (a: NodeId, b: NodeI
 }
 
 /**
- * The nodes that answered the last probe, or else all that run. A probe waits less long than a client, and the nodes
- * share a disk, so one slow sync can make them all miss it.
+ * The nodes that answered the last probe, or else all that run. The nodes share a disk, so one slow fsync can make
+ * them all miss a probe, although they would still respond within a client's longer time limit.
  */
 export function nodesToAsk({ nodes }: Snapshot): readonly NodeView[] {
   const answering = nodes.filter(({ role }) => role !== null);

@@ -1,3 +1,8 @@
+/**
+ * The building blocks of the conditions of `replab wait`, such as `caught-up`. The command evaluates a condition on one
+ * snapshot of the cluster after another. A condition returns null once it holds, and until then the reason, such as "n2 is
+ * paused".
+ */
 import { isDown } from './cluster-view.ts';
 import { eachShard } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
@@ -14,7 +19,7 @@ export interface Unmet {
   readonly text: string;
   /** The node that the wait is for. */
   readonly node: NodeId | null;
-  /** The supervisor's finding, if that is the reason. */
+  /** The problem that the supervisor's health check has found, if that is the reason. */
   readonly finding?: HealthFinding;
   readonly needsRepair?: boolean;
   /** The shard that misses the condition, if there are several. */
@@ -28,6 +33,7 @@ export function unmet(node: NodeId | null, clause: string): Unmet {
 /** Judges one snapshot after another; null if it meets the condition. It may remember earlier ones. */
 export type Condition = (snapshot: Snapshot) => Unmet | null;
 
+/** An entry of the table of conditions. */
 export interface ConditionRow {
   readonly summary: string;
   /** `nodes`: the nodes that the user named; empty if the user named none. */
@@ -45,6 +51,7 @@ export interface WaitTarget {
   readonly shard: number | null;
 }
 
+/** The nodes that the user has named, or else all that are not down. */
 export function chosen<N extends Pick<NodeView, 'id' | 'state'>>(
   all: readonly N[],
   named: readonly NodeId[],
@@ -64,21 +71,21 @@ export function firstMissing<N extends Pick<NodeView, 'id'>>(
   return null;
 }
 
-/** Creates a condition for each shard, because a condition may remember earlier snapshots. */
+/** A condition that must hold in every shard. Each shard gets its own instance, which may remember earlier snapshots. */
 export function inEveryShard(create: () => Condition): Condition {
-  const made: Condition[] = [];
+  const conditions: Condition[] = [];
   return (snapshot) => {
     const shards = eachShard(snapshot);
-    const all = shards.map((one, shard) => (made[shard] ??= create())(one));
-    const first = all.findIndex((missing) => missing !== null);
-    const found = all[first] ?? null;
+    const results = shards.map((ofShard, shard) => (conditions[shard] ??= create())(ofShard));
+    const first = results.findIndex((missing) => missing !== null);
+    const found = results[first] ?? null;
     return found === null || shards.length === 1
       ? found
       : { ...found, shard: first, text: `${found.text} (shard ${first})` };
   };
 }
 
-/** Nodes that agree prove nothing while another node has reached a later epoch. `only` limits this to some nodes. */
+/** Unmet if a node is in an outdated epoch, because agreement there proves nothing. `only` limits this to some nodes. */
 export function unmetIfOutdated({ health }: Snapshot, only: readonly NodeId[] = []): Unmet | null {
   const finding = health.shards
     .flatMap(({ findings }) => findings)

@@ -1,4 +1,14 @@
-/** `replab diff` compares the data of the nodes. Start at `diffShards`, which lets each mode compare in its own way. */
+/**
+ * `replab diff`: compares the data of all nodes with one reference, usually the leader, and tells replication lag from
+ * divergence.
+ *
+ *     n1, the leader   x = 2   the reference
+ *     n2               x = 1   behind: it only lacks the log entry that set x = 2
+ *     n3               x = 7   diverged: catching up does not explain the difference
+ *
+ * The mode supplies the comparison (`loadDiff`), and builds it on `diffWithLeader` if one node can be the reference.
+ * The functions come first in this file, and then the types of the result.
+ */
 import { compareText } from '../../lib/text.ts';
 import { eachShard, ofShard } from '../../model/shard-view.ts';
 import type { Snapshot, NodeView } from '../../model/snapshot.ts';
@@ -9,6 +19,118 @@ import type { Version } from '../../replication/requests/request.ts';
 import type { ListedConflict } from './listed-conflict.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';
+
+/** Compares the nodes of every shard. It takes one shard after the other, because the nodes may hold much data. */
+export async function diffShards(
+  cluster: ClusterConnection,
+  snapshot: Snapshot,
+  patience: Patience,
+  limit: number,
+): Promise<readonly ClusterDiff[]> {
+  const diffs: ClusterDiff[] = [];
+  for (const shard of eachShard(snapshot).keys())
+    diffs.push(await diffShard(cluster, snapshot, shard, patience, limit));
+  return diffs;
+}
+
+/** Compares the nodes of one shard. The reads bypass the proxy, so network faults do not affect them. */
+export async function diffShard(
+  cluster: ClusterConnection,
+  whole: Snapshot,
+  shard = 0,
+  patience?: Patience,
+  limit?: number,
+): Promise<ClusterDiff> {
+  const diff = await cluster.kind.rules.loadDiff();
+  return await diff(ofShard(whole, shard), { cluster, shard, patience, limit });
+}
+
+/** The usual comparison. The reference is the leader, or the node with the newest data if no leader can be read. */
+export async function diffWithLeader<Read extends { readonly view: NodeView }>(
+  { nodes: views }: Snapshot,
+  { leader, read, byNewest, compare, listPairs, describe }: DiffSteps<Read>,
+): Promise<ClusterDiff> {
+  // Read the nodes. The leader comes last, so that only a node with a forked log can be ahead of it.
+  const readsOrReasons: (Read | string)[] = [];
+  const readNode = async (view: NodeView): Promise<void> => {
+    readsOrReasons[views.indexOf(view)] = view.state === 'running' ? await read(view) : `it is ${view.state}`;
+  };
+  await Promise.all(views.filter(({ id }) => id !== leader).map(readNode));
+  await Promise.all(views.filter(({ id }) => id === leader).map(readNode));
+
+  // Choose the reference, and compare each node with it.
+  const reads = readsOrReasons.filter((result) => typeof result !== 'string');
+  const reference = reads.find(({ view }) => view.id === leader) ?? reads.toSorted(byNewest)[0];
+  const compareNode = async (result: Read | string, i: number): Promise<NodeResult> => {
+    if (typeof result === 'string') return { node: views[i]!.id, state: 'unknown', reason: result };
+    return compare(reference!, result);
+  };
+  const nodes = await Promise.all(readsOrReasons.map(compareNode));
+  if (reference === undefined) return { reference: null, nodes };
+
+  const { id } = reference.view;
+  const { about, ...contents } = describe(reference, id === leader, nodes);
+  return {
+    reference: { name: id, about, node: id, ...contents, leads: id === leader },
+    nodes,
+    sample: sampleKeys(listPairs(reference, reads), (values) => values),
+  };
+}
+
+/** The parts of `diffWithLeader` that depend on the engine. `Read` is what it has read from one node. */
+interface DiffSteps<Read> {
+  readonly leader: NodeId | undefined;
+  /** Reads a node that runs. A text says why that has failed. */
+  read(view: NodeView): Promise<Read | string>;
+  /** Sorts the node with the newest data first. */
+  byNewest(a: Read, b: Read): number;
+  compare(reference: Read, node: Read): NodeResult | Promise<NodeResult>;
+  listPairs(reference: Read, all: readonly Read[]): Iterable<KeyWithValues>;
+  describe(
+    reference: Read,
+    leads: boolean,
+    nodes: readonly NodeResult[],
+  ): Omit<Reference, 'name' | 'node' | 'leads'>;
+}
+
+/** The reference of a mode in which no single node has the right contents. */
+export function describeJoinedReference(keys: number): Reference {
+  return {
+    name: 'all nodes',
+    about: 'what all nodes have together',
+    node: null,
+    at: null,
+    keys,
+    leads: false,
+  };
+}
+
+const maxSampled = 1000;
+
+/** The first thousand keys that exist, sorted. */
+export function sampleKeys<T>(
+  pairs: Iterable<readonly [string, T]>,
+  show: (stored: T) => KeyValues,
+): readonly KeyWithValues[] {
+  const sample: KeyWithValues[] = [];
+  for (const [key, stored] of pairs) {
+    const values = show(stored);
+    if (values !== null) sample.push([key, values]);
+    if (sample.length === maxSampled) break;
+  }
+  return sample.toSorted(([a], [b]) => compareText(a, b));
+}
+
+/** Compares the data of the nodes in one shard. The snapshot shows only this shard. */
+export type DiffNodes = (snapshot: Snapshot, context: DiffContext) => Promise<ClusterDiff>;
+
+export interface DiffContext {
+  readonly cluster: ClusterConnection;
+  readonly shard: number;
+  readonly patience: Patience | undefined;
+  /** If set, the caller shows at most this many differences of a node, and no `sample`. */
+  readonly limit?: number | undefined;
+}
 
 /** The differences between the nodes of one shard. */
 export interface ClusterDiff {
@@ -28,22 +150,6 @@ export type KeyValues = string | readonly string[] | null;
 
 type KeyWithValues = readonly [key: string, values: KeyValues];
 
-const maxSampled = 1000;
-
-/** The first thousand keys that exist, sorted. */
-export function sampleKeys<T>(
-  pairs: Iterable<readonly [string, T]>,
-  show: (stored: T) => KeyValues,
-): readonly KeyWithValues[] {
-  const sample: KeyWithValues[] = [];
-  for (const [key, stored] of pairs) {
-    const values = show(stored);
-    if (values !== null) sample.push([key, values]);
-    if (sample.length === maxSampled) break;
-  }
-  return sample.toSorted(([a], [b]) => compareText(a, b));
-}
-
 /** If all nodes agree on all keys, `placed` lists them only if there are at most this many. */
 export const maxEqualKeys = 100;
 
@@ -54,6 +160,7 @@ export interface PlacedKey {
   readonly holdings: readonly Holding[];
 }
 
+/** The versions of a key that a group of nodes has. */
 export interface Holding {
   readonly nodes: readonly NodeId[];
   /** Another node has a version that these lack, or knows that one of theirs is replaced. */
@@ -77,18 +184,6 @@ interface Reference {
   readonly scope?: string;
   /** The node leads. */
   readonly leads: boolean;
-}
-
-/** The reference of a mode in which no single node has the right contents. */
-export function describeJoinedReference(keys: number): Reference {
-  return {
-    name: 'all nodes',
-    about: 'what all nodes have together',
-    node: null,
-    at: null,
-    keys,
-    leads: false,
-  };
 }
 
 /** `behind`: the difference goes away when the node catches up. `diverged`: it does not. */
@@ -144,85 +239,3 @@ export interface NodeDiff {
 export type NodeResult =
   | (NodeDiff & { readonly node: NodeId; readonly at: Position | null; readonly size: number })
   | { readonly node: NodeId; readonly state: 'unknown'; readonly reason: string };
-
-/** Compares the nodes of every shard. It takes one shard after the other, because the nodes may hold much data. */
-export async function diffShards(
-  cluster: ClusterConnection,
-  snapshot: Snapshot,
-  patience: Patience,
-  limit: number,
-): Promise<readonly ClusterDiff[]> {
-  const diffs: ClusterDiff[] = [];
-  for (const shard of eachShard(snapshot).keys())
-    diffs.push(await diffShard(cluster, snapshot, shard, patience, limit));
-  return diffs;
-}
-
-/** Reads every node past the proxy, and compares the contents in the way that the mode defines. */
-export async function diffShard(
-  cluster: ClusterConnection,
-  whole: Snapshot,
-  shard = 0,
-  patience?: Patience,
-  limit?: number,
-): Promise<ClusterDiff> {
-  const diff = await cluster.kind.rules.loadDiff();
-  return await diff(ofShard(whole, shard), { cluster, shard, patience, limit });
-}
-
-/** Compares the data of the nodes in one shard. The snapshot shows only this shard. */
-export type DiffNodes = (snapshot: Snapshot, context: DiffContext) => Promise<ClusterDiff>;
-
-export interface DiffContext {
-  readonly cluster: ClusterConnection;
-  readonly shard: number;
-  readonly patience: Patience | undefined;
-  /** If set, the caller shows at most this many differences of a node, and no `sample`. */
-  readonly limit?: number | undefined;
-}
-
-interface DiffSteps<Read> {
-  readonly leader: NodeId | undefined;
-  /** Reads a node that runs. A text says why that has failed. */
-  read(view: NodeView): Promise<Read | string>;
-  /** Sorts the node with the newest data first. */
-  byNewest(a: Read, b: Read): number;
-  compare(reference: Read, node: Read): NodeResult | Promise<NodeResult>;
-  listPairs(reference: Read, all: readonly Read[]): Iterable<KeyWithValues>;
-  describe(
-    reference: Read,
-    leads: boolean,
-    nodes: readonly NodeResult[],
-  ): Omit<Reference, 'name' | 'node' | 'leads'>;
-}
-
-/** Compares each node with the leader, or with the newest node if no leader can be read. */
-export async function diffWithLeader<Read extends { readonly view: NodeView }>(
-  { nodes: views }: Snapshot,
-  { leader, read, byNewest, compare, listPairs, describe }: DiffSteps<Read>,
-): Promise<ClusterDiff> {
-  const all: (Read | string)[] = [];
-  // The leader is read last, so that no node without a fork is ahead of it.
-  for (const leads of [false, true])
-    await Promise.all(
-      views.map(async (view, i) => {
-        if ((view.id === leader) !== leads) return;
-        all[i] = view.state === 'running' ? await read(view) : `it is ${view.state}`;
-      }),
-    );
-  const reads = all.filter((one) => typeof one !== 'string');
-  const best = reads.find(({ view }) => view.id === leader) ?? reads.toSorted(byNewest)[0];
-  const nodes = await Promise.all(
-    all.map(async (one, i): Promise<NodeResult> =>
-      typeof one === 'string' ? { node: views[i]!.id, state: 'unknown', reason: one } : compare(best!, one),
-    ),
-  );
-  if (best === undefined) return { reference: null, nodes };
-  const { id } = best.view;
-  const { about, ...contents } = describe(best, id === leader, nodes);
-  return {
-    reference: { name: id, about, node: id, ...contents, leads: id === leader },
-    nodes,
-    sample: sampleKeys(listPairs(best, reads), (values) => values),
-  };
-}

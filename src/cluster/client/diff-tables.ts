@@ -1,3 +1,10 @@
+/**
+ * Lists how the SQL tables of a node differ from those of a reference node. Rows are matched by their primary key:
+ *
+ *     reference: (1, 'Ann'), (2, 'Eve')    node: (1, 'Bob')    gives `values` for row 1, and `missing-row` for row 2
+ *
+ * Values are compared here and not by SQLite, for which 1 equals 1.0, and 'a' may equal 'A'.
+ */
 import { compareText } from '../../lib/text.ts';
 import type { Row } from '../../replication/log/entry.ts';
 import type { TableDiff } from './diff-cluster.ts';
@@ -9,53 +16,49 @@ export interface TableRows extends TableShape {
 
 export interface ComparedTables {
   readonly tables: readonly TableRows[];
+  /** Other objects of the schema, such as `index by_name`. */
   readonly objects: readonly string[];
+  /** The SQL text of each column and constraint. */
   readonly definitions?: readonly TableDefinition[] | undefined;
 }
 
 const noRow = { key: null, columns: [], reference: null, node: null } as const;
 
-/**
- * The differences between the tables of a node and those of the reference. Values are compared here and not by SQLite,
- * for which 1 equals 1.0, and 'a' may equal 'A'.
- */
 export function diffTables(reference: ComparedTables, node: ComparedTables): readonly TableDiff[] {
-  const namesOf = ({ tables }: ComparedTables): readonly string[] => tables.map(({ name }) => name);
-  const inBoth = reference.tables.flatMap((expected) => {
+  const withinTables = reference.tables.flatMap((expected) => {
     const found = node.tables.find(({ name }) => name === expected.name);
     return found === undefined ? [] : diffTable(expected, found);
   });
-  const ofNames = [
-    ...diffNames(namesOf(reference), namesOf(node)).map(({ side, name }): TableDiff => ({
-      table: name,
-      kind: `${side}-table`,
-      ...noRow,
-    })),
-    ...diffNames(reference.objects, node.objects).map(({ side, name }): TableDiff => ({
-      table: name,
-      kind: `${side}-object`,
-      ...noRow,
-    })),
-  ];
-  const named = [...ofNames, ...inBoth.filter(({ kind }) => kind.endsWith('-column'))];
-  // A table or a column that only one side has is already a difference.
+
+  const namesOf = ({ tables }: ComparedTables): readonly string[] => tables.map(({ name }) => name);
+  const missingOrExtra: TableDiff[] = [];
+  for (const { side, name } of diffNames(namesOf(reference), namesOf(node)))
+    missingOrExtra.push({ table: name, kind: `${side}-table`, ...noRow });
+  for (const { side, name } of diffNames(reference.objects, node.objects))
+    missingOrExtra.push({ table: name, kind: `${side}-object`, ...noRow });
+
+  // A table or a column that only one side has is already a difference, so its definition is not listed again.
+  const listed = [...missingOrExtra, ...withinTables.filter(({ kind }) => kind.endsWith('-column'))];
   const definitions = diffDefinitions(reference.definitions ?? [], node.definitions ?? []).filter(
-    ({ table, columns: [column] }) =>
-      !named.some(
-        (one) =>
-          one.table === table && one.columns.every((name) => name.toLowerCase() === column?.toLowerCase()),
-      ),
+    (definition) => !listed.some((diff) => coversDefinition(diff, definition)),
   );
-  return [...ofNames, ...definitions, ...inBoth];
+  return [...missingOrExtra, ...definitions, ...withinTables];
+}
+
+/** A difference without columns is about the whole table. */
+function coversDefinition(diff: TableDiff, { table, columns: [column] }: TableDiff): boolean {
+  return diff.table === table && diff.columns.every((name) => name.toLowerCase() === column?.toLowerCase());
 }
 
 function diffDefinitions(
   expected: readonly TableDefinition[],
   found: readonly TableDefinition[],
 ): readonly TableDiff[] {
+  // A column is identified by its name, and a constraint of the table by its text.
   const index = (parts: readonly TableDefinition[]) =>
     new Map(parts.map((part) => [JSON.stringify([part.table, part.column ?? [part.text]]), part]));
-  const [ofReference, ofNode] = [index(expected), index(found)];
+  const ofReference = index(expected);
+  const ofNode = index(found);
   return [...new Map([...ofReference, ...ofNode])]
     .filter(([id]) => ofReference.get(id)?.text !== ofNode.get(id)?.text)
     .toSorted(([a], [b]) => compareText(a, b))
@@ -89,7 +92,7 @@ export function findCommonShape(expected: TableShape, found: TableShape): Common
   const hasSameKey = JSON.stringify(expected.key) === JSON.stringify(found.key);
   return {
     columns,
-    key: hasSameKey && expected.key.every((one) => columns.includes(one)) ? expected.key : [],
+    key: hasSameKey && expected.key.every((column) => columns.includes(column)) ? expected.key : [],
     hasSameKey,
   };
 }
@@ -100,9 +103,11 @@ export function matchRows(
   found: readonly Row[],
   { columns, key }: CommonShape,
 ): ReturnType<typeof pairRows> {
+  // First remove the rows that are equal in all columns, and then pair the rest by their key.
   const unpaired = pairRows(expected, found, columns);
   const order = key.length === 0 ? columns : key;
-  const [missing, extra] = [sortRows(unpaired.missing, order), sortRows(unpaired.extra, order)];
+  const missing = sortRows(unpaired.missing, order);
+  const extra = sortRows(unpaired.extra, order);
   return key.length === 0 ? { pairs: [], missing, extra } : pairRows(missing, extra, key);
 }
 
@@ -151,7 +156,7 @@ function pairRows(expected: readonly Row[], found: readonly Row[], columns: read
   return { pairs, missing, extra: [...unpaired.values()].flat() };
 }
 
-/** The order of a server depends on its collation and on its files. */
+/** replab sorts by itself, because the order in which a server returns rows depends on its collation and on its files. */
 function sortRows(rows: readonly Row[], columns: readonly string[]): Row[] {
   const compareValues = (a: unknown, b: unknown): number =>
     typeof a === 'number' && typeof b === 'number'
@@ -162,7 +167,7 @@ function sortRows(rows: readonly Row[], columns: readonly string[]): Row[] {
   );
 }
 
-/** Each value has exactly one form in JSON. */
+/** Equal values give equal texts, because each value has exactly one form in JSON. */
 function identify(row: Row, columns: readonly string[]): string {
   return JSON.stringify(columns.map((column) => row[column]));
 }

@@ -1,3 +1,9 @@
+/**
+ * The contract through which clients reach the nodes of an engine, such as the built-in one, PostgreSQL or Redis.
+ *
+ * There are two ways to a node. `connect` goes through the proxy, so network faults affect a `put`. Methods that only inspect
+ * a node, such as `readLog`, bypass the proxy, so `replab log` also works on a node behind a partition.
+ */
 import type { Endpoint } from '../state/attachment.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
@@ -13,20 +19,19 @@ import type { Entry } from '../../replication/log/entry.ts';
 import type { Checkpoint } from '../../replication/store/store.ts';
 import type { Body } from '../../model/message-body.ts';
 
-/** The way in which clients talk to the nodes of an engine. */
 export interface EngineAccess {
   /** The connection opens with its first operation. */
   connect(cluster: ClusterConnection, target: ClientTarget): NodeConnection;
-  /** For nodes that take the messages of Maelstrom's workloads. */
+  /** For a user's own nodes, which speak the JSON protocol of the Maelstrom test bench. */
   openMessenger?(target: ClientTarget): Messenger;
-  /** Reads the log of a node past the proxy. Rejects with `unsupported` if the engine cannot show it. */
+  /** Reads the log of a node. Rejects with `unsupported` if the engine cannot show it. */
   readLog(cluster: ClusterConnection, view: NodeView, asked: AskedLog): Promise<AsyncIterable<LogItem>>;
   /** For nodes whose database is one file. A text says why the node has made no checkpoint. */
   readonly checkpoint?: (cluster: ClusterConnection, view: NodeView) => Promise<Checkpoint | string>;
-  /** For nodes to which a poll must send no read: the values that replab knows of one. Null: it does not answer. */
+  /** For nodes that a screen must not poll with reads: the values that replab has observed there. Null: it does not answer. */
   readonly readKnown?: (view: NodeView) => Promise<KnownValues | null>;
   readonly needsPassword: boolean;
-  /** The round trips until a new connection has its first answer, with those of a login. */
+  /** The round trips until a new connection has its first response, with those of a login. */
   readonly roundTrips: number;
   /** The epoch in which a node leads. Null: it does not lead, or is silent. An error: it has refused to answer. */
   askLedEpoch(
@@ -37,7 +42,7 @@ export interface EngineAccess {
   ): Promise<Epoch | ReplabError | null>;
   /**
    * Reads the keys that begin with `prefix` and are longer, so `''` reads all. They come from the node's own state in
-   * every shard, past the proxy. Throws ReplabError if the node does not show them.
+   * every shard. Throws ReplabError if the node does not show them.
    */
   readKeys(
     cluster: ClusterConnection,
@@ -46,15 +51,15 @@ export interface EngineAccess {
     prefix: string,
   ): Promise<ReadonlyMap<string, string>>;
   /**
-   * Reads which positions the log of a node contains. Absent if a position may be later than its write: checkers must
-   * then judge by values.
+   * Reads which positions the log of a node contains. Absent on real engines: there a write's position may lie after the
+   * write itself, so a log without the position may still have the write. Checkers then compare values.
    */
   readonly readLogPositions?: (
     cluster: ClusterConnection,
     view: NodeView,
     shard: number,
   ) => Promise<LogRecord['log']>;
-  /** Lends a driver that leads past the proxy. The rules of a mode for servers rely on it. */
+  /** For database servers: calls `use` with a direct connection to the server. */
   askDriver?<T>(
     cluster: ClusterConnection,
     view: NodeView,
@@ -63,14 +68,14 @@ export interface EngineAccess {
   ): Promise<T>;
   /** The address and the login of a server. */
   findEndpoint?(cluster: ClusterConnection, target: ClientTarget): Endpoint;
-  /** For nodes whose data look merely behind after a halt: how this one can go on. Null: it has not halted. */
+  /** Says how to resume a node whose replication has stopped with an error. Null: it has not. */
   adviseOnHalt?(node: NodeId | null, snapshot: Snapshot): string | null;
   /** The URL for the user's own programs. A password in it no longer counts as secret. */
   revealUrl(cluster: ClusterConnection, target: ClientTarget, how?: { readonly isAdmin: boolean }): ClientUrl;
 }
 
 export interface KnownValues {
-  /** `printed`: all values that the program says it stores. `answered`: its last answers to clients. */
+  /** `printed`: all values that the program says it stores. `answered`: its last responses to clients. */
   readonly source: 'printed' | 'answered';
   /** The node has acknowledged a write since it printed them. */
   readonly isOutdated?: boolean;
@@ -96,7 +101,7 @@ export interface ClientUrl {
   readonly httpHost?: string;
 }
 
-/** The limits of a look at a server. */
+/** The time limit and the cancellation of a direct read of a server. */
 export interface Patience {
   readonly withinMs: number;
   readonly signal?: AbortSignal | undefined;

@@ -1,3 +1,8 @@
+/**
+ * Turns a failed exchange (one request to a node, with its response or the reason why there is none) into an error for the
+ * user. What matters most is whether a write may have happened. `late` and `unreachable` sent nothing, so their errors are
+ * definite. After `silent` and `lost` the outcome is unknown. An error that the node itself has sent keeps its code.
+ */
 import { unreachable } from '../../lib/assert.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -7,6 +12,7 @@ import type { ClusterKind } from '../servers/kind.ts';
 import { describeLimit, type ErrorFacts, type OnlyFacts, type RequestFact } from '../control/errors/facts.ts';
 import { replaceCluster } from '../control/errors/error-definition.ts';
 
+/** `given` has the details for the error's message, such as cluster, node and key. */
 export function errorOfExchange<Given>(
   exchange: Exchange,
   given: OnlyFacts<Given, RequestFact>,
@@ -58,8 +64,8 @@ export function explainUnread(error: ReplabError): string {
   if (code === 'node-silent' && facts.isSlow === true)
     return 'the read did not end in time; `--timeout` allows more';
   const isAway = code === 'node-down' || code === 'node-silent';
-  const words = isAway ? facts['serverError'] : (facts['detail'] ?? message);
-  return words === undefined ? 'it does not answer' : `it gives an error: ${words}`;
+  const reason = isAway ? facts['serverError'] : (facts['detail'] ?? message);
+  return reason === undefined ? 'it does not answer' : `it gives an error: ${reason}`;
 }
 
 /** The error for a feature that needs an ability which the engine lacks. `what` is the subject of a sentence. */

@@ -9,7 +9,7 @@
  *     n1 gets the write, and does not answer    an error with an unknown outcome, and no retry: it could write twice
  *
  * A writer is a node that takes writes, and a silent node runs, but has missed its probe. An exchange is one request with
- * its answer, or with the reason why there is none. `rules.leader` is null unless the mode has a single leader, and
+ * its response, or with the reason why there is none. `rules.leader` is null unless the mode has a single leader, and
  * `rules.regional` is present if it has one for each region. `end` is a deadline on the clock of `performance.now`.
  */
 import { formatDuration } from '../../lib/duration.ts';
@@ -141,6 +141,7 @@ export class KeyValueClient {
       if (performance.now() >= end - 1) throw refusal ?? this.#outOfTimeError(shard, withinMs, target);
       if (target === null || hops > maxHops) throw refusal ?? this.#noNodeError(shard);
 
+      // There is no preflight (`RL.WHO`). It would make every silence definite, and hide that a write can happen after its timeout.
       const exchange = await this.#ask(target, op, { ...parts, shard }, end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
 

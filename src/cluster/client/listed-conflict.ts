@@ -1,3 +1,7 @@
+/**
+ * The results of `replab conflicts`, in the three forms that engines with several writers can give: full versions (the built-in
+ * nodes), revisions (CouchDB), or only the errors at which replication has halted (SQL servers).
+ */
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 
@@ -16,6 +20,7 @@ export interface ListedConflict {
 }
 
 export interface ConflictVersion {
+  /** The position of the write. */
   readonly at: string;
   /** Null for a deletion. */
   readonly value: string | null;
@@ -43,7 +48,7 @@ export interface ConflictSearch {
 export interface VersionConflicts {
   readonly kind: 'versions';
   readonly conflicts: readonly ListedConflict[];
-  /** The reasons why there may be more, as clauses. */
+  /** The reasons why the list may be incomplete, as clauses. */
   readonly doubts: readonly string[];
 }
 
@@ -65,7 +70,7 @@ export interface RevisionConflicts extends Pick<VersionConflicts, 'doubts'> {
 
 export type FoundConflicts = VersionConflicts | RevisionConflicts | HaltConflicts;
 
-/** Nodes without versions show only their halts and their own counters. */
+/** `halts`: `node` has stopped applying the changes of `from`. `counted`: the server's own counters of conflicts. */
 export interface HaltConflicts {
   readonly kind: 'halts';
   readonly halts: readonly { readonly node: NodeId; readonly from: NodeId; readonly reason: string }[];

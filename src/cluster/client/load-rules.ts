@@ -1,3 +1,8 @@
+/**
+ * The contract through which a mode adapts `replab load`. A load ends with *final reads*: it reads every key at the nodes, so
+ * that checkers can find lost writes and divergence. By default each node has all keys and is read alone. A mode in which
+ * that does not hold, such as the leaderless one, plans its own final reads.
+ */
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
@@ -7,14 +12,13 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { FinalPage } from '../../verify/history/value.ts';
 import type { EventName } from '../../replication/events/event.ts';
 
-/** The rules for loads that depend on the mode. */
 export interface LoadRules {
   /** Chooses the final reads, once the nodes agree or the time for that is over. Absent: each node is read by itself. */
   planFinals?(snapshot: Snapshot, cluster: ClusterConnection): FinalPlan;
   /** For `--repair`. True if all replicas must be equal afterwards. */
   repairAtEnd?(cluster: ClusterConnection, settleMs: number, mustEnd: () => boolean): Promise<boolean>;
   watchWrites?(snapshot: () => Promise<Snapshot>): WriteWatch;
-  /** The events that can end a promise, besides those that `endsPromises` knows for the mode. */
+  /** The events that can end the cluster's consistency guarantees, besides those that `endsPromises` knows. */
   readonly endingEvents?: readonly EventName[];
 }
 
@@ -28,9 +32,7 @@ export interface WriteWatch {
 export interface FinalReading {
   /** Null stands for the joined contents of all nodes. */
   readonly nodes: readonly (NodeId | null)[];
-  /**
-   * Reads the values under a prefix for each of `nodes`, in the same order; null if the values of a node are not known.
-   */
+  /** Reads the values under a prefix for each of `nodes`, in the same order; null for a node whose values are not known. */
   read(prefix: string): Promise<readonly (FinalPage | null)[]>;
 }
 
@@ -43,7 +45,7 @@ export interface FinalPlan {
   readonly doubt: string | null;
 }
 
-/** The doubt for a mode in which every node takes writes; null if all nodes answer. */
+/** `FinalPlan.doubt` for a mode in which every node takes writes; null if all nodes answer. */
 export function doubtSilentNodes({ nodes }: Snapshot): string | null {
   const silent = nodes.filter(({ role }) => role === null).map(({ id }) => id);
   return silent.length === 0

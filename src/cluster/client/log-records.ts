@@ -3,8 +3,8 @@ import { ReplabError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 
 /**
- * Reads which positions the logs of all nodes contain now, for every shard; null for a node that does not answer. The
- * result is empty if the mode has no common log, or if the engine cannot tell.
+ * Reads which positions the logs of all nodes contain now, for every shard, so that a checker can find lost writes. The
+ * log is null for a node that does not answer. The result is empty if the mode has no common log, or if the engine cannot tell.
  */
 export async function readLogRecords(cluster: ClusterConnection): Promise<readonly LogRecord[]> {
   const { nodes } = await cluster.freshSnapshot();

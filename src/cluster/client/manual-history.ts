@@ -1,3 +1,11 @@
+/**
+ * Records single commands, such as `replab put x 1`, in the cluster's history `manual`, so that `replab check` can examine
+ * them.
+ *
+ * As in Jepsen, an operation has two lines: `invoke` before it is sent, and then `ok`, `fail` (it certainly did not happen) or
+ * `info` (unknown outcome). If a command dies in between, the operation counts as `info`. Each user is one process of the
+ * history, and so is each command without a user. Lines are appended whole, so that those of concurrent commands do not mix.
+ */
 import {
   appendFileSync,
   closeSync,
@@ -61,32 +69,24 @@ export interface RecordOptions {
   readonly process: number | null;
 }
 
-/**
- * Records the operations that people make by hand in the cluster's own history, which `check` reads. Each user is one
- * process, and so is each command without a user. Lines are appended whole, so that the lines of several writers do not
- * mix. If a process dies before an operation is complete, the operation counts as `info`, which is correct.
- *
- * A write that cannot be recorded is not made. Otherwise a read could return its value, and the history would not know
- * where the value came from. A missing read does no harm, so reads still work if the disk is full.
- */
 export class ManualHistory {
   /** Null if the history cannot be written and the user has no number yet. */
   readonly process: number | null;
   readonly #path: string;
   readonly #as: string | null;
-  readonly #axisMs: () => number;
-  readonly #since: number;
-  readonly #failure: unknown;
+  readonly #recordingMs: () => number;
+  readonly #beganMs: number;
+  readonly #openError: unknown;
 
   constructor({ dir, nodes, incarnation, rules, as, process }: RecordOptions) {
     this.#path = paths.history(dir, manualHistory);
     this.#as = as;
-    this.#axisMs = openRecordingClock(dir);
+    this.#recordingMs = openRecordingClock(dir);
     try {
       makePrivateDir(paths.histories(dir));
       if (!existsSync(this.#path))
-        begin(this.#path, {
-          beganMs: roundRecordingTime(this.#axisMs()),
+        createHistory(this.#path, {
+          beganMs: roundRecordingTime(this.#recordingMs()),
           life: incarnation,
           nodes,
           initial: null,
@@ -95,12 +95,12 @@ export class ManualHistory {
           ...(rules.dropsWrites ? { dropsWrites: true } : {}),
         });
       this.process = process ?? nextProcess(paths.manualProcesses(dir));
-      this.#since = readBeganMs(this.#path);
-      this.#failure = null;
+      this.#beganMs = readBeganMs(this.#path);
+      this.#openError = null;
     } catch (error) {
       this.process = process;
-      this.#since = 0;
-      this.#failure = error;
+      this.#beganMs = 0;
+      this.#openError = error;
     }
   }
 
@@ -113,6 +113,8 @@ export class ManualHistory {
     try {
       file = this.#begin({ type: 'invoke', ...op });
     } catch (error) {
+      // A write that cannot be recorded is not made, because the history could not explain its value to a later read.
+      // A missing read does no harm, so reads still work on a full disk.
       if (op.f === 'read') return run();
       throw error instanceof ReplabError ? error : stateFileError(this.#path, error);
     }
@@ -133,7 +135,7 @@ export class ManualHistory {
    * history, where the end of an earlier operation has no meaning.
    */
   #begin(event: object): number {
-    if (this.#failure !== null) throw stateFileError(this.#path, this.#failure);
+    if (this.#openError !== null) throw stateFileError(this.#path, this.#openError);
     const file = openSync(this.#path, constants.O_WRONLY | constants.O_APPEND);
     try {
       this.#append(file, event);
@@ -154,12 +156,14 @@ export class ManualHistory {
   }
 
   #append(file: number, event: object): void {
-    const time = Math.max(0, Math.round((this.#axisMs() - this.#since) * 1e6));
+    // In nanoseconds since the history began.
+    const time = Math.max(0, Math.round((this.#recordingMs() - this.#beganMs) * 1e6));
     const who = { process: this.process, ...(this.#as === null ? {} : { session: this.#as }) };
     appendFileSync(file, `${JSON.stringify({ ...event, ...who, time })}\n`);
   }
 }
 
+/** Whether the cluster began with the data of `--init` or `--setup`. The record calls an incarnation `life`. */
 function beganWithBaseline(dir: string, incarnation: string): boolean {
   const read = readRecord(dir);
   return read.type === 'record' && read.record.baseline?.life === incarnation;
@@ -177,15 +181,15 @@ function describeFailure(error: unknown): { readonly node?: string; readonly err
 }
 
 /** Creates the file with its first line already in it, so that several commands can do this at the same time. */
-function begin(path: string, about: Header & { readonly beganMs: number }): void {
+function createHistory(path: string, about: Header & { readonly beganMs: number }): void {
   const header = { schema: 'replab.history/1', ...about };
   const temporary = `${path}.${process.pid}`;
   writeFileSync(temporary, `${JSON.stringify(header)}\n`, { mode: 0o600 });
-  unlessThere(() => linkSync(temporary, path));
+  ignoreIfExists(() => linkSync(temporary, path));
   rmSync(temporary, { force: true });
 }
 
-/** The time on the axis of the recording from which the times in the history count. It is early in the first line. */
+/** The recording time from which the times in the history count. It stands within the first 100 bytes. */
 function readBeganMs(path: string): number {
   const file = openSync(path, 'r');
   try {
@@ -198,14 +202,14 @@ function readBeganMs(path: string): number {
 }
 
 /**
- * The directory holds one entry, whose name is the next number. Only one command can rename it to the following number,
- * and that command owns the number.
+ * Takes a process number without a lock. The directory holds one entry, whose name is the next number. Only one command can
+ * rename it to the following number, and that command owns the number.
  */
 function nextProcess(dir: string): number {
   if (!existsSync(dir)) {
     const temporary = `${dir}.${process.pid}`;
     mkdirSync(join(temporary, '0'), { recursive: true, mode: 0o700 });
-    unlessThere(() => renameSync(temporary, dir));
+    ignoreIfExists(() => renameSync(temporary, dir));
     rmSync(temporary, { recursive: true, force: true });
   }
   for (;;) {
@@ -219,7 +223,7 @@ function nextProcess(dir: string): number {
   }
 }
 
-function unlessThere(make: () => void): void {
+function ignoreIfExists(make: () => void): void {
   try {
     make();
   } catch (error) {
@@ -233,7 +237,7 @@ export function historyValue(text: string | null): Value {
   return Number(text);
 }
 
-/** The values in the answer to a read or a put, if the key has several; else null. */
+/** The values in the response to a read or a put, if the key has several; else null. */
 export function historyValues(siblings: readonly string[] | null): Value {
   return siblings === null || siblings.length < 2 ? null : registerValue(siblings.map(historyValue));
 }

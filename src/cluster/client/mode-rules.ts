@@ -1,3 +1,7 @@
+/**
+ * Small questions that commands ask about a cluster's replication mode, such as "can a key have siblings?". The functions
+ * read the mode's descriptor and rules, so that no command has to test the mode's name.
+ */
 import type { Snapshot } from '../../model/snapshot.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
@@ -6,7 +10,7 @@ import { advise, type Advice } from '../../lib/advice.ts';
 
 /** How a cluster keeps a key. That depends on its mode and on its options. */
 export interface KeyRules {
-  /** Answers name the versions that they show, and writes say which of them they replace. */
+  /** Responses have a context (a version vector), and a write sends it back to say which versions it replaces. */
   readonly hasContexts: boolean;
   /** The number of nodes that keep each key. */
   readonly replicas: number;
@@ -32,7 +36,7 @@ export function describeReadRoles(mode: string, readsAt: Readonly<Record<string,
   return roles.map(([role, words]) => `${readsAt[role] ?? 0} ${words}`).join(', ');
 }
 
-/** The next step for nodes that were down or cut off. If they do not catch up by themselves, it shows what they lack. */
+/** The command to suggest after nodes were down or cut off: `wait` if they catch up by themselves, and else `diff`. */
 export function adviseAfterReturn({ name, kind }: Pick<ClusterConnection, 'name' | 'kind'>): Advice {
   return kind.rules.needsRepair === undefined
     ? advise('wait', name, [kind.rules.back])

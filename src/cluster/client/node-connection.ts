@@ -1,3 +1,7 @@
+/**
+ * The contract for talking to one node, and helpers that read its responses. Each engine translates an operation such as
+ * `{ kind: 'put', key: 'x', value: '1' }` into its own protocol, so the callers know only operations and results.
+ */
 import { assert } from '../../lib/assert.ts';
 import { parseContext } from '../../replication/causality/context.ts';
 import {
@@ -13,14 +17,10 @@ import { errorOfOutcome, ReplabError } from '../control/errors/errors.ts';
 import type { Unanswered } from '../servers/drivers/unanswered.ts';
 import type { ErrorFacts, OnlyFacts, RequestFact } from '../control/errors/facts.ts';
 
-/**
- * The contract for talking to one node. Each engine has its own implementation, which translates operations to the
- * words of that engine. The code above knows only operations and results.
- */
 export interface NodeConnection {
-  /** Never rejects. If no answer comes in `withinMs`, the connection ends, so that a late answer reaches no client. */
+  /** Never rejects. If no response comes in `withinMs`, the connection ends, so that a late one reaches no client. */
   ask(op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange>;
-  /** Ends the connection. Operations that still wait for an answer end as `lost`. */
+  /** Ends the connection. Operations that still wait for a response end as `lost`. */
   close(): void;
 }
 
@@ -41,6 +41,7 @@ export interface RequestParts extends Pick<
   readonly shard?: number;
 }
 
+/** The end of one request: the node's response (`answer`), which may be a refusal, or the reason why there is none. */
 export type Exchange =
   | {
       readonly type: 'answer';
@@ -76,7 +77,7 @@ export function resultAs<K extends Result['kind']>(
   throw new ReplabError('internal', { message: `a node answered '${result.kind}' instead of '${kind}'` });
 }
 
-/** All values that the answer to a read or a put shows, the oldest first; null if a key of this mode has one value. */
+/** The siblings (concurrent values) in a response, the oldest first; null if a key of this mode has one value. */
 export function siblingsIn({ result }: { readonly result: Result }): readonly string[] | null {
   return result.kind === 'siblings' ? result.values : null;
 }
@@ -103,7 +104,7 @@ export function showValues(values: readonly string[]): string | readonly string[
   return values.length > 1 ? values : (values[0] ?? null);
 }
 
-/** True if a deletion left values that its client has not seen. */
+/** True if a deletion left values that its client has not seen. The context of the response lists them as `hidden`. */
 export function leavesValues(op: WriteOp, { context = '' }: Pick<OkAnswer, 'context'>): boolean {
   return (parseContext(keysOf(op)[0]!.toWellFormed(), context)?.hidden.length ?? 0) > 0;
 }

@@ -1,3 +1,8 @@
+/**
+ * Reads all data of a cluster, so that two runs of a user's program can be compared by the rows and keys that they have left.
+ * A node that cannot be read causes no error: the dataset is then empty, and `unread` has a reason such as "the cluster has
+ * no leader".
+ */
 import { allDataName, type DataChoice, type Dataset, type StoredData } from '../../model/dataset.ts';
 import { describeSilence, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { hasErrorCode, ReplabError } from '../control/errors/errors.ts';
@@ -9,7 +14,7 @@ import { waitFor } from './wait-for.ts';
 import { listSilentSoleWriters } from './await-answers.ts';
 import { firstMissing, type Unmet } from './condition.ts';
 
-/** Reads all shards past the proxy. A text says why that is not possible. */
+/** Reads all shards directly, so network faults do not matter. A string says why that is not possible. */
 export type ReadStoredData = (
   snapshot: Snapshot,
   cluster: ClusterConnection,
@@ -27,13 +32,16 @@ export async function readDataset(
 ): Promise<Dataset> {
   const { kind } = cluster;
   const read = await kind.rules.loadDataReader();
+
   // With several leaders, no node has all writes until they have caught up.
-  const findLack = kind.rules.regional && kind.rules.conditions?.['caught-up']?.create([], kind);
-  const { snapshot, missing } = await waitFor(
-    () => cluster.request('snapshot', { fresh: true, skipsDigests: !findLack }),
-    (now) => (patience.signal?.aborted === true ? null : (findSilentLeader(now) ?? findLack?.(now) ?? null)),
-    patience.withinMs,
-  );
+  const caughtUp = kind.rules.regional && kind.rules.conditions?.['caught-up']?.create([], kind);
+  const findReasonToWait = (snapshot: Snapshot): Unmet | null => {
+    if (patience.signal?.aborted === true) return null;
+    return findSilentLeader(snapshot) ?? caughtUp?.(snapshot) ?? null;
+  };
+  const probe = () => cluster.request('snapshot', { fresh: true, skipsDigests: !caughtUp });
+  const { snapshot, missing } = await waitFor(probe, findReasonToWait, patience.withinMs);
+
   const data =
     missing?.text ?? (await readOrExplain(() => read(snapshot, cluster, patience, only, readTable)));
   const readAtMs = Date.now();

@@ -1,3 +1,10 @@
+/**
+ * Selectors let a command name nodes by their role or region. If n1 leads n2 and n3, then `@leader` is n1, `@followers` is n2
+ * and n3, `@follower.0` is n2, and `partition @leader/@followers` becomes `partition n1/n2,n3`.
+ *
+ * Roles come from a fresh snapshot of the cluster. The role of a *silent* node, which runs but has missed its probe, is
+ * unknown. So `snapshotToSelect` first waits for the silent nodes that the selector may match.
+ */
 import { regionNames } from '../../model/regions.ts';
 import { ofShard, shardCount } from '../../model/shard-view.ts';
 import { listSilent, listSilentWriters, type NodeView, type Snapshot } from '../../model/snapshot.ts';
@@ -17,10 +24,10 @@ export interface SelectOptions {
   among?(node: NodeView): boolean;
 }
 
-type Pick = (snapshot: Snapshot, options: SelectOptions) => readonly NodeId[];
+type PickNodes = (snapshot: Snapshot, options: SelectOptions) => readonly NodeId[];
 
-/** Selectors that mean the same in every mode. */
-const selectors: Readonly<Record<string, { readonly means: string; readonly pick: Pick }>> = {
+/** Selectors that mean the same in every mode. `rng` never draws a node twice, so `kill @random,@random` kills two. */
+const selectors: Readonly<Record<string, { readonly means: string; readonly pick: PickNodes }>> = {
   '@all': { means: 'every node', pick: ({ nodes }) => nodes.map(({ id }) => id) },
   '@random': {
     means: 'one random node that runs; the answer shows which one',
@@ -75,7 +82,7 @@ const bareWords = /(?<![^,/:]|@region:)(?!bridge:)[a-z][a-z0-9.-]*(?![^,/:])/g;
 
 /**
  * Adds the `@` that users may leave out: `leader/eu,n3` becomes `@leader/@region:eu,n3`. The name of a region comes
- * first, so `leader` means the region in a cluster that has one of this name.
+ * first, so that a new role cannot change the meaning of a command line that names a region.
  */
 export function markSelectors(text: string, regions: readonly string[]): string {
   return text.replaceAll(bareWords, (word) => {
@@ -84,7 +91,7 @@ export function markSelectors(text: string, regions: readonly string[]): string 
   });
 }
 
-/** A fresh snapshot for the selectors in these words. It waits for the silent nodes that they may match. */
+/** A fresh snapshot for the selectors in these arguments. It waits for the silent nodes that they may match. */
 export async function snapshotToSelect(
   words: readonly (string | null)[],
   cluster: ClusterConnection,
@@ -92,8 +99,8 @@ export async function snapshotToSelect(
   const marked = markSelectors(words.join(), regionNames(cluster.spec.regions));
   const names = marked.match(/@[a-z]+(?:\.[a-z0-9]+)?/g) ?? [];
   const beganMs = performance.now();
-  const snapshot = await waitForSilentNodes(cluster, (seen) =>
-    names.flatMap((name) => listAwaited(name, seen, performance.now() - beganMs)),
+  const snapshot = await waitForSilentNodes(cluster, (current) =>
+    names.flatMap((name) => listAwaited(name, current, performance.now() - beganMs)),
   );
 
   for (const name of new Set(names))
@@ -102,20 +109,22 @@ export async function snapshotToSelect(
   return snapshot;
 }
 
-/** A selector that matches nothing without a slowed node, as `@leader` may, waits for it as for any busy node. */
+/** The silent nodes that are still worth the wait. */
 function listAwaited(name: string, snapshot: Snapshot, waitedMs: number): readonly NodeView[] {
   const silent = listSilentCandidates(name, snapshot);
   const [, role = name.slice(1), which] = oneOfRole.exec(name) ?? [];
-  const needed = ofSides.test(name) ? 'leader' : role;
+  const neededRole = ofSides.test(name) ? 'leader' : role;
   const index = Number(which) || 0;
-  const hasMatch = snapshot.health.shards.every(({ roles }) => roles[needed]?.[index] !== undefined);
+  const hasMatch = snapshot.health.shards.every(({ roles }) => roles[neededRole]?.[index] !== undefined);
   if (!hasMatch) return silent;
+
+  // A node with a slow disk may never answer under load. The selector has a match without it, so the wait for it is short.
   return silent.filter((node) => !isGivenUp(node, snapshot, { waitedMs, wouldFail: false }));
 }
 
-/** The selectors whose nodes follow from the writers alone. */
+/** The selectors that depend only on which nodes take writes. */
 const ofWriters = /^@(leaders?|minority|majority)$/;
-/** These always match some nodes, but the right ones only if the leader is known. */
+/** `@minority` is the leader's side. These two always match some nodes, but the right ones only if the leader is known. */
 const ofSides = /^@(minority|majority)$/;
 
 /** The silent nodes that the selector may match once they answer. */
@@ -125,6 +134,7 @@ function listSilentCandidates(name: string, snapshot: Snapshot): readonly NodeVi
   const writers = listSilentWriters(snapshot);
   if (ofWriters.test(name)) return writers;
 
+  // A node that took writes before it fell silent is no follower.
   const silent = listSilent(snapshot).filter(
     (node) => !(name.startsWith('@follower') && writers.includes(node)),
   );
@@ -211,8 +221,8 @@ function describeUnknown(word: string, ids: readonly NodeId[]): string {
 /** Throws for a role of another mode, because such a selector will never match. */
 function refuseForeignRole(name: string, { cluster, mode }: Snapshot): void {
   if (!isForeignRole(name, mode)) return;
-  const own = rolesIn(mode).map((role) => `@${role}`);
-  const detail = `The mode ${mode} has no ${name}; it has ${own.join(', ')}`;
+  const roles = rolesIn(mode).map((role) => `@${role}`);
+  const detail = `The mode ${mode} has no ${name}; it has ${roles.join(', ')}`;
   throw new ReplabError('unsupported', { cluster, detail, advice: 'Name a node, or one of these roles.' });
 }
 
@@ -239,9 +249,9 @@ function splitShard(word: string): { readonly name: string; readonly shard: numb
   return { name, shard: Number(shard) };
 }
 
-function pickOf(word: string): Pick | undefined {
+function pickOf(word: string): PickNodes | undefined {
   const [, region] = ofRegion.exec(word) ?? [];
-  if (region !== undefined) return (snapshot) => standingIn(region, snapshot);
+  if (region !== undefined) return (snapshot) => listNodesInRegion(region, snapshot);
   if (Object.hasOwn(selectors, word)) return selectors[word]!.pick;
   if (Object.hasOwn(roleSelectors, word)) return (snapshot) => rolesOf(snapshot)[word.slice(1)] ?? [];
   const [, role = '', which = ''] = oneOfRole.exec(word) ?? [];
@@ -258,7 +268,7 @@ function rolesOf({ health }: Snapshot): Readonly<Record<string, readonly NodeId[
 }
 
 /** All nodes of a region, also those that do not run, because a fault of the region affects all of them. */
-function standingIn(region: string, snapshot: Snapshot): readonly NodeId[] {
+function listNodesInRegion(region: string, snapshot: Snapshot): readonly NodeId[] {
   const { nodes, cluster } = snapshot;
   const regions = regionsOf(snapshot);
   if (!regions.includes(region)) {

@@ -2,7 +2,7 @@
  * A client session, which gives one user read-your-writes and the other session guarantees (Terry et al., 1994).
  *
  * A follower can lag, so a user who writes at the leader and then reads at a follower may not see their own write. The
- * session therefore remembers the log position of each answer. For read-your-writes, a read carries the positions of the
+ * session therefore remembers the log position of each response. For read-your-writes, a read carries the positions of the
  * user's writes as `after`, and a node answers only if its log contains them:
  *
  *     put x 2        the leader n1 answers with the position 1@n1/4: entry 4, written in epoch 1 of the leader n1
@@ -130,7 +130,7 @@ export class Session {
 
   /**
    * Writes once. If the outcome is unknown, the caller can repeat the write under the same sequence number (`seq`), by
-   * which nodes detect the duplicate.
+   * which nodes detect the duplicate. The session never does so by itself, because a lab must show whether the write happened.
    */
   async write(op: WriteOp, options: SessionWriteOptions): Promise<SessionWrite> {
     const { at = null, withinMs } = options;
@@ -291,6 +291,7 @@ export class Session {
     if (this.#rules.leader === null && nodesToAsk(snapshot).length === 0)
       throw new ReplabError('unavailable', { cluster: this.#cluster.name, detail: 'no node can be reached' });
 
+    // `wroteAt` is wall-clock time, because the next command of the user is another process.
     const { wroteAt, turn } = this.#state;
     const reader = {
       as: this.as ?? this.#state.client,
@@ -315,8 +316,8 @@ export class Session {
   }
 
   /**
-   * The write may still happen, so its keys are `indeterminate` until a later write of them is acknowledged. `context`: the
-   * versions that the write left on the node that made it, if the answer named them.
+   * The write may still happen, so its keys are `indeterminate` until a later write of them is acknowledged, whose position
+   * covers either outcome. `context`: the versions that the write left on the node that made it, if the answer named them.
    */
   #noteUnknownOutcome(op: WriteOp, context: unknown): void {
     this.#learnContext(op, context);
@@ -386,6 +387,7 @@ function buildSessionParts(
   { shard, after, waitMs = 0, seq, isLocal = false }: Asked,
 ): RequestParts {
   // With `showEpoch`, the newest epoch that the session has seen is a fencing token: a leader of an older one must refuse.
+  // It is opt-in, because a lab may want two leaders.
   const shown = showEpoch && !isLocal ? positionsOf(seen, ['wrote', 'read'], String(shard)) : [];
   const epochSeen = shown
     .map(({ epoch }) => epoch)

@@ -15,18 +15,19 @@ export function checkSqlScript(sql: string, dialect: SqlDialect): void {
   for (const lexer = new SqlLexer(sql, (dialect.grammar ?? sqliteGrammar).lexicon); lexer.next();) {
     if (lexer.kind !== 'word' && lexer.kind !== 'sign') continue;
     const { token: text, start } = lexer;
-    depth += text === '(' ? 1 : text === ')' ? -1 : 0;
+    if (text === '(') depth += 1;
+    if (text === ')') depth -= 1;
     if (depth > inputLimits.sql.depth) throw tooDeep('The SQL', inputLimits.sql);
-    const detail =
-      (text === '\\' || previous === ';'
-        ? describeClientCommand(sql.slice(start, start + 1000), dialect)
-        : null) ?? describeInvisible(text);
+
+    const mayBeCommand = text === '\\' || previous === ';';
+    const command = mayBeCommand ? describeClientCommand(sql.slice(start, start + 1000), dialect) : null;
+    const detail = command ?? describeInvisible(text);
     if (detail !== null) throw new ReplabError('sql-error', { line: lineAt(sql, start), detail });
     previous = text;
   }
 }
 
-/** Web pages and slides have such spaces. A database takes them for a part of a name, and its error cannot show them. */
+/** Pasted SQL may have invisible spaces. A database takes them for a part of a name, and its error cannot show them. */
 export function describeInvisible(word: string): string | null {
   // SQLite skips a byte order mark before a word, as in files that were joined.
   const code = findInvisible(word.replace(/^\uFEFF/, ''));
@@ -34,19 +35,18 @@ export function describeInvisible(word: string): string | null {
   return `the invisible character U+${code.toString(16).toUpperCase().padStart(4, '0')} is not a space in SQL`;
 }
 
-/** `text` begins with a statement or a backslash. */
+/** Recognizes a client's command at the start of `text`, such as `\dt`, `.tables` or `DELIMITER //`. */
 function describeClientCommand(text: string, { backslashClients = 'psql' }: SqlDialect): string | null {
   if (/^copy\s[^;']*\sfrom\s+stdin\b/i.test(text))
     return 'COPY FROM stdin needs psql or --file, which send the rows that follow it';
   const [command] =
     /^(?:\\(?:[a-z]+\+?|[.!?])|\.[a-z]+|(?:delimiter|source)(?=[ \t]+[^\s:]))/i.exec(text) ?? [];
   if (command === undefined) return null;
-  const mariadb = 'the mariadb client';
-  const backslash = command === '\\G' ? `psql or ${mariadb}` : backslashClients;
-  const client = command.startsWith('\\')
-    ? backslash
-    : command.startsWith('.')
-      ? 'the sqlite3 shell'
-      : mariadb;
-  return `${command} is a command of ${client}, and not SQL`;
+  return `${command} is a command of ${nameClient(command, backslashClients)}, and not SQL`;
+}
+
+function nameClient(command: string, backslashClients: string): string {
+  if (command === '\\G') return 'psql or the mariadb client';
+  if (command.startsWith('\\')) return backslashClients;
+  return command.startsWith('.') ? 'the sqlite3 shell' : 'the mariadb client';
 }

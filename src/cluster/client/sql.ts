@@ -1,3 +1,4 @@
+/** For `replab sql`: checks the user's text and parameters, tells reads from writes, and summarizes the result. */
 import type { ColumnValue, Row } from '../../replication/log/entry.ts';
 import { isKeyword } from '../../replication/sql/sql-tokens.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';

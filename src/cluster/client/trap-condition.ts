@@ -1,3 +1,7 @@
+/**
+ * The condition of `replab wait trapped`. A trap is a fault that waits for a commit of the user's program, and then fires, for
+ * example by cutting the connection before the reply. The condition holds once every trap has fired.
+ */
 import { advise } from '../../lib/advice.ts';
 import { hasReaderFailed, readerFailure } from '../../model/commit.ts';
 import { describeTrapState, listTrapBlindSpots } from '../../model/trap-words.ts';
@@ -23,10 +27,12 @@ function createTrapped(): Condition {
       faults.flatMap(({ id, trap }) => (trap === undefined ? [] : [[id, trap] as const])),
     );
     for (const [id, { fired, unread }] of traps) {
+      // If the proxy could not parse a connection, a commit may have passed unseen.
       if (hasReaderFailed(unread)) throw new ReplabError('reader-failed', { reason: readerFailure });
       if (fired === null) awaited.add(id);
       else awaited.delete(id);
     }
+
     const [id] = awaited;
     if (id === undefined) return traps.size === 0 ? unmet(null, 'there is no trap') : null;
     const trap = traps.get(id);

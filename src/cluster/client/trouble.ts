@@ -1,3 +1,7 @@
+/**
+ * Diagnoses from a snapshot why a node has failed a request, so that the error can name the cause and its remedy.
+ * After a timeout at n1, for example, the result may be "n1 is paused", with the command `replab resume n1`.
+ */
 import { isClientEndpoint, type LinkEndpoint } from '../../model/link-endpoint.ts';
 import { describeSilence, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
@@ -18,19 +22,19 @@ export interface Trouble {
 type FoundFact = CauseFact | LeaderFact | 'countsVotes';
 export type FoundCause = ErrorFacts<FoundFact>;
 
-/** Checks the names in spreads, which a return type alone does not. */
+/** Returns its argument. It makes the compiler reject a misspelt field also inside a spread, which a return type does not. */
 export function checkCause<Given>(facts: OnlyFacts<Given, FoundFact>): FoundCause {
   return facts;
 }
 
-/** The outermost known reason why a node does not answer `from`; null if none is known. */
+/** Why a node does not answer `from`; null if unknown. It checks the process, then the faults, then the replica. */
 export function troubleOf(id: NodeId, snapshot: Snapshot, from: LinkEndpoint): Trouble | null {
-  const node = snapshot.nodes.find((one) => one.id === id);
+  const node = snapshot.nodes.find((view) => view.id === id);
   if (node === undefined) return null;
   return processTrouble(node, snapshot) ?? linkTrouble(id, snapshot, from) ?? replicaTrouble(node, snapshot);
 }
 
-/** A finding of the supervisor as a trouble; null if no command ends it. */
+/** Converts a finding of the supervisor's health check. Null if the finding names no command (`next`) that ends it. */
 export function troubleIn({ text, next }: HealthFinding, { cluster }: Snapshot): Trouble | null {
   return next === null ? null : { because: text, remedy: decodeAdvice(next, cluster) };
 }
@@ -74,10 +78,10 @@ function linkTrouble(id: NodeId, snapshot: Snapshot, from: LinkEndpoint): Troubl
     ? snapshot.links.flatMap((link) =>
         link.from === from && link.to === id && link.state !== 'ok' ? link.faults : [],
       )
-    : between(id, from, snapshot);
+    : listCuttingFaults(id, from, snapshot);
   const onMachine = faultsOn(id, snapshot, ['limit', 'disk']).map((fault) => fault.id);
   return faultTrouble(
-    snapshot.faults.filter((one) => onLink.includes(one.id) || onMachine.includes(one.id)),
+    snapshot.faults.filter((fault) => onLink.includes(fault.id) || onMachine.includes(fault.id)),
     snapshot,
   );
 }
@@ -90,9 +94,9 @@ export function diskTrouble(id: NodeId, snapshot: Snapshot): Trouble | null {
   return faultTrouble(faultsOn(id, snapshot, ['disk']), snapshot);
 }
 
-/** The lag that keeps writes from this node; with null, from any node. Other troubles explain more, so ask for them first. */
+/** The `lag` faults on this node, or with null on any node. Other troubles explain more, so ask for them first. */
 export function lagTrouble(id: NodeId | null, snapshot: Snapshot): Trouble | null {
-  const lags = snapshot.faults.filter(({ lag }) => lag?.nodes.some((node) => node === (id ?? node)));
+  const lags = snapshot.faults.filter(({ lag }) => lag?.nodes.some((node) => id === null || node === id));
   return faultTrouble(lags, snapshot);
 }
 
@@ -102,7 +106,7 @@ function faultsOn(id: NodeId, snapshot: Snapshot, kinds: readonly string[]): Sna
 
 export function faultTrouble(faults: Snapshot['faults'], snapshot: Snapshot): Trouble | null {
   if (faults.length === 0) return null;
-  const named = faults.map((one) => `${one.id} (${one.text})`).join(' and ');
+  const named = faults.map((fault) => `${fault.id} (${fault.text})`).join(' and ');
   return {
     because: `${named} ${faults.length === 1 ? 'is' : 'are'} in force`,
     remedy: advise(
@@ -113,7 +117,7 @@ export function faultTrouble(faults: Snapshot['faults'], snapshot: Snapshot): Tr
   };
 }
 
-function between(id: NodeId, other: NodeId, snapshot: Snapshot): readonly string[] {
+function listCuttingFaults(id: NodeId, other: NodeId, snapshot: Snapshot): readonly string[] {
   const wires = connectivityOf(snapshot);
   return [...wires.cutBy(other, id), ...wires.cutBy(id, other)];
 }

@@ -1,5 +1,5 @@
 /**
- * The fields of a silent node are null, and that can make an expectation true as well as false:
+ * A silent node runs, but has missed its probe. Its fields in a snapshot are null, and that can make an `expect` true or false:
  * `$count(nodes[behind > 0]) = 0` overlooks a silent follower. So a verdict waits for the silent nodes that could change it.
  *
  *     $count(nodes[state="running"]) = 3    none: the supervisor knows the processes
@@ -30,19 +30,24 @@ export function listAwaitedNodes(expression: string, snapshot: Snapshot): readon
   const names = namesIn(expression);
   if (silent.length === 0 || silenceFields.some((name) => names.has(name))) return [];
 
-  const probed = listProbed(fieldsIn(expression), snapshot);
-  if (probed.some((name) => name !== 'leaders' && name !== 'nodes')) return silent;
+  // A field that sums up all nodes, such as `divergence`, depends on each of them.
+  const topFields = listProbed(fieldsIn(expression), snapshot);
+  if (topFields.some((name) => name !== 'leaders' && name !== 'nodes')) return silent;
 
-  const readsAnswers = probed.includes('nodes') && listProbed(names, silent[0]!).length > 0;
-  const isRelative = readsAnswers && relativeFields.some((name) => names.has(name));
-  const awaited = probed.includes('leaders') || isRelative ? [...listSilentWriters(snapshot)] : [];
-  for (const [, id, index] of readsAnswers ? expression.matchAll(useOfNodes) : []) {
+  const readsProbedNodeField = topFields.includes('nodes') && listProbed(names, silent[0]!).length > 0;
+  const comparesWithLeader = readsProbedNodeField && relativeFields.some((name) => names.has(name));
+  const awaited = topFields.includes('leaders') || comparesWithLeader ? [...listSilentWriters(snapshot)] : [];
+  if (!readsProbedNodeField) return awaited;
+
+  for (const [, id, index] of expression.matchAll(useOfNodes)) {
+    // Undefined: this use of `nodes` may mean any node.
     const named = index === undefined ? id : snapshot.nodes[Number(index)]?.id;
     awaited.push(...silent.filter((node) => named === undefined || node.id === named));
   }
   return awaited;
 }
 
+/** Those of the names that are fields of `owner`, and whose values come from probes. */
 function listProbed(names: ReadonlySet<string>, owner: Snapshot | NodeView): readonly string[] {
   return [...names].filter((name) => name in owner && !unprobedFields.has(name));
 }

@@ -1,22 +1,26 @@
+/**
+ * A static type checker for the JSONata expressions of `replab expect`. A *shape* is a type as data; a list has that of its
+ * elements.
+ *
+ * JSONata gives "nothing" for a field that does not exist, so `$count(nodes[behnd > 0]) = 0` would be true in spite of its
+ * typo. This check follows every path through the shape of the input, and throws: there is no field "behnd". It also refuses
+ * the paths that it cannot follow (`*`, `**`, `%`, paths into computed objects), because they could hide a typo.
+ */
 import { ExpressionError, type Node } from './ast.ts';
 import { type ScalarType, type ValueShape, scalar, unknownShape } from '../../../lib/shape.ts';
 
-/**
- * Follows every path of an expression through the shape of its input, without a value. JSONata gives "nothing" for a
- * field that does not exist, and `$count(nothing) = 0` is true, so a typo would pass every negative check. Paths that
- * cannot be followed (wildcards, parents, paths on computed objects) are refused, because they could hide a typo.
- *
- * Throws ExpressionError. Returns the shape of the result.
- */
+/** Throws ExpressionError. Returns the shape of the result. */
 export function checkPaths(node: Node, root: ValueShape): ValueShape {
   return infer(node, { context: root, variables: new Map([['$', root]]) });
 }
 
 interface Scope {
+  /** The value from which a bare name is read. */
   readonly context: ValueShape;
   readonly variables: ReadonlyMap<string, ValueShape>;
 }
 
+/** Checks a node with its filters (`[…]`) and its grouping (`{…}`), and returns the shape of its result. */
 function infer(node: Node, scope: Scope): ValueShape {
   const shape = inferBare(node, scope);
   checkFilters(node.predicate, shape, scope);
@@ -143,7 +147,7 @@ function checkQuoted({ steps = [] }: Node, { context }: Scope): void {
 
 function inferUnary(node: Node, scope: Scope): ValueShape {
   if (node.value === '{') return inferGroup(node.lhs as readonly (readonly [Node, Node])[], scope);
-  if (node.value === '[') return common((node.expressions ?? []).map((item) => infer(item, scope)));
+  if (node.value === '[') return commonShape((node.expressions ?? []).map((item) => infer(item, scope)));
   if (node.expression !== undefined) infer(node.expression, scope);
   return scalar('number');
 }
@@ -158,7 +162,7 @@ function inferGroup(pairs: readonly (readonly [Node, Node])[], scope: Scope): Va
   return pairs.every(([key]) => key.type === 'string') ? { kind: 'object', fields } : unknownShape;
 }
 
-function common(shapes: readonly ValueShape[]): ValueShape {
+function commonShape(shapes: readonly ValueShape[]): ValueShape {
   const [first, ...rest] = shapes;
   if (first === undefined) return scalar('any');
   if (rest.every((shape) => shape === first)) return first;
@@ -188,7 +192,7 @@ function inferCondition(node: Node, scope: Scope): ValueShape {
   const shapes = [node.then!, ...(node.else === undefined ? [] : [node.else])].map((branch) =>
     infer(branch, scope),
   );
-  return common(shapes);
+  return commonShape(shapes);
 }
 
 function inferApply(node: Node, scope: Scope): ValueShape {
@@ -200,15 +204,17 @@ function inferApply(node: Node, scope: Scope): ValueShape {
   throw new ExpressionError('"~>" is followed by a function here');
 }
 
-function inferCall(node: Node, before: readonly ValueShape[], scope: Scope): ValueShape {
+/** `piped` has the left side of `~>`, which becomes the first argument. */
+function inferCall(node: Node, piped: readonly ValueShape[], scope: Scope): ValueShape {
   const name = node.procedure?.type === 'variable' ? String(node.procedure.value) : '';
   if (!knownFunctions.has(name)) throw unknownFunction(node);
   const given = node.arguments ?? [];
-  const plain = [...before, ...given.filter((one) => one.type !== 'lambda').map((one) => infer(one, scope))];
-  const subject = plain[0] ?? scope.context;
-  const lambda = given.find((one) => one.type === 'lambda');
-  const returned = lambda === undefined ? null : inferLambda(name, lambda, plain, scope);
-  return resultShapes[name]?.(subject, returned, plain) ?? functionScalar(name);
+  const values = given.filter(({ type }) => type !== 'lambda');
+  const args = [...piped, ...values.map((value) => infer(value, scope))];
+  const lambda = given.find(({ type }) => type === 'lambda');
+  const returned = lambda === undefined ? null : inferLambda(name, lambda, args, scope);
+  const firstArg = args[0] ?? scope.context;
+  return resultShapes[name]?.(firstArg, returned, args) ?? scalar(knownFunctions.get(name)!);
 }
 
 /** The error for an unknown function. JSONata takes a name without a dollar sign for a path. */
@@ -224,20 +230,12 @@ function unknownFunction({ procedure }: Node): ExpressionError {
   );
 }
 
-function functionScalar(name: string): ValueShape {
-  return scalar(knownFunctions.get(name)!);
-}
-
-/**
- * Functions such as `$map` pass an element to their lambda (`$sort` passes two), then its index, then the whole list.
- */
-function inferLambda(name: string, lambda: Node, plain: readonly ValueShape[], scope: Scope): ValueShape {
-  const element = plain[0] ?? unknownShape;
+/** Functions such as `$map` pass an element to their lambda (`$sort` passes two), then its index, then the whole list. */
+function inferLambda(name: string, lambda: Node, args: readonly ValueShape[], scope: Scope): ValueShape {
+  const element = args[0] ?? unknownShape;
   const second = name === 'sort' ? element : scalar('number');
   const shapes =
-    name === 'reduce'
-      ? [plain[1] ?? element, element, scalar('number'), element]
-      : [element, second, element];
+    name === 'reduce' ? [args[1] ?? element, element, scalar('number'), element] : [element, second, element];
   let { variables } = scope;
   (lambda.arguments ?? []).forEach((parameter, i) => {
     variables = withVariable({ ...scope, variables }, String(parameter.value), shapes[i] ?? unknownShape);
@@ -270,24 +268,24 @@ function names(type: ScalarType, list: string): (readonly [string, ScalarType])[
 }
 
 type ResultShape = (
-  subject: ValueShape,
+  firstArg: ValueShape,
   returned: ValueShape | null,
   args: readonly ValueShape[],
 ) => ValueShape;
 
-const sameAsSubject: ResultShape = (subject) => subject;
+const sameAsFirstArg: ResultShape = (firstArg) => firstArg;
 
 /** Functions that can return objects or lists of them, with the shape of the result. */
 const resultShapes: Readonly<Record<string, ResultShape | undefined>> = {
-  filter: sameAsSubject,
-  single: sameAsSubject,
-  sort: sameAsSubject,
-  distinct: sameAsSubject,
-  reverse: sameAsSubject,
-  append: (subject, _returned, args) => (args[1] === subject ? subject : unknownShape),
+  filter: sameAsFirstArg,
+  single: sameAsFirstArg,
+  sort: sameAsFirstArg,
+  distinct: sameAsFirstArg,
+  reverse: sameAsFirstArg,
+  append: (firstArg, _returned, args) => (args[1] === firstArg ? firstArg : unknownShape),
   map: (_subject, returned) => returned ?? unknownShape,
   reduce: (_subject, returned) => returned ?? unknownShape,
-  lookup: (subject) => (subject.kind === 'record' ? subject.of : unknownShape),
+  lookup: (firstArg) => (firstArg.kind === 'record' ? firstArg.of : unknownShape),
 };
 
 /**
@@ -306,15 +304,13 @@ function checkComparison(
   const isCount = [left, right].some((shape) => shape.kind === 'scalar' && shape.type === 'number');
   for (const shape of [left, right]) {
     if (shape.kind === 'object' || shape.kind === 'record') {
-      const fields =
-        shape.kind === 'object'
-          ? ` (${Object.keys(shape.fields).slice(0, 8).join(', ')}${Object.keys(shape.fields).length > 8 ? ', …' : ''})`
-          : '';
+      const fields = shape.kind === 'object' ? ` (${listSomeNames(Object.keys(shape.fields))})` : '';
       throw new ExpressionError(
         `"${operator}" compares values, but one side is an object or a list: ${isCount ? 'count it with $count(…), or ' : ''}name one of its fields${fields}`,
       );
     }
   }
+
   if (left.kind !== 'scalar' || right.kind !== 'scalar') return;
   const types = [left.type, right.type];
   if (!types.includes('any') && !types.includes('null') && left.type !== right.type) {
@@ -328,10 +324,14 @@ function checkComparison(
   checkMember(right.values, leftNode);
 }
 
+function listSomeNames(fields: readonly string[]): string {
+  return `${fields.slice(0, 8).join(', ')}${fields.length > 8 ? ', …' : ''}`;
+}
+
+/** Throws if a string, or a string in a list, is not among the `values` of an enumeration. */
 function checkMember(values: readonly string[] | undefined, literal: Node): void {
-  const texts =
-    literal.type === 'string' ? [literal] : literal.value === '[' ? (literal.expressions ?? []) : [];
-  for (const text of texts) {
+  const isList = literal.type !== 'string' && literal.value === '[';
+  for (const text of isList ? (literal.expressions ?? []) : [literal]) {
     if (values === undefined || text.type !== 'string' || values.includes(String(text.value))) continue;
     throw new ExpressionError(
       `"${String(text.value)}" is not one of the possible values: ${values.join(', ')}`,

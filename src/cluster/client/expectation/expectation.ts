@@ -1,3 +1,10 @@
+/**
+ * Compiles the JSONata expression of `replab expect`, such as `$count(leaders) = 1 and last.value = "1"`.
+ *
+ * Its input is a snapshot of the cluster, and beside that other documents, such as `last`, the result of the previous command.
+ * To catch typos, the expression is first type-checked against the *shape* of that input. The snapshot's shape is declared
+ * in `snapshotShape`, and that of a document is inferred from its content.
+ */
 import { snapshotShape } from '../../../model/snapshot-shape.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { ExpressionError, parse } from './ast.ts';
@@ -19,9 +26,8 @@ export interface Expectation {
 export type Beside = Readonly<Record<string, object>>;
 
 /**
- * Parses and checks a JSONata expression over the snapshot (unless there is none) and the documents beside it. Throws
- * ExpressionError if the expression can never be judged: its syntax is wrong, a path does not exist, a comparison can
- * never hold, or the result is no boolean.
+ * Throws ExpressionError if the expression can never be judged: its syntax is wrong, a path does not exist, a comparison
+ * can never hold, or the result is no boolean.
  */
 export function compileExpectation(
   text: string,
@@ -39,22 +45,23 @@ export function compileExpectation(
 
 /** `mode`: the mode of the snapshot; null if there is no snapshot. `fields`: those of the mode on its engine. */
 function rootShape(beside: Beside, mode: string | null, fields?: ModeFields): ValueShape {
-  const own = mode === null ? {} : snapshotShape(mode, fields).fields;
+  const ofSnapshot = mode === null ? {} : snapshotShape(mode, fields).fields;
   const others = Object.entries(beside).map(([name, value]) => [name, shapeOfValue(value)] as const);
-  return { kind: 'object', fields: { ...own, ...Object.fromEntries(others) } };
+  return { kind: 'object', fields: { ...ofSnapshot, ...Object.fromEntries(others) } };
 }
 
-/** Its own object, so that `together` can tell it from values whose shapes contradict each other. */
+/** A distinct object, so that `mergeShapes` can tell an empty list from values whose shapes contradict each other. */
 const emptyList: ValueShape = { kind: 'unknown' };
 
 /**
- * The shape of an existing document, such as a kept result. Its fields are fixed, so a path that does not exist in it
+ * The shape of an existing document, such as a saved result. Its fields are fixed, so a path that does not exist in it
  * is a typo, or asks for something that the result does not have. The shape of a list joins the shapes of its elements.
  * The elements of an empty list are unknown, so no path may go through it, unless the same list is filled elsewhere.
+ * Nor may a path go through null, where a typo would stay unnoticed too.
  */
 function shapeOfValue(value: unknown): ValueShape {
   if (value === null) return scalar('null');
-  if (Array.isArray(value)) return value.map(shapeOfValue).reduce(together, null) ?? emptyList;
+  if (Array.isArray(value)) return value.map(shapeOfValue).reduce(mergeShapes, null) ?? emptyList;
   switch (typeof value) {
     case 'object': {
       const fields = Object.entries(value).map(([name, field]) => [name, fieldShape(name, field)] as const);
@@ -71,11 +78,12 @@ function shapeOfValue(value: unknown): ValueShape {
 
 /** The outcome of a command is a word from a closed list, so any other word is a typo too. */
 function fieldShape(name: string, value: unknown): ValueShape {
-  const isOutcome = name === 'outcome' && outcomeNames.some((one) => one === value);
+  const isOutcome = name === 'outcome' && outcomeNames.some((known) => known === value);
   return isOutcome ? { kind: 'scalar', type: 'string', values: outcomeNames } : shapeOfValue(value);
 }
 
-function together(a: ValueShape | null, b: ValueShape): ValueShape {
+/** The shape of two elements of one list: `{a: 1}` and `{b: "x"}` give an object with `a` and `b`. Null yields to the other. */
+function mergeShapes(a: ValueShape | null, b: ValueShape): ValueShape {
   if (a === null || isNull(a)) return b;
   if (isNull(b) || b === emptyList) return a;
   if (a === emptyList) return b;
@@ -83,7 +91,7 @@ function together(a: ValueShape | null, b: ValueShape): ValueShape {
     const names = [...new Set([...Object.keys(a.fields), ...Object.keys(b.fields)])];
     const fields = names.map((name) => [
       name,
-      together(a.fields[name] ?? null, b.fields[name] ?? scalar('null')),
+      mergeShapes(a.fields[name] ?? null, b.fields[name] ?? scalar('null')),
     ]);
     return { kind: 'object', fields: Object.fromEntries(fields) as Readonly<Record<string, ValueShape>> };
   }

@@ -1,14 +1,11 @@
 import { parse, type Node } from './ast.ts';
 
-/**
- * The names of the fields that an expression reads from its input. Words in strings do not count, and neither do fields
- * of other fields. Throws ExpressionError.
- */
+/** The top-level fields that a JSONata expression reads: `nodes` for `nodes[id = "n2"].keys`. Throws ExpressionError. */
 export function fieldsIn(text: string): ReadonlySet<string> {
   return new Set(fieldsOf(parse(text), true));
 }
 
-/** The names of all fields that an expression reads, at any depth. */
+/** The fields that it reads at any depth: `nodes`, `id` and `keys` in that example. */
 export function namesIn(text: string): ReadonlySet<string> {
   return new Set(namesOf(parse(text)));
 }
@@ -21,21 +18,24 @@ function namesOf(node: Node): readonly string[] {
 /** `isInput`: a name here is a field of the input, and not of a value inside it. */
 function fieldsOf(node: Node, isInput: boolean): readonly string[] {
   const { steps = [], stages = [], predicate = [], group, ...rest } = node;
+  // A path reads from the input in its first step, and in the second one after `$$`, as in `$$.nodes`.
+  const stepReadsInput = (i: number): boolean => (i === 0 ? isInput : i === 1 && isWhole(steps[0]!, isInput));
   // A filter reads from the value that it filters.
   const filters = [...stages, ...predicate, ...(group?.lhs.flat() ?? [])];
   return [
     ...(node.type === 'name' && isInput ? [String(node.value)] : []),
     ...partsOf(rest).flatMap((part) => fieldsOf(part, isInput)),
-    ...steps.flatMap((step, i) => fieldsOf(step, i === 0 ? isInput : i === 1 && isWhole(steps[0]!, isInput))),
+    ...steps.flatMap((step, i) => fieldsOf(step, stepReadsInput(i))),
     ...filters.flatMap((filter) => fieldsOf(filter, false)),
   ];
 }
 
-/** `$$` is the input everywhere. `$` is the value from which the names around it are read. */
+/** Whether a step is the whole input. `$$` always is, and `$` (the current value) only outside filters and paths. */
 function isWhole({ type, value }: Node, isInput: boolean): boolean {
   return type === 'variable' && (value === '$' || (value === '' && isInput));
 }
 
+/** The children of a node in the syntax tree. */
 function partsOf(node: Node): readonly Node[] {
   return Object.values(node)
     .flat(2)

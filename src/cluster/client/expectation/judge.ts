@@ -1,3 +1,13 @@
+/**
+ * Evaluates the JSONata expression of `replab expect` in three-valued logic, as SQL treats NULL. JSONata alone would say that
+ * null differs from everything, so a node that does not answer would pass `keys != 0`. If `keys` is null:
+ *
+ *     keys != 0            unknown, as is any comparison with a null or missing operand
+ *     keys != 0 or 1 = 1   true: `and`, `or` and `$not` follow Kleene's tables, so a known part can decide
+ *     keys = null          true: a literal `null` asks for a missing value
+ *
+ * This file walks down to the comparisons, and lets JSONata evaluate each of them and its operands.
+ */
 import type { Node } from './ast.ts';
 import { evaluate } from './evaluate.ts';
 
@@ -22,26 +32,17 @@ interface Part {
   readonly node: Node;
   readonly from: number;
   readonly to: number;
-  readonly before: readonly Node[];
+  readonly assignments: readonly Node[];
   /** It stands inside a `$not`. */
   readonly isNegated?: true;
 }
 
-/**
- * Judges an expression over `input` in three values. A comparison with an operand that is null or missing is neither
- * true nor false. (JSONata alone would say that null differs from everything.) `and`, `or` and `$not` combine the
- * values by Kleene's tables, so the known parts can still decide the result. Only a comparison with a literal `null` is
- * true or false in this case too, because it asks for a missing value.
- *
- * A read that has found no key also has the value null, but that is known: after a lost write, `last.value = "1"` is
- * false. `last.value != "old"` and `$not(…)` stay unknown, so that a lost key does not pass for a fresh read.
- */
 export async function judgeExpression(
   root: Node,
   source: string,
   input: unknown,
 ): Promise<ExpectationVerdict> {
-  return judgePart({ node: root, from: 0, to: source.length, before: [] }, source, input);
+  return judgePart({ node: root, from: 0, to: source.length, assignments: [] }, source, input);
 }
 
 const comparisons = new Set(['=', '!=', '<', '<=', '>', '>=', 'in']);
@@ -56,7 +57,7 @@ async function judgePart(part: Part, source: string, input: unknown): Promise<Ex
   if (comparisons.has(operator)) return judgeComparison(part, source, input);
   if (isNot(node)) {
     const [argument] = node.arguments!;
-    const negated: Part = { ...part, ...inside(part, source), node: argument!, isNegated: true };
+    const negated: Part = { ...part, ...insideParentheses(part, source), node: argument!, isNegated: true };
     const verdict = await judgePart(negated, source, input);
     return { ...verdict, truth: verdict.truth === null ? null : !verdict.truth };
   }
@@ -77,7 +78,10 @@ function sidesOf(part: Part): readonly [Part, Part] {
   ];
 }
 
-function inside({ from, to }: Part, source: string): { readonly from: number; readonly to: number } {
+function insideParentheses(
+  { from, to }: Part,
+  source: string,
+): { readonly from: number; readonly to: number } {
   const text = source.slice(from, to);
   return { from: from + text.indexOf('(') + 1, to: from + text.lastIndexOf(')') };
 }
@@ -88,14 +92,14 @@ function openBlock(part: Part, source: string): Part | null {
   const last = expressions.at(-1);
   const binds = expressions.slice(0, -1);
   if (last === undefined || binds.some((one) => one.type !== 'bind')) return null;
-  const range = inside(part, source);
+  const range = insideParentheses(part, source);
   const separator = binds.length === 0 ? -1 : source.slice(range.from, range.to).lastIndexOf(';');
   return {
     ...part,
     node: last,
     from: range.from + separator + 1,
     to: range.to,
-    before: [...part.before, ...binds],
+    assignments: [...part.assignments, ...binds],
   };
 }
 
@@ -104,11 +108,13 @@ function combine(
   left: ExpectationVerdict,
   right: ExpectationVerdict,
 ): ExpectationVerdict {
-  const decides = operator === 'or';
+  // One true side decides an `or`, and one false side an `and`.
+  const decisive = operator === 'or';
   const operands = [...left.operands, ...right.operands];
-  if (left.truth === decides || right.truth === decides) return { truth: decides, operands, unknown: null };
+  if (left.truth === decisive || right.truth === decisive)
+    return { truth: decisive, operands, unknown: null };
   const unknown = left.unknown ?? right.unknown;
-  return { truth: unknown === null ? !decides : null, operands, unknown };
+  return { truth: unknown === null ? !decisive : null, operands, unknown };
 }
 
 async function judgeComparison(part: Part, source: string, input: unknown): Promise<ExpectationVerdict> {
@@ -119,16 +125,20 @@ async function judgeComparison(part: Part, source: string, input: unknown): Prom
   for (const [i, side] of sides.entries()) {
     if (isLiteral(side.node)) continue;
     const text = source.slice(side.from, side.to).trim();
-    const evaluated = await evaluate(withBefore(side), input);
+    const evaluated = await evaluate(withAssignments(side), input);
     if (!evaluated.ok) return { truth: null, operands, unknown: `${text}: ${evaluated.reason}` };
     operands.push({ text, value: evaluated.value ?? null });
-    const emptyList = operator === 'in' && i === 1 && evaluated.value === undefined;
-    if (!isMissing(evaluated.value) || emptyList || asksForNull(sides[1 - i]!.node)) continue;
+
+    // JSONata gives nothing for an empty list, which is a known right side of `in`.
+    const isEmptyList = operator === 'in' && i === 1 && evaluated.value === undefined;
+    const otherSide = sides[1 - i]!.node;
+    if (!isMissing(evaluated.value) || isEmptyList || asksForNull(otherSide)) continue;
 
     if (!(await isValueOfMissingKey(side, input)))
       return { truth: null, operands, unknown: `${text} is not known` };
 
-    // A missing key equals no value. Two missing keys have no values to compare.
+    // A read that found no key has the value null too, but that is known: after a lost write, `last.value = "1"` is false.
+    // `last.value != "old"` and `$not(…)` stay unknown, so that a lost key does not pass for a fresh read. So do two missing keys.
     const asksForEqual = (operator === '=' || (operator === 'in' && i === 0)) && part.isNegated !== true;
     if (!asksForEqual || hasMissingKey) {
       const unknown = `the key does not exist; to check for that, write ${text.replace(/value$/, 'found')} = false`;
@@ -136,8 +146,11 @@ async function judgeComparison(part: Part, source: string, input: unknown): Prom
     }
     hasMissingKey = true;
   }
-  const listed = operands.find((one) => Array.isArray(one.value));
-  if (listed !== undefined && operator !== 'in' && !(operands.length === 2 || sides.some(isListLiteral))) {
+
+  // A list is not compared with one literal, because `nodes.state != "killed"` would always be true.
+  const listed = operands.find(({ value }) => Array.isArray(value));
+  const mayCompareList = operator === 'in' || operands.length === 2 || sides.some(isListLiteral);
+  if (listed !== undefined && !mayCompareList) {
     const count = (listed.value as readonly unknown[]).length;
     return {
       truth: null,
@@ -145,7 +158,7 @@ async function judgeComparison(part: Part, source: string, input: unknown): Prom
       unknown: `${listed.text} gives ${count} values; filter one, or $count them`,
     };
   }
-  const evaluated = await evaluate(withBefore(part), input);
+  const evaluated = await evaluate(withAssignments(part), input);
   if (!evaluated.ok) return { truth: null, operands, unknown: evaluated.reason };
   return { truth: evaluated.value === true, operands, unknown: null };
 }
@@ -155,7 +168,7 @@ async function isValueOfMissingKey(part: Part, input: unknown): Promise<boolean>
   const { steps = [] } = part.node;
   if (steps.length < 2 || steps.at(-1)!.value !== 'value') return false;
   const read = await evaluate(
-    withBefore({ ...part, node: { ...part.node, steps: steps.slice(0, -1) } }),
+    withAssignments({ ...part, node: { ...part.node, steps: steps.slice(0, -1) } }),
     input,
   );
   return read.ok && (read.value as { readonly found?: unknown } | null | undefined)?.found === false;
@@ -163,15 +176,15 @@ async function isValueOfMissingKey(part: Part, input: unknown): Promise<boolean>
 
 async function judgeLeaf(part: Part, source: string, input: unknown): Promise<ExpectationVerdict> {
   const text = source.slice(part.from, part.to).trim();
-  const evaluated = await evaluate(withBefore(part), input);
+  const evaluated = await evaluate(withAssignments(part), input);
   if (!evaluated.ok) return { truth: null, operands: [], unknown: `${text}: ${evaluated.reason}` };
   const operands = [{ text, value: evaluated.value ?? null }];
   if (typeof evaluated.value === 'boolean') return { truth: evaluated.value, operands, unknown: null };
   return { truth: null, operands, unknown: `${text} is not known` };
 }
 
-function withBefore({ node, before }: Part): Node {
-  return before.length === 0 ? node : { type: 'block', expressions: [...before, node] };
+function withAssignments({ node, assignments }: Part): Node {
+  return assignments.length === 0 ? node : { type: 'block', expressions: [...assignments, node] };
 }
 
 function isLiteral(node: Node): boolean {

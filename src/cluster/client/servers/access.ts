@@ -1,3 +1,4 @@
+/** Implements `EngineAccess`, the way from a client to a node, for all database servers. It needs only the engine's driver. */
 import { type EngineAccess, type ClientUrl, scanPrefix } from '../engine-access.ts';
 import { DriverConnection, findOptionsInForce } from './driver-connection.ts';
 import type { Epoch } from '../../../replication/log/position.ts';
@@ -15,8 +16,8 @@ const pageKeys = 5000;
 export function createServerAccess(engine: ServerEngine): EngineAccess {
   return {
     connect: (cluster, target) => new DriverConnection(engine, cluster, target),
-    readLog: async (...asked) => (await import('./server-log.ts')).openServerLog(...asked),
-    // A secret host name stands in for the login that such a server lacks.
+    readLog: async (...args) => (await import('./server-log.ts')).openServerLog(...args),
+    // A server with `nameHost` has no login. A secret value of the HTTP header `Host` takes the place of a password.
     needsPassword: engine.nameHost === undefined,
     roundTrips: 3,
     askLedEpoch: (cluster, target, _shard, withinMs) => askLedEpoch(engine, cluster, target, withinMs),
@@ -38,6 +39,7 @@ export function createServerAccess(engine: ServerEngine): EngineAccess {
   };
 }
 
+/** The epoch in which the server leads. Null: it does not lead, or is silent. An error that the server sends is returned. */
 async function askLedEpoch(
   engine: ServerEngine,
   cluster: ClusterConnection,
@@ -45,13 +47,15 @@ async function askLedEpoch(
   withinMs: number,
 ): Promise<Epoch | ReplabError | null> {
   const done = await tryDriver(engine, cluster, { ...target, withinMs }, (driver) => driver.locate());
-  if ('code' in done)
-    return done.facts.serverError === undefined
-      ? null
-      : new ReplabError(done.code, { cluster: cluster.name, node: target.node, ...done.facts });
+  if ('code' in done) {
+    if (done.facts.serverError === undefined) return null;
+    return new ReplabError(done.code, { cluster: cluster.name, node: target.node, ...done.facts });
+  }
+
+  const { leads, point: logEnd } = done.answer;
   const { points } = cluster.kind.rules;
-  if (points === undefined || !done.answer.leads || done.answer.point === null) return null;
-  return (await points.resolve(cluster, await cluster.recentSnapshot(), done.answer.point)).epoch;
+  if (points === undefined || !leads || logEnd === null) return null;
+  return (await points.resolve(cluster, await cluster.recentSnapshot(), logEnd)).epoch;
 }
 
 function revealUrl(
@@ -65,10 +69,13 @@ function revealUrl(
     const advice = `Use your own URL. \`replab status -c ${cluster.name}\` shows the ports of the links.`;
     throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
   }
-  const { host, port, user: usual, password, database } = findDriverEndpoint(engine, cluster, target);
-  const user = isAdmin ? (engine.adminUser ?? usual) : usual;
+
+  const { host, port, user: usualUser, password, database } = findDriverEndpoint(engine, cluster, target);
+  const user = isAdmin ? (engine.adminUser ?? usualUser) : usualUser;
   if (engine.nameHost !== undefined)
     return { url: `${engine.schemes[0]}://${host}:${port}`, httpHost: engine.nameHost(password!) };
+
+  // Once the user has the password, replab can no longer assume that it is the only client.
   endClientFact(cluster.dir, 'password-is-secret');
   const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
   const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;

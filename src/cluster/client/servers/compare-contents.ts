@@ -1,3 +1,7 @@
+/**
+ * Lists the keys and table rows in which two database servers differ, for `replab diff`.
+ * A part that either server could not read, such as a table without the right to select, is no difference: `doubt` names it.
+ */
 import { dropCommon } from '../../../lib/paged.ts';
 import { compareText } from '../../../lib/text.ts';
 import type { Row } from '../../../replication/log/entry.ts';
@@ -17,29 +21,39 @@ export interface ContentsDiff {
 
 const shownParts = 5;
 
-/** Compares the data of two servers. A part that either of them could not read is not a difference. */
 export function compareContents(
   reference: EngineContents,
   node: EngineContents,
   limit = Infinity,
 ): ContentsDiff {
-  const unread = [...(reference.unread ?? []), ...(node.unread ?? []), ...doubtViews(reference, node)];
-  const hidden = new Set(unread.map(({ keys }) => keys));
-  const tests = [...hidden].filter((one) => typeof one === 'function');
-  const pairs = dropCommon(reference.pairs, node.pairs, { areUnique: true });
-  const [expected, found] = [new Map(pairs[0]), new Map(pairs[1])];
+  const unread = [
+    ...(reference.unread ?? []),
+    ...(node.unread ?? []),
+    ...listIncomparableViews(reference, node),
+  ];
+
+  // An unread part names one key, or has a function that matches its keys.
+  const unreadKeys = new Set(unread.map(({ keys }) => keys));
+  const matchers = [...unreadKeys].filter((keyOrMatcher) => typeof keyOrMatcher === 'function');
+  const isUnread = (key: string): boolean => unreadKeys.has(key) || matchers.some((matches) => matches(key));
+
+  const [onlyInReference, onlyInNode] = dropCommon(reference.pairs, node.pairs, { areUnique: true });
+  const expected = new Map(onlyInReference);
+  const found = new Map(onlyInNode);
   const keys = [...new Set([...expected.keys(), ...found.keys()])]
-    .filter(
-      (key) => expected.get(key) !== found.get(key) && !hidden.has(key) && !tests.some((hides) => hides(key)),
-    )
+    .filter((key) => expected.get(key) !== found.get(key) && !isUnread(key))
     .toSorted(compareText)
     .map((key) => ({ key, reference: expected.get(key) ?? null, node: found.get(key) ?? null }));
+
   const inTables = reference === node ? { tables: [] } : compareTables(reference, node, unread, limit);
   return { keys, ...inTables, doubt: unread.length === 0 ? null : describeUnread(unread) };
 }
 
-/** The views that both servers have, and whose texts may differ only because the versions do. */
-function doubtViews({ dialect, objects = [] }: EngineContents, node: EngineContents): readonly UnreadPart[] {
+/** Two server versions may print the same view differently, so a view whose texts differ between them counts as unread. */
+function listIncomparableViews(
+  { dialect, objects = [] }: EngineContents,
+  node: EngineContents,
+): readonly UnreadPart[] {
   if (dialect === node.dialect) return [];
   return objects.flatMap((object) => {
     const prefix = /^view .* /.exec(object)?.[0];
@@ -57,22 +71,27 @@ function compareTables(
   unread: readonly UnreadPart[],
   limit: number,
 ): Pick<ContentsDiff, 'tables' | 'omitted'> {
-  const isKnown = (name: string): boolean =>
+  const isRead = (name: string): boolean =>
     unread.every(({ prefix }) => prefix === undefined || !name.startsWith(prefix));
+
+  // Only the unequal rows become objects for `diffTables`, which saves memory.
   const rows = new Map<ServerTable, readonly Row[]>();
   let omitted = 0;
   for (const expected of reference.tables) {
     const found = node.tables.find(({ name }) => name === expected.name);
-    if (found === undefined || !isKnown(found.name) || unread.some(({ table }) => table === found.name))
+    if (found === undefined || !isRead(found.name) || unread.some(({ table }) => table === found.name))
       continue;
     const unequal = listUnequalRows(expected, found, limit);
     rows.set(expected, unequal.expected).set(found, unequal.found);
     omitted += unequal.omitted;
   }
+
   const narrow = ({ tables, objects = [], definitions = [] }: EngineContents): ComparedTables => ({
-    objects: objects.filter(isKnown),
-    definitions: definitions.filter(({ table }) => isKnown(table)),
-    tables: tables.filter(({ name }) => isKnown(name)).map((one) => ({ ...one, rows: rows.get(one) ?? [] })),
+    objects: objects.filter(isRead),
+    definitions: definitions.filter(({ table }) => isRead(table)),
+    tables: tables
+      .filter(({ name }) => isRead(name))
+      .map((table) => ({ ...table, rows: rows.get(table) ?? [] })),
   });
   const tables = diffTables(narrow(reference), narrow(node));
   omitted += Math.max(0, tables.length - limit);

@@ -1,3 +1,10 @@
+/**
+ * `replab diff` for servers that keep a tree of revisions for each key, as CouchDB does. The *leaves* of the tree are the
+ * revisions that no write has replaced. No server is the reference: each is compared with the *joined* leaves, which all
+ * servers would have after a complete replication.
+ *
+ * If n1 has `2-b` of x, and n2 only its parent `1-a`, the joined leaves are `2-b`, and n2 is behind.
+ */
 import { compareText } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { toVersion } from '../../../replication/requests/request.ts';
@@ -28,18 +35,19 @@ export const diffRevisions: DiffNodes = async ({ nodes }, { cluster, patience })
     await readOwnCopies(cluster, nodes, '', patience),
   );
 
-/** Compares each server with the joined revisions of all. No server is the reference. */
 export function compareOwnCopies(members: readonly NodeId[], { keys, unread }: OwnCopies): ClusterDiff {
   const sorted = keys.toSorted((a, b) => compareText(a.key, b.key));
-  const ofUsers = sorted.filter(({ isCatalog }) => !isCatalog);
-  const differing = sorted.filter((one) => !isEqualEverywhere(one) || isDefinedTwice(one));
-  const countKeys = (pick: (key: CopiedKey) => readonly Revision[] | undefined): number =>
-    ofUsers.filter((one) => pick(one)?.some(({ value }) => value !== null)).length;
+  // The keys of the catalog describe the databases. They must be equal too, but do not count as keys.
+  const userKeys = sorted.filter(({ isCatalog }) => !isCatalog);
+  const differing = sorted.filter((copied) => !isEqualEverywhere(copied) || isDefinedTwice(copied));
+  const countKeys = (leavesOf: (key: CopiedKey) => readonly Revision[] | undefined): number =>
+    userKeys.filter((copied) => leavesOf(copied)?.some(({ value }) => value !== null)).length;
+
   const nodes = members.map((node): NodeResult => {
     const reason = unread.get(node);
     if (reason !== undefined) return { node, state: 'unknown', reason };
-    const diffs = differing.flatMap((one) => compareKey(one, node));
-    const state = diffs.find((one) => one.state === 'diverged')?.state ?? diffs[0]?.state ?? 'equal';
+    const diffs = differing.flatMap((copied) => compareKey(copied, node));
+    const state = diffs.some((diff) => diff.state === 'diverged') ? 'diverged' : (diffs[0]?.state ?? 'equal');
     return {
       node,
       state,
@@ -49,16 +57,17 @@ export function compareOwnCopies(members: readonly NodeId[], { keys, unread }: O
       size: countKeys(({ copies }) => copies.get(node)),
     };
   });
+
   const reference = describeJoinedReference(countKeys(({ joined }) => joined));
-  const listed = differing.length > 0 || ofUsers.length > maxEqualKeys ? differing : ofUsers;
+  const listed = differing.length > 0 || userKeys.length > maxEqualKeys ? differing : userKeys;
   return {
     reference: unread.size < members.length ? reference : null,
     nodes,
     sample: sampleKeys(
-      ofUsers.map(({ key, joined }) => [key, joined] as const),
+      userKeys.map(({ key, joined }) => [key, joined] as const),
       showLeaves,
     ),
-    placed: listed.map((one) => ({ key: one.key, holdings: listHoldings(one) })),
+    placed: listed.map((copied) => ({ key: copied.key, holdings: listHoldings(copied) })),
   };
 }
 
@@ -71,34 +80,36 @@ function showLeaves(leaves: readonly Revision[]): KeyValues {
   return showValues(listRevisionValues(leaves));
 }
 
-/** A client can choose the id of a revision. If two servers have one id with different values, no exchange notices it. */
 function compareKey(copied: CopiedKey, node: NodeId): readonly KeyDiff[] {
   const { key, copies, joined } = copied;
-  const own = copies.get(node);
-  if (own !== undefined && isDefinedTwice(copied))
+  const leaves = copies.get(node);
+  if (leaves !== undefined && isDefinedTwice(copied))
     return [{ key, state: 'diverged', reference: 'created twice', node: 'shows only one', changedAt: null }];
-  if (own === undefined || identifyRevisions(own) === identifyRevisions(joined)) return [];
-  const forged = joined.findLast(({ id, value }) => own.some((one) => one.id === id && one.value !== value));
-  const lacked = forged ?? joined.findLast(({ id }) => !own.some((one) => one.id === id));
+  if (leaves === undefined || identifyRevisions(leaves) === identifyRevisions(joined)) return [];
+
+  // A client can choose the id of a revision. If two servers have one id with different values, no replication repairs that.
+  const clashing = joined.findLast(({ id, value }) =>
+    leaves.some((leaf) => leaf.id === id && leaf.value !== value),
+  );
+  const lacked = clashing ?? joined.findLast(({ id }) => !leaves.some((leaf) => leaf.id === id));
   return [
     {
       key,
-      state: forged === undefined ? 'behind' : 'diverged',
+      state: clashing === undefined ? 'behind' : 'diverged',
       reference: showLeaves(joined),
-      node: showLeaves(own),
+      node: showLeaves(leaves),
       changedAt: lacked === undefined ? null : shortenRevision(lacked.id),
     },
   ];
 }
 
-/** Puts the nodes that lack something last. */
+/** Groups the nodes that have the same leaves, and puts the groups that lack something last. */
 function listHoldings({ copies, joined }: CopiedKey): readonly Holding[] {
-  return Array.from(
-    Map.groupBy(copies, ([, leaves]) => identifyRevisions(leaves)),
-    ([text, same]): Holding => ({
-      nodes: same.map(([node]) => node),
-      isBehind: text !== identifyRevisions(joined),
-      versions: same[0]![1].map(toVersion),
-    }),
-  ).toSorted((a, b) => Number(a.isBehind) - Number(b.isBehind));
+  const holdings: Holding[] = [];
+  for (const [identity, group] of Map.groupBy(copies, ([, leaves]) => identifyRevisions(leaves))) {
+    const [, leaves] = group[0]!;
+    const isBehind = identity !== identifyRevisions(joined);
+    holdings.push({ nodes: group.map(([node]) => node), isBehind, versions: leaves.map(toVersion) });
+  }
+  return holdings.toSorted((a, b) => Number(a.isBehind) - Number(b.isBehind));
 }

@@ -1,3 +1,10 @@
+/**
+ * `replab diff` for real database servers. It compares the data of each server with a reference, usually the leader.
+ *
+ * replab cannot replay a server's log, so it needs other evidence to tell divergence from lag. If n2 has x = 1 and the leader
+ * x = 2, n2 has `diverged` if both are at the same place in the log, or if n2's log has forked. Otherwise n2 is `behind`,
+ * and `mayHaveDiverged` says that this is not certain.
+ */
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { comparePositions, formatPosition } from '../../../replication/log/position.ts';
 import {
@@ -16,7 +23,6 @@ import { ServerReader, type ServerRead } from './server-reader.ts';
 
 const maxTries = 5;
 
-/** Compares database servers by the contents that their drivers read. */
 export async function diffServers(
   snapshot: Snapshot,
   { cluster, patience, limit }: DiffContext,
@@ -24,16 +30,20 @@ export async function diffServers(
   const reader = new ServerReader(cluster, patience ?? findPatience(cluster));
   await reader.skipEqualRows(snapshot.nodes, limit === undefined);
   const diffNow = (): Promise<ClusterDiff> => diffOnce(cluster.kind.rules, snapshot, reader, limit);
-  const hadAll = (id: string): boolean => snapshot.nodes.some((view) => view.id === id && view.behind === 0);
+  const wasCaughtUp = (id: string): boolean =>
+    snapshot.nodes.some((view) => view.id === id && view.behind === 0);
+
   for (let tries = 1; ; tries += 1) {
-    const leftBefore = reader.leftMs;
+    const leftBeforeMs = reader.leftMs;
     let diff = await diffNow();
-    // A write in progress can look like a divergence, so one must show twice.
+    // A write in progress can look like a divergence, so a divergence must show twice.
     if (diff.nodes.some(({ state }) => state === 'diverged')) diff = await diffNow();
-    // A log also grows without writes, as by the pings of Redis. A node that was read just before that looks behind.
-    const isInDoubt = diff.nodes.some(({ node, state }) => state === 'behind' && hadAll(node));
-    const hasTime = reader.leftMs > 2 * (leftBefore - reader.leftMs);
-    if (!isInDoubt || !hasTime || tries === maxTries) return diff;
+
+    // A log also grows without writes, as by the pings of Redis. A node that was read just before that only looks behind.
+    const mayOnlyLookBehind = diff.nodes.some(({ node, state }) => state === 'behind' && wasCaughtUp(node));
+    const tookMs = leftBeforeMs - reader.leftMs;
+    const hasTime = reader.leftMs > 2 * tookMs;
+    if (!mayOnlyLookBehind || !hasTime || tries === maxTries) return diff;
   }
 }
 
@@ -50,16 +60,17 @@ async function diffOnce(
       rules.hasCommonLog
         ? (b.point?.offset ?? 0) - (a.point?.offset ?? 0)
         : (a.view.behind ?? Infinity) - (b.view.behind ?? Infinity) || 0,
-    compare: (best, one) => compare(rules, snapshot, best, one, limit),
+    compare: (reference, server) => compare(rules, snapshot, reference, server, limit),
     // A key that a server hides is not among the differences, and would pass for equal.
     listPairs: ({ pairs }, all) =>
       all.some(({ unread }) => unread?.some(({ keys }) => keys !== undefined)) ? [] : pairs,
     describe({ view, point, summedAt, pairs, tables, scope, skipped }, leads, nodes) {
-      // The skipped rows are known to be equal only up to the checksums, but a difference belongs to the later read.
+      // Skipped rows were equal when their checksums were taken (`summedAt`). A difference dates from the later read (`point`).
       const at = rules.points?.locate(snapshot, (areEqual(nodes) ? summedAt : null) ?? point) ?? null;
       const rows = tables.reduce((sum, table) => sum + table.rows.length, skipped.rows);
+      const where = at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`;
       return {
-        about: `${view.id}${leads ? ', the leader' : ''}${at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`}`,
+        about: `${view.id}${leads ? ', the leader' : ''}${where}`,
         at,
         keys: pairs.length + skipped.keys,
         ...(tables.length > 0 && { tables: { count: tables.length, rows, publish: null } }),
@@ -67,6 +78,8 @@ async function diffOnce(
       };
     },
   });
+
+  // If rows were skipped, a node is known to be equal only up to the reference's position, so it must not show a later one.
   const end = diff.reference?.at;
   if (end == null || !reader.skipsRows || !areEqual(diff.nodes)) return diff;
   const limitPosition = (node: NodeResult): NodeResult =>
@@ -80,55 +93,67 @@ function areEqual(nodes: readonly NodeResult[]): boolean {
   return nodes.every(({ state }) => state === 'equal');
 }
 
-/** Without the old values of a log, a node that lacks entries may have diverged too. */
 function compare(
   rules: ClientRules,
   snapshot: Snapshot,
-  best: ServerRead,
-  one: ServerRead,
+  reference: ServerRead,
+  server: ServerRead,
   limit?: number,
 ): NodeResult {
   const { points, hasCommonLog } = rules;
-  const errant = one !== best && 'errant' in one.view ? String(one.view.errant) : null;
-  const logs = errant === null ? points?.compare(snapshot, best.point, one.point) : 'forked';
-  // A leader does not show a commit that waits for followers, although its log has it.
-  const isSameLog = logs === 'same' && best.isStill && one.isStill && (best.view.pending ?? 0) === 0;
+  // Errant transactions, in MySQL's terms, are those that a replica has and its source does not.
+  const errant = server !== reference && 'errant' in server.view ? String(server.view.errant) : null;
+  const logs = errant === null ? points?.compare(snapshot, reference.point, server.point) : 'forked';
+
+  // Decide what a difference in the data would mean. A leader hides a `pending` commit, although its log has it.
+  const isAtSamePlace =
+    logs === 'same' && reference.isStill && server.isStill && (reference.view.pending ?? 0) === 0;
   const digestsDiffer =
     snapshot.divergence.state === 'diverged' && !isDivergenceRemembered(snapshot.health.shards[0]!);
+  const areBothCaughtUp = reference.view.behind === 0 && server.view.behind === 0;
   const hasDiverged = hasCommonLog
-    ? logs === 'forked' || isSameLog || haveOtherChecksums(best, one)
-    : digestsDiffer && best.view.behind === 0 && one.view.behind === 0;
+    ? logs === 'forked' || isAtSamePlace || haveOtherChecksums(reference, server)
+    : digestsDiffer && areBothCaughtUp;
   const state = hasDiverged ? 'diverged' : 'behind';
-  const { tables, omitted = 0, doubt, ...found } = compareContents(best, one, limit);
+
+  const { tables, omitted = 0, doubt, ...found } = compareContents(reference, server, limit);
   const keys = found.keys.map(({ key, ...values }): KeyDiff => ({ key, state, ...values, changedAt: null }));
   const isEqual = keys.length + tables.length + omitted === 0 && logs !== 'forked';
-  const unknown = (reason: string): NodeResult => ({ node: one.view.id, state: 'unknown', reason });
+
+  // In three cases, the lack of a difference does not prove that the nodes are equal.
+  const unknown = (reason: string): NodeResult => ({ node: server.view.id, state: 'unknown', reason });
   if (isEqual && doubt !== null) return unknown(doubt);
-  if (isEqual && logs === 'unrelated' && one !== best && one.leads && best.leads)
+  if (isEqual && logs === 'unrelated' && server !== reference && server.leads && reference.leads)
     return unknown(
-      `no data differ, but it leads beside ${best.view.id}, and replab cannot compare their logs`,
+      `no data differ, but it leads beside ${reference.view.id}, and replab cannot compare their logs`,
     );
   // The checksums of the servers cover more than replab reads, such as whether a key of Redis expires.
-  if (isEqual && one !== best && digestsDiffer && digestOf(one).value !== digestOf(best).value)
+  if (
+    isEqual &&
+    server !== reference &&
+    digestsDiffer &&
+    digestOf(server).value !== digestOf(reference).value
+  )
     return unknown('its checksum differs, in something that `diff` does not show');
+
   return {
-    node: one.view.id,
-    at: points?.locate(snapshot, one.point) ?? null,
-    size: one.pairs.length + one.skipped.keys,
+    node: server.view.id,
+    at: points?.locate(snapshot, server.point) ?? null,
+    size: server.pairs.length + server.skipped.keys,
     state: isEqual ? 'equal' : state,
     forked: logs === 'forked',
     ...(errant !== null && { errant }),
     keys,
-    ...(best.tables.length + one.tables.length + tables.length + omitted > 0 && { tables }),
+    ...(reference.tables.length + server.tables.length + tables.length + omitted > 0 && { tables }),
     ...(omitted > 0 && { omitted }),
     ...(!isEqual && !hasDiverged && { mayHaveDiverged: true }),
-    ...(findHalt(one.view) !== null && { hasHalted: true }),
+    ...(findHalt(server.view) !== null && { hasHalted: true }),
   };
 }
 
-/** The supervisor has seen other data at one place in the log. That holds even if pings move the log during each read. */
-function haveOtherChecksums(best: ServerRead, one: ServerRead): boolean {
-  const [a, b] = [digestOf(best), digestOf(one)];
+/** The supervisor's digests differ at the same place in the log. This test works even if pings keep moving the log. */
+function haveOtherChecksums(reference: ServerRead, server: ServerRead): boolean {
+  const [a, b] = [digestOf(reference), digestOf(server)];
   return a.at !== undefined && a.at === b.at && a.value !== b.value;
 }
 

@@ -1,3 +1,8 @@
+/**
+ * Opens a driver (a connection by the engine's client library) to a database server of the cluster, with the right login.
+ * `tryDriver` and `askDirectly` lend one for a limited time. They tell a server that refuses or drops the connection
+ * (`node-down`) from one that does not respond in time (`node-silent`).
+ */
 import { assert } from '../../../lib/assert.ts';
 import { longestTimerMs } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
@@ -18,7 +23,7 @@ import type { Patience } from '../engine-access.ts';
 import { pollUntil } from '../../os/poll.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 
-/** A caller without a `--timeout`, such as a load, gets its default. */
+/** The time limit for a direct read. A caller without a `--timeout`, such as a load, gets that option's default. */
 export function findPatience({ timeoutMs = 30_000 }: ClusterConnection): Patience {
   return { withinMs: timeoutMs };
 }
@@ -35,6 +40,7 @@ export function findDriverEndpoint(
   const record = recordOrThrow(readRecord(dir), name, stateRoot());
   const server = record.attached?.servers[node];
   if (server === undefined) return { ...buildEndpoint(engine, record, address), ...(asApp && { asApp }) };
+  // An attached server is the user's own. It is reached at its real address, or else at a local port of the proxy.
   if (address === formatServerAddress(server)) return server;
   return { ...server, host: '127.0.0.1', port: Number(address.split(':').at(-1)) };
 }
@@ -75,11 +81,15 @@ export async function tryDriver<T>(
 ): Promise<{ readonly answer: T } | DriverFailure> {
   // The time to load the client library must not count as the silence of a server.
   await engine.loadDriver();
-  const late = new AbortController();
+
+  const timeUp = new AbortController();
   const abortAfter = (ms: number) =>
-    setTimeout(() => late.abort(), Math.min(Math.max(1, ms), longestTimerMs));
-  const [loginTimer, timer] = [abortAfter(loginMs), abortAfter(withinMs)];
-  const ended = signal === undefined ? late.signal : AbortSignal.any([late.signal, signal]);
+    setTimeout(() => timeUp.abort(), Math.min(Math.max(1, ms), longestTimerMs));
+  const loginTimer = abortAfter(loginMs);
+  const timer = abortAfter(withinMs);
+  const ended = signal === undefined ? timeUp.signal : AbortSignal.any([timeUp.signal, signal]);
+
+  // Closing the driver makes its pending call throw.
   let driver: Driver | undefined;
   const close = (): void => driver?.close();
   ended.addEventListener('abort', close);
@@ -101,7 +111,7 @@ export async function tryDriver<T>(
   }
 }
 
-/** Looks at a server past the proxy. Throws `node-down`, `node-silent` or `login-refused`. */
+/** Reads a server directly, so network faults do not matter. Throws `node-down`, `node-silent` or `login-refused`. */
 export async function askDirectly<T>(
   engine: ServerEngine,
   cluster: ClusterConnection,
@@ -112,18 +122,20 @@ export async function askDirectly<T>(
   const facts = { cluster: cluster.name, node: id, state };
   if (state === 'paused') throw new ReplabError('node-silent', facts);
   if (address.direct === null) throw new ReplabError('node-down', facts);
-  const over = new AbortController();
-  const signal = AbortSignal.any([over.signal, ...(patience.signal ? [patience.signal] : [])]);
+
+  // The read and the watch for a pause run side by side, and the first to end aborts the other.
+  const finished = new AbortController();
+  const signal = AbortSignal.any([finished.signal, ...(patience.signal ? [patience.signal] : [])]);
   const limits = { withinMs: patience.withinMs, loginMs: patience.withinMs * loginShare, signal };
   // A server that is paused during a long read must not use up the time for the others.
-  const pause = awaitPause(cluster, id, signal).finally(() => over.abort());
+  const wasPaused = awaitPause(cluster, id, signal).finally(() => finished.abort());
   const target = { node: id, address: address.direct, ...limits };
-  const done = await tryDriver(engine, cluster, target, use).finally(() => over.abort());
+  const done = await tryDriver(engine, cluster, target, use).finally(() => finished.abort());
   if ('answer' in done) return done.answer;
-  throw new ReplabError(done.code, { ...facts, ...((await pause) ? { state: 'paused' } : done.facts) });
+  throw new ReplabError(done.code, { ...facts, ...((await wasPaused) ? { state: 'paused' } : done.facts) });
 }
 
-/** Resolves with false when the signal aborts. Most reads end before the first question to the supervisor. */
+/** True once the node is paused, and false when the signal aborts. It first asks after a second, when most reads have ended. */
 function awaitPause(cluster: ClusterConnection, node: NodeId, signal: AbortSignal): Promise<boolean> {
   const isPaused = async (round: number): Promise<boolean> => {
     const snapshot =

@@ -1,3 +1,10 @@
+/**
+ * Reads each server's *own copy* of the keys, where servers keep a tree of revisions for each key, as in CouchDB. An ordinary
+ * read would ask a quorum and might repair the replicas. This one bypasses the proxy, and repairs nothing.
+ *
+ * The *leaves* of a tree are the revisions that no write has replaced. If n1 has the leaf `2-b` and n2 has `1-a`, only the
+ * ancestors of `2-b` tell whether `1-a` is older or concurrent. So a second pass reads the ancestors of the keys that differ.
+ */
 import { assert } from '../../../lib/assert.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -23,7 +30,7 @@ export interface CopiedKey {
   readonly isCatalog: boolean;
   /** The leaves at each of these servers. The list is empty at one that lacks the key. */
   readonly copies: ReadonlyMap<NodeId, readonly Revision[]>;
-  /** The leaves that all of them have after a complete exchange. */
+  /** The leaves that all of them would have after a complete replication. */
   readonly joined: readonly Revision[];
 }
 
@@ -33,7 +40,7 @@ export interface OwnCopies {
   readonly unread: ReadonlyMap<NodeId, string>;
 }
 
-/** Reads the keys under `prefix` at each of these servers, which keep revisions. It passes the proxy, and repairs nothing. */
+/** Reads the keys under `prefix` at each of these servers. */
 export async function readOwnCopies(
   cluster: ClusterConnection,
   views: readonly NodeView[],
@@ -41,33 +48,36 @@ export async function readOwnCopies(
   { withinMs, signal }: Patience = findPatience(cluster),
 ): Promise<OwnCopies> {
   const endMs = performance.now() + withinMs;
-  const read = new Map<NodeId, readonly CopyPart[]>();
+  const partsByNode = new Map<NodeId, readonly CopyPart[]>();
   const unread = new Map<NodeId, string>();
   const ask = async (view: NodeView, use: (reader: OwnCopyReader) => Promise<unknown>): Promise<void> => {
     const reason = await askOwnCopy(cluster, view, { withinMs: endMs - performance.now(), signal }, use);
     if (reason === null) return;
     unread.set(view.id, reason);
-    read.delete(view.id);
+    partsByNode.delete(view.id);
   };
+
   await Promise.all(
-    views.map((view) => ask(view, async (one) => read.set(view.id, await one.readParts(prefix)))),
+    views.map((view) =>
+      ask(view, async (reader) => partsByNode.set(view.id, await reader.readParts(prefix))),
+    ),
   );
-  // Only the ancestors tell an older revision from a sibling, and only keys that differ need them.
-  const differing = new Set(
-    listKeys(views, read).flatMap((one) => (isEqualEverywhere(one) ? [] : [one.key])),
-  );
-  const addAncestors = (view: NodeView, parts: readonly CopyPart[]): Promise<void> =>
-    ask(view, async (reader) => {
-      for (const { keys } of parts)
-        for (const [key, leaves] of keys)
-          if (differing.has(key) && leaves.some(({ id }) => mayHaveAncestors(id)))
-            keys.set(key, await reader.readKey(key));
-    });
-  if (differing.size > 0)
+
+  const unequal = listKeys(views, partsByNode).filter((copied) => !isEqualEverywhere(copied));
+  const differing = new Set(unequal.map(({ key }) => key));
+  const addAncestors = async (reader: OwnCopyReader, parts: readonly CopyPart[]): Promise<void> => {
+    for (const { keys } of parts)
+      for (const [key, leaves] of keys)
+        if (differing.has(key) && leaves.some(({ id }) => mayHaveAncestors(id)))
+          keys.set(key, await reader.readKey(key));
+  };
+  if (differing.size > 0) {
+    const readable = views.filter(({ id }) => partsByNode.has(id));
     await Promise.all(
-      views.flatMap((view) => (read.has(view.id) ? [addAncestors(view, read.get(view.id)!)] : [])),
+      readable.map((view) => ask(view, (reader) => addAncestors(reader, partsByNode.get(view.id)!))),
     );
-  return { keys: listKeys(views, read), unread };
+  }
+  return { keys: listKeys(views, partsByNode), unread };
 }
 
 /** The values at one server, for the end of a load. Null stands for the joined revisions of all. */
@@ -84,7 +94,7 @@ export function isEqualEverywhere({ copies }: CopiedKey): boolean {
   return new Set(Array.from(copies.values(), identifyRevisions)).size <= 1;
 }
 
-/** Null if `use` has ended; otherwise the reason why not, as a clause. */
+/** Null if `use` has succeeded; otherwise the reason why not, as a clause. */
 async function askOwnCopy(
   cluster: ClusterConnection,
   view: NodeView,
@@ -109,15 +119,19 @@ async function askOwnCopy(
   }
 }
 
+/** A server stores its keys in named parts. A key is expected at each server that has its part. */
 function listKeys(
   views: readonly NodeView[],
-  read: ReadonlyMap<NodeId, readonly CopyPart[]>,
+  partsByNode: ReadonlyMap<NodeId, readonly CopyPart[]>,
 ): readonly CopiedKey[] {
-  const parts = views.flatMap(({ id }) => (read.get(id) ?? []).map((part) => ({ ...part, node: id })));
-  return [...Map.groupBy(parts, ({ name }) => name).values()].flatMap((replicas) =>
-    Array.from(new Set(replicas.flatMap(({ keys }) => [...keys.keys()])), (key) => {
+  const parts = views.flatMap(({ id }) => (partsByNode.get(id) ?? []).map((part) => ({ ...part, node: id })));
+  const copiedKeys: CopiedKey[] = [];
+  for (const replicas of Map.groupBy(parts, ({ name }) => name).values()) {
+    const { isCatalog } = replicas[0]!;
+    for (const key of new Set(replicas.flatMap(({ keys }) => [...keys.keys()]))) {
       const copies = new Map(replicas.map(({ node, keys }) => [node, keys.get(key) ?? []]));
-      return { key, isCatalog: replicas[0]!.isCatalog, copies, joined: joinRevisions([...copies.values()]) };
-    }),
-  );
+      copiedKeys.push({ key, isCatalog, copies, joined: joinRevisions([...copies.values()]) });
+    }
+  }
+  return copiedKeys;
 }

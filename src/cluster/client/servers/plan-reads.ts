@@ -4,7 +4,8 @@
  *
  * Say that one of the 120,000 rows of `orders` differs. A first pass takes one checksum of each table on each server, and
  * finds `orders` unequal. A second pass divides it into 10,000 buckets by a hash of the primary key, and finds one bucket
- * unequal. The plan then reads the 12 or so rows of that bucket, and nothing of the equal tables.
+ * unequal. The plan then reads the 12 or so rows of that bucket, and nothing of the equal tables. Only fetched rows count as
+ * a difference, so a hash that differs between server versions costs only time.
  */
 import type { Paged } from '../../../lib/paged.ts';
 import {
@@ -48,6 +49,7 @@ export async function planReads(
   servers: readonly ScanServer[],
   needsKeys: boolean,
 ): Promise<ReadPlan | null> {
+  // No database snapshot stays open between the passes: it would hold up a standby's replay while replab waits for another node.
   // First pass: each table is a single bucket.
   const wholeTables = await sumTables(servers, ({ holdsKeys }) => (holdsKeys && needsKeys ? undefined : 1));
 

@@ -4,11 +4,14 @@ import type { Position } from '../../../replication/log/position.ts';
 import type { Outcome } from '../../../replication/requests/request.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 
-/** Turns the points in a real engine's log into positions, and compares them. */
+/**
+ * Converts between two ways to name a place in a log. A *point* is the engine's own: a branch and an offset, such as a timeline
+ * and an LSN of PostgreSQL. A *position* is replab's: an epoch and an index. The supervisor knows the epoch of each branch.
+ */
 export interface PointRules {
-  /** Waits a moment if the supervisor has not seen the branch yet. */
+  /** The position of a point. It waits a moment if the supervisor has not seen the branch yet. */
   resolve(cluster: ClusterConnection, snapshot: Snapshot, point: LogPoint): Promise<Position>;
-  /** Null if the snapshot does not know the branch. */
+  /** The same without the wait. Null if the snapshot does not know the branch. */
   locate(snapshot: Snapshot, point: LogPoint | null): Position | null;
   /** The refusal of a server whose log ends at `end` and lacks what a session has seen; else null. */
   refuseUnseen(

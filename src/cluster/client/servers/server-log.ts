@@ -9,7 +9,10 @@ import { askServer } from './drivers.ts';
 const pageRecords = 1000;
 const pauseMs = 250;
 
-/** The log of a real engine, as the engine decodes it. The first read comes before the stream, so that it can refuse. */
+/**
+ * Streams the log of a real engine for `replab log`, page by page; with `follow`, it then polls for new records. It reads the
+ * first page before it returns, so that a server that cannot show its log causes an error before any output.
+ */
 export async function openServerLog(
   cluster: ClusterConnection,
   view: NodeView,
@@ -25,17 +28,21 @@ export async function openServerLog(
       advice,
     });
   };
+
   const { point } = await askServer(cluster, view, (driver) => driver.locate());
   const end = point?.offset ?? 0;
   const from = after === 'end' ? end : after;
+  // With a limit, the first page has the newest records.
   const first = await read(limit === null ? { after: from, limit: pageRecords } : { after: null, limit });
   return (async function* () {
-    let last = from;
-    for (let records = first; ; records = await read({ after: last, limit: pageRecords })) {
-      const fresh = records.filter(({ offset }) => offset > last);
+    let lastOffset = from;
+    for (let records = first; ; records = await read({ after: lastOffset, limit: pageRecords })) {
+      const fresh = records.filter(({ offset }) => offset > lastOffset);
       for (const record of fresh) yield { kind: 'record', record };
-      last = fresh.at(-1)?.offset ?? last;
-      if (!follow && (limit !== null || fresh.length === 0 || last >= end)) return;
+      lastOffset = fresh.at(-1)?.offset ?? lastOffset;
+
+      const isAtEnd = limit !== null || fresh.length === 0 || lastOffset >= end;
+      if (isAtEnd && !follow) return;
       if (fresh.length === 0) await wait(pauseMs, undefined, { signal }).catch(() => {});
       if (signal.aborted) return;
     }

@@ -1,3 +1,8 @@
+/**
+ * Reads the data of database servers for one `replab diff`, with the place in the log at which each was read.
+ * On SQL servers, `skipEqualRows` first compares checksums, so that `read` fetches only the rows that may differ.
+ * All reads share one deadline, and a server that has failed is not asked again.
+ */
 import { assert } from '../../../lib/assert.ts';
 import { longestTimerMs } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
@@ -22,7 +27,6 @@ export interface ServerRead extends EngineContents, Pick<ReadPlan, 'skipped'> {
   readonly summedAt: LogPoint | null;
 }
 
-/** The reads of one `diff`. They share a deadline, and a server that has failed is not asked again. */
 export class ServerReader {
   readonly #cluster: ClusterConnection;
   readonly #signal: AbortSignal | undefined;
@@ -52,9 +56,10 @@ export class ServerReader {
     this.#plan = await planReads(servers, needsKeys);
   }
 
-  /** A text says why the server cannot be read. */
+  /** A string says why the server cannot be read. */
   read(view: NodeView): Promise<ServerRead | string> {
-    const [{ attached, kind }, plan] = [this.#cluster, this.#plan];
+    const { attached, kind } = this.#cluster;
+    const plan = this.#plan;
     return this.#ask(view, async (driver) => {
       const { point: before, leads } = await driver.locate();
       assert(driver.readContents !== undefined, 'a server without revisions shows its contents');
@@ -71,6 +76,7 @@ export class ServerReader {
     });
   }
 
+  /** The function by which `planReads` visits the tables of one server. Its first call notes the end of the log. */
   #scan(view: NodeView): ScanServer {
     return async (visit) => {
       await this.#ask(view, async (driver) => {

@@ -1,3 +1,8 @@
+/**
+ * Reduces two copies of a large table to the rows in which they differ, in bounded memory. The rows arrive as pages of text.
+ * Equal pages are dropped first, and then equal rows. If very many rows differ, both copies are partitioned by a hash of the
+ * primary key, as in a hash join, and compared one batch at a time.
+ */
 import { hash48 } from '../../../lib/hash.ts';
 import { dropCommon, dropSharedPages, tryDropCommon, type Paged } from '../../../lib/paged.ts';
 import type { Row } from '../../../replication/log/entry.ts';
@@ -24,16 +29,18 @@ export interface UnequalRows {
 export function listUnequalRows(expected: ServerTable, found: ServerTable, limit: number): UnequalRows {
   const shape = findCommonShape(expected, found);
   const sides = dropSharedPages(keepColumns(expected, shape.columns), keepColumns(found, shape.columns));
-  const key = shape.key.map((column) => shape.columns.indexOf(column));
-  const batches = Array.from(dropCommonInBatches(...sides, key), (batch): UnequalRows => {
-    const [own, others] = batch.map((rows) => rows.map((row) => nameValues(shape.columns, row)));
-    const { pairs, missing, extra } = matchRows(own!, others!, shape);
-    return {
+  const keyIndexes = shape.key.map((column) => shape.columns.indexOf(column));
+  const toObjects = (rows: readonly ScannedRow[]): Row[] => rows.map((row) => nameValues(shape.columns, row));
+
+  const batches: UnequalRows[] = [];
+  for (const [expectedRows, foundRows] of dropCommonInBatches(...sides, keyIndexes)) {
+    const { pairs, missing, extra } = matchRows(toObjects(expectedRows!), toObjects(foundRows!), shape);
+    batches.push({
       expected: [...pairs.slice(0, limit).map(([row]) => row), ...missing.slice(0, limit)],
       found: [...pairs.slice(0, limit).map(([, row]) => row), ...extra.slice(0, limit)],
       omitted: [pairs, missing, extra].reduce((sum, { length }) => sum + Math.max(0, length - limit), 0),
-    };
-  });
+    });
+  }
   return {
     expected: batches.flatMap((batch) => batch.expected),
     found: batches.flatMap((batch) => batch.found),
@@ -54,11 +61,12 @@ function* dropCommonInBatches(
   right: Paged<ScannedRow>,
   key: readonly number[],
 ): Generator<readonly (readonly ScannedRow[])[], void, void> {
-  const few = tryDropCommon(left, right, maxUnequalRows);
-  if (few !== null) return yield few;
+  const singleBatch = tryDropCommon(left, right, maxUnequalRows);
+  if (singleBatch !== null) return yield singleBatch;
   const count = Math.ceil((left.length + right.length) / batchRows);
-  const others = splitByKey(right, key, count);
-  for (const [at, own] of splitByKey(left, key, count).entries()) yield dropCommon(own, others[at]!);
+  const rightBatches = splitByKey(right, key, count);
+  for (const [at, leftBatch] of splitByKey(left, key, count).entries())
+    yield dropCommon(leftBatch, rightBatches[at]!);
 }
 
 /** Rows with the same values at the indexes `key` get into the same batch. Without a key, equal rows do. */

@@ -1,3 +1,4 @@
+/** The options and results of a `Session`: one user's reads and writes, with guarantees such as read-your-writes. */
 import type { ChoiceRng } from '../../../lib/choice-rng.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -21,16 +22,13 @@ export interface SessionOptions {
   readonly showEpoch?: boolean;
   /** The region of the client. If left out, the client is beside the nodes. */
   readonly region?: string | null;
-  /** The session connects as a user's program does, so traps count its writes. */
+  /** The session connects as a user's program does, so the faults that break commits (traps) apply to its writes. */
   readonly asApp?: boolean;
   /** These nodes count as the nearest ones. */
   readonly near?: readonly NodeId[] | undefined;
-  /**
-   * How long a read waits at a replica that does not have the data that the session has seen yet; one second if left
-   * out.
-   */
+  /** How long a read waits for a replica to catch up with what the session has seen; one second if left out. */
   readonly waitMs?: number;
-  /** The state that another process kept. The session continues from there. */
+  /** The state that an earlier command has saved. The session continues from there. */
   readonly state?: SessionState | null;
   /**
    * Saves the state. Called before a write is sent, because its number must not be used again, and after each operation
@@ -64,7 +62,9 @@ export interface SessionReadOptions {
 /** A position that the session has seen, but that a node's log does not contain and will not get. */
 export interface Lost {
   readonly node: NodeId;
+  /** The lost position, such as `1@n1/7`. */
   readonly token: string;
+  /** The last position that the node's log shares with the log that had it. */
   readonly forkedAt: string;
   /** Only on real engines, where a position may be later than its write: the log may still have the write. */
   readonly perhaps?: true;
@@ -88,10 +88,10 @@ export interface SessionRead extends Done {
   readonly waited: readonly ReadWait[];
   /** The replicas that could not serve the read, and the reasons. */
   readonly moved: readonly Moved[];
-  /** The replica that this user belongs to under `sticky`. Another one answers if this one cannot. */
+  /** The replica to which the policy `sticky` pins this user. Another one answers if this one cannot. */
   readonly home: NodeId | null;
   /**
-   * The outcome of an own write of this key is unknown. The write may still happen later, so the value says nothing
+   * The outcome of the session's own write of this key is unknown. The write may still happen later, so the value says nothing
    * about it.
    */
   readonly indeterminate: boolean;

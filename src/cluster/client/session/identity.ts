@@ -1,3 +1,10 @@
+/**
+ * Keeps a user's session between commands. `replab put x 1 --as alice` and `replab get x --as alice` are two processes, so the
+ * first saves the positions that Alice has seen in a file in the cluster's directory, and the second continues from there.
+ *
+ * A session does one thing at a time, so a command locks the file. It is a lock of the kernel, which ends with its holder and
+ * is never stale. A rename replaces the file, which has the mode 0600.
+ */
 import { lstatSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import * as v from 'valibot';
 import { join } from 'node:path';
@@ -23,7 +30,6 @@ import { jsonInteger } from '../../control/json-schemas.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 import { pollUntil } from '../../os/poll.ts';
 
-/** The record of a user that is kept between commands, in the cluster's directory. */
 export interface IdentityRecord {
   readonly state: SessionState;
   /** The process number of the user's operations in the cluster's history; null before the first operation. */
@@ -37,7 +43,7 @@ interface IdentityFile extends Omit<SessionState, 'seen' | 'contexts'> {
   readonly token: SessionToken;
 }
 
-/** The record of a user, locked for one command, because a session does one thing at a time. */
+/** The record of a user, locked for one command. `keep` saves it. */
 export interface HeldIdentity {
   /** Null: there is no record of this name yet. */
   readonly record: IdentityRecord | null;
@@ -63,14 +69,14 @@ const pollMs = 15;
  */
 export async function holdIdentity(options: HoldOptions): Promise<HeldIdentity> {
   const { as } = options;
-  // The incarnation is fixed here: if a reset comes before the token is saved, the next command must refuse the token.
+  // The incarnation (which data the cluster has) is fixed here: after a concurrent `reset`, the saved positions must not count.
   const incarnation = options.cluster.incarnation();
   const cluster = { ...options.cluster, incarnation: () => incarnation };
-  const home = paths.sessions(cluster.dir);
-  makePrivateDir(home);
-  const lock = await takeLock(join(home, `${encodeFileName(as)}.lock`), options);
+  const dir = paths.sessions(cluster.dir);
+  makePrivateDir(dir);
+  const lock = await takeLock(join(dir, `${encodeFileName(as)}.lock`), options);
   try {
-    const path = namedFile(home, as, '.json');
+    const path = namedFile(dir, as, '.json');
     return {
       record: options.unread ? null : readRecord(path, options),
       keep: ({ state, process }) => {
@@ -93,7 +99,7 @@ export function readIdentity(options: Omit<HoldOptions, 'withinMs'>): IdentityRe
 }
 
 async function takeLock(path: string, { cluster, as, withinMs, signal }: HoldOptions) {
-  // The file of a lock is always empty. Any bytes in it are damage, and would keep SQLite from locking it.
+  // `lockFile` opens an empty file as an SQLite database. Any bytes in it are damage, and would make that fail.
   tryOr(() => {
     const file = lstatSync(path);
     if (file.isFile() && file.size > 0) truncateSync(path);
@@ -121,11 +127,13 @@ function readRecord(
     if (schema !== 'replab.session/1') throw new Error('its schema is not replab.session/1');
     if (!v.is(v.object({ client: v.string(), nextSeq: jsonInteger }), rest))
       throw new Error('it does not say whose it is');
-    const held = parseToken(JSON.stringify(token), 'it');
-    if (!isOfPresentData(held, cluster)) return null;
-    const seen = seenIn(held, 'it');
+
+    // A session from before a `reset` counts as none.
+    const parsedToken = parseToken(JSON.stringify(token), 'it');
+    if (!isOfPresentData(parsedToken, cluster)) return null;
+    const seen = seenIn(parsedToken, 'it');
     return {
-      state: { ...rest, counts: withReadsByRole(rest.counts), seen, contexts: contextsIn(held, 'it') },
+      state: { ...rest, counts: withReadsByRole(rest.counts), seen, contexts: contextsIn(parsedToken, 'it') },
       process,
     };
   } catch (error) {
@@ -138,7 +146,7 @@ function readRecord(
   }
 }
 
-/** The counts as the release f0f1354 stored them. */
+/** The counts as release 0.1.0 stored them. */
 interface FirstCounts extends Omit<SessionCounts, 'readsAt'> {
   readonly leaderReads: number;
   readonly followerReads: number;

@@ -1,3 +1,10 @@
+/**
+ * Tries a session's read at one node after another, until one has the data that the session has seen.
+ *
+ * For read-your-writes with the followers n2, n3 and n4, the order is n2, n3, the leader, n4. If n2 lags, the read waits there
+ * for `waitMs`, and then moves on to n3. If n2 says that the session's write is lost, only the leader is asked after that:
+ * the write counts as lost only if the leader has lost it too, or if there is no leader.
+ */
 import type { ErrorCode } from '../../control/errors/error-table.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -23,13 +30,14 @@ export interface InOrder {
   readonly withinMs: number;
   /** A read leaves a silent replica after this time, in addition to the time that it may wait there. */
   readonly patienceMs: number;
+  /** The read appends to these two lists. */
   readonly moved: Moved[];
   readonly waited: ReadWait[];
   ask(node: NodeId | 'leader', waitMs: number, withinMs: number): Promise<Answered>;
 }
 
 /** After these errors another replica may still serve the read. */
-const movable: readonly ErrorCode[] = [
+const errorsToMoveOn: readonly ErrorCode[] = [
   'not-seen-yet',
   'write-lost',
   'rewinding',
@@ -44,38 +52,31 @@ const movable: readonly ErrorCode[] = [
   'versions-missing',
 ];
 
-/**
- * Asks the chosen replica, then another one, then the leader, and then the rest, and waits at each. If the log of a
- * replica has lost data that the session has seen, only the leader is asked after that. The data is lost only if the
- * leader has lost it too, or if there is no leader.
- */
 export async function readInOrder(
   nodes: readonly (NodeId | 'leader')[],
   options: InOrder,
 ): Promise<Answered> {
   const end = performance.now() + options.withinMs;
-  const left = options.toLeader && !nodes.includes('leader') ? withLeader(nodes) : [...nodes];
+  const untried = options.toLeader && !nodes.includes('leader') ? withLeader(nodes) : [...nodes];
   const failures: ReplabError[] = [];
-  while (left.length > 0) {
-    const node = left.shift()!;
+  while (untried.length > 0) {
+    const node = untried.shift()!;
     // The first attempt gets the exact limit, because its timeout error quotes that value to the user.
     const restMs = Math.max(1, failures.length === 0 ? options.withinMs : end - performance.now());
+    // The last node gets all the time that remains.
+    const tryMs = untried.length === 0 ? restMs : Math.min(restMs, options.patienceMs);
     try {
-      return await askAndWait(
-        node,
-        { tryMs: left.length === 0 ? restMs : Math.min(restMs, options.patienceMs), restMs },
-        options,
-      );
+      return await askAndWait(node, { tryMs, restMs }, options);
     } catch (error) {
       if (!(error instanceof ReplabError) || error.code === 'sql-time-limit') throw error;
-      if (!movable.includes(error.code) && failures.length === 0) throw error;
+      if (!errorsToMoveOn.includes(error.code) && failures.length === 0) throw error;
       failures.push(error);
       if (node !== 'leader') options.moved.push({ node, why: error.code });
-      if (error.code === 'write-lost') keepLeader(left);
+      if (error.code === 'write-lost') keepOnlyLeader(untried);
       if (performance.now() >= end) break;
     }
   }
-  // A loss says more than a node that is down.
+  // A lost write matters more to the user than a node that is down.
   throw failures.findLast(({ code }) => code === 'write-lost') ?? failures.at(-1)!;
 }
 
@@ -83,10 +84,10 @@ function withLeader(nodes: readonly (NodeId | 'leader')[]): (NodeId | 'leader')[
   return [...nodes.slice(0, 2), 'leader', ...nodes.slice(2)];
 }
 
-function keepLeader(left: (NodeId | 'leader')[]): void {
-  const hasLeader = left.includes('leader');
-  left.length = 0;
-  if (hasLeader) left.push('leader');
+function keepOnlyLeader(untried: (NodeId | 'leader')[]): void {
+  const hasLeader = untried.includes('leader');
+  untried.length = 0;
+  if (hasLeader) untried.push('leader');
 }
 
 interface Times {
@@ -103,12 +104,14 @@ async function askAndWait(
   try {
     return await ask(node, 0, tryMs);
   } catch (error) {
-    const behind = error instanceof ReplabError && error.code === 'not-seen-yet' && waitMs > 0;
-    if (!behind) throw error;
+    const mayWait = error instanceof ReplabError && error.code === 'not-seen-yet' && waitMs > 0;
+    if (!mayWait) throw error;
     const from = performance.now();
-    const told = (): void => {
+    const recordWait = (): void => {
       waited.push({ node: error.facts.node ?? node, ms: Math.round(performance.now() - from) });
     };
-    return await ask(node, Math.min(waitMs, restMs), Math.min(waitMs + patienceMs, restMs)).finally(told);
+    return await ask(node, Math.min(waitMs, restMs), Math.min(waitMs + patienceMs, restMs)).finally(
+      recordWait,
+    );
   }
 }

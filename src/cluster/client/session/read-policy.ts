@@ -1,3 +1,8 @@
+/**
+ * The option `--read`, which chooses the node for a read. A policy gives all nodes to try, in order: with the followers n2
+ * and n3, `follower` gives n2, n3 for one read, and n3, n2 for the next (a round robin). `sticky` always begins at the same
+ * node for a user.
+ */
 import type { ChoiceRng } from '../../../lib/choice-rng.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { hash48 } from '../../../lib/hash.ts';
@@ -11,12 +16,11 @@ import { observedRoles, selectNode } from '../selectors.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 
-/** The rule by which a session chooses the node for a read. */
 export type ReadPolicy =
   | { readonly kind: 'leader' | 'follower' | 'any' | 'nearest' | 'sticky' }
   /** Reads at the leader for `ms` after the session's own last write, and otherwise at a follower. */
   | { readonly kind: 'leader-for'; readonly ms: number }
-  /** `keepsLevel`: the node answers only if the cluster's read level lets it. */
+  /** `keepsLevel`, as for `--at`: the node obeys the setting `read-level`, and may refuse. */
   | { readonly kind: 'node'; readonly selector: string; readonly keepsLevel?: true };
 
 /** The policies in the form that people type. */
@@ -49,7 +53,7 @@ export function asksLeader({ kind }: ReadPolicy): boolean {
   return kind === 'leader';
 }
 
-/** True if a node that the policy chooses answers from its own state, whatever the cluster's read level is. */
+/** True if the chosen node returns its own data, however stale, and ignores the setting `read-level`. */
 export function readsOwnState(policy: ReadPolicy): boolean {
   return policy.kind !== 'node' || (policy.keepsLevel !== true && policy.selector !== '@leader');
 }
@@ -70,7 +74,9 @@ function needsLeader({ kind }: ReadPolicy): boolean {
 /** Throws `unsupported` for a policy that needs a leader, if the cluster has none. */
 export function refusePolicy(policy: ReadPolicy, { name: cluster, spec, kind }: ClusterConnection): void {
   if (!needsLeader(policy) || kind.rules.leader !== null) return;
-  const detail = `\`--read ${policy.kind}\` needs ${kind.rules.regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader'}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
+  const needed =
+    kind.rules.regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader';
+  const detail = `\`--read ${policy.kind}\` needs ${needed}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
   throw new ReplabError('unsupported', {
     cluster,
     detail,
@@ -100,7 +106,7 @@ export function selectorOf(policy: ReadPolicy | null): string | null {
 /** The nodes to try, in order; `leader` stands for the node that takes writes. */
 export interface ReadOrder {
   readonly nodes: readonly (NodeId | 'leader')[];
-  /** The node that the user belongs to under `sticky`; null under other policies. */
+  /** The node to which `sticky` pins the user; null under other policies. */
   readonly home: NodeId | null;
   /** True if the read took a turn of the round robin. */
   readonly turned: boolean;
@@ -143,6 +149,7 @@ function sortNearest(
   snapshot: Snapshot,
 ): readonly NodeId[] {
   const writers = prefersWritable ? snapshot.health.shards[0]!.writers : [];
+  // The sorts are stable, so the last one ranks highest: `near`, then the distance, then the nodes that take writes.
   return idsOf(nodesToAsk(snapshot), snapshot)
     .toSorted(byPreference(writers))
     .toSorted(byDistance(snapshot, endpoint))
@@ -166,7 +173,7 @@ function idsOf(nodes: readonly NodeView[], snapshot: Snapshot, selector = 'any')
   throw new ReplabError('selector-empty', { selector, roles: observedRoles(snapshot), cluster });
 }
 
-/** Uses highest random weight (Thaler, Ravishankar, 1996): when a node dies, only its own users move. */
+/** Rendezvous hashing (Thaler, Ravishankar, 1996): when a node dies, only its own users move. */
 export function byHash(user: string, nodes: readonly NodeId[]): readonly NodeId[] {
   const weight = (node: NodeId): number => hash48(node, hash48(user));
   return nodes.toSorted((a, b) => weight(b) - weight(a));

@@ -1,13 +1,15 @@
+/**
+ * What a session has seen in a mode without a common log, where positions cannot say that. A *context* is the version vector
+ * of one key, such as `n1:3, n2:1`. The session keeps the context of each response, also after a write of unknown outcome,
+ * and sends it with its next operation on the key. A write then replaces exactly the versions that its user has seen.
+ */
 import { coversContext, joinContexts, namedVersions } from '../../../replication/causality/context.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { Answered, ReadOptions } from '../key-value.ts';
 import { keysOf, type ClientOp, type RequestParts } from '../node-connection.ts';
 import { mergeContexts, type Contexts } from './token.ts';
 
-/**
- * The contexts of the keys that a session has read, in a mode without a log. A load has many keys, so the map is
- * changed and not copied.
- */
+/** A load has many keys, so the map is changed in place and not copied. */
 export class SessionContexts {
   readonly #byKey: Map<string, string>;
 
@@ -33,7 +35,7 @@ export class SessionContexts {
   }
 
   /**
-   * `context`: the context in the answer, if it has one. Answers can come in another order than their requests, so the
+   * `context`: the context in the response, if it has one. Responses can come in another order than their requests, so the
    * new context is joined with the old one.
    */
   learn(op: ClientOp, context: unknown): void {
@@ -63,23 +65,23 @@ export interface CoveringRead {
 }
 
 /**
- * Reads a key so that the answer shows all versions that the session has seen, or versions that replaced them. If the
+ * Reads a key so that the response shows all versions that the session has seen, or versions that replaced them. If the
  * usual number of replicas does not have these, all replicas are asked. Throws `versions-missing` if that does not
- * help.
+ * help. The request carries no context, so that the response names only the versions that the replicas have.
  */
 export async function readCovering({ key, context, options, ask }: CoveringRead): Promise<Answered> {
   const end = performance.now() + options.withinMs;
-  const isNew = (answered: Answered): boolean =>
+  const coversSession = (answered: Answered): boolean =>
     answered.context !== undefined && coversContext(key, answered.context, context);
   const first = await ask(options);
-  if (isNew(first)) return first;
+  if (coversSession(first)) return first;
   let detail = 'The replicas that answered have older versions';
   // If the request names replicas, only those may answer.
   if (options.parts?.replicas === undefined) {
     try {
       const withinMs = Math.max(1, end - performance.now());
       const all = await ask({ ...options, withinMs, parts: { ...options.parts, level: 'all' } });
-      if (isNew(all)) return all;
+      if (coversSession(all)) return all;
     } catch (error) {
       if (!(error instanceof ReplabError) || error.code !== 'unavailable') throw error;
       detail += `, and ${String(error.facts['detail'])}`;

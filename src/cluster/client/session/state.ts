@@ -9,6 +9,7 @@ export interface SessionState {
    */
   readonly client: string;
   readonly nextSeq: number;
+  /** What the user has written and read: log positions, or without a common log a version vector for each key. */
   readonly seen: SeenPositions;
   readonly contexts: Contexts;
   /** The keys of writes whose outcome is unknown. The value of such a key does not show whether the write happened. */
@@ -57,8 +58,8 @@ const noCounts: SessionCounts = {
 };
 
 /**
- * Draws a new name for nodes. Nodes remember numbers of writes by name, so they would take the writes of a new session
- * with an old name for repeats.
+ * A new session gets a random `client` name, such as `alice.3f9a01bc`. Nodes detect duplicates by name and sequence number,
+ * so under an old name they would take its writes for repeats.
  */
 export function firstState(as: string | null): SessionState {
   return {
@@ -78,6 +79,7 @@ export function userOfClient(client: string): string {
   return client.replace(/\.[\da-f]{8}$/, '');
 }
 
+/** Returns the state with `by` added to its counts. */
 export function counted<S extends Pick<SessionState, 'counts'>>(state: S, by: Partial<SessionCounts>): S {
   const { readsAt: reads, ...before } = state.counts;
   const { readsAt: more = {}, ...numbers } = by;

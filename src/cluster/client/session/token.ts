@@ -1,3 +1,10 @@
+/**
+ * The log positions that a session has seen, and their JSON form, the session token (`replab token export`, `--token`).
+ *
+ * A position such as `1@n1/7` is entry 7, written in the epoch `1@n1`. Within an epoch, the last position implies the earlier
+ * ones. Across epochs it does not: a failover to `2@n2` may have lost `1@n1/7`. So a session that has seen `1@n1/7` and
+ * `2@n2/9` keeps both, until a node has confirmed that its log contains both. From then on, `2@n2/9` stands for both.
+ */
 import * as v from 'valibot';
 import { isNewerFormat } from '../../../lib/format-version.ts';
 import { joinContexts, namedVersions } from '../../../replication/causality/context.ts';
@@ -14,22 +21,19 @@ import type { ClusterConnection } from '../cluster-connection.ts';
 import type { Guarantee } from './guarantees.ts';
 import { jsonRecord } from '../../control/json-schemas.ts';
 
-/**
- * The positions that a session has written and read, in the form that people pass on (`token export`, `--token`). The
- * two are separate, because each guarantee is about one of them.
- */
+/** Written and read positions are separate, because each guarantee is about one of the two sets. */
 export interface SessionToken {
   readonly schema: 'replab.token/1';
   readonly cluster: string;
   readonly mode: string;
-  /** The incarnation of the data that these positions belong to: see `ClusterConnection.incarnation`. */
+  /** The incarnation of the data that these positions belong to. A `reset` or an `up` with fresh data begins a new one. */
   readonly life?: string;
   readonly shards: Readonly<Record<string, ShardToken>>;
   /** In a mode without a log: for each key, the versions that the session has read. */
   readonly contexts?: Readonly<Record<string, string>>;
 }
 
-/** A token that replab has made. Tokens of the release f0f1354, and those that programs build, may lack `life`. */
+/** A token that replab has made. Tokens of release 0.1.0, and those that programs build, may lack `life`. */
 export interface IssuedToken extends SessionToken {
   readonly life: string;
 }
@@ -58,16 +62,18 @@ export const nothingSeen: SeenPositions = { wrote: {}, read: {} };
 
 export type SeenKind = keyof SeenPositions;
 
-const needs: Readonly<Record<Guarantee, readonly [of: 'read' | 'write', kind: SeenKind]>> = {
-  'read-your-writes': ['read', 'wrote'],
-  'monotonic-reads': ['read', 'read'],
-  'monotonic-writes': ['write', 'wrote'],
-  'writes-follow-reads': ['write', 'read'],
-};
+/** For each guarantee: which operation must come after which of the seen positions. */
+const needs: Readonly<Record<Guarantee, { readonly operation: 'read' | 'write'; readonly after: SeenKind }>> =
+  {
+    'read-your-writes': { operation: 'read', after: 'wrote' },
+    'monotonic-reads': { operation: 'read', after: 'read' },
+    'monotonic-writes': { operation: 'write', after: 'wrote' },
+    'writes-follow-reads': { operation: 'write', after: 'read' },
+  };
 
 /** The kinds of seen positions that a read, or a write, must come after. */
 export function kindsFor(of: 'read' | 'write', guarantees: readonly Guarantee[]): readonly SeenKind[] {
-  return guarantees.flatMap((one) => (needs[one][0] === of ? [needs[one][1]] : []));
+  return guarantees.filter((name) => needs[name].operation === of).map((name) => needs[name].after);
 }
 
 /**
@@ -92,32 +98,33 @@ export interface AnswerAt {
   readonly after: readonly Position[];
 }
 
-/**
- * The seen positions after an answer at `at`. The log that answered contains all of `after`, so the last of these
- * positions implies the others.
- */
+/** Adds the position `at` of a response to the set `addTo`. The node has checked the positions of `checkedKinds`. */
 export function afterAnswer(
   seen: SeenPositions,
-  kinds: readonly SeenKind[],
-  of: SeenKind,
+  checkedKinds: readonly SeenKind[],
+  addTo: SeenKind,
   { shard, at, after }: AnswerAt,
 ): SeenPositions {
-  const isOf = (position: Position): boolean => [...after, at].some((one) => samePosition(one, position));
-  const shown = (kind: SeenKind): readonly Position[] => {
+  const isInNodeLog = (position: Position): boolean =>
+    [...after, at].some((confirmed) => samePosition(confirmed, position));
+  const update = (kind: SeenKind): readonly Position[] => {
     const before = seen[kind][shard] ?? [];
-    const now = kind === of ? withSeen(before, at) : before;
-    if (!kinds.includes(kind)) return now;
-    return [...now.filter((position) => !isOf(position)), ...furthest(now.filter(isOf))];
+    const positions = kind === addTo ? withSeen(before, at) : before;
+    if (!checkedKinds.includes(kind)) return positions;
+
+    // Among the positions that one log contains, the furthest implies the others.
+    const unconfirmed = positions.filter((position) => !isInNodeLog(position));
+    return [...unconfirmed, ...furthest(positions.filter(isInNodeLog))];
   };
   return {
-    wrote: { ...seen.wrote, [shard]: shown('wrote') },
-    read: { ...seen.read, [shard]: shown('read') },
+    wrote: { ...seen.wrote, [shard]: update('wrote') },
+    read: { ...seen.read, [shard]: update('read') },
   };
 }
 
 /**
  * Removes the positions that are lost. The log that answered branched off after `forkedAt`, so it lacks all later
- * entries of the epoch of `token`.
+ * entries of the epoch of `token`, the position that it has reported as lost.
  */
 export function withoutLost(
   seen: SeenPositions,
@@ -125,11 +132,11 @@ export function withoutLost(
   token: Position,
   forkedAt: Position,
 ): SeenPositions {
-  const kept = ({ epoch, index }: Position): boolean =>
+  const survives = ({ epoch, index }: Position): boolean =>
     !sameEpoch(epoch, token.epoch) || (sameEpoch(epoch, forkedAt.epoch) && index <= forkedAt.index);
   const without = (shards: ShardPositions): ShardPositions => ({
     ...shards,
-    [shard]: (shards[shard] ?? []).filter(kept),
+    [shard]: (shards[shard] ?? []).filter(survives),
   });
   return { wrote: without(seen.wrote), read: without(seen.read) };
 }
@@ -150,8 +157,8 @@ function mergedShards(a: ShardPositions, b: ShardPositions): ShardPositions {
 export function mergeContexts(a: Contexts, b: Contexts): Contexts {
   const merged = new Map(a);
   for (const [key, text] of b) {
-    const own = a.get(key);
-    merged.set(key, own === undefined ? text : joinContexts(key, own, text));
+    const before = a.get(key);
+    merged.set(key, before === undefined ? text : joinContexts(key, before, text));
   }
   return merged;
 }
@@ -198,6 +205,7 @@ export function parseToken(text: string, source: string): SessionToken {
     throw badToken(source, 'It does not say of which data its positions are');
   const more = contexts === undefined ? {} : { contexts };
   const token = { schema, cluster, mode, life: fields.life, shards, ...more } as SessionToken;
+  // These two throw if a position or a context is malformed.
   seenIn(token, source);
   contextsIn(token, source);
   return token;
@@ -223,7 +231,7 @@ export function refuseForeignToken(token: SessionToken, cluster: TokenCluster): 
 }
 
 /**
- * A token without `life` belongs to the data that f0f1354 has made. In any other cluster a program has built it, and it
+ * A token without `life` belongs to the data that release 0.1.0 has made. In any other cluster a program has built it, and it
  * counts like a position that the user types.
  */
 export function isOfPresentData(token: SessionToken, cluster: TokenCluster): boolean {
@@ -232,8 +240,8 @@ export function isOfPresentData(token: SessionToken, cluster: TokenCluster): boo
 }
 
 export function seenIn({ shards }: SessionToken, source: string): SeenPositions {
-  const strange = Object.keys(shards).find((shard) => !isShardName(shard));
-  if (strange !== undefined) throw badToken(source, `${JSON.stringify(strange)} is no shard such as 0`);
+  const invalid = Object.keys(shards).find((shard) => !isShardName(shard));
+  if (invalid !== undefined) throw badToken(source, `${JSON.stringify(invalid)} is no shard such as 0`);
   const positions = (kind: SeenKind): ShardPositions =>
     Object.fromEntries(
       Object.entries(shards).map(([shard, { [kind]: texts }]) => [shard, positionsIn(texts, source)]),
@@ -243,9 +251,9 @@ export function seenIn({ shards }: SessionToken, source: string): SeenPositions 
 
 export function contextsIn({ contexts }: SessionToken, source: string): Contexts {
   const all = Object.entries(contexts ?? {});
-  const strange = all.find(([key, text]) => typeof text !== 'string' || namedVersions(key, text) === null);
-  if (strange === undefined) return new Map(all);
-  throw badToken(source, `It does not say which versions of ${JSON.stringify(strange[0])} were read`);
+  const invalid = all.find(([key, text]) => typeof text !== 'string' || namedVersions(key, text) === null);
+  if (invalid === undefined) return new Map(all);
+  throw badToken(source, `It does not say which versions of ${JSON.stringify(invalid[0])} were read`);
 }
 
 function positionsIn(texts: unknown, source: string): readonly Position[] {
