@@ -96,19 +96,22 @@ describe('facts of errors', () => {
     spread: `new ReplabError('no-answer', { node: 'n1', ...(Date.now() > 0 ? facts : {}) })`,
     helper: `errorOfOutcome({ type: 'refused', code: 'overflow' }, facts)`,
     branch: `(other: ErrorFacts<'sql'>) => new ReplabError('no-answer', { ...(other.sql ? { FACT: 'x' } : other) })`,
-    row: `row<'key'>(8, (f) => String(f.FACT), '', '')`,
+    definition: `defineError<'key'>(8, (f) => String(f.FACT), '', '')`,
     reader: `(error: ReplabError) => error.code === 'no-answer' && error.facts['FACT']`,
   };
   const source = join(root, 'src/cluster/control/errors');
   const files = Object.entries(uses).flatMap(([name, use]) =>
     ['key', 'kye', 'selector'].map((fact) => ({
       path: `src/${name}/${fact}.ts`,
-      code: `import { row } from '${source}/error-definition.ts';
+      code: `import { defineError } from '${source}/error-definition.ts';
         import { errorOfOutcome, ReplabError } from '${source}/errors.ts';
         import type { ErrorFacts } from '${source}/facts.ts';
         export type Used = ErrorFacts;
         const facts = { cluster: 'c1', FACT: 'x' };
-        export const used = [row, errorOfOutcome, ReplabError, facts, ${use}];`.replaceAll('FACT', fact),
+        export const used = [defineError, errorOfOutcome, ReplabError, facts, ${use}];`.replaceAll(
+        'FACT',
+        fact,
+      ),
     })),
   );
   const faulty = typeErrors(plantHouse(files), 'tsconfig.json');

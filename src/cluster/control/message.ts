@@ -1,3 +1,12 @@
+/**
+ * The protocol between commands and a cluster's supervisor: lines of JSON on a unix socket that only the user can open.
+ *
+ *     → {"id":1,"token":"…","method":"snapshot","params":{"fresh":true}}
+ *     ← {"id":1,"result":{…}}
+ *
+ * Each request carries the cluster's token. The reply is any number of `item` lines, such as progress, and then one `result` or
+ * `error` line, all with the id of the request. Several requests may be open at once.
+ */
 import type { StoredEvent } from '../../model/event.ts';
 import type { FaultView, Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
@@ -10,11 +19,6 @@ import type { GateRule, GateView } from '../../model/query-gate.ts';
 import type { TracePage, TraceProgress } from '../../model/trace.ts';
 import type { ReadReport } from '../../model/read-report.ts';
 
-/**
- * A request on the control socket: newline-delimited JSON over a unix socket that only the user can open. Each request
- * carries the cluster's token. The answer is any number of `item` lines and then one `result` or `error` line, all with
- * the id of the request. Several requests may be open at once.
- */
 export interface ControlRequest<M extends Method = Method> {
   readonly id: number;
   readonly token: string;
@@ -55,6 +59,7 @@ interface NodesChanged extends Changed {
   readonly nodes: readonly NodeId[];
 }
 
+/** For each method: its parameters, its result, and the items that it may stream before the result. */
 export interface Methods {
   hello: {
     params: Record<string, never>;
@@ -65,7 +70,7 @@ export interface Methods {
   ready: { params: Record<string, never>; result: Snapshot; item: { readonly progress: string } };
   /**
    * `fresh`: probes all nodes now, leaders first, and answers with the result. Otherwise answers with the latest
-   * snapshot. `skipsDigests`: the probes begin no digest at a server.
+   * snapshot. `skipsDigests`: the probes start no checksum of a server's data.
    */
   snapshot: {
     params: { readonly fresh: boolean; readonly skipsDigests?: boolean };
@@ -79,6 +84,7 @@ export interface Methods {
     result: { readonly last: number };
     item: StoredEvent;
   };
+  /** Injects a fault, such as a partition. */
   fault: {
     params: {
       readonly fault: FaultParams;
@@ -166,6 +172,7 @@ export interface Methods {
     result: { readonly stale: readonly NodeId[]; readonly canLearn: boolean };
     item: never;
   };
+  /** Lets a node whose replication has halted go on, without the entry that it could not apply. */
   skip: {
     params: { readonly node: NodeId };
     /** `halted`: why the node has halted again. All three are null if it had not halted. */
@@ -196,7 +203,7 @@ export interface Methods {
     };
     item: never;
   };
-  /** Saves the present data as the baseline. `keepsRows` prepares for resets with `usesRows`. */
+  /** Saves the present data as the baseline, to which `reset` returns. `keepsRows` prepares for resets with `usesRows`. */
   baseline: {
     params: { readonly keepsRows?: boolean };
     result: Changed;
@@ -204,7 +211,7 @@ export interface Methods {
   };
   /** Starts again from the baseline or empty, without faults, with the first node as the leader and the settings of `up`. */
   reset: {
-    /** `usesRows` allows a `RowReset`. */
+    /** `usesRows` lets running servers restore the rows of the baseline, instead of restarting with its files. */
     params: { readonly empty?: boolean; readonly usesRows?: boolean };
     result: Changed & {
       /** The nodes have the data of the baseline. The supervisors of earlier releases leave out this field and the next. */
@@ -300,9 +307,9 @@ export interface Methods {
     result: { readonly unsaved: readonly FailoverDrop[] };
     item: never;
   };
-  /** For the rest of the cluster's life, the supervisor does not compare the data of servers. */
+  /** Until the cluster is down, the supervisor does not compare the data of servers. */
   'end-digests': { params: Record<string, never>; result: Record<string, never>; item: never };
-  /** Gives the gate of the proxy a new rule. Null ends its work. */
+  /** Sets the rule of the proxy's gate, which holds back a program's queries during a drill. Null turns it off. */
   gate: { params: { readonly rule: GateRule | null }; result: Record<string, never>; item: never };
   'gate-view': { params: Record<string, never>; result: GateView; item: never };
   /** Begins or ends a trace of users' programs. The caller must read it up to its last page, because connections wait for that. */

@@ -57,8 +57,9 @@ export async function serveControl(options: ControlServerOptions): Promise<Contr
     connections.add(connection);
     socket.once('close', () => connections.delete(connection));
   });
-  // No other user can open the socket before its permissions are set. And a server removes the path that it bound when
-  // it ends: by then that may be the socket of another cluster under this one's name.
+
+  // The socket is bound under a temporary name. So it appears only with its permissions set. Also, Node.js removes the bound
+  // path when the server closes, and by then the real path may belong to a new cluster of the same name.
   const bound = `${options.socketPath}~`;
   rmSync(bound, { force: true });
   await once(server.listen(bound), 'listening');

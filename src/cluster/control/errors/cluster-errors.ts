@@ -1,12 +1,18 @@
+/**
+ * Errors between a command, a cluster and its supervisor, in which no node is involved.
+ * Each entry is `defineError<names of its facts>(exit code, what happened, why, the fix)`. The facts `f` are the values
+ * that the error was thrown with. `c(f)` is ` -c CLUSTER`. `detail(f, text)` is the thrown reason, or else `text`.
+ * Likewise, `because` gives a diagnosed cause, such as "n1 is paused", and `endCause` the command that ends that cause.
+ */
 import {
   because,
   c,
+  defineError,
   detail,
   endCause,
   adviseEffectCheck,
   notValidFault,
   remedy,
-  row,
   seeStatus,
   suggestTimeout,
   whetherDone,
@@ -15,15 +21,15 @@ import {
   replaceCluster,
 } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { CauseFact, RequestFact, RowFacts } from './facts.ts';
+import type { CauseFact, RequestFact, DefinitionFacts } from './facts.ts';
 import { didYouMean } from '../../../lib/closest-word.ts';
 
 const { usage, notFound, timeout, refused, unknown, internal } = exitCodes;
 
 type SettingFact = 'name' | 'value' | 'names' | 'mode' | 'engine' | 'nodes' | 'regions';
 
-/** The new cluster has the region that was asked for, if a region can have this name. */
-function offerRegions(facts: RowFacts<'region' | 'mode'>): string {
+/** Advises a new cluster that has the requested region. Empty if no region can have this name. */
+function offerRegions(facts: DefinitionFacts<'region' | 'mode'>): string {
   const { region, mode } = facts;
   if (!region || !/^[a-z]{2,30}$/.test(region) || ['all', 'none', 'client'].includes(region)) return '';
   const regions = [...new Set([region, 'eu', 'us', 'ap'])].slice(0, 3).join(',');
@@ -31,22 +37,21 @@ function offerRegions(facts: RowFacts<'region' | 'mode'>): string {
   return ` Or r${advice.slice(1)} Add the other options that you gave to it before.`;
 }
 
-/** Errors between a command, a cluster and its supervisor. Nodes are not involved. */
 export const clusterErrors = {
   // The command line.
-  usage: row<'message' | 'usage' | 'command' | 'isMalformed'>(
+  usage: defineError<'message' | 'usage' | 'command' | 'isMalformed'>(
     usage,
     (f) => f.message ?? 'The command line cannot be run.',
     (f) => `The usage is \`replab ${f.usage ?? 'COMMAND [arguments] [options]'}\`.`,
     (f) => (f.command ? `See \`replab ${f.command} --help\`.` : 'See `replab --help`.'),
   ),
-  'over-limit': row<'source' | 'isNested'>(
+  'over-limit': defineError<'source' | 'isNested'>(
     usage,
     (f) => `${f.source} is ${f.isNested === true ? 'nested too deeply' : 'too large'}.`,
     (f) => detail(f, 'Each input has a limit.'),
     'Check that this is the right input, or divide it. `replab help limits` lists all limits.',
   ),
-  'attach-failed': row<'isTaken' | 'advice'>(
+  'attach-failed': defineError<'isTaken' | 'advice'>(
     refused,
     'The cluster was not attached.',
     (f) => detail(f, 'A server does not answer, or refuses the login.'),
@@ -56,16 +61,14 @@ export const clusterErrors = {
         : (f.advice ??
           'Check the URL, and that the server accepts this login from this machine. `replab help attaching` lists the rights that the user needs.'),
   ),
-  'bad-setting': row<SettingFact | 'onlyIn' | 'meant' | 'advice'>(
+  'bad-setting': defineError<SettingFact | 'onlyIn' | 'meant' | 'advice'>(
     usage,
-    (f) =>
-      f.detail
-        ? `${JSON.stringify(f.value)} is not a valid value for ${f.name}.`
-        : f.advice
-          ? `\`set\` cannot change the ${f.name} of a cluster.`
-          : f.onlyIn
-            ? `The setting ${f.name} belongs to ${f.onlyIn}, and ${f.cluster} does not have it.`
-            : `There is no setting ${f.name}.${didYouMean(f.meant ?? null)}`,
+    (f) => {
+      if (f.detail) return `${JSON.stringify(f.value)} is not a valid value for ${f.name}.`;
+      if (f.advice) return `\`set\` cannot change the ${f.name} of a cluster.`;
+      if (f.onlyIn) return `The setting ${f.name} belongs to ${f.onlyIn}, and ${f.cluster} does not have it.`;
+      return `There is no setting ${f.name}.${didYouMean(f.meant ?? null)}`;
+    },
     (f) =>
       f.advice
         ? 'It is an option of `up`, and no setting.'
@@ -77,7 +80,7 @@ export const clusterErrors = {
           ),
     (f) => f.advice ?? 'See `replab help set`.',
   ),
-  'setting-fixed': row<SettingFact | 'keepsData' | 'needed'>(
+  'setting-fixed': defineError<SettingFact | 'keepsData' | 'needed'>(
     refused,
     (f) => `${f.name} cannot change on a running cluster.`,
     'Nodes read this setting only when they start.',
@@ -86,36 +89,35 @@ export const clusterErrors = {
         ? `Start the cluster again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)} --${f.name} ${f.value}\`.`
         : `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)}${f.engine ? ` --engine ${f.engine}` : ''} --mode ${f.mode} ${f.regions ? `--regions ${f.regions}` : `--nodes ${f.nodes}`}${f.needed ? ` ${f.needed}` : ''} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
   ),
-  'settings-conflict': row<'fitting' | 'alternative'>(
+  'settings-conflict': defineError<'fitting' | 'alternative'>(
     refused,
     'These settings do not fit together.',
     (f) => detail(f, 'One of them needs another value of a second one.'),
-    (f) =>
-      f.fitting
-        ? `Change them in one step: \`replab set${c(f)} ${f.fitting}\`.`
-        : f.alternative
-          ? `Use a value that fits: \`replab set${c(f)} ${f.alternative}\`.`
-          : `Choose another value. \`replab set${c(f)}\` lists the settings in force.`,
+    (f) => {
+      if (f.fitting) return `Change them in one step: \`replab set${c(f)} ${f.fitting}\`.`;
+      if (f.alternative) return `Use a value that fits: \`replab set${c(f)} ${f.alternative}\`.`;
+      return `Choose another value. \`replab set${c(f)}\` lists the settings in force.`;
+    },
   ),
-  'bad-fault': row<'text' | 'fault'>(
+  'bad-fault': defineError<'text' | 'fault'>(
     usage,
     notValidFault,
     (f) => detail(f, 'It names something that does not exist.'),
     (f) => `See \`replab help ${f.fault?.[0] ?? f.text}\`.`,
   ),
-  'bad-regions': row<'option' | 'text'>(
+  'bad-regions': defineError<'option' | 'text'>(
     usage,
     (f) => `--${f.option} ${f.text} is not valid.`,
     (f) => detail(f, 'It does not have the expected form.'),
     'See `replab help up`.',
   ),
-  'bad-history': row<'file' | 'line'>(
+  'bad-history': defineError<'file' | 'line'>(
     usage,
     (f) => `${f.file}:${f.line} is not valid.`,
     (f) => detail(f, 'It does not have the form of an operation.'),
     'See `replab help check` for the formats of a history.',
   ),
-  'several-clusters': row<'names' | 'first'>(
+  'several-clusters': defineError<'names' | 'first'>(
     usage,
     'There are several clusters.',
     (f) => `The command does not name one of them: ${f.names}.`,
@@ -123,23 +125,20 @@ export const clusterErrors = {
   ),
 
   // Finding things.
-  'no-cluster': row<'lab' | 'isForRecording'>(
+  'no-cluster': defineError<'lab' | 'isForRecording'>(
     notFound,
     (f) => (f.lab ? 'Only the cluster of a lab is up.' : 'No cluster is up.'),
-    (f) =>
-      f.lab
-        ? 'A command uses it only when you name it.'
-        : f.isForRecording === true
-          ? 'This command reads the recording of a cluster, and `down` deletes that. `down --keep` keeps it.'
-          : 'This command needs one.',
-    (f) =>
-      (f.lab
-        ? `Name it: \`-c ${f.lab}\`. Or start a cluster of your own: `
-        : f.isForRecording === true
-          ? 'Record a new run: '
-          : 'Start one: ') + '`replab up`.',
+    (f) => {
+      if (f.lab) return 'A command uses it only when you name it.';
+      if (f.isForRecording !== true) return 'This command needs one.';
+      return 'This command reads the recording of a cluster, and `down` deletes that. `down --keep` keeps it.';
+    },
+    (f) => {
+      if (f.lab) return `Name it: \`-c ${f.lab}\`. Or start a cluster of your own: \`replab up\`.`;
+      return f.isForRecording === true ? 'Record a new run: `replab up`.' : 'Start one: `replab up`.';
+    },
   ),
-  'no-such-cluster': row<'names' | 'meant' | 'ending'>(
+  'no-such-cluster': defineError<'names' | 'meant' | 'ending'>(
     notFound,
     (f) => `There is no cluster called ${f.cluster}.`,
     (f) => (f.names ? `The clusters are: ${f.names}.` : 'There are no clusters.'),
@@ -148,13 +147,13 @@ export const clusterErrors = {
         ? `Did you mean \`-c ${f.meant}\`? \`replab ls\` lists all clusters.`
         : `\`replab ls\` lists all clusters${f.ending === true ? '.' : `; \`replab up${c(f)}\` starts this one.`}`,
   ),
-  'cluster-kept': row(
+  'cluster-kept': defineError(
     notFound,
     (f) => `Cluster ${f.cluster} is down; its data are kept.`,
     '`replab down --keep` ended it.',
     (f) => `Start it again: \`replab up${c(f)}\`. Or remove its data: \`replab down${c(f)}\`.`,
   ),
-  'supervisor-gone': row<'reaped'>(
+  'supervisor-gone': defineError<'reaped'>(
     notFound,
     (f) => `The supervisor of ${f.cluster} does not run any more.`,
     (f) =>
@@ -162,7 +161,7 @@ export const clusterErrors = {
     (f) =>
       `Start the cluster again with its data: \`replab up${c(f)}\`. Or remove it: \`replab down${c(f)}\`.`,
   ),
-  'state-lost': row<'path'>(
+  'state-lost': defineError<'path'>(
     notFound,
     (f) => `The directory of ${f.cluster} is gone.`,
     (f) =>
@@ -170,25 +169,25 @@ export const clusterErrors = {
     (f) =>
       `Start the cluster again: \`replab up${c(f)}\`. If you renamed the directory, give it its old name first.`,
   ),
-  'no-such-node': row<'nodes'>(
+  'no-such-node': defineError<'nodes'>(
     notFound,
     (f) => `There is no node called ${f.node}.`,
     (f) => `The cluster has ${f.nodes}.`,
     'Name one of them.',
   ),
-  'no-such-region': row<'region' | 'regions' | 'mode'>(
+  'no-such-region': defineError<'region' | 'regions' | 'mode'>(
     notFound,
     (f) => `There is no region called ${f.region}.`,
     (f) => (f.regions ? `The cluster has ${f.regions}.` : 'The cluster has no regions.'),
     (f) => (f.regions ? 'Name one of them.' : `Leave out \`--region\`.${offerRegions(f)}`),
   ),
-  'selector-empty': row<CauseFact | 'selector' | 'roles'>(
+  'selector-empty': defineError<CauseFact | 'selector' | 'roles'>(
     notFound,
     (f) => `${f.selector} matches no node now.`,
     (f) => because(f, `The nodes are: ${f.roles}.`),
     (f) => endCause(f, 'Name a node, or wait until one matches.'),
   ),
-  'no-such-fault': row<'id' | 'ids'>(
+  'no-such-fault': defineError<'id' | 'ids'>(
     notFound,
     (f) => `There is no fault ${f.id}.`,
     (f) => (f.ids ? `These faults are in force: ${f.ids}.` : 'No fault is in force.'),
@@ -199,7 +198,7 @@ export const clusterErrors = {
   ),
 
   // Clusters and their supervisor.
-  'cluster-exists': row<'mode' | 'database' | 'isOutdated'>(
+  'cluster-exists': defineError<'mode' | 'database' | 'isOutdated'>(
     refused,
     (f) => `Cluster ${f.cluster} is already up.`,
     (f) =>
@@ -209,7 +208,7 @@ export const clusterErrors = {
         ? `An earlier release runs it. Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`
         : `Use it, or end it first: \`replab down${c(f)}\`. Or start a second one: add \`-c ${f.cluster}-2\`. Each command must then name its cluster.`,
   ),
-  'kept-differs': row<'field' | 'kept' | 'asked' | 'origin'>(
+  'kept-differs': defineError<'field' | 'kept' | 'asked' | 'origin'>(
     refused,
     (f) => `The kept data of cluster ${f.cluster} do not fit these options.`,
     (f) =>
@@ -217,19 +216,19 @@ export const clusterErrors = {
     (f) =>
       `Start it as it was: \`replab up${c(f)}${f.origin ? ' --file none' : ''}\`. Or remove its data first: \`replab down${c(f)}\`.`,
   ),
-  'port-taken': row<'port' | 'origin'>(
+  'port-taken': defineError<'port' | 'origin'>(
     refused,
     (f) => `Cluster ${f.cluster} cannot listen on port ${f.port}${f.origin ? ` (${f.origin})` : ''}.`,
     (f) => `The port ${f.detail}.`,
     'Choose another one with --port. With --port 0, replab takes any free port.',
   ),
-  stopping: row(
+  stopping: defineError(
     refused,
     (f) => `Cluster ${f.cluster} is going down.`,
     '`replab down` is ending it.',
     'Wait until it is down.',
   ),
-  bypassed: row<'engine'>(
+  bypassed: defineError<'engine'>(
     refused,
     (f) => `The servers of cluster ${f.cluster} do not talk only through the links of replab.`,
     (f) =>
@@ -237,7 +236,7 @@ export const clusterErrors = {
     (f) =>
       `replab has ended the servers that it just started. \`replab engines ${f.engine}\` shows the installed versions; choose another one with \`--engine ${f.engine}@VERSION\`.`,
   ),
-  'not-ready': row<'failedNode' | 'freeKiB' | 'path'>(
+  'not-ready': defineError<'failedNode' | 'freeKiB' | 'path'>(
     refused,
     (f) => `Cluster ${f.cluster} did not become ready.`,
     (f) => detail(f, 'Some nodes did not answer or did not catch up in time.'),
@@ -246,25 +245,25 @@ export const clusterErrors = {
         ? `Free some space in ${f.path}, which has ${f.freeKiB} KiB left, and start the cluster again: \`replab up${c(f)}\`.`
         : `replab has ended all of its processes. Try again: \`replab up${c(f)}\`.`,
   ),
-  'reset-incomplete': row(
+  'reset-incomplete': defineError(
     unknown,
     (f) => `Cluster ${f.cluster} was reset, but not all of its nodes are up.`,
     (f) => detail(f, 'A node did not start again with its new disk.'),
     (f) => `The old data are gone. Reset the cluster again: \`replab reset${c(f)}\`. ${seeStatus(f)}`,
   ),
-  'supervisor-failed': row(
+  'supervisor-failed': defineError(
     internal,
     (f) => `The supervisor of ${f.cluster} did not start.`,
     (f) => detail(f, 'It ended before it was ready.'),
     'Report this bug to the maintainer. Send this error, the log, and your version of replab.',
   ),
-  'node-failed': row(
+  'node-failed': defineError(
     internal,
     (f) => `Node ${f.node} did not start.`,
     (f) => detail(f, 'Its process ended before it was ready.'),
     (f) => `See \`replab logs${c(f)} ${f.node}\`.`,
   ),
-  'server-failed': row<'starting'>(
+  'server-failed': defineError<'starting'>(
     refused,
     (f) => `Node ${f.node} did not start.`,
     (f) => detail(f, 'Its server ended before it was ready.'),
@@ -273,7 +272,7 @@ export const clusterErrors = {
         ? `See \`replab logs${c(f)} ${f.node}\`.`
         : `See \`replab logs${c(f)} ${f.node}\`. If its data are the cause, and other nodes have them too, give it an empty disk: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
   ),
-  'store-unusable': row<CauseFact | 'starting' | 'path'>(
+  'store-unusable': defineError<CauseFact | 'starting' | 'path'>(
     refused,
     (f) => `Node ${f.node} cannot use its data files.`,
     (f) => because(f, detail(f, 'Its files are damaged, or cannot be written.')),
@@ -284,7 +283,7 @@ export const clusterErrors = {
           ? `Repair the files, then start the cluster again: \`replab up${c(f)}\`. Or remove the cluster with all its data: \`replab down${c(f)}\`.`
           : `Repair the files, then start the node again. Or give this one an empty disk, which it fills from the other nodes: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
   ),
-  unresponsive: row<'isHasty' | 'pid'>(
+  unresponsive: defineError<'isHasty' | 'pid'>(
     timeout,
     (f) =>
       f.isHasty === true
@@ -300,31 +299,31 @@ export const clusterErrors = {
         : `Try again. If it still does not answer, end the cluster by force and keep its data: \`replab down${c(f)} --keep\`.`,
     false,
   ),
-  'wrong-token': row(
+  'wrong-token': defineError(
     refused,
     'The supervisor refused the request.',
     'The request does not contain the token of this cluster.',
     'Run the command as the user who started the cluster.',
   ),
-  'bad-message': row(
+  'bad-message': defineError(
     refused,
     'The supervisor could not read the request.',
     (f) => detail(f, 'It is not a line of JSON in the expected form.'),
     'Use the same version of replab as the one that started the cluster.',
   ),
-  leftovers: row<'pids'>(
+  leftovers: defineError<'pids'>(
     exitCodes.leftovers,
     (f) => `Processes of ${f.cluster} still run.`,
     (f) => `They did not end after SIGKILL: pids ${f.pids}.`,
     (f) => `The kernel may still be busy with them. Wait a moment, then repeat \`replab down${c(f)}\`.`,
   ),
-  'no-free-port': row(
+  'no-free-port': defineError(
     refused,
     (f) => `This machine has no free port${f.node ? ` for ${f.node}` : ''}.`,
     'Each node needs ports on 127.0.0.1, and so does each link between two nodes.',
     'Use fewer nodes, or end another cluster with `replab down -c NAME`.',
   ),
-  'limit-too-low': row<'what' | 'nodes' | 'needed' | 'allowed' | 'flag'>(
+  'limit-too-low': defineError<'what' | 'nodes' | 'needed' | 'allowed' | 'flag'>(
     refused,
     (f) => `The limit on ${f.what} is too low.`,
     (f) => `${f.nodes} nodes need about ${f.needed}; here ${f.allowed} are allowed.`,
@@ -332,7 +331,7 @@ export const clusterErrors = {
   ),
 
   // Waiting and judging.
-  timeout: row<
+  timeout: defineError<
     CauseFact | RequestFact | AbortFact | 'what' | 'within' | 'alternative' | 'awaited' | 'withinMs'
   >(
     timeout,
@@ -346,9 +345,21 @@ export const clusterErrors = {
   ),
 
   // The process itself.
-  interrupted: row<AbortFact>(exitCodes.interrupted, 'Interrupted.', whetherDone, adviseEffectCheck, false),
-  terminated: row<AbortFact>(exitCodes.terminated, 'Terminated.', whetherDone, adviseEffectCheck, false),
-  internal: row<'message' | 'thrownAt'>(
+  interrupted: defineError<AbortFact>(
+    exitCodes.interrupted,
+    'Interrupted.',
+    whetherDone,
+    adviseEffectCheck,
+    false,
+  ),
+  terminated: defineError<AbortFact>(
+    exitCodes.terminated,
+    'Terminated.',
+    whetherDone,
+    adviseEffectCheck,
+    false,
+  ),
+  internal: defineError<'message' | 'thrownAt'>(
     internal,
     (f) => `This is a bug in replab${f.message === undefined ? '.' : `: ${f.message}`}`,
     (f) => `replab reached a state that should be impossible${f.thrownAt ? `, at ${f.thrownAt}` : ''}.`,

@@ -1,44 +1,51 @@
+/**
+ * `defineError`, and the sentences that several errors share. A definition has an exit code and three texts, which are filled
+ * with the *facts* that the error is thrown with. `new ReplabError('no-such-node', { node: 'n7', nodes: 'n1, n2' })` gives:
+ *
+ *     what   There is no node called n7.
+ *     why    The cluster has n1, n2.
+ *     fix    Name one of them.
+ */
 import { exactDuration, roundDuration } from '../../../lib/duration.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { exitCodes, type ExitCode } from './exit-codes.ts';
 import { advise, formatAdvice, type Advice } from '../../../lib/advice.ts';
-import type { RowFacts } from './facts.ts';
+import type { DefinitionFacts } from './facts.ts';
 import { capitalize } from '../../../lib/text.ts';
 
 export interface ErrorDefinition<Name extends string> {
   readonly exit: ExitCode;
   /** True: the requested operation certainly did not happen. False: it may have happened, or may still happen. */
   readonly definite: boolean;
-  /** Sentences for the user: what went wrong, why, and the command that fixes it. */
-  what(facts: RowFacts<Name>): string;
-  why(facts: RowFacts<Name>): string;
-  fix(facts: RowFacts<Name>): string;
+  what(facts: DefinitionFacts<Name>): string;
+  why(facts: DefinitionFacts<Name>): string;
+  fix(facts: DefinitionFacts<Name>): string;
 }
 
-type Text<Name extends string> = string | ((facts: RowFacts<Name>) => string);
+type Text<Name extends string> = string | ((facts: DefinitionFacts<Name>) => string);
 
 /** `Name` lists the facts that the error takes, besides those of every error. */
-export function row<Name extends string = never>(
+export function defineError<Name extends string = never>(
   exit: ExitCode,
   what: Text<NoInfer<Name>>,
   why: Text<NoInfer<Name>>,
   fix: Text<NoInfer<Name>>,
   definite: boolean = exit !== exitCodes.unknown,
 ): ErrorDefinition<Name> {
-  return { exit, definite, what: filled(what), why: filled(why), fix: filled(fix) };
+  return { exit, definite, what: toFunction(what), why: toFunction(why), fix: toFunction(fix) };
 }
 
-function filled<Name extends string>(text: Text<Name>): (facts: RowFacts<Name>) => string {
+function toFunction<Name extends string>(text: Text<Name>): (facts: DefinitionFacts<Name>) => string {
   return typeof text === 'string' ? () => text : text;
 }
 
 /** The option ` -c t1` for a command in a text; empty when the cluster is not known. */
-export function c({ cluster }: RowFacts): string {
+export function c({ cluster }: DefinitionFacts): string {
   return typeof cluster === 'string' ? ` -c ${cluster}` : '';
 }
 
 /** The reason that the error was thrown with, as a sentence; else the usual reason. */
-export function detail(facts: RowFacts, otherwise: string): string {
+export function detail(facts: DefinitionFacts, otherwise: string): string {
   const given = facts.detail;
   if (typeof given !== 'string' || given === '') return otherwise;
   // Capitalizes a word, but not the name of a file or a node.
@@ -46,13 +53,13 @@ export function detail(facts: RowFacts, otherwise: string): string {
   return /[.!?]$/.test(sentence) ? sentence : `${sentence}.`;
 }
 
-/** The cause that was found by looking at the cluster, such as a node that does not answer; else `otherwise`. */
-export function because(facts: RowFacts<'because'>, otherwise: string): string {
+/** The cause that a diagnosis of the cluster has found, such as a node that does not answer; else `otherwise`. */
+export function because(facts: DefinitionFacts<'because'>, otherwise: string): string {
   return typeof facts.because === 'string' ? `${facts.because}.` : otherwise;
 }
 
 /** The condition that was not met in time, with its cause. The cause is left out when it would repeat the condition. */
-export function whyLate(facts: RowFacts<'because' | 'awaited'>): string {
+export function whyLate(facts: DefinitionFacts<'because' | 'awaited'>): string {
   const missing = detail(facts, '');
   const cause = because(facts, '');
   if (missing === '') return cause || 'It had not happened when the time was up.';
@@ -60,7 +67,7 @@ export function whyLate(facts: RowFacts<'because' | 'awaited'>): string {
 }
 
 /** The command that ends the cause, in backquotes; null when the cause is not known. */
-export function remedy({ remedy: advice }: RowFacts<'remedy'>): string | null {
+export function remedy({ remedy: advice }: DefinitionFacts<'remedy'>): string | null {
   return advice ? quote(advice) : null;
 }
 
@@ -69,7 +76,7 @@ function quote(advice: Advice): string {
 }
 
 /** One solution in several steps, which begins with the remedy if one is known. */
-export function afterRemedy(facts: RowFacts<'remedy'>, ...steps: readonly string[]): string {
+export function afterRemedy(facts: DefinitionFacts<'remedy'>, ...steps: readonly string[]): string {
   return [remedy(facts), ...steps].filter((step) => step !== null).join(', then ');
 }
 
@@ -77,6 +84,7 @@ export function removesNode({ command, words }: Advice): boolean {
   return command === 'node' && words[0] === 'rm';
 }
 
+/** The words that introduce a remedy, by its command. */
 const verbs: Readonly<Record<string, string>> = {
   start: 'Start it',
   resume: 'Resume it',
@@ -92,8 +100,12 @@ const verbs: Readonly<Record<string, string>> = {
   repair: 'Copy what the replicas lack',
 };
 
-/** Advice such as `Resume it: replab resume -c c1 n1` if the cause is known; else `otherwise`. */
-export function endCause(facts: RowFacts<'remedy'>, otherwise: string, ...later: readonly string[]): string {
+/** Advice such as `Resume it: replab resume -c c1 n1` if the cause is known; else `otherwise`. `later` are further steps. */
+export function endCause(
+  facts: DefinitionFacts<'remedy'>,
+  otherwise: string,
+  ...later: readonly string[]
+): string {
   if (!facts.remedy) return otherwise;
   const { command, cluster, words, flags } = facts.remedy;
   const line = afterRemedy(facts, ...later);
@@ -112,25 +124,25 @@ export function endCause(facts: RowFacts<'remedy'>, otherwise: string, ...later:
  * The advice to use another kind of cluster. The new one takes the name of the old one: beside it, the command that
  * failed would next fail for lack of `-c`. `kind` is a noun, such as `a cluster with regions`.
  */
-export function replaceCluster(facts: RowFacts, kind: string, flags: Advice['flags'] = {}): string {
+export function replaceCluster(facts: DefinitionFacts, kind: string, flags: Advice['flags'] = {}): string {
   const { cluster = null } = facts;
   const steps = [advise('down', cluster), advise('up', cluster, [], flags)];
   return `Remove ${cluster ?? 'this cluster'} with its data, and start ${kind}: ${steps.map(quote).join(', then ')}.`;
 }
 
-export function seeStatus(facts: RowFacts): string {
+export function seeStatus(facts: DefinitionFacts): string {
   return `See \`replab status${c(facts)}\`.`;
 }
 
-export function seeEvents(facts: RowFacts): string {
+export function seeEvents(facts: DefinitionFacts): string {
   return `See \`replab events${c(facts)}\`.`;
 }
 
-/** The facts about a command that the command line has aborted. */
+/** The facts about an aborted command. `look`: the command line that checks its effect. `goesOn`: a sentence on what continues. */
 export type AbortFact = 'command' | 'look' | 'goesOn';
 
 /** Says whether an interrupted command may have had an effect. */
-export function whetherDone({ command, look: check, goesOn }: RowFacts<AbortFact>): string {
+export function whetherDone({ command, look: check, goesOn }: DefinitionFacts<AbortFact>): string {
   if (typeof goesOn === 'string') return goesOn;
   const maybe = 'may have taken effect, or may still do so.';
   if (typeof check === 'string') return `\`${command}\` ${maybe}`;
@@ -139,13 +151,13 @@ export function whetherDone({ command, look: check, goesOn }: RowFacts<AbortFact
     : `A command that changes something ${maybe}`;
 }
 
-export function adviseEffectCheck({ command, look: check }: RowFacts<'command' | 'look'>): string {
+export function adviseEffectCheck({ command, look: check }: DefinitionFacts<'command' | 'look'>): string {
   if (typeof check === 'string') return `Check before you repeat it: \`${check}\`.`;
   return command === undefined ? 'Run it again if you need it.' : 'Check what it did before you repeat it.';
 }
 
 /** `"half" is not a valid partition.` */
-export function notValidFault({ text, fault }: RowFacts<'text' | 'fault'>): string {
+export function notValidFault({ text, fault }: DefinitionFacts<'text' | 'fault'>): string {
   const [kind, ...rest] = fault ?? [];
   const words = rest.join(' ');
   if (words === '') return `${text} is not a valid fault.`;
@@ -158,11 +170,8 @@ export function wordOf(key: string | null | undefined): string {
   return `${text.startsWith('-') ? '-- ' : ''}${quoteWord(text)}`;
 }
 
-/**
- * Says which nodes have a write that too few nodes have. In a mode with a leader, the answer does not name the other
- * nodes.
- */
-export function whereWritten(f: RowFacts<'holders' | 'copies' | 'at' | 'because'>): string {
+/** Says which nodes have an under-replicated write. In a mode with a leader, the response has only the number of `copies`. */
+export function whereWritten(f: DefinitionFacts<'holders' | 'copies' | 'at' | 'because'>): string {
   if (f.holders === '') return 'No node is known to have it.';
   if (typeof f.holders === 'string') return `Only these nodes are known to have it: ${f.holders}.`;
   if (typeof f.copies !== 'number') return 'Too few replicas confirmed in time that they have it.';
@@ -170,7 +179,7 @@ export function whereWritten(f: RowFacts<'holders' | 'copies' | 'at' | 'because'
   return `The leader has it${f.at ? ` at ${f.at}` : ''}, on ${copies} ${copies === 1 ? 'replica' : 'replicas'}: this is not enough for the setting \`sync\`${f.because ? `. ${f.because}` : ''}.`;
 }
 
-export function riskOfLoss({ holders, copies }: RowFacts<'holders' | 'copies'>): string {
+export function riskOfLoss({ holders, copies }: DefinitionFacts<'holders' | 'copies'>): string {
   if (typeof holders === 'string') return '';
   if (typeof copies !== 'number')
     return 'In a cluster with a leader, the write is lost if a replica without it becomes the leader. ';
@@ -178,7 +187,7 @@ export function riskOfLoss({ holders, copies }: RowFacts<'holders' | 'copies'>):
 }
 
 /** An option that allows at least a minute, and more than the time that has just run out. */
-export function suggestTimeout(f: RowFacts<'withinMs'>): string {
+export function suggestTimeout(f: DefinitionFacts<'withinMs'>): string {
   const waitedMs = roundDuration(f.withinMs ?? 0);
   return `\`--timeout ${waitedMs > 30_000 ? exactDuration(2 * waitedMs) : '60s'}\``;
 }

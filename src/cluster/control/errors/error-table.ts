@@ -35,11 +35,11 @@ export const errorTable = {
 
 export type ErrorCode = keyof typeof errorTable;
 
-/** The names of the facts that an error takes. For several codes: the facts of any of them. */
+/** The names of the facts (the values for its texts) that an error takes. For several codes: the facts of any of them. */
 export type FactsOf<Code extends ErrorCode> = NamesOf<(typeof errorTable)[Code]>;
-type NamesOf<Row> = Row extends ErrorDefinition<infer Name> ? Name : never;
+type NamesOf<Definition> = Definition extends ErrorDefinition<infer Name> ? Name : never;
 
-/** The error for each outcome that a node can answer. A new outcome without a row here does not compile. */
+/** The error for each code with which a node refuses an operation. A new code without an entry here does not compile. */
 export const refusedCodes = {
   'not-leader': 'not-leader',
   'no-leader': 'no-leader',
@@ -74,6 +74,7 @@ export const refusedCodes = {
   'program-refused': 'program-refused',
 } as const satisfies Record<RefusedCode, ErrorCode>;
 
+/** The same for the codes with which a node reports that a write may or may not have happened. */
 export const unknownCodes = {
   'not-replicated': 'not-replicated',
   'stepped-down': 'stepped-down',

@@ -1,3 +1,10 @@
+/**
+ * `ReplabError`, the one class of errors that users see, and the conversions from and to it.
+ *
+ * An error is a code and its *facts*, the values for its texts: `new ReplabError('no-such-node', { node: 'n7' })`. The code
+ * selects a definition in `errorTable`, which has the exit code and the texts. Anything else that is thrown is a bug in
+ * replab: it becomes the error `internal`, with exit code 70, and with the source line in the fact `thrownAt`.
+ */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { InvariantError, unreachable } from '../../../lib/assert.ts';
@@ -12,7 +19,7 @@ import {
   publishFacts,
   restoreFacts,
   type ErrorFacts,
-  type RowFacts,
+  type DefinitionFacts,
   type OnlyFacts,
   type RequestFact,
   type PublishedFacts,
@@ -24,12 +31,13 @@ interface ErrorWith<Code extends ErrorCode> extends Error {
   readonly code: Code;
   /** True: the operation certainly did not happen, and will not happen later. */
   readonly definite: boolean;
+  /** The facts in their released form, which has only scalars. */
   readonly facts: PublishedFacts<FactsOf<Code>>;
   /** The facts as they were thrown. Use these to make another error from this one. */
   readonly given: ErrorFacts<FactsOf<Code>>;
 }
 
-/** An error for users: a row of the table, and the facts for its texts. A test of `code` narrows the facts. */
+/** A test of `code` narrows the type of the facts. */
 export type ReplabError<Code extends ErrorCode = ErrorCode> = { [One in Code]: ErrorWith<One> }[Code];
 
 /** A class can neither have a union as its type nor a generic constructor, so its type is written separately. */
@@ -71,7 +79,7 @@ function withThrowingLine(facts: ErrorFacts<'thrownAt'>, options: ErrorOptions):
   return { ...facts, thrownAt: facts.thrownAt ?? findThrowingLine(new Error('here', options)) };
 }
 
-type AllFacts = RowFacts<FactsOf<ErrorCode>>;
+type AllFacts = DefinitionFacts<FactsOf<ErrorCode>>;
 
 export function hasErrorCode<Code extends ErrorCode>(
   error: unknown,
@@ -80,7 +88,7 @@ export function hasErrorCode<Code extends ErrorCode>(
   return error instanceof ReplabError && codes.some((code) => code === error.code);
 }
 
-/** With a command, the fix names its help. */
+/** With a `command`, the error points to that command's `--help`. */
 export function usageError(command: string | null, message: string): ReplabError {
   return new ReplabError('usage', { command, message });
 }
@@ -111,15 +119,15 @@ export function summarizeError(error: { code: ErrorCode; given: ErrorFacts }): s
 export function describeBriefly(error: ReplabError): ErrorDescription {
   const full = describeError(error);
   if (error.code !== 'usage') return full.why === full.what ? { ...full, why: '' } : full;
-  // Other messages say what was expected, or end with a guess.
+  // Only a malformed command line needs the usage and the help. Other messages say what was expected, or suggest a word.
   const { isMalformed, command, usage } = error.given;
   const needsHelp = (isMalformed === true || !command) && !endsWithGuess(full.what);
   const hasArguments = /[A-Z|]/.test(usage ?? '');
   return { ...full, why: needsHelp && hasArguments ? full.why : '', fix: needsHelp ? full.fix : '' };
 }
 
-/** Optional facts. Without them, the texts of a row describe all its errors. */
-const sometimes: readonly (string | symbol)[] = [
+/** `describeRow` leaves these facts out, and so gets the general form of each text. */
+const optionalFacts: readonly (string | symbol)[] = [
   'message',
   'detail',
   'because',
@@ -141,11 +149,11 @@ const sometimes: readonly (string | symbol)[] = [
   'thrownAt',
 ] satisfies (keyof AllFacts)[];
 
-/** Describes a row in general, with words in capitals (`NODE`) in place of facts. */
+/** Describes an error's definition, for `replab errors`. Words in capitals (`NODE`) stand for the facts. */
 export function describeRow(code: ErrorCode) {
   const given = new Proxy(
     {},
-    { get: (_, name) => (sometimes.includes(name) ? undefined : inCapitals(name)) },
+    { get: (_, name) => (optionalFacts.includes(name) ? undefined : inCapitals(name)) },
   );
   const { exit } = errorTable[code];
   const { definite, what, why, fix } = describeError({ code, given });
@@ -176,7 +184,7 @@ export function toReplabError(error: unknown): ReplabError {
 export class PortShortage extends Error {}
 
 export function isPortShortage(error: unknown): boolean {
-  // Only the message of Node's error leaves the proxy or a node. It names no port if any port would have done.
+  // From the proxy or a node, only the error's message arrives. If that names no port, any free one would have done.
   const ofListen = /listen EADDR(?:INUSE|NOTAVAIL): [a-z ]+ 127\.0\.0\.1(?!:)/;
   return error instanceof PortShortage || ofListen.test(messageOf(error));
 }
@@ -184,7 +192,7 @@ export function isPortShortage(error: unknown): boolean {
 /** The error for a file or folder in the state directory that cannot be written. */
 export function stateFileError(path: string, error: unknown): ReplabError {
   const facts = { path, detail: (error as Error).message };
-  return new ReplabError(isNoRoom(error) ? 'disk-full' : 'state-unwritable', facts, { cause: error });
+  return new ReplabError(isDiskFull(error) ? 'disk-full' : 'state-unwritable', facts, { cause: error });
 }
 
 /** The error for a file that was named by the user and cannot be written. */
@@ -194,7 +202,7 @@ export function userFileError(command: string, file: string, error: unknown): Re
     (code === 'ENOENT' && !existsSync(dirname(file))) || code === 'ENOTDIR'
       ? `There is no folder ${dirname(file)}.`
       : `${file} cannot be written: ${code}.`;
-  return isNoRoom(error)
+  return isDiskFull(error)
     ? new ReplabError('not-written', { what: file, detail }, { cause: error })
     : new ReplabError('usage', { command, message }, { cause: error });
 }
@@ -212,7 +220,7 @@ export function explainReadError(error: unknown): string {
   return fileErrorTexts[code] ?? `The system reports ${code}.`;
 }
 
-function isNoRoom(error: unknown): boolean {
+function isDiskFull(error: unknown): boolean {
   return ['ENOSPC', 'EDQUOT', 'EFBIG'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 

@@ -1,3 +1,11 @@
+/**
+ * The types of *facts*: the named values that an error is thrown with, and that fill its texts, such as
+ * `{ node: 'n2', port: 5432 }`.
+ *
+ * Each error's definition lists the names of its facts. Every fact is optional, and is a string unless `FactTypes` says
+ * otherwise. The types here make the compiler reject any other name, so a misspelt fact cannot reach a message as
+ * "undefined".
+ */
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
 import { decodeAdvice, formatAdvice, type Advice } from '../../../lib/advice.ts';
 import type { Facts } from '../message.ts';
@@ -11,7 +19,7 @@ type ClusterFlag = 'starting' | 'ending' | 'exists' | 'keepsData' | 'needsAnyNod
 type FactTypes = Record<Count | Limit, number> &
   Record<RequestFlag | ClusterFlag | `is${Capitalize<string>}`, boolean> &
   Record<'nodes' | 'needed' | 'missing' | 'found' | 'known', number | string> & {
-    /** The releases declare any scalar for it. */
+    /** The library's released types allow any scalar here. */
     detail: string | number | boolean;
     remedy: Advice;
     fault: readonly [kind: string, ...words: string[]];
@@ -21,24 +29,33 @@ type Value<Name> = (Name extends keyof FactTypes ? FactTypes[Name] : string) | n
 
 /** Every error takes these. */
 type CommonFact = 'cluster' | 'node' | 'shard' | 'detail' | 'log';
-/** The cause that a look at the cluster has found, and the command that ends it. */
+/** The cause that a diagnosis of the cluster has found, and the command that ends it. */
 export type CauseFact = 'because' | 'remedy';
 /** The facts about a request, whichever error ends it. */
 export type RequestFact = 'key' | 'sql' | 'reads' | 'state' | 'database' | 'program';
 
+/** The facts as they are thrown. */
 export type ErrorFacts<Name extends string = never> = { readonly [N in Name | CommonFact]?: Value<N> };
 
-/** Each name must be present, so a row can only call a function whose facts it takes. */
-export type RowFacts<Name extends string = never> = ErrorFacts & {
+/** The facts as a definition's texts get them. Each name is required, so a text can call only helpers that fit its facts. */
+export type DefinitionFacts<Name extends string = never> = ErrorFacts & {
   readonly [N in Name]: Value<N> | undefined;
 };
 
-/** Also refuses other names in a variable or a spread, which TypeScript's own check lets pass. */
+/**
+ * The type of a parameter that takes facts. TypeScript rejects excess names only in an object literal, and this also in a
+ * variable or a spread. A return type cannot do that, so a function that collects facts declares none, or returns through
+ * `checkCause`.
+ */
 export type OnlyFacts<Given, Name extends string> = Given &
   NoInfer<ErrorFacts<Name> & Record<Exclude<NamesIn<Given>, Name | CommonFact>, never>>;
 type NamesIn<Union> = Union extends unknown ? keyof Union : never;
 
-/** The released form, in JSON and between processes. `within` stands for `withinMs`, and `text` for `fault`. */
+/**
+ * The released form, which has only scalars. JSON, the library, the control socket and IPC all use it, so two releases
+ * understand each other's errors. `remedy` is a command line here, the text `within` replaces `withinMs`, and `text` replaces
+ * `fault`.
+ */
 export type PublishedFacts<Name extends string> = {
   readonly [N in Exclude<Name, 'withinMs' | 'fault'> | CommonFact]?: N extends 'remedy' ? string : Value<N>;
 };
@@ -62,6 +79,7 @@ export function restoreFacts(facts: Facts): ErrorFacts {
   } as ErrorFacts;
 }
 
+/** A time limit as facts, in both forms. */
 export function describeLimit(withinMs: number): { readonly within: string; readonly withinMs: number } {
   return { within: formatDuration(withinMs), withinMs };
 }

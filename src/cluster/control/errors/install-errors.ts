@@ -1,17 +1,22 @@
-import { detail, row } from './error-definition.ts';
+/**
+ * Errors about the database servers that the machine has, and about `engines install` and `engines remove`.
+ * Each entry is `defineError<names of its facts>(exit code, what happened, why, the fix)`. The facts `f` are the values
+ * that the error was thrown with. `detail(f, text)` is the thrown reason, or else `text`.
+ */
+import { defineError, detail } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { RowFacts } from './facts.ts';
+import type { DefinitionFacts } from './facts.ts';
 
 const { notFound, notInstalled, refused } = exitCodes;
 
 type InstallFact = 'database' | 'version' | 'debian' | 'brew' | 'download' | 'onlyIn';
 
-export function nameServer({ database, version }: RowFacts<'database' | 'version'>): string {
+export function nameServer({ database, version }: DefinitionFacts<'database' | 'version'>): string {
   return version ? `${database} ${version}` : `${database}`;
 }
 
-/** `download`: the word for `engines install`. The packages of a system do not promise a version, so a version omits them. */
-export function adviseInstall(f: RowFacts<InstallFact>): string {
+/** `download` is the argument for `engines install`. For a specific version, it advises neither apt nor brew. */
+export function adviseInstall(f: DefinitionFacts<InstallFact>): string {
   const ofSystem = [
     ...(f.debian ? [`\`apt-get install ${f.debian}\` on Debian and Ubuntu`] : []),
     `\`brew install ${f.brew}\` on macOS`,
@@ -28,9 +33,8 @@ export function adviseInstall(f: RowFacts<InstallFact>): string {
     : `Install ${nameServer(f)} ${how}.`;
 }
 
-/** Errors about the servers that the machine has, and about `engines install` and `engines remove`. */
 export const installErrors = {
-  'not-installed': row<InstallFact | 'program'>(
+  'not-installed': defineError<InstallFact | 'program'>(
     notInstalled,
     (f) => `${nameServer(f)} ${f.onlyIn ? 'was not found' : 'is not installed'}.`,
     (f) =>
@@ -45,39 +49,39 @@ export const installErrors = {
     (f) =>
       `${adviseInstall(f)}${f.version && !f.cluster ? ` To use any installed version, remove @${f.version} from the engine.` : ''}`,
   ),
-  'no-installer': row(
+  'no-installer': defineError(
     notInstalled,
     'replab cannot download a server.',
     'It needs micromamba, mamba or conda for that, and none of them is on the PATH.',
     'Install micromamba, which is one file and needs no root: https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html',
   ),
-  'no-package': row<InstallFact | 'program'>(
+  'no-package': defineError<InstallFact | 'program'>(
     notInstalled,
     (f) => `conda-forge has no ${nameServer(f)}${f.detail ? ' for this machine' : ''}.`,
     (f) => detail(f, 'replab downloads servers only from there.'),
     (f) =>
       `${adviseInstall(f)}${f.detail && f.version ? ' Or name another version, or none for the newest.' : ''}`,
   ),
-  'install-failed': row<'database'>(
+  'install-failed': defineError<'database'>(
     refused,
     (f) => `replab could not install ${f.database}.`,
     (f) => detail(f, 'The installer has failed.'),
     'Check the network, the free space, and the mirror or proxy in your .condarc. Then repeat the command.',
   ),
-  'cache-unusable': row<'path'>(
+  'cache-unusable': defineError<'path'>(
     refused,
     (f) => `replab cannot keep its cache in ${f.path}.`,
     (f) => detail(f, 'replab cannot write there, or other users can.'),
     'Set XDG_CACHE_HOME to a folder in which only you can write.',
   ),
-  'not-downloaded': row<'download' | 'names'>(
+  'not-downloaded': defineError<'download' | 'names'>(
     notFound,
     (f) => `There is no ${f.download} in replab's cache.`,
     (f) =>
       `replab removes only the servers that it has installed itself${f.names ? `: ${f.names}` : ', and there are none'}.`,
     'Check the name and the version. To remove a server of the system, use the tool that installed it.',
   ),
-  'server-in-use': row<'download' | 'pid'>(
+  'server-in-use': defineError<'download' | 'pid'>(
     refused,
     (f) => `replab does not remove ${f.download}.`,
     (f) =>

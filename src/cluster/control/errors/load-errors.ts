@@ -1,17 +1,21 @@
-import { c, detail, row } from './error-definition.ts';
+/**
+ * Errors of `replab load`, and of the histories that it records.
+ * Each entry is `defineError<names of its facts>(exit code, what happened, why, the fix)`. The facts `f` are the values
+ * that the error was thrown with. `c(f)` is ` -c CLUSTER`. `detail(f, text)` is the thrown reason, or else `text`.
+ */
+import { c, defineError, detail } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { usage, notFound, refused, internal } = exitCodes;
 
-/** Errors of loads and of their histories. */
 export const loadErrors = {
-  'several-histories': row<'names' | 'first'>(
+  'several-histories': defineError<'names' | 'first'>(
     usage,
     (f) => `${f.cluster} has several histories.`,
     (f) => `The command does not name one of them: ${f.names}.`,
     (f) => `Name one: \`replab check${c(f)} ${f.first}\`.`,
   ),
-  'no-such-history': row<'id' | 'names'>(
+  'no-such-history': defineError<'id' | 'names'>(
     notFound,
     (f) => (f.id ? `${f.cluster} has no history called ${f.id}.` : `${f.cluster} has no history.`),
     (f) =>
@@ -20,7 +24,7 @@ export const loadErrors = {
         : '`replab load` records one, and commands such as `put` and `get` record the history `manual`.',
     (f) => `Record one: \`replab load${c(f)} register --for 2s\`.`,
   ),
-  'no-such-run': row<'exists' | 'run' | 'names' | 'advice'>(
+  'no-such-run': defineError<'exists' | 'run' | 'names' | 'advice'>(
     notFound,
     (f) => (f.exists ? `${f.run} contains no recorded run.` : `There is no run called ${f.run}.`),
     (f) =>
@@ -29,37 +33,37 @@ export const loadErrors = {
       f.advice ??
       '`replab ls` lists the clusters. For a lab, add --report FILE or --keep to the command that runs it.',
   ),
-  'several-loads': row<'names' | 'first'>(
+  'several-loads': defineError<'names' | 'first'>(
     usage,
     (f) => `${f.cluster} has several loads.`,
     (f) => `The command does not name one of them: ${f.names}.`,
     (f) => `Name one: \`replab load${c(f)} stop ${f.first}\`.`,
   ),
-  'no-such-load': row<'id' | 'names'>(
+  'no-such-load': defineError<'id' | 'names'>(
     notFound,
     (f) => (f.id ? `${f.cluster} has no load called ${f.id}.` : `No load is running on ${f.cluster}.`),
     (f) => (f.names ? `These loads are running: ${f.names}.` : 'All loads have ended, or none was started.'),
     (f) => `\`replab load${c(f)} ls\` lists all loads, also those that have ended.`,
   ),
-  'load-running': row<'id'>(
+  'load-running': defineError<'id'>(
     refused,
     (f) => `Load ${f.id} is still running.`,
     'Its history is complete only when it has ended.',
     (f) => `Stop it first: \`replab load${c(f)} stop ${f.id}\`.`,
   ),
-  'load-lost': row<'id'>(
+  'load-lost': defineError<'id'>(
     notFound,
     (f) => `Load ${f.id} was killed, so it has no result.`,
     'A load computes its result when it ends.',
     (f) => `Its history is kept. Check it: \`replab check${c(f)} ${f.id}\`.`,
   ),
-  'load-failed': row<'workload'>(
+  'load-failed': defineError<'workload'>(
     internal,
     'The process of the load did not start.',
     (f) => detail(f, 'It ended before its first operation.'),
     (f) => `See the log, or run the load in the foreground: \`replab load${c(f)} ${f.workload}\`.`,
   ),
-  'too-many-clients': row<'clients' | 'openFiles' | 'most' | 'needed'>(
+  'too-many-clients': defineError<'clients' | 'openFiles' | 'most' | 'needed'>(
     refused,
     (f) => `The cluster cannot serve ${f.clients} clients at a time.`,
     (f) =>

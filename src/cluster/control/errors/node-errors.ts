@@ -1,11 +1,17 @@
+/**
+ * Errors of nodes: refused operations, and operations with an unknown outcome.
+ * Each entry is `defineError<names of its facts>(exit code, what happened, why, the fix)`. The facts `f` are the values
+ * that the error was thrown with. `c(f)` is ` -c CLUSTER`. `detail(f, text)` is the thrown reason, or else `text`.
+ * Likewise, `because` gives a diagnosed cause, such as "n1 is paused", and `endCause` the command that ends that cause.
+ */
 import {
   because,
   c,
+  defineError,
   detail,
   endCause,
   riskOfLoss,
   afterRemedy,
-  row,
   seeEvents,
   seeStatus,
   suggestTimeout,
@@ -15,12 +21,12 @@ import {
 } from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import { advise, formatAdvice } from '../../../lib/advice.ts';
-import type { RowFacts, CauseFact, RequestFact } from './facts.ts';
+import type { DefinitionFacts, CauseFact, RequestFact } from './facts.ts';
 
 const { notFound, refused, unknown } = exitCodes;
 
 /** Advice after an unknown outcome: end the cause first, because a read would fail for the same reason as the write. */
-export function adviseCheckFirst(facts: RowFacts<'remedy' | 'sql' | 'key'>): string {
+export function adviseCheckFirst(facts: DefinitionFacts<'remedy' | 'sql' | 'key'>): string {
   const formatCheck = (command: string, ...words: string[]): string =>
     afterRemedy(facts, `\`${formatAdvice(advise(command, facts.cluster ?? null, words))}\``);
   if (facts.sql === true)
@@ -29,20 +35,19 @@ export function adviseCheckFirst(facts: RowFacts<'remedy' | 'sql' | 'key'>): str
   return `Read the key before you repeat the write: ${formatCheck('get', wordOf(facts.key))}.`;
 }
 
-function sayServerError({ serverError }: RowFacts<'serverError'>): string | null {
+function sayServerError({ serverError }: DefinitionFacts<'serverError'>): string | null {
   return typeof serverError === 'string' ? `The error: ${serverError}.` : null;
 }
 
 /** The state comes from a snapshot before the request, so `running` is out of date. */
-function sayState({ state }: RowFacts<'state'>): string {
+function sayState({ state }: DefinitionFacts<'state'>): string {
   if (state === 'running') return 'It has just ended, or has stopped answering.';
   return `It is ${state ?? 'not running, or a fault cuts it off'}.`;
 }
 
-/** Errors of nodes: refused operations, and operations with an unknown outcome. */
 export const nodeErrors = {
   // Nodes and leadership.
-  'node-down': row<CauseFact | RequestFact | 'serverError' | 'isSlow'>(
+  'node-down': defineError<CauseFact | RequestFact | 'serverError' | 'isSlow'>(
     refused,
     (f) => `Node ${f.node} ${f.serverError ? 'gives an error' : 'cannot be reached'}.`,
     (f) => sayServerError(f) ?? because(f, sayState(f)),
@@ -51,19 +56,19 @@ export const nodeErrors = {
         ? 'Try again. If the error stays, remove its cause with a client of the database.'
         : endCause(f, `Start it: \`replab start${c(f)} ${f.node}\`.`),
   ),
-  'login-refused': row(
+  'login-refused': defineError(
     refused,
     (f) => `Node ${f.node} refuses the login of replab.`,
     (f) => detail(f, 'The user or its password has changed.'),
     'Restore the old password with a client of the database. Or end the cluster, and start or attach it again.',
   ),
-  'no-such-copy': row<'name' | 'names'>(
+  'no-such-copy': defineError<'name' | 'names'>(
     notFound,
     (f) => `The disk of ${f.node} has no copy called ${f.name}.`,
     (f) => `Its copies: ${f.names || 'none'}.`,
     (f) => `Save one: \`replab disk${c(f)} ${f.node} save ${f.name}\`.`,
   ),
-  'node-silent': row<CauseFact | 'isSlow' | 'state' | 'serverError'>(
+  'node-silent': defineError<CauseFact | 'isSlow' | 'state' | 'serverError'>(
     refused,
     (f) => `Node ${f.node} does not answer.`,
     (f) =>
@@ -75,20 +80,20 @@ export const nodeErrors = {
       ),
     (f) => endCause(f, f.isSlow ? 'Allow more time with `--timeout`.' : seeStatus(f)),
   ),
-  'still-silent': row<'within' | 'withinMs'>(
+  'still-silent': defineError<'within' | 'withinMs'>(
     exitCodes.timeout,
     (f) => detail(f, 'A node has not answered.'),
     (f) => `It runs, and may only be busy. replab gave up after ${f.within}, and has changed nothing.`,
     (f) => `Give it more time: ${suggestTimeout(f)}. ${seeStatus(f)}`,
   ),
-  'no-such-shard': row<'shards'>(
+  'no-such-shard': defineError<'shards'>(
     notFound,
     (f) => `There is no shard ${f.shard}.`,
     (f) => `The number of shards is ${f.shards}, and the first one is shard 0.`,
     'Name one of them.',
   ),
 
-  stopped: row<CauseFact>(
+  stopped: defineError<CauseFact>(
     refused,
     (f) => `${f.node ?? 'This node'} does not serve clients any more.`,
     (f) => (f.detail ? `It ${f.detail}.` : 'It cannot apply the next entry of its log.'),
@@ -98,13 +103,13 @@ export const nodeErrors = {
         `Give it an empty disk, which it fills from the other nodes: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
       ),
   ),
-  'turn-failed': row<CauseFact>(
+  'turn-failed': defineError<CauseFact>(
     refused,
     'The node could not execute this.',
     (f) => because(f, detail(f, 'Its transaction failed and was rolled back.')),
     (f) => endCause(f, seeEvents(f)),
   ),
-  'sql-error': row<'source' | 'line' | 'database'>(
+  'sql-error': defineError<'source' | 'line' | 'database'>(
     refused,
     (f) =>
       `${typeof f.line === 'number' ? `${f.source ? `${f.source}, line` : 'Line'} ${f.line}` : (f.database ?? 'SQLite')}: ${f.detail ?? 'the statement failed'}`.replace(
@@ -117,49 +122,49 @@ export const nodeErrors = {
         ? 'Correct or remove that line, and send the text again.'
         : 'Correct the statement, and send it again.',
   ),
-  'sql-not-allowed': row(
+  'sql-not-allowed': defineError(
     refused,
     'This statement is not allowed.',
     (f) => detail(f, 'It could harm the writes of other clients.'),
     '`replab help sql-tables` lists the limits of SQL.',
   ),
-  'sql-time-limit': row(
+  'sql-time-limit': defineError(
     refused,
     'The node has ended the statement at its time limit.',
     (f) => `${detail(f, 'It ran too long.')} No statement of the request has changed anything.`,
     'Make it cheaper: look for a join without a condition, add an index, or use fewer rows. Or stop the cluster with its data kept, and start it with a higher `--sql-time-limit`.',
   ),
-  'not-an-integer': row<'key'>(
+  'not-an-integer': defineError<'key'>(
     refused,
     (f) => `${f.key ?? 'The value'} is not an integer.`,
     '`incr` works on signed 64-bit integers in decimal.',
     (f) => `Use another key, or replace the value with a number: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
   ),
-  'wrong-type': row<'key'>(
+  'wrong-type': defineError<'key'>(
     refused,
     (f) => `${f.key ?? 'The key'} is not a string.`,
     'Redis has a value of another type there, such as a hash or a list. replab reads and changes only strings.',
     (f) => `Use a Redis client for this key. \`replab url${c(f)}\` prints the address.`,
   ),
-  overflow: row<'key'>(
+  overflow: defineError<'key'>(
     refused,
     'The result does not fit.',
     '`incr` works on signed 64-bit integers.',
     (f) => `Give it a smaller number first: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
   ),
-  contended: row<'key'>(
+  contended: defineError<'key'>(
     refused,
     (f) => `Other clients changed ${f.key} at every attempt.`,
     'A compare-and-set writes only if the value has not changed since it was read. Nothing was written.',
     'Use more keys, fewer clients or a longer `--within`.',
   ),
-  'too-large': row(
+  'too-large': defineError(
     refused,
     'The request is too large.',
     (f) => detail(f, 'The size of keys, values and entries is limited.'),
     'Divide it into smaller parts.',
   ),
-  unsupported: row<'neededMode' | 'neededEngine' | 'database' | 'advice' | 'mode' | 'nodes'>(
+  unsupported: defineError<'neededMode' | 'neededEngine' | 'database' | 'advice' | 'mode' | 'nodes'>(
     refused,
     (f) => detail(f, 'This cluster cannot do that.'),
     (f) => detail(f, 'Its mode has no such operation.'),
@@ -177,13 +182,13 @@ export const nodeErrors = {
       );
     },
   ),
-  overloaded: row(
+  overloaded: defineError(
     refused,
     (f) => `${f.node ?? 'The node'} cannot serve another request now.`,
     (f) => detail(f, 'Its clients use all the connections or memory that it has for them.'),
     'Try again with fewer clients, or with fewer large values at a time.',
   ),
-  'cross-shard': row(
+  'cross-shard': defineError(
     refused,
     'The keys are in different shards.',
     'Each shard has replicas of its own, so one command cannot use keys of several shards.',
@@ -191,7 +196,9 @@ export const nodeErrors = {
   ),
 
   // Operations of clients: the outcome is not known.
-  'not-replicated': row<CauseFact | RequestFact | 'holders' | 'copies' | 'at' | 'context' | 'isBelowQuorum'>(
+  'not-replicated': defineError<
+    CauseFact | RequestFact | 'holders' | 'copies' | 'at' | 'context' | 'isBelowQuorum'
+  >(
     unknown,
     (f) =>
       f.isBelowQuorum ? 'Too few replicas confirmed the write.' : 'The write was not acknowledged in time.',
@@ -199,19 +206,19 @@ export const nodeErrors = {
     (f) =>
       `The other replicas may still receive it. ${f.isBelowQuorum ? '' : riskOfLoss(f)}${adviseCheckFirst(f)}`,
   ),
-  recovered: row<CauseFact | 'sql' | 'key' | 'context'>(
+  recovered: defineError<CauseFact | 'sql' | 'key' | 'context'>(
     unknown,
     'The node recovered from a failure before the write was acknowledged.',
     (f) => because(f, 'The node committed the write, but other replicas had not confirmed it yet.'),
     adviseCheckFirst,
   ),
-  'commit-failed': row<CauseFact | 'database' | 'sql' | 'key' | 'context'>(
+  'commit-failed': defineError<CauseFact | 'database' | 'sql' | 'key' | 'context'>(
     unknown,
     'The node failed while it committed the write.',
     (f) => (f.database && f.detail ? `${f.detail}.` : because(f, 'The write may or may not be on its disk.')),
     adviseCheckFirst,
   ),
-  'partly-done': row<'context' | 'source' | 'line'>(
+  'partly-done': defineError<'context' | 'source' | 'line'>(
     unknown,
     (f) =>
       `${f.source ? `${f.source}, line ${f.line}` : 'The request failed halfway'}: ${f.detail ?? 'a statement was refused'}`.replace(
@@ -224,19 +231,19 @@ export const nodeErrors = {
         : 'The server commits at each change of the schema, so the statements up to the last such change stay in effect.',
     'Look at the tables, and send only the statements that are missing.',
   ),
-  'node-stopping': row<CauseFact | 'sql' | 'key' | 'context'>(
+  'node-stopping': defineError<CauseFact | 'sql' | 'key' | 'context'>(
     unknown,
     (f) => `${f.node ?? 'The node'} was stopped before the write was acknowledged.`,
     'Other replicas may or may not have it.',
     (f) => adviseCheckFirst(f.node ? { ...f, remedy: advise('start', f.cluster ?? null, [f.node]) } : f),
   ),
-  'no-answer': row<CauseFact | RequestFact | 'within'>(
+  'no-answer': defineError<CauseFact | RequestFact | 'within'>(
     unknown,
     (f) => `${f.node ?? 'The node'} did not answer within ${f.within}.`,
     (f) => because(f, 'A fault may hold back the request or its answer.'),
     adviseCheckFirst,
   ),
-  'connection-lost': row<CauseFact | RequestFact | 'serverError'>(
+  'connection-lost': defineError<CauseFact | RequestFact | 'serverError'>(
     unknown,
     (f) => `The connection to ${f.node ?? 'the node'} broke before it answered.`,
     (f) => sayServerError(f) ?? because(f, 'The node died or was cut off; it may have done the write.'),

@@ -1,7 +1,22 @@
-import { afterRemedy, because, c, detail, endCause, remedy, row, seeStatus } from './error-definition.ts';
+/**
+ * Errors of clusters with one leader: about its role, its log and its followers.
+ * Each entry is `defineError<names of its facts>(exit code, what happened, why, the fix)`. The facts `f` are the values
+ * that the error was thrown with. `c(f)` is ` -c CLUSTER`. `detail(f, text)` is the thrown reason, or else `text`.
+ * Likewise, `because` gives a diagnosed cause, such as "n1 is paused", and `endCause` the command that ends that cause.
+ */
+import {
+  afterRemedy,
+  because,
+  c,
+  defineError,
+  detail,
+  endCause,
+  remedy,
+  seeStatus,
+} from './error-definition.ts';
 import { exitCodes } from './exit-codes.ts';
 import { adviseCheckFirst } from './node-errors.ts';
-import type { RowFacts, CauseFact, RequestFact } from './facts.ts';
+import type { DefinitionFacts, CauseFact, RequestFact } from './facts.ts';
 
 const { refused, unknown } = exitCodes;
 
@@ -10,13 +25,13 @@ export type LeaderFact = 'writer' | 'candidate' | 'alternative';
 type GapFact = 'position' | 'ahead' | 'aheadPosition';
 
 /** The advice for an operation that was sent to one node only. */
-function leaveOutAt({ writer, reads }: RowFacts<'writer' | 'reads'>): string {
+function leaveOutAt({ writer, reads }: DefinitionFacts<'writer' | 'reads'>): string {
   const leads = typeof writer === 'string' ? `, ${writer}` : '';
   if (reads === true) return `Read without \`--at\`: the read then goes to the leader${leads}.`;
   return `Write without \`--at\`: the write then goes to the leader${leads}.`;
 }
 
-function findLeader(facts: RowFacts<LeaderFact | 'remedy'>): string {
+function adviseOnLeader(facts: DefinitionFacts<LeaderFact | 'remedy'>): string {
   const { candidate, writer } = facts;
   if (typeof writer === 'string' || typeof candidate !== 'string') return endCause(facts, seeStatus(facts));
   if (facts.alternative) return `${endCause(facts, '')} ${facts.alternative}`.trim();
@@ -26,21 +41,21 @@ function findLeader(facts: RowFacts<LeaderFact | 'remedy'>): string {
 }
 
 /** The advice for a read: the value of a follower, which may be old. */
-function readElsewhere({ reads, candidate }: RowFacts<'reads' | 'candidate'>): string {
+function readElsewhere({ reads, candidate }: DefinitionFacts<'reads' | 'candidate'>): string {
   if (reads !== true || typeof candidate !== 'string') return '';
   return ` Or read the value that ${candidate} has, which may be old: \`--read ${candidate}\`.`;
 }
 
-function refusedKind({ reads }: RowFacts<'reads'>): string {
+function refusedKind({ reads }: DefinitionFacts<'reads'>): string {
   return reads === true ? 'reads at this read level' : 'writes';
 }
 
-/** Redis refuses in this way, and does not doubt that it leads. */
-function lacksReplicas(facts: RowFacts): boolean {
+/** Redis refuses writes with NOREPLICAS if too few replicas answer. That does not mean that it has lost its leadership. */
+function lacksReplicas(facts: DefinitionFacts): boolean {
   return String(facts.detail).includes('NOREPLICAS');
 }
 
-function inShard({ shard }: RowFacts): string {
+function inShard({ shard }: DefinitionFacts): string {
   return typeof shard === 'number' ? ` --shard ${shard}` : '';
 }
 
@@ -50,9 +65,8 @@ function entries(missing: string | number | null | undefined): string {
   return missing === 1 ? '1 entry' : `${missing} entries`;
 }
 
-/** Errors of clusters with a leader: about its role, its log and its followers. */
 export const leaderErrors = {
-  behind: row<CauseFact | GapFact>(
+  behind: defineError<CauseFact | GapFact>(
     refused,
     (f) => `Node ${f.node} is behind ${f.ahead}.`,
     (f) =>
@@ -65,7 +79,7 @@ export const leaderErrors = {
       return `Promote ${f.ahead}: ${lead(f.ahead)}. Or let ${f.node} catch up first: ${steps}. Or lose those entries: \`replab promote${c(f)} ${f.node}${inShard(f)} --force\`.`;
     },
   ),
-  'still-joining': row<
+  'still-joining': defineError<
     | CauseFact
     | LeaderFact
     | GapFact
@@ -81,11 +95,11 @@ export const leaderErrors = {
     (f) => `Node ${f.node} cannot lead before it has caught up.`,
     (f) => `It ${f.phase}. ${because(f, '')}`.trim(),
     (f) => {
-      if (!f.writer) return findLeader(f);
+      if (!f.writer) return adviseOnLeader(f);
       return `Let it catch up: ${afterRemedy(f, `\`replab wait${c(f)} caught-up ${f.node}\``)}.`;
     },
   ),
-  'no-majority': row<CauseFact | 'countsVotes' | 'voters' | 'needed'>(
+  'no-majority': defineError<CauseFact | 'countsVotes' | 'voters' | 'needed'>(
     refused,
     (f) => `Node ${f.node} cannot get the votes of a majority.`,
     (f) => {
@@ -103,13 +117,13 @@ export const leaderErrors = {
       return isForced ? `Skip the votes, which may lose writes: ${force}.` : endCause(f, '');
     },
   ),
-  'no-data': row<'absent'>(
+  'no-data': defineError<'absent'>(
     refused,
     'No node that answers has the data.',
     'These nodes are empty or still joining. As the leader, one of them would make the others discard their writes.',
     (f) => `Bring the other nodes back: \`replab restart${c(f)} ${f.absent}\`.`,
   ),
-  'has-subset': row<'publish' | 'writer'>(
+  'has-subset': defineError<'publish' | 'writer'>(
     refused,
     (f) => (f.node ? `Node ${f.node} cannot lead.` : 'No follower can lead.'),
     (f) =>
@@ -117,19 +131,19 @@ export const leaderErrors = {
     (f) =>
       `Only ${f.writer} can lead; if it is down, start it: \`replab start${c(f)} ${f.writer}\`. A failover needs a cluster that publishes all tables.`,
   ),
-  'not-skippable': row<CauseFact>(
+  'not-skippable': defineError<CauseFact>(
     refused,
     (f) => `Node ${f.node} cannot go on by leaving out one entry.`,
     (f) => `It ${f.detail}.`,
     (f) => endCause(f, seeStatus(f)),
   ),
-  'no-follower': row<CauseFact>(
+  'no-follower': defineError<CauseFact>(
     refused,
     'No follower can take over.',
     (f) => because(f, 'None of the nodes that answer is a follower that may lead.'),
     (f) => endCause(f, seeStatus(f)),
   ),
-  'not-reached': row<CauseFact | GapFact | 'missing' | 'leader' | 'leaderPosition'>(
+  'not-reached': defineError<CauseFact | GapFact | 'missing' | 'leader' | 'leaderPosition'>(
     refused,
     (f) =>
       f.missing === 0
@@ -144,7 +158,7 @@ export const leaderErrors = {
       return `${endCause(f, `End all faults: \`replab heal${c(f)}\`.`)} Or ${f.missing === 0 ? 'do not wait for the leader' : 'lose those entries'}: ${force}.`;
     },
   ),
-  'leader-lost': row<GapFact | 'leader' | 'missing' | 'leaderPosition'>(
+  'leader-lost': defineError<GapFact | 'leader' | 'missing' | 'leaderPosition'>(
     refused,
     (f) => `${f.leader} stopped answering before ${f.node} had all of its log.`,
     (f) =>
@@ -152,20 +166,20 @@ export const leaderErrors = {
     (f) =>
       `Bring ${f.leader} back: \`replab restart${c(f)} ${f.leader}\`. Or lose those entries: \`replab promote${c(f)} ${f.node}${inShard(f)} --force\`.`,
   ),
-  'not-taken-over': row<CauseFact | 'leader'>(
+  'not-taken-over': defineError<CauseFact | 'leader'>(
     refused,
     (f) => (f.node ? `Node ${f.node} did not become the leader.` : 'No other node became the leader.'),
     (f) =>
       `${because(f, detail(f, 'It stopped answering during the handover.'))} ${f.leader ? `${f.leader} is the leader, and nothing is lost.` : 'There is no leader now.'}`,
     (f) => endCause(f, seeStatus(f)),
   ),
-  'not-leader': row<'writer' | 'reads' | 'leader'>(
+  'not-leader': defineError<'writer' | 'reads' | 'leader'>(
     refused,
     (f) => `${f.node ?? 'This node'} does not accept ${refusedKind(f)}.`,
     (f) => `It is a follower${f.writer ? `; the leader is ${f.writer}` : ''}.`,
     leaveOutAt,
   ),
-  'leader-unknown': row<CauseFact | RequestFact | LeaderFact>(
+  'leader-unknown': defineError<CauseFact | RequestFact | LeaderFact>(
     refused,
     (f) => `${f.node} does not accept ${refusedKind(f)}, and knows no leader.`,
     (f) =>
@@ -173,32 +187,32 @@ export const leaderErrors = {
         ? `The leader is ${f.writer}, but ${f.node} hears nothing from it${f.because ? `: ${f.because}` : ''}.`
         : because(f, 'None of the nodes that answer is a leader.'),
     (f) => {
-      if (!f.writer) return findLeader(f);
+      if (!f.writer) return adviseOnLeader(f);
       return `${leaveOutAt(f)}${f.remedy ? ` ${endCause(f, '')}` : ''}`;
     },
   ),
-  'no-leader': row<CauseFact | RequestFact | LeaderFact>(
+  'no-leader': defineError<CauseFact | RequestFact | LeaderFact>(
     refused,
     (f) => {
       if (typeof f.writer === 'string' && f.because) return `Clients cannot reach the leader, ${f.writer}.`;
       return typeof f.shard === 'number' ? `Shard ${f.shard} has no leader.` : 'There is no leader.';
     },
     (f) => because(f, 'None of the nodes that answer is a leader, and no node takes over by itself.'),
-    (f) => `${findLeader(f)}${readElsewhere(f)}`,
+    (f) => `${adviseOnLeader(f)}${readElsewhere(f)}`,
   ),
-  fenced: row<'writer' | 'reads'>(
+  fenced: defineError<'writer' | 'reads'>(
     refused,
     (f) => `${f.node ?? 'This node'} no longer accepts ${refusedKind(f)}.`,
     'It stepped down, because it learned of a newer leader or because no majority answered it.',
     leaveOutAt,
   ),
-  'stale-leader': row<'writer' | 'reads'>(
+  'stale-leader': defineError<'writer' | 'reads'>(
     refused,
     (f) => `${f.node ?? 'This node'} leads an old epoch.`,
     'This session has seen a newer epoch, which another node leads.',
     leaveOutAt,
   ),
-  'no-quorum': row<CauseFact | 'writer' | 'reads'>(
+  'no-quorum': defineError<CauseFact | 'writer' | 'reads'>(
     refused,
     (f) =>
       `${f.node ?? 'The leader'} ${lacksReplicas(f) ? 'refuses writes' : 'cannot confirm that it still leads'}.`,
@@ -208,43 +222,40 @@ export const leaderErrors = {
         : `Too few followers answer it${f.because ? `: ${f.because}` : ''}. ${f.writer ? `${f.writer} has` : 'Another node may have'} replaced it.`,
     (f) => (f.writer ? leaveOutAt(f) : endCause(f, seeStatus(f))),
   ),
-  copying: row<CauseFact | 'database'>(
+  copying: defineError<CauseFact | 'database'>(
     refused,
     (f) => `${f.node ?? 'This node'} ${f.database ? 'cannot be read yet' : 'has no data yet'}.`,
     (f) =>
       `${f.database ? 'It has no position in the log, because it is new or has lost it in a restart. It needs' : 'Its disk is new, and it serves no reads until it has'} a complete copy from the leader${f.because ? `; ${f.because}` : ''}.`,
     (f) => `Let it finish the copy: ${afterRemedy(f, `\`replab wait${c(f)} caught-up\``)}.`,
   ),
-  rewinding: row<CauseFact | 'keptChanging'>(
+  rewinding: defineError<CauseFact | 'keptChanging'>(
     refused,
     (f) => `${f.node ?? 'This node'} cannot be read yet.`,
     (f) =>
       `It may have entries that the leader lacks, and must discard them before it serves reads${f.because ? `; ${f.because}` : ''}.`,
     (f) => `Read from the leader, without \`--read\`.${f.remedy ? ` ${endCause(f, '')}` : ''}`,
   ),
-  'stepped-down': row<CauseFact | 'sql' | 'key' | 'context'>(
+  'stepped-down': defineError<CauseFact | 'sql' | 'key' | 'context'>(
     unknown,
     'The leader stepped down before the write was acknowledged.',
     'It learned of a newer leader, or no majority answered it. The next leader may or may not have the write.',
     adviseCheckFirst,
   ),
-  'not-sent': row<CauseFact | RequestFact | 'within'>(
+  'not-sent': defineError<CauseFact | RequestFact | 'within'>(
     refused,
-    (f) =>
-      f.program && f.node
-        ? `${f.node} did not let the client in within ${f.within}.`
-        : f.node
-          ? `The time (${f.within}) was up before the request went to ${f.node}.`
-          : `No leader was found within ${f.within}.`,
-    (f) =>
-      because(
+    (f) => {
+      if (!f.node) return `No leader was found within ${f.within}.`;
+      if (f.program) return `${f.node} did not let the client in within ${f.within}.`;
+      return `The time (${f.within}) was up before the request went to ${f.node}.`;
+    },
+    (f) => {
+      if (!f.node) return because(f, 'replab searched for it until the time was up, and sent nothing.');
+      return because(
         f,
-        f.program && f.node
-          ? 'The login did not end, so replab sent nothing.'
-          : f.node
-            ? 'replab sent nothing.'
-            : 'replab searched for it until the time was up, and sent nothing.',
-      ),
+        f.program ? 'The login did not end, so replab sent nothing.' : 'replab sent nothing.',
+      );
+    },
     (f) => endCause(f, 'Give it more time: `--timeout 30s`.'),
   ),
 };
