@@ -1,3 +1,7 @@
+/**
+ * An *actor* is one client of a load. It turns each call of the workload, such as "get k3" or "append 7 to k1", into operations
+ * of its own session. Each actor has its own connection to each node, so a silent node blocks no other client.
+ */
 import { assert, unreachable } from '../../lib/assert.ts';
 import { createChoiceRng } from '../../lib/choice-rng.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -17,7 +21,6 @@ import { ReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import type { WriteWatch } from '../client/load-rules.ts';
 
-/** One client of a load, which runs the calls of its workload. */
 export interface Actor {
   /** Throws ReplabError. The table of errors says for each code whether it is certain that nothing happened. */
   call(call: Call): Promise<CallResult>;
@@ -30,7 +33,7 @@ export interface CallResult {
   readonly node: NodeId;
   /** The role in which the node answered a read. The latest snapshot may not show a new role yet. */
   readonly role?: string;
-  /** The answer to a read. For a write it is null, or the values that the write left if there are several. */
+  /** The result of a read. For a write it is null, or the values that the write left if there are several. */
   readonly answer: Value;
   /** The position of a write in the replication log. */
   readonly at: string | null;
@@ -51,13 +54,13 @@ export interface ActorOptions {
   readonly stopped: AbortSignal;
 }
 
-/** An append makes so many attempts while it has any time left. Few clients seldom need more, but a crowd does. */
+/** An append makes this many attempts while it has any time left. Only many clients on one key need more. */
 const usualTries = 20;
 
 function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }: ActorOptions): Session {
   const { read, region, guarantee, waitMs } = plan;
-  // Only sessions with a name have guarantees, and say what they have read with each write. All others save the command
-  // that tells nodes the name.
+  // A name costs an extra command, so a session has one only if needed: for guarantees, or to send the context of what it has
+  // read with each write. That keeps siblings from piling up: a key has at most about one for each client.
   const named =
     guarantee.length > 0 || keyRulesOf(cluster).hasContexts || cluster.kind.rules.namesUsers === true;
   // Clients without a region are spread over the regions, or only one node would get writes.
@@ -80,7 +83,7 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
   const session = openActorSession(cluster, options);
   const sendWrite = (op: WriteOp, ms = withinMs): Promise<SessionWrite> =>
     session.write(op, { withinMs: ms, parts: partsOf(w) });
-  const lists = new Map<string, string>();
+  const knownLists = new Map<string, string>();
 
   /**
    * Appends with compare-and-set. The expected list is known from the previous attempt or append; at first the key is
@@ -88,17 +91,19 @@ export function createActor(cluster: ClusterConnection, options: ActorOptions): 
    */
   const append = async (key: string, element: string): Promise<SessionWrite> => {
     const end = performance.now() + withinMs;
-    for (let [tries, leftMs] = [1, withinMs]; ; tries += 1) {
-      const expected = lists.get(key) ?? null;
+    let leftMs = withinMs;
+    for (let tries = 1; ; tries += 1) {
+      const expected = knownLists.get(key) ?? null;
       const value = expected === null ? element : `${expected} ${element}`;
       const answered = await sendWrite({ kind: 'cas', key, expected, value }, leftMs);
       const { swapped, value: now } = resultAs('cas', answered);
-      if (now === null) lists.delete(key);
-      else lists.set(key, now);
+      if (now === null) knownLists.delete(key);
+      else knownLists.set(key, now);
       if (swapped) return answered;
+
       const tookMs = leftMs - (end - performance.now());
       leftMs -= tookMs;
-      // An attempt that runs out of time has an unknown outcome. So far, it is certain that nothing was written.
+      // So far, nothing was written. An attempt that timed out would have an unknown outcome, so a late one needs time to spare.
       const goesOn = tries < usualTries ? leftMs > 0 : leftMs > 2 * tookMs && !stopped.aborted;
       if (!goesOn) throw new ReplabError('contended', { cluster: cluster.name, key });
     }
@@ -151,6 +156,6 @@ function partsOf(level: string | undefined): { readonly level?: string } {
 
 function writeResult(written: SessionWrite): CallResult {
   const { node, shard, at } = written;
-  const left = registerValue(siblingsIn(written) ?? []);
-  return { node, answer: typeof left === 'string' ? null : left, at: formatShardPosition(shard, at) };
+  const values = registerValue(siblingsIn(written) ?? []);
+  return { node, answer: typeof values === 'string' ? null : values, at: formatShardPosition(shard, at) };
 }

@@ -1,3 +1,7 @@
+/**
+ * Runs a load that is registered with the cluster's supervisor. The supervisor gives it an id such as `l1`, logs events for its
+ * beginning and its result, and passes `replab load stop l1` on to it. The final report is stored beside the load's history.
+ */
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { ReplabError, toReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
@@ -7,7 +11,7 @@ import type { LoadReport } from './report.ts';
 import { runLoad, type LoadRunOptions } from './run.ts';
 import { replaceJsonFile } from '../state/cluster-record.ts';
 
-/** A load's document, as it is kept beside its history. */
+/** A load's report, as it is stored. */
 export interface LoadDocument extends LoadReport {
   readonly schema: 'replab.load/1';
   readonly cluster: string;
@@ -29,12 +33,7 @@ interface Begun {
   readonly tMs: number;
 }
 
-/**
- * Runs a load under an id from the cluster's supervisor. The supervisor records its beginning and its result, and can
- * stop it. The connection `cluster` must stay open when `signal` aborts, because the end of an interrupted load is
- * recorded too. When the cluster ends, the load ends and throws, because another cluster may use the directory by
- * then.
- */
+/** The connection `cluster` must stay open when `signal` aborts, because the end of an interrupted load is recorded too. */
 export async function runAnnounced(
   cluster: ClusterConnection,
   plan: LoadPlan,
@@ -42,18 +41,22 @@ export async function runAnnounced(
 ): Promise<Announced> {
   const begun = Promise.withResolvers<Begun>();
   const stopped = new AbortController();
-  const attended = cluster.request(
+  // This request stays open while the load runs. Its first item has the id, and a later one may ask the load to stop.
+  const registration = cluster.request(
     'load',
     { plan, pid: process.pid },
     { onItem: (item) => ('stop' in item ? stopped.abort() : begun.resolve(item)) },
   );
+
+  // If the request ends first, the cluster has ended. The load then throws, because another cluster may use the directory.
   const clusterEnds: ReplabError[] = [];
   const onClusterEnd = (error: unknown): void => {
     clusterEnds.push(toReplabError(error));
     stopped.abort();
     begun.reject(error);
   };
-  attended.then(() => onClusterEnd(new ReplabError('stopping', { cluster: cluster.name })), onClusterEnd);
+  registration.then(() => onClusterEnd(new ReplabError('stopping', { cluster: cluster.name })), onClusterEnd);
+
   const { id, event: began, tMs } = await begun.promise;
   onBegin?.(id, began);
   const stopSignal = AbortSignal.any([signal, stopped.signal]);
@@ -66,6 +69,8 @@ export async function runAnnounced(
   });
   const [clusterEnd] = clusterEnds;
   if (clusterEnd !== undefined) throw clusterEnd;
+
+  // The report is written before the end is announced, so that a command that waits for the end finds it.
   const document: LoadDocument = { schema: 'replab.load/1', cluster: cluster.name, ...report };
   replaceJsonFile(paths.loadReport(cluster.dir, id), document);
   const { event } = await cluster.request('load-end', { id, figures: figuresOf(report) });

@@ -1,3 +1,9 @@
+/**
+ * Counts the anomalies in the history of a load, such as stale reads, for its report. It runs the checkers of `replab check`
+ * over all operations and the final reads, and estimates nothing. A *claim* is a property to check, such as
+ * `read-your-writes`. If too few reads could have shown an anomaly, its count is null and not 0, so that `expect` cannot pass
+ * on no evidence.
+ */
 import type { Checker, Finding } from '../../verify/checkers/checker.ts';
 import { judgeHistory } from '../../verify/checkers/judge.ts';
 import { logPositionsOf } from '../../verify/checkers/losses/log-positions.ts';
@@ -11,10 +17,7 @@ import type { History } from '../../verify/history/operation.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
 import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 
-/**
- * The anomalies that clients saw, counted as `check` counts them. Null: this workload cannot show the anomaly, or too
- * few reads could have shown it.
- */
+/** Null: this workload cannot show the anomaly, or too few reads could have shown it. */
 export interface Anomalies {
   /** Reads that missed a write acknowledged before they began. */
   readonly staleReads: number | null;
@@ -24,9 +27,7 @@ export interface Anomalies {
   readonly ownWritesMissing: number | null;
   /** Acknowledged writes that no log contains at the end. If some are undecided, this is a lower bound. */
   readonly lostWrites: number | null;
-  /**
-   * Acknowledged writes that can exist only on a node that did not answer, or whose log is from an older epoch.
-   */
+  /** Acknowledged writes that can exist only on a node that did not answer, or whose log is from an older epoch. */
   readonly undecidedWrites: number | null;
   /** Acknowledged writes whose loss `lostWrites` would miss: the history has no logs, and they were overwritten. */
   readonly uncheckedWrites: number | null;
@@ -57,50 +58,54 @@ export interface Found {
   readonly unjudged: readonly string[];
 }
 
-const never = (): boolean => false;
+/** A checker asks this whether its time is up. */
+const isTimeUp = (): boolean => false;
 
-/** The header of the history names its model and its claims. Without a model, it has no anomalies to count. */
+/** The header names the claims and the model (the type of the keys, such as register). Without a model, nothing is counted. */
 export function findAnomalies(history: History): Found {
   const { model, claims = [] } = history.header;
   const judged = model === undefined ? { ...history, operations: [] } : history;
   const subject = subjectOf(judged, { kind: (model ?? 'register') as SubjectKind });
+
+  // Each checker runs at most once, and only if its property is claimed.
   const findings = new Map<Checker, Finding>();
   const findingOf = (checker: Checker): Finding | null => {
     if (!claims.includes(checker.name)) return null;
-    const finding = findings.get(checker) ?? judgeHistory(checker, subject, never);
+    const finding = findings.get(checker) ?? judgeHistory(checker, subject, isTimeUp);
     findings.set(checker, finding);
     return finding;
   };
-  const of = (checker: Checker, figure: string): number | null =>
+  const figureOf = (checker: Checker, figure: string): number | null =>
     findingOf(checker)?.figures?.[figure] ?? null;
-  const anomaliesOf = (checker: Checker, figure: string): number | null => {
-    const count = of(checker, figure);
+  const countAnomalies = (checker: Checker, figure: string): number | null => {
+    const count = figureOf(checker, figure);
     return count === 0 && findingOf(checker)?.verdict === 'unknown' ? null : count;
   };
-  const judgedReads = claims.includes(staleness.name) ? (judgeReads(subject, never) ?? []) : [];
+
+  const judgedReads = claims.includes(staleness.name) ? (judgeReads(subject, isTimeUp) ?? []) : [];
   const stale = judgedReads.filter(isStaleForClient);
   const anomalies = {
-    staleReads: anomaliesOf(staleness, 'stale'),
-    readsBackwards: anomaliesOf(monotonicReads, 'backwards'),
-    ownWritesMissing: anomaliesOf(readYourWrites, 'missing'),
+    staleReads: countAnomalies(staleness, 'stale'),
+    readsBackwards: countAnomalies(monotonicReads, 'backwards'),
+    ownWritesMissing: countAnomalies(readYourWrites, 'missing'),
     ...(claims.includes(lostWrites.name)
       ? {
-          lostWrites: of(lostWrites, 'neverRead') === 0 ? anomaliesOf(lostWrites, 'lost') : null,
-          undecidedWrites: of(lostWrites, 'undecided'),
+          lostWrites: figureOf(lostWrites, 'neverRead') === 0 ? countAnomalies(lostWrites, 'lost') : null,
+          undecidedWrites: figureOf(lostWrites, 'undecided'),
         }
       : lostInLogs(subject)),
-    uncheckedWrites: of(lostWrites, 'overwritten'),
+    uncheckedWrites: figureOf(lostWrites, 'overwritten'),
     looks: {
-      stale: of(staleness, 'reads'),
-      backwards: of(monotonicReads, 'rereads'),
-      ownWrites: of(readYourWrites, 'readsOfOwn'),
+      stale: figureOf(staleness, 'reads'),
+      backwards: figureOf(monotonicReads, 'rereads'),
+      ownWrites: figureOf(readYourWrites, 'readsOfOwn'),
     },
-    versionsBehindMax: of(staleness, 'versionsMax'),
+    versionsBehindMax: figureOf(staleness, 'versionsMax'),
     staleMs: quantilesOf(stale.flatMap(({ ms }) => ms ?? [])),
-    visibleMs: quantilesOf(visibilityTimes(subject, never) ?? []),
+    visibleMs: quantilesOf(visibilityTimes(subject, isTimeUp) ?? []),
     visibleAt: readVisibility(history.happened ?? []),
-    readsWithSiblings: of(staleness, 'readsWithSiblings'),
-    siblingsMax: of(staleness, 'siblingsMax'),
+    readsWithSiblings: figureOf(staleness, 'readsWithSiblings'),
+    siblingsMax: figureOf(staleness, 'siblingsMax'),
   };
   return {
     anomalies,

@@ -1,4 +1,10 @@
-/** The final reads of nodes that run the user's program. replab cannot look into them, so it asks as a client does. */
+/**
+ * The final reads of a load on nodes that run the user's own program. A load ends by reading its keys at every node, so that
+ * checkers can find lost writes. replab cannot look into such nodes, so it asks them as a client does.
+ *
+ * If the workload must converge, it first polls until all nodes show the same values twice in a row. A difference that remains
+ * is the program's fault only after `quietMs` (10 s) without a fault. Otherwise the result has a `doubt`, and no final reads.
+ */
 import { setTimeout as wait } from 'node:timers/promises';
 import { connectivityOf } from '../../faults/connectivity.ts';
 import { formatDuration } from '../../lib/duration.ts';
@@ -28,9 +34,9 @@ export interface Ending extends Pick<FinalsOptions, 'history' | 'process' | 'int
 }
 
 const pauseMs = 300;
-/** On a slower link, a few hops and repeats may need all the quiet time. */
+/** If a message takes longer than this, a few hops and retries may use up the time that the nodes have to agree. */
 const slowHopMs = quietMs / 10;
-/** A right node may refuse a request now and then. */
+/** A correct node may refuse a request now and then. */
 const refusals = { max: 5, pauseMs: 50 };
 /** If the nodes need not agree, only so many keys are read. */
 const maxKeys = 20;
@@ -46,7 +52,9 @@ export class FinalAsker {
 
   async awaitAgreement(ending: Pick<Ending, 'interrupted' | 'done'>): Promise<boolean> {
     const { cluster, workload, plan } = this.#load;
-    if (!workload.converges || this.#difference !== null) return this.#difference === null;
+    if (this.#difference !== null) return false;
+    if (!workload.converges) return true;
+
     const first = await cluster.freshSnapshot();
     if (await this.#ask((actors, reads) => pollAgreement(actors, reads, { ...this.#load, ...ending })))
       return true;
@@ -62,15 +70,16 @@ export class FinalAsker {
       : (this.#difference?.doubt ?? null);
     const none = { isRepaired: false, logs: [], nodes: [], operations: [], doubt };
     if (doubt !== null) return none;
-    const all = await this.#ask((actors, reads) =>
+
+    const readsByNode = await this.#ask((actors, reads) =>
       Promise.all(
         actors.map((actor, i) =>
           recordReads(actor, nodes[i]!, reads, { ...ending, process: ending.process + i }),
         ),
       ),
     );
-    const served = nodes.filter((_, i) => all[i]!.every(({ outcome }) => outcome === 'ok'));
-    return { ...none, nodes: served, operations: all.flat() };
+    const served = nodes.filter((_, i) => readsByNode[i]!.every(({ outcome }) => outcome === 'ok'));
+    return { ...none, nodes: served, operations: readsByNode.flat() };
   }
 
   /** Lends one client for each node. */
@@ -98,7 +107,7 @@ function sampleKeys(keys: readonly string[]): readonly string[] {
   return keys.filter((_, i) => (keys.length - 1 - i) % stride === 0);
 }
 
-/** Null if the nodes have had their chance to agree. */
+/** Why the disagreement may not be the program's fault. Null if the nodes have had enough undisturbed time. */
 function explainEarlyEnd(first: Snapshot, last: Snapshot, settleMs: number): string | null {
   if ([first, last].some(hindersAgreement))
     return 'the nodes do not agree, and a fault, a slow link or a node that does not run may be the reason';
@@ -141,11 +150,15 @@ async function pollAgreement(
     }
     return values.every((value) => workload.mayBeFinal?.(value, done) ?? true) ? values : null;
   };
-  for (let before: string | null = null; !interrupted.aborted; await wait(pauseMs)) {
+
+  let previous: string | null = null;
+  while (!interrupted.aborted) {
     const texts = (await Promise.all(actors.map(readAll))).map((values) => values && formatValue(values));
     const agreed = new Set(texts).size === 1 ? texts[0]! : null;
-    if (performance.now() >= endMs || (agreed !== null && agreed === before)) return agreed !== null;
-    before = agreed;
+    if (performance.now() >= endMs) return agreed !== null;
+    if (agreed !== null && agreed === previous) return true;
+    previous = agreed;
+    await wait(pauseMs);
   }
   return false;
 }

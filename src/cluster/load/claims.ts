@@ -4,7 +4,11 @@ import { reasonNotApplicable } from '../../verify/checkers/judge.ts';
 import type { SubjectKind } from '../../verify/checkers/subject.ts';
 import type { Workload } from '../../verify/workloads/workload.ts';
 
-/** The claims that a load's history is checked for. `model`: the type of its keys, if the cluster changes it. */
+/**
+ * The properties (claims) that a load's history is checked for, such as `read-your-writes`: those of all checkers that apply
+ * to the type of its keys, except those that the workload excludes. `model` is that type, which differs if a register can
+ * have siblings.
+ */
 export function claimsOf(
   { excluded, ...workload }: Workload,
   model: SubjectKind = workload.model,

@@ -1,4 +1,9 @@
-/** The steps of a load that depend on how its clients talk to the nodes: in operations on keys, or in whole messages. */
+/**
+ * Binds a workload to a cluster: it creates the generator of operations, the clients, and the final reads that end the load.
+ * There are two families. Workloads of keys, such as `register`, send `get` and `put` through a session. Workloads of
+ * messages, such as `broadcast`, send the JSON requests of the Maelstrom test bench to a user's own nodes. The caller sees no
+ * difference.
+ */
 import { existsSync } from 'node:fs';
 import { assert } from '../../lib/assert.ts';
 import { createRng } from '../../lib/rng.ts';
@@ -30,11 +35,12 @@ import { createMessageActor } from './message-actor.ts';
 export interface DrivenWorkload {
   /** The type of the keys in this cluster; null if the requests store nothing. */
   readonly model: SubjectKind | null;
+  /** The properties that the history is checked for. */
   readonly claims: readonly string[];
   readonly generator: Generator;
   /** Its clients choose their nodes by the latest snapshot. */
   readonly choosesNodes: boolean;
-  /** Converts the answer to a read into the value for the history. */
+  /** Converts the result of a read into the value for the history. */
   shown(answer: Value): Value;
   createActor(connection: ClusterConnection, options: ActorOptions): Actor;
   /** True at once unless the nodes run the user's program, and have to converge. */
@@ -42,25 +48,27 @@ export interface DrivenWorkload {
   readFinals(ending: Ending): Promise<Finals>;
 }
 
-/** Each load has this many numbers for its keys. */
+/** The keys of messages are numbers. Each load gets its own range of this size, so it does not meet earlier data. */
 const keysPerLoad = 1_000_000;
 
 /** Throws the error of a node that does not take its `topology`. */
 export async function driveWorkload(
   cluster: ClusterConnection,
-  opening: Snapshot,
+  snapshot: Snapshot,
   plan: LoadPlan,
   id: string,
   given?: Generator,
 ): Promise<DrivenWorkload> {
   const workload = findMessageWorkload(plan.workload);
   if (workload === null) return driveKeys(cluster, plan, id);
-  if (workload.needsTopology) await sendTopology(cluster, opening, plan);
-  // The first load has the keys from 0 on, unless the user has written keys by hand.
-  const turn = Number(id.slice(1)) - (existsSync(paths.history(cluster.dir, manualHistory)) ? 0 : 1);
+  if (workload.needsTopology) await sendTopology(cluster, snapshot, plan);
+
+  // The load `l1` has the keys from 0 on, unless the user has written keys by hand.
+  const rangeIndex = Number(id.slice(1)) - (existsSync(paths.history(cluster.dir, manualHistory)) ? 0 : 1);
   const nodes = cluster.spec.nodes.length;
   const generator =
-    given ?? workload.create({ ...plan, nodes, firstKey: turn * keysPerLoad, rng: createRng(plan.seed) });
+    given ??
+    workload.create({ ...plan, nodes, firstKey: rangeIndex * keysPerLoad, rng: createRng(plan.seed) });
   const reader = new FinalAsker({ cluster, workload, generator, plan });
   return {
     model: workload.model,
@@ -69,7 +77,7 @@ export async function driveWorkload(
     choosesNodes: false,
     shown: (answer) => answer,
     createActor: (_connection, { as, client }) =>
-      createMessageActor(cluster, opening, { as: `${id}/${as}`, client, plan }),
+      createMessageActor(cluster, snapshot, { as: `${id}/${as}`, client, plan }),
     awaitAgreement: (ending) => reader.awaitAgreement(ending),
     readFinals: (ending) => reader.readFinals(ending),
   };

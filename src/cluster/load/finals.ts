@@ -1,3 +1,10 @@
+/**
+ * The final reads of a load: after its clients have ended, it reads every key at every node, and bypasses all faults.
+ * Checkers need these values to find lost writes and divergence.
+ *
+ * Data that may still change are not final. So it first waits up to `--settle` until each running node is *settled*: healthy
+ * and not behind. If n3 still lags then, only n1 and n2 are read, and the checker `convergence` notices that n3 is missing.
+ */
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { readLogRecords, catchUnread } from '../client/log-records.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
@@ -17,6 +24,7 @@ export interface Finals {
   readonly operations: readonly Operation[];
   /** The contents of all nodes' logs after the final reads. */
   readonly logs: readonly LogRecord[];
+  /** Why the values may not be final or complete. */
   readonly doubt: FinalPlan['doubt'];
 }
 
@@ -35,49 +43,58 @@ export interface FinalsOptions {
 /** After an interruption, healthy nodes still have this long to catch up. */
 const lastWaitMs = 2000;
 
-/**
- * Reads every key at every node, and bypasses all faults. First it waits until no node is behind, at most `settleMs`.
- * Data that may still change are left out, because they are not final.
- */
 export async function finalReads(options: FinalsOptions): Promise<Finals> {
   const { cluster } = options;
   const { settleMs, levels, repair } = options.plan;
   const rules = await cluster.kind.rules.importLoadRules?.();
   let interruptedMs: number | undefined;
-  const mustEnd = (): boolean =>
-    options.interrupted.aborted && performance.now() - (interruptedMs ??= performance.now()) > lastWaitMs;
+  const mustEnd = (): boolean => {
+    if (!options.interrupted.aborted) return false;
+    interruptedMs ??= performance.now();
+    return performance.now() - interruptedMs > lastWaitMs;
+  };
   const isRepaired = repair === true && (await rules?.repairAtEnd?.(cluster, settleMs, mustEnd)) === true;
+
+  // The mode may choose which nodes to read, and how.
   const endMs = performance.now() + settleMs;
-  const plan = (seen: Snapshot): FinalPlan => {
-    if (!areSettled(seen) && mustEnd() && performance.now() < endMs)
+  const planReads = (snapshot: Snapshot): FinalPlan => {
+    if (!areSettled(snapshot) && mustEnd() && performance.now() < endMs)
       return { readings: [], doubt: 'the load was interrupted before all nodes had caught up' };
     return (
-      rules?.planFinals?.({ ...seen, options: { ...seen.options, ...levels } }, cluster) ??
-      planByNode(cluster, seen)
+      rules?.planFinals?.({ ...snapshot, options: { ...snapshot.options, ...levels } }, cluster) ??
+      planByNode(cluster, snapshot)
     );
   };
   const settled = await settle(cluster, endMs, mustEnd);
   const { nodes, operations, doubt } = await recordFinalReads(
     options,
-    plan(settled),
-    async () => plan(await settle(cluster, endMs, mustEnd)).readings,
+    planReads(settled),
+    async () => planReads(await settle(cluster, endMs, mustEnd)).readings,
   );
+
+  // With the logs, a checker can tell for the position of each acknowledged write whether any node still has it.
   const logs = await readLogRecords(cluster);
   options.history.endWith(logs);
-  const isBlind = nodes.length === 0 && logs.every(({ log }) => log === null);
-  return { nodes, operations, logs, isRepaired, doubt: doubt ?? (isBlind ? noneRead(settled) : null) };
+  const knowsNothing = nodes.length === 0 && logs.every(({ log }) => log === null);
+  return {
+    nodes,
+    operations,
+    logs,
+    isRepaired,
+    doubt: doubt ?? (knowsNothing ? explainNoneRead(settled) : null),
+  };
 }
 
 /** Without final reads and logs, nothing is known of lost writes. */
-function noneRead({ nodes }: Snapshot): string {
+function explainNoneRead({ nodes }: Snapshot): string {
   return nodes.some(isSettled)
     ? 'no node showed its data, so replab cannot tell whether writes are lost'
     : 'no node was known to have all writes, so replab cannot tell whether writes are lost';
 }
 
 async function settle(cluster: ClusterConnection, endMs: number, mustEnd: () => boolean): Promise<Snapshot> {
-  const findMissing = (seen: Snapshot): string | null =>
-    areSettled(seen) || mustEnd() ? null : 'a node is behind';
+  const findMissing = (snapshot: Snapshot): string | null =>
+    areSettled(snapshot) || mustEnd() ? null : 'a node is behind';
   return (await waitFor(cluster.freshSnapshot, findMissing, endMs - performance.now())).snapshot;
 }
 
@@ -118,7 +135,7 @@ async function recordFinalReads(
 ): Promise<Pick<Finals, 'nodes' | 'operations' | 'doubt'>> {
   const keys = generator.keys();
   const nodes = readings.flatMap((reading) => reading.nodes);
-  const open = nodes.map((node, index) =>
+  const begunByNode = nodes.map((node, index) =>
     keys.map((key, i) => ({
       key,
       operation: history.begin({
@@ -132,19 +149,20 @@ async function recordFinalReads(
     })),
   );
   const pages = await readSteadyPages(readings, `${prefix}/`, planAgain);
-  const ended = open.map((own, index) => {
+
+  const operations: Operation[] = [];
+  const readNodes: string[] = [];
+  for (const [index, node] of nodes.entries()) {
     const page = pages?.[index] ?? null;
-    const node = nodes[index]!;
-    const all = own.map(({ key, operation }) =>
-      page === null
-        ? operation.ended('fail', node, null)
-        : operation.ended('ok', node, workload.inPage(key, page)),
-    );
-    return page === null ? [] : all;
-  });
+    for (const { key, operation } of begunByNode[index]!) {
+      if (page === null) operation.ended('fail', node, null);
+      else operations.push(operation.ended('ok', node, workload.inPage(key, page)));
+    }
+    if (page !== null && node !== null) readNodes.push(node);
+  }
   return {
-    nodes: nodes.filter((node, index) => node !== null && (pages?.[index] ?? null) !== null) as string[],
-    operations: ended.flat(),
+    nodes: readNodes,
+    operations,
     doubt: pages === null ? 'late writes still changed the data, so no value is final' : doubt,
   };
 }

@@ -1,3 +1,12 @@
+/**
+ * Writes the history of a load while it happens, in Jepsen's form: a header, and then two JSON lines for each operation.
+ *
+ *     {"type":"invoke","process":0,"f":"write","key":"k","value":1,…}    before the operation is sent
+ *     {"type":"ok","process":0,"f":"write","key":"k","value":1,…}        after its response; or `fail`, or `info` (unknown outcome)
+ *
+ * So the order of the lines is real-time order. However the process ends, the file is a valid history, except that its last
+ * line may be torn. The header's `appended` tells readers to skip such a line. A full disk makes the methods throw.
+ */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { stateFileError } from '../control/errors/errors.ts';
 import { logLine } from '../../verify/history/logs.ts';
@@ -9,6 +18,7 @@ import type { Value } from '../../verify/history/value.ts';
 export interface Begun {
   readonly process: number;
   readonly session: string;
+  /** The function, such as `read` or `write`. */
   readonly f: string;
   readonly key: string | null;
   readonly value: Value;
@@ -28,10 +38,6 @@ export interface OpenOperation {
  */
 const waitMs = 20;
 
-/**
- * Writes a history while it happens, each line after those that happened before it. However the process ends, the
- * file is a valid history, except that its last line may be torn. Throws when the disk is full.
- */
 export class HistoryFile {
   readonly path: string;
   readonly #file: number;
@@ -65,25 +71,34 @@ export class HistoryFile {
     const id = this.#operations;
     const start = this.#events;
     const startMs = this.#nowMs();
-    const who = {
+    const identity = {
       process,
       ...(session === String(process) ? {} : { session }),
       f,
       ...(key !== null && { key }),
     };
-    const last = final === undefined ? {} : { final };
+    const finalFlag = final === undefined ? {} : { final };
     this.#operations += 1;
     this.#events += 1;
-    this.#write({ type: 'invoke', ...who, value, time: nanoseconds(startMs), ...last });
+    this.#write({ type: 'invoke', ...identity, value, time: nanoseconds(startMs), ...finalFlag });
     return {
       startMs,
       ended: (outcome, node, output, at = null) => {
         const end = this.#events;
         const endMs = this.#nowMs();
-        const shown = outcome === 'ok' ? output : value;
+        const recordedValue = outcome === 'ok' ? output : value;
         this.#events += 1;
-        const where = { ...(node === null ? {} : { node }), ...(at === null ? {} : { at }) };
-        this.#write({ type: outcome, ...who, value: shown, time: nanoseconds(endMs), ...where, ...last });
+        const origin = { ...(node === null ? {} : { node }), ...(at === null ? {} : { at }) };
+        this.#write({
+          type: outcome,
+          ...identity,
+          value: recordedValue,
+          time: nanoseconds(endMs),
+          ...origin,
+          ...finalFlag,
+        });
+
+        // An operation with an unknown outcome may take effect at any later time, so it has no end.
         const isOpen = outcome === 'info';
         return {
           id,
@@ -92,7 +107,7 @@ export class HistoryFile {
           f,
           key,
           input: value,
-          output: shown,
+          output: recordedValue,
           outcome,
           start,
           end: isOpen ? Infinity : end,
@@ -101,7 +116,7 @@ export class HistoryFile {
           node,
           final: final === true,
           ...(at === null ? {} : { at }),
-          line: start + 2,
+          line: start + 2, // Lines count from 1, and the header is the first.
         };
       },
     };

@@ -1,15 +1,15 @@
+/**
+ * One snapshot of the cluster's status that all clients of a load share. A client needs a snapshot before each operation, to
+ * choose a node. If it asked the supervisor each time, the load would measure the supervisor. An old snapshot does no harm: a
+ * node that no longer takes writes names the one that does.
+ */
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { shardOf } from '../../replication/shard.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 
-/** The latest snapshot of the cluster, which all clients of a load share. */
 export interface LiveCluster {
-  /**
-   * Clients look for a node before every operation. This connection answers from the latest snapshot, so they do not
-   * ask the supervisor each time. Where several nodes take writes, clients with different numbers prefer different
-   * ones.
-   */
+  /** Returns the shared snapshot. Where several nodes take writes, each client prefers another, so the load reaches them all. */
   connectionOf(client: number): ClusterConnection;
   /** The role of the node for reads of the key; null: all replicas are alike. */
   roleOf(node: NodeId, key: string): string | null;
@@ -21,14 +21,18 @@ export interface LiveCluster {
 /** The greatest age of the snapshot while the cluster changes. */
 const everyMs = 200;
 
-/** Follows the snapshots of the cluster. If a role has moved since the latest snapshot, the nodes say so themselves. */
-export async function openLiveCluster(cluster: ClusterConnection, isNeeded = true): Promise<LiveCluster> {
+/** Without `followsSnapshots`, it keeps the first snapshot, and only watches for the end of the cluster. */
+export async function openLiveCluster(
+  cluster: ClusterConnection,
+  followsSnapshots = true,
+): Promise<LiveCluster> {
   const aborter = new AbortController();
   const gone = new AbortController();
   let latest: Snapshot = await cluster.freshSnapshot();
   const { signal } = aborter;
-  // Snapshots of many nodes would delay the messages of programs in the supervisor. Events end with the cluster too.
-  const watching = isNeeded
+  // Either stream ends with the cluster. That of events is cheaper: snapshots of many nodes would delay the supervisor, which
+  // also passes on the messages of a user's own nodes.
+  const watching = followsSnapshots
     ? cluster.request('watch', { everyMs }, { signal, onItem: (snapshot) => (latest = snapshot) })
     : cluster.request('events', { after: latest.events, follow: true }, { signal, onItem() {} });
   const onEnd = (): void => gone.abort();
@@ -36,11 +40,12 @@ export async function openLiveCluster(cluster: ClusterConnection, isNeeded = tru
   const readRoles = Object.keys(cluster.kind.descriptor.readRoles ?? {});
   return {
     connectionOf(client) {
-      let seen = latest;
-      let own = preferring(latest, client);
+      let original = latest;
+      let reordered = preferring(latest, client);
       const snapshot = (): Promise<Snapshot> => {
-        if (seen !== latest) [seen, own] = [latest, preferring(latest, client)];
-        return Promise.resolve(own);
+        if (original !== latest) reordered = preferring(latest, client);
+        original = latest;
+        return Promise.resolve(reordered);
       };
       return { ...cluster, recentSnapshot: snapshot, freshSnapshot: snapshot };
     },
@@ -57,11 +62,11 @@ export async function openLiveCluster(cluster: ClusterConnection, isNeeded = tru
 function preferring(snapshot: Snapshot, client: number): Snapshot {
   const { health, nodes } = snapshot;
   if (health.shards.every(({ writers }) => writers.length < 2)) return snapshot;
-  const shards = health.shards.map((shard) => ({ ...shard, writers: turned(shard.writers, client) }));
-  return { ...snapshot, nodes: turned(nodes, client), health: { ...health, shards } };
+  const shards = health.shards.map((shard) => ({ ...shard, writers: rotate(shard.writers, client) }));
+  return { ...snapshot, nodes: rotate(nodes, client), health: { ...health, shards } };
 }
 
-function turned<T>(items: readonly T[], by: number): readonly T[] {
+function rotate<T>(items: readonly T[], by: number): readonly T[] {
   const first = by % Math.max(1, items.length);
   return [...items.slice(first), ...items.slice(0, first)];
 }

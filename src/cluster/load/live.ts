@@ -1,8 +1,13 @@
+/**
+ * The progress line of a running load, about once a second. Rate and latencies cover the time since the last line, and the
+ * counts all of it:
+ *
+ *     l1  3s  950/s  p50 0.42ms  p99 12ms  2870 done, 4 refused, 17 stale
+ */
 import { createLiveAnomalies } from './live-anomalies.ts';
 import { quantilesOf } from './quantiles.ts';
 import { casMismatch, type Recorded } from './report.ts';
 
-/** Prints a progress line about the operations since the line before. */
 export interface Live {
   done(recorded: Recorded, atMs: number): void;
 }
@@ -10,33 +15,34 @@ export interface Live {
 const everyMs = 1000;
 
 /** `registers`: the workload writes each value once, so it is known at once which writes a read missed. */
-export function createLive(id: () => string, registers: boolean, say: (line: string) => void): Live {
+export function createLive(id: () => string, registers: boolean, print: (line: string) => void): Live {
   const anomalies = registers ? createLiveAnomalies() : null;
-  let since: Recorded[] = [];
-  let sinceMs = 0;
+  let sinceLastLine: Recorded[] = [];
+  let lastLineMs = 0;
   const totals = { ops: 0, refused: 0, unknown: 0 };
   return {
     done(recorded, atMs) {
-      since.push(recorded);
+      sinceLastLine.push(recorded);
       anomalies?.done(recorded.operation, recorded.isRead);
       totals.ops += 1;
       if (recorded.operation.outcome === 'fail' && recorded.code !== casMismatch) totals.refused += 1;
       if (recorded.operation.outcome === 'info') totals.unknown += 1;
-      if (atMs - sinceMs < everyMs) return;
-      const ok = since.filter(({ operation }) => operation.outcome === 'ok');
+      if (atMs - lastLineMs < everyMs) return;
+
+      const ok = sinceLastLine.filter(({ operation }) => operation.outcome === 'ok');
       const { p50, p99 } = quantilesOf(ok.map(({ tookMs }) => tookMs));
-      const perS = Math.round((ok.length * 1000) / (atMs - sinceMs));
+      const perS = Math.round((ok.length * 1000) / (atMs - lastLineMs));
       const errors = [
         countText(totals.refused, 'refused'),
         countText(totals.unknown, 'unknown'),
         countText(anomalies?.staleReads, 'stale'),
         countText(anomalies?.ownWritesMissing, 'own writes missing'),
       ].join('');
-      say(
+      print(
         `${id()}  ${(atMs / 1000).toFixed(0)}s  ${perS}/s  p50 ${msText(p50)}  p99 ${msText(p99)}  ${totals.ops} done${errors}`,
       );
-      since = [];
-      sinceMs = atMs;
+      sinceLastLine = [];
+      lastLineMs = atMs;
     },
   };
 }

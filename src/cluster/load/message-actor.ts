@@ -1,3 +1,8 @@
+/**
+ * A client of a load for a user's own nodes, which speak the JSON protocol of the Maelstrom test bench:
+ * `{"type":"read","key":3}`. As Maelstrom's clients do, it sends each request to one node, once, and never looks for a
+ * leader.
+ */
 import { assert } from '../../lib/assert.ts';
 import { quoteStart } from '../../lib/controls.ts';
 import { formatJson } from '../../lib/exact-json.ts';
@@ -22,7 +27,6 @@ export interface MessageActorOptions {
   readonly plan: Pick<LoadPlan, 'region' | 'withinMs'>;
 }
 
-/** A client that sends each request to one node, once, as those of Maelstrom do. It never looks for a leader. */
 export function createMessageActor(
   cluster: ClusterConnection,
   snapshot: Snapshot,
@@ -48,6 +52,8 @@ export function createMessageActor(
         return { ...empty, isMismatch: true };
       throw errorOfExchange(exchange, { cluster: name, node }, withinMs);
     }
+
+    // `take` extracts the result from the reply. It returns undefined if the reply breaks the protocol.
     const answer = take(exchange.body);
     if (answer !== undefined) return { ...empty, answer };
     const detail = `it answered \`${body.type}\` with ${quoteStart(formatJson(exchange.body))}, but ${expected}`;

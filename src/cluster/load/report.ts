@@ -1,3 +1,8 @@
+/**
+ * Builds the report of a load from its operations: counts by outcome, throughput and latency quantiles. It gives them for the
+ * whole load, for reads and for writes, for each node, and for each second. The fields of `LoadReport` are those of
+ * `replab load --json`.
+ */
 import type { SessionCounts } from '../client/session/state.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { findMode } from '../../replication/modes.ts';
@@ -15,7 +20,7 @@ export interface Recorded {
   readonly isRead: boolean;
   /** The code of its error; null if it succeeded. */
   readonly code: string | null;
-  /** The error of an operation in messages. A challenge quotes it. */
+  /** The error of a request to a user's own node. `replab challenge` quotes it. */
   readonly error?: ReplabError;
   /** The role that the node had when it answered, out of the mode's `readRoles`; null after an error. */
   readonly role: string | null;
@@ -28,7 +33,7 @@ export function wasServed({ code }: Recorded): boolean {
   return code === null || code === casMismatch;
 }
 
-/** `refused` includes these. */
+/** The number of failed compare-and-sets. The count `refused` includes them. */
 export function countMismatches({ errors }: Pick<LoadReport, 'errors'>): number {
   return errors.find(({ code }) => code === casMismatch)?.count ?? 0;
 }
@@ -42,6 +47,7 @@ export interface LoadTally {
   readonly successRate: number | null;
 }
 
+/** The figures of only the reads, or only the writes. */
 export interface Side extends LoadTally {
   readonly okPerS: number;
   readonly latencyMs: Quantiles;
@@ -61,7 +67,7 @@ export interface Window extends LoadTally {
 /** The costs of session guarantees, over all users. */
 export type SessionCosts = Pick<SessionCounts, 'waits' | 'waitedMs' | 'moves' | 'losses'>;
 
-/** The facts that a report takes over from the run. */
+/** The fields that a report copies from the run. */
 interface LoadSummary {
   readonly id: string;
   readonly plan: LoadPlan;
@@ -109,7 +115,7 @@ export interface LoadReport extends LoadSummary, LoadTally, Anomalies {
   readonly windows: readonly Window[];
   /** True if fewer operations were acknowledged than `--min` asks for. */
   readonly thin: boolean;
-  /** Claims with too few observations. Their anomalies are null. */
+  /** The properties that had too few observations to be checked. Their counts of anomalies are null. */
   readonly unjudged: readonly string[];
 }
 

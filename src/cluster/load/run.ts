@@ -1,3 +1,12 @@
+/**
+ * Runs a load: many concurrent clients that send the operations of a workload, as `replab load register --clients 4 --for 5s`
+ * does.
+ *
+ * 1. The clients run until the time is up, and each operation goes to a history file.
+ * 2. The final reads fetch every key from the nodes.
+ * 3. Checkers count the anomalies in the history, such as stale reads and lost writes.
+ * 4. The report joins these counts with the throughput and the latencies.
+ */
 import type { Snapshot } from '../../model/snapshot.ts';
 import { openRecordingClock } from '../client/recording-clock.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
@@ -64,46 +73,52 @@ export async function runLoad(
 ): Promise<LoadReport> {
   const { id, startTMs, interrupted } = options;
   const loadRules = await cluster.kind.rules.importLoadRules?.();
-  const opening = await cluster.freshSnapshot();
-  const workload = await driveWorkload(cluster, opening, plan, id, options.generator);
-  const header = createHeader(cluster, opening, plan, workload);
-  const axisMs = openRecordingClock(cluster.dir);
-  const beganMs = axisMs();
-  const nowMs = (): number => axisMs() - beganMs;
+  const atStart = await cluster.freshSnapshot();
+  const workload = await driveWorkload(cluster, atStart, plan, id, options.generator);
+  const header = createHeader(cluster, atStart, plan, workload);
+
+  // The times in the history count from `beganMs`, which places them in the cluster's recording.
+  const recordingMs = openRecordingClock(cluster.dir);
+  const beganMs = recordingMs();
+  const nowMs = (): number => recordingMs() - beganMs;
   const path = paths.history(cluster.dir, id);
   const history = new HistoryFile(path, { ...header, beganMs, load: { id, ...plan } }, nowMs);
   const live = await openLiveCluster(cluster, workload.choosesNodes);
   const watch = loadRules?.watchWrites?.(live.connectionOf(0).recentSnapshot) ?? null;
   try {
+    // A history that reaches its size limit ends the clients, as `load stop` does. The final reads come on top.
     const recorded: Recorded[] = [];
     const full = new AbortController();
     const ended = AbortSignal.any([options.signal, live.gone, full.signal]);
     const pace = createPace(plan, nowMs, ended, loadLimits.operations);
     const dependencies: LoadDependencies = { plan, workload, history, live, pace, nowMs, watch };
-    const { sessions, tookMs, later } = await runClients(dependencies, options, recorded, (one) => {
-      recorded.push(one);
+    const { sessions, tookMs, later } = await runClients(dependencies, options, recorded, (result) => {
+      recorded.push(result);
       if (history.bytes >= findHistoryLimit(plan)) full.abort();
-      options.onDone(one, nowMs());
+      options.onDone(result, nowMs());
     });
+
     const done = [...recorded, ...later].map(({ operation }) => operation);
+    // No client has reached this process number, even if each operation has made its slot take a new one.
     const process = (done.length + 1) * plan.clients * plan.pipeline;
     const finals = await workload.readFinals({ history, process, interrupted, done });
-    const happened = await listHappened(cluster, opening, dependencies, finals.isRepaired);
+    const happened = await listHappened(cluster, atStart, dependencies, finals.isRepaired);
     history.endWithHappened(happened);
+
     const operations = renumber([...done, ...finals.operations]);
-    const whole = { header, operations, keyed: false, logs: finals.logs, happened };
-    options.onHistory?.(whole);
-    const found = findAnomalies(whole);
+    const wholeHistory = { header, operations, keyed: false, logs: finals.logs, happened };
+    options.onHistory?.(wholeHistory);
+    const found = findAnomalies(wholeHistory);
     return reportOf({
       id,
       plan,
-      engine: opening.engine,
-      mode: opening.mode,
+      engine: atStart.engine,
+      mode: atStart.mode,
       startTMs,
       tookMs,
       notBegun: pace.notBegun(),
       limit: nameLimit(plan, recorded.length, full.signal.aborted),
-      nodes: [...new Set([...opening.nodes.map((node) => node.id), ...finals.logs.map(({ node }) => node)])],
+      nodes: [...new Set([...atStart.nodes.map((node) => node.id), ...finals.logs.map(({ node }) => node)])],
       recorded,
       found,
       sessions,
@@ -128,15 +143,16 @@ function nameLimit({ ops }: LoadPlan, done: number, isFull: boolean): LoadReport
   return isFull ? 'history' : null;
 }
 
+/** What checkers must know besides the operations: events such as a failover, replication delays, and a final repair. */
 async function listHappened(
   cluster: ClusterConnection,
-  opening: Snapshot,
+  atStart: Snapshot,
   { watch, plan }: LoadDependencies,
   isRepaired: boolean,
 ) {
   const visibility = (await watch?.end()) ?? [];
   return [
-    ...(await happenedSince(cluster, opening.events, plan)),
+    ...(await happenedSince(cluster, atStart.events, plan)),
     ...visibility.map(recordVisibility),
     ...(isRepaired ? [finalRepair] : []),
   ];
@@ -144,17 +160,17 @@ async function listHappened(
 
 function createHeader(
   cluster: ClusterConnection,
-  opening: Snapshot,
+  atStart: Snapshot,
   plan: LoadPlan,
   { model, claims }: DrivenWorkload,
 ): Header {
   return {
     life: cluster.incarnation(),
-    nodes: opening.nodes.map(({ id }) => id),
+    nodes: atStart.nodes.map(({ id }) => id),
     initial: null,
     ...(model !== null && { model }),
     claims,
-    setup: setupOf(opening, cluster.spec.shards, plan),
+    setup: setupOf(atStart, cluster.spec.shards, plan),
     ...(keyRulesOf(cluster).dropsWrites ? { dropsWrites: true } : {}),
     appended: true,
   };
@@ -268,20 +284,24 @@ async function runOperation(
   const { session, actor, process } = slot;
   const isRead = f === 'read';
   const begun = history.begin({ process, session, f, key, value });
-  const over = (operation: Operation, code: string | null, role: Recorded['role']): Recorded => {
+  const toRecorded = (operation: Operation, code: string | null, role: Recorded['role']): Recorded => {
     return { operation, dueMs, tookMs: nowMs() - dueMs, isRead, code, role };
   };
   try {
     const { node, role, answer, at, isMismatch } = await actor.call(call);
-    if (isMismatch) return over(begun.ended('fail', node, value), casMismatch, null);
+    if (isMismatch) return toRecorded(begun.ended('fail', node, value), casMismatch, null);
     const output = isRead ? workload.shown(answer) : (answer ?? value);
     const seenRole = live.roleOf(node, key ?? '');
-    return over(begun.ended('ok', node, output, at), null, seenRole === null ? null : (role ?? seenRole));
+    return toRecorded(
+      begun.ended('ok', node, output, at),
+      null,
+      seenRole === null ? null : (role ?? seenRole),
+    );
   } catch (thrown) {
     const error = clusterErrorOf(thrown);
     const node = typeof error.facts.node === 'string' ? error.facts.node : null;
     if (!error.definite) slot.process += plan.clients * plan.pipeline;
-    const failed = over(begun.ended(error.definite ? 'fail' : 'info', node, value), error.code, null);
+    const failed = toRecorded(begun.ended(error.definite ? 'fail' : 'info', node, value), error.code, null);
     return call.kind === 'message' ? { ...failed, error } : failed;
   }
 }

@@ -1,3 +1,8 @@
+/**
+ * Collects what a load's history must say about the cluster, so that a checker knows which guarantees were promised. They
+ * depend on the settings at the start, such as the quorum sizes, and on events during the load that can end them, such as a
+ * failover.
+ */
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
@@ -7,14 +12,13 @@ import { builtInEngine } from '../../model/spec.ts';
 import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';
 import { requestEvents } from '../control/client.ts';
 
-/** Reads the settings that a load's promises depend on, as they are when the load begins. */
 export function setupOf(
   { mode, engine, options, health, nodes }: Snapshot,
   shards: number,
   { read, guarantee, levels }: LoadPlan,
 ): ClusterSetup {
-  const troubles = nodes.flatMap(({ replicas }) => replicas.flatMap((one) => one.troubles ?? []));
-  const taken = health.shards.flatMap(({ roles }) =>
+  const troubles = nodes.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.troubles ?? []));
+  const filledRoles = health.shards.flatMap(({ roles }) =>
     Object.keys(roles).filter((role) => roles[role]!.length > 0),
   );
   return {
@@ -23,7 +27,7 @@ export function setupOf(
     shards,
     options: { ...options, ...levels },
     writers: health.shards.map(({ writers }) => writers),
-    roles: [...new Set(taken)],
+    roles: [...new Set(filledRoles)],
     down: nodes.filter(({ state }) => state !== 'running').map(({ id }) => id),
     troubles: [...new Set(troubles)],
     read,
@@ -31,7 +35,7 @@ export function setupOf(
   };
 }
 
-/** Selects the events since `after` that promises depend on. */
+/** The events with a number above `after` that can end a guarantee. */
 export async function happenedSince(
   cluster: ClusterConnection,
   after: number,
@@ -40,7 +44,7 @@ export async function happenedSince(
   const { endingEvents = [] } = (await cluster.kind.rules.importLoadRules?.()) ?? {};
   return (await requestEvents(cluster, after)).flatMap(({ name, node, fields }) => {
     if (!endingEvents.includes(name) && !endsPromises(cluster.spec.mode, { name, fields })) return [];
-    // The levels of the load count, whatever the settings become.
+    // The load's own `--w` and `--r` stay in force, whatever `replab set` changes.
     return [{ name, node, fields: name === 'set' ? { ...fields, ...levels } : fields }];
   });
 }

@@ -1,3 +1,10 @@
+/**
+ * Reads the final values of a load at several nodes, without mistaking a late write for divergence. A *page* has all values
+ * of one node.
+ *
+ * A write whose client has timed out can take effect between the reads of n1 and n2, and then their pages differ. So a
+ * difference counts only if the same nodes are still caught up, and a second read returns the same pages.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { FinalReading } from '../client/load-rules.ts';
 import type { FinalPage } from '../../verify/history/value.ts';
@@ -6,11 +13,7 @@ type Pages = readonly (FinalPage | null)[];
 
 const maxRepeats = 3;
 
-/**
- * Reads a page for each node of the readings. A write whose client has given up can take effect between the reads of
- * two nodes. So a difference counts only if the same nodes are still settled (`planAgain`), and then show it again.
- * Null: the data did not stand still.
- */
+/** Returns one page for each node. `planAgain` lists the nodes that are caught up now. Null: the data kept changing. */
 export async function readSteadyPages(
   readings: readonly FinalReading[],
   prefix: string,
