@@ -1,3 +1,10 @@
+/**
+ * Checks and loads one file of statements, such as a dump or a migration, for `--init` and `sql --file`.
+ *
+ * The engine's reader passes over the file twice. `readDump` unpacks and checks all of it, so a psql command such as `\! ls` in
+ * line 900 is refused before line 1 is sent. `loadDumpFiles` then sends the statements. Readers report a mistake as an index in
+ * the text (`DumpError`), and this file turns that into the file's name and line.
+ */
 import { setImmediate } from 'node:timers/promises';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import {
@@ -26,6 +33,7 @@ import type { InitHost } from './host.ts';
 import { nameInput, readInput } from '../user-files/input.ts';
 import { checkSmallHeap, withSmallHeap } from '../user-files/small-heap.ts';
 
+/** A file that has passed the check. */
 export interface DumpFile extends NamedText {
   readonly dump: Dump;
   readonly statementCount: number;
@@ -37,6 +45,7 @@ export interface DumpFile extends NamedText {
   readonly toolWarnings?: readonly string[];
 }
 
+/** Where the statements go: to `node`, and for what replication does not copy also to the `others`. */
 export interface DumpRoute {
   readonly node: NodeId;
   readonly others: readonly NodeId[];
@@ -74,13 +83,16 @@ export async function spoolInput(
   return { source, text };
 }
 
-/** `upPart` is there if the file has down parts. With `mayBeRequest`, the engine's client would refuse the file, but its server may take it. */
+/**
+ * `upPart` is the text without the down parts of a migration, if that is another text. `mayBeRequest`: only the engine's
+ * reader has refused the file, so the server may still accept it as one ordinary request.
+ */
 type ReadDump = { readonly upPart?: DumpText } & (
   | { readonly file: DumpFile }
   | { readonly refusal: DumpLocation; readonly mayBeRequest: boolean }
 );
 
-/** Unpacks a file and passes over all of it, so that a refusal comes before anything is sent. */
+/** Unpacks and checks a file. It returns a mistake in the file as a `refusal`. */
 export async function readDump(
   host: Pick<InitHost, 'signal' | 'startsPrograms'>,
   spool: Spool,
@@ -89,18 +101,22 @@ export async function readDump(
   { config, asTransaction, resetsSession, ...rules }: DumpSetting & LineRules,
 ): Promise<ReadDump> {
   const whole = await unpackDump(spool, reader, given, host.signal);
-  let [named, mayBeRequest] = [whole, false];
+  let named = whole;
+  let mayBeRequest = false;
   const addUpPart = (read: ReadDump): ReadDump =>
     named.text === whole.text ? read : { ...read, upPart: named.text };
   try {
     const { text, optsOut, toolWarnings } = await keepUpPart(spool, whole, rules);
-    [named, mayBeRequest] = [{ ...whole, text }, true];
+    named = { ...whole, text };
+
+    mayBeRequest = true;
     const file = await checkDump(host, reader, named, {
       config,
       resetsSession,
       asTransaction: asTransaction && !optsOut,
     });
     mayBeRequest = false;
+
     if (!host.startsPrograms && file.programAt !== undefined)
       throw new DumpError(file.programAt, 'a lab cannot use this statement, because it starts a program');
     return addUpPart({ file: { ...file, toolWarnings, warnings: [...toolWarnings, ...file.warnings] } });
@@ -121,7 +137,12 @@ async function checkDump(
     return file.text.read(from, to);
   };
   const checking = reader.check({ length: file.text.length, read }, setting);
-  let [statementCount, firstAt, lastAt, pausedAt] = [0, Infinity, 0, 0];
+
+  // The reader yields each statement. After each megabyte the loop pauses, so that an interruption can end it.
+  let statementCount = 0;
+  let firstAt = Infinity;
+  let lastAt = 0;
+  let pausedAt = 0;
   let programAt: number | undefined;
   const dump = await withSmallHeap(async () => {
     let step = checking.next();
@@ -136,9 +157,10 @@ async function checkDump(
     }
     return step.value;
   });
+
   const warnings: string[] = [];
-  const warn = (at: number, words: string): void =>
-    void warnings.push(`${file.source}, line ${findDumpLine(file.text, at)}: ${words}`);
+  const warn = (at: number, message: string): void =>
+    void warnings.push(`${file.source}, line ${findDumpLine(file.text, at)}: ${message}`);
   const mark = findDownMark(file.text, firstAt);
   if (mark !== null && mark.at < lastAt)
     warn(
@@ -150,7 +172,7 @@ async function checkDump(
   return { ...file, dump, statementCount, programAt, warnings };
 }
 
-/** The facts for an error about a line. It throws any other error again, and `over-limit` for a statement that is too large. */
+/** Finds the line of a DumpError. It throws any other error again, and `over-limit` for a statement that is too large. */
 export function locateDumpError({ source, text }: NamedText, error: unknown): DumpLocation {
   if (!(error instanceof DumpError)) throw error;
   const line = findDumpLine(text, error.at) + error.linesLater;
@@ -159,9 +181,9 @@ export function locateDumpError({ source, text }: NamedText, error: unknown): Du
       source: `The statement in ${source}, line ${line},`,
       detail: error.message,
     });
-  const words = error.message.replaceAll(/\s*\n\s*/g, ' ').slice(0, 1000);
-  const invisible = /syntax/.test(words) ? describeInvisible(words) : null;
-  return { source, line, detail: invisible === null ? words : `${words}; ${invisible}` };
+  const message = error.message.replaceAll(/\s*\n\s*/g, ' ').slice(0, 1000);
+  const invisible = /syntax/.test(message) ? describeInvisible(message) : null;
+  return { source, line, detail: invisible === null ? message : `${message}; ${invisible}` };
 }
 
 /** Loads the files on one connection. */
@@ -174,7 +196,11 @@ export async function loadDumpFiles(
   const { database, dumps } = host.engine;
   const client = new KeyValueClient(cluster, route.region);
   const warnings = new Set<string>();
-  let [file, reached, changed, shownMs] = [files[0]!, -1, 0, -Infinity];
+  // The reader's callbacks keep these up to date, so that an error can name its file and line.
+  let file = files[0]!;
+  let sentUpTo = -1;
+  let changed = 0;
+  let shownMs = -Infinity;
   const listDumps = function* (): Generator<Dump> {
     for (file of files) yield file.dump;
   };
@@ -189,7 +215,7 @@ export async function loadDumpFiles(
       return findDriverEndpoint(database!, cluster, { node, address });
     },
     advance(at) {
-      reached = at;
+      sentUpTo = at;
       if (performance.now() - shownMs < progressMs) return;
       shownMs = performance.now();
       const { length } = file.text;
@@ -200,18 +226,20 @@ export async function loadDumpFiles(
     countRows: (rows) => void (changed += rows),
     warn: (sentence) => void warnings.add(sentence),
   };
+
+  // No history records these writes, and checkers must know that.
   endClientFact(cluster.dir, 'writes-are-recorded');
   try {
     const reader = await dumps!.loadReader();
     await withSmallHeap(() => reader.load(listDumps(), target));
   } catch (error) {
     host.signal.throwIfAborted();
-    if (error instanceof ReplabError && reached === -1) throw error;
+    if (error instanceof ReplabError && sentUpTo === -1) throw error;
     const detail =
       error instanceof ReplabError ? summarizeError(error) : `the connection failed: ${messageOf(error)}`;
     const isOfLine = error instanceof DumpError;
     throw route.refuse(
-      locateDumpError(file, isOfLine ? error : new DumpError(Math.max(0, reached), detail)),
+      locateDumpError(file, isOfLine ? error : new DumpError(Math.max(0, sentUpTo), detail)),
       isOfLine,
     );
   } finally {

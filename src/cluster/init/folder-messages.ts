@@ -1,4 +1,8 @@
-/** Tells the user which files of a folder `--init` loads, and which it skips. */
+/**
+ * Tells the user which files of a folder `--init` loads, and which it skips. A skipped file that may hold data gets a warning
+ * with the way to load it: "--init skips db/seed.sql, which is not a Flyway migration. To load it too, use
+ * `--init db --init db/seed.sql`."
+ */
 import { dirname, join, relative, resolve } from 'node:path';
 import type { SqlDialect } from '../servers/kind.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
@@ -32,31 +36,30 @@ export interface InitOptions extends Pick<InitHost, 'pathsGivenIn'> {
   readonly sql: SqlDialect;
 }
 
-/** The way round all that replab cannot do for a tool. */
+/** The advice if replab cannot imitate a migration tool: let the tool itself do the work. */
 export function adviseTool(tool: string, sql: SqlDialect): string {
   return sql.isEmbedded
     ? `let ${tool} migrate a file of SQLite, and give the output of \`sqlite3 FILE .dump\` to --init`
     : `run ${tool} itself with --setup, in place of --init`;
 }
 
+/** The messages for a folder with the layout of a migration tool. */
 export function describeLayout(
   { table, unused, isGuess, unsupported = [], warnings = [] }: MigrationLayout,
   { path, tool, applied, leftOut }: FolderReport,
   options: InitOptions,
 ): readonly string[] {
   const { sql } = options;
-  const {
-    own = [],
-    stray = [],
-    other = [],
-  } = Object.groupBy(
-    leftOut.filter((name) => !unsupported.includes(name)),
-    (name) => (unused?.test(name) === true ? 'own' : mayBeMigration.test(name) ? 'stray' : 'other'),
-  );
-  const named = [
-    ...other,
-    ...(own.length > maxNamed ? [`${own.length} files such as ${own[0]} (--json lists them)`] : own),
-  ];
+  // A skipped file belongs to the tool (such as a down migration), or may be a stray migration, or is something else.
+  const classify = (name: string): 'ofTool' | 'stray' | 'other' => {
+    if (unused?.test(name) === true) return 'ofTool';
+    return mayBeMigration.test(name) ? 'stray' : 'other';
+  };
+  const skipped = leftOut.filter((name) => !unsupported.includes(name));
+  const { ofTool = [], stray = [], other = [] } = Object.groupBy(skipped, classify);
+  const summary = `${ofTool.length} files such as ${ofTool[0]} (--json lists them)`;
+  const named = [...other, ...(ofTool.length > maxNamed ? [summary] : ofTool)];
+
   const files = count(applied.length, 'file');
   const versions = `It does not fill the table ${table}; for that, run the tool with --setup in place of --init${sql.isEmbedded ? ', on a real engine' : ''}.`;
   return [
@@ -92,6 +95,8 @@ function describeSkip(
   if (/\.sh$/i.test(name)) return [`${warning} Run a script with --setup.`];
   if (sureDownName.test(name) || ![name, ...listFiles(skipped, 2)].some((file) => sqlName.test(file)))
     return [warning];
+
+  // The advice inserts the path after the folder and the files of it that are given already, or before the folder.
   const last = paths.findLastIndex((path) => path === folder || resolve(path, '..') === resolve(folder));
   const all = paths.toSpliced(comesFirst ? paths.indexOf(folder) : last + 1, 0, skipped);
   if (pathsGivenIn === undefined)
@@ -102,6 +107,7 @@ function describeSkip(
   return [`${warning} To load it too, use \`init: [${values.join(', ')}]\` in ${pathsGivenIn}.`];
 }
 
+/** The messages for a folder of plain scripts. It warns if the order of the names puts `10_b.sql` before `2_a.sql`. */
 export function describeScripts(
   path: string,
   sql: readonly string[],

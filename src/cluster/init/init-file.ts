@@ -1,3 +1,8 @@
+/**
+ * Checks and loads single files of `--init`, and turns a failure into the error `init-failed`, with the advice that fits. For
+ * example, if a Flyway migration fails on the table `flyway_schema_history`, the advice is that only the tool creates this
+ * table.
+ */
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import type { DumpSetting } from './dumps/contract.ts';
 import type { Migration, MigrationLayout } from './migrations/folder.ts';
@@ -14,19 +19,18 @@ import { waitForSilentNodes } from '../client/await-answers.ts';
 /** The advice of a load that has failed for its connection, and not for a statement. */
 export const connectionAdvice = 'The line may be right. Start again.';
 
-/** Reads the file before the cluster starts. Throws if the kind cannot load it. */
+interface FileSetting extends Pick<DumpSetting, 'config'> {
+  readonly kind: ClusterKind;
+  /** The layout of the migration tool to which the file belongs. */
+  readonly layout: MigrationLayout | undefined;
+}
+
+/** Reads the file before the cluster starts. Throws if the cluster's engine or mode cannot load it. */
 export async function readInitFile(
   host: InitHost,
   spool: Spool,
   { name: path, asTransaction = false, ...rules }: Migration,
-  {
-    kind,
-    config,
-    layout,
-  }: { readonly kind: ClusterKind; readonly layout: MigrationLayout | undefined } & Pick<
-    DumpSetting,
-    'config'
-  >,
+  { kind, config, layout }: FileSetting,
 ): Promise<DumpFile> {
   const { dumps, title, modes } = host.engine;
   const hasSql = ({ descriptor }: EngineMode): boolean => descriptor.accepted.operations.includes('sql');
@@ -40,6 +44,7 @@ export async function readInitFile(
       `${why}, so it cannot use --init. Write the first keys with a command: --setup 'replab put x 1'.`,
     );
   }
+
   const reader = await dumps.loadReader();
   host.progress(`reading ${nameInput(path)}`);
   const given = await spoolInput(host, spool, path);
@@ -65,7 +70,7 @@ function refuseInitFile(
   });
 }
 
-/** A migration that its tool has applied is seldom wrong. More often, it needs what only the tool gives it. */
+/** A migration that its tool has applied is seldom wrong. More often it needs the tool, or is for another database. */
 function adviseForLayout(
   { engine }: ClusterKind,
   layout: MigrationLayout | undefined,
@@ -83,7 +88,7 @@ function adviseForLayout(
     : `If the line is right, ${way}.`;
 }
 
-/** It does not wait for the followers. */
+/** Loads the files on one connection to a node that takes writes. It does not wait for the followers. */
 export async function loadInitFiles(
   host: InitHost,
   cluster: ClusterConnection,

@@ -43,16 +43,17 @@ export interface DumpSetting {
   readonly resetsSession?: boolean | undefined;
 }
 
+/** What the check has learned about a file. `sql --file` prefers to send a file as one ordinary *request*, and else loads it. */
 export interface Dump {
   /** Reads the file again. */
   listStatements(): Iterable<DumpStatement>;
   /** The file begins with a BEGIN, which a request does not count among its statements. */
   readonly isWrapped: boolean;
-  /** False if the file needs a session of its own. */
+  /** False if one request would refuse a statement or change its meaning, so that the file needs a session of its own. */
   readonly fitsRequest: boolean;
   /** What `DumpSetting.config` is for a next file on the same connection. */
   readonly configAfter?: DumpSetting['config'];
-  /** See `DumpCursor.openCommentAt`. */
+  /** The index of a comment that only the end of the file closes. */
   readonly openCommentAt?: number | undefined;
   /** A refused request may have used up values of sequences. */
   readonly drawsValues?: boolean;

@@ -1,7 +1,10 @@
 /**
- * Moves through a file, and keeps only a window of it in memory. A scan needs to know nothing of that: if it reaches the
- * end of the window, the cursor repeats it on a larger one. The text has one character for each byte, so `\s` would
- * match parts of letters.
+ * Cuts a dump of any size into statements, comments and lines, and keeps only a window of it in memory.
+ *
+ * A scan, such as "find the end of this statement", sees only the window. If its result lies near the window's end, the
+ * cursor repeats it on a window of twice the size. Of a statement over 1 MiB, it may return only the start, and the range of
+ * the `whole`. The text has one character for each byte, so patterns avoid `\s`, which would match bytes inside UTF-8
+ * letters.
  */
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer } from '../../../lib/sql/lexer.ts';
@@ -14,7 +17,7 @@ import { findInDump, windowBytes } from './text.ts';
 export interface SplitState {
   /** A statement can change how the server reads the later strings. */
   grammar: SqlGrammar;
-  /** One request could not stand for the statements. */
+  /** The statements need a session of their own, and cannot be sent as one ordinary request. */
   needsSession: boolean;
 }
 
@@ -29,6 +32,7 @@ const lookahead = 32;
 const maxStatementBytes = 2 ** 20;
 
 export class DumpCursor {
+  /** The index in the file. */
   at = 0;
   /** The index of a comment that only the end of the file closes. SQLite and MariaDB allow that. */
   openCommentAt: number | undefined;
@@ -40,20 +44,24 @@ export class DumpCursor {
     this.file = file;
   }
 
-  /** Returns the text up to the `end` that the scan finds, and moves there. It gives up once that lies `mostBytes` away. */
+  /** Returns the text up to the `end` that the scan finds, and moves there. It gives up once that lies `maxBytes` away. */
   take<T extends { readonly end: number }>(
     scan: Scan<T>,
     maxBytes = windowBytes,
   ): DumpStatement & { readonly found: T } {
     const { at } = this;
-    for (this.#fill(2 * lookahead); ; this.#fill(2 * (this.#offset + this.#window.length - at))) {
-      const [window, from] = [this.#window, at - this.#offset];
+    this.#fill(2 * lookahead);
+    for (;;) {
+      const window = this.#window;
+      const from = at - this.#offset;
       const found = scan(window, from);
-      const isSure =
-        found.end + lookahead <= window.length || this.#offset + window.length >= this.file.length;
-      if (!isSure && found.end - from <= maxBytes) continue;
-      this.at += found.end - from;
-      return { at, text: window.slice(from, found.end), found };
+      const reachesFileEnd = this.#offset + window.length >= this.file.length;
+      const isSure = found.end + lookahead <= window.length || reachesFileEnd;
+      if (isSure || found.end - from > maxBytes) {
+        this.at += found.end - from;
+        return { at, text: window.slice(from, found.end), found };
+      }
+      this.#fill(2 * (window.length - from));
     }
   }
 
@@ -63,7 +71,7 @@ export class DumpCursor {
     return this.#window.slice(this.at - this.#offset, this.at - this.#offset + lookahead);
   }
 
-  /** Without its line break. Of a line with more than `mostBytes`, it may take only a part. */
+  /** Without its line break. Of a line with more than `maxBytes`, it may take only a part. */
   takeLinePart(maxBytes: number): DumpStatement {
     const { at, text } = this.take(findLineEnd, maxBytes);
     return { at, text };
@@ -105,18 +113,22 @@ export class DumpCursor {
     return false;
   }
 
-  /** Moves past the delimiter. `backslash` is an index in the file, or -1. */
+  /** Moves past the delimiter. `backslash` is the index in the file at which a client's command begins, or -1. */
   takeStatement(grammar: SqlGrammar, delimiter = ';'): DumpStatement & Pick<SqlSpan, 'backslash'> {
     const { file } = this;
     const scan: Scan<SqlSpan> = (window, from) => scanStatement(window, from, grammar, { delimiter });
     const maxBytes = file.length > inputLimits.sql.bytes ? maxStatementBytes : Infinity;
     const { at, text, found } = this.take(scan, maxBytes);
+
+    // If the scan has given up, a scan in pieces finds the end. Its indexes count from the start of the file.
     const long = text.length > maxBytes ? scanLongStatement(file, at, grammar, delimiter) : null;
     // A server would refuse it too, but PostgreSQL would quote the rest of the file.
     if (long?.isCut === true) throw new DumpError(at, 'a quote or a comment of this statement has no end');
-    const [span, offset] = long === null ? [found, at - found.start] : [long, 0];
+    const span = long ?? found;
+    const offset = long === null ? at - found.start : 0;
     const backslash = span.backslash === -1 ? -1 : offset + span.backslash;
-    // After a last statement without a delimiter, `skipComments` must see the comments.
+
+    // A last statement without a delimiter ends at its last token, so that `skipComments` sees the comments after it.
     const hasDelimiter = offset + span.end < file.length;
     const end = offset + (hasDelimiter ? span.end : span.to);
     this.at = hasDelimiter ? end + delimiter.length : end;

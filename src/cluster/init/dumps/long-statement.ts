@@ -1,6 +1,10 @@
 /**
- * Finds the end of a statement or a comment of hundreds of megabytes, such as one INSERT with all rows of a table. Each
- * piece of the file gets, in front of it, a short stand-in for the token that the piece before has cut.
+ * Finds the end of a statement or a comment of hundreds of megabytes, such as one INSERT with all rows of a table.
+ *
+ * The file is scanned in pieces, and the lexer keeps no state between them. So if a piece ends inside a token, that token is
+ * carried over in front of the next piece. The token itself may be huge, so its middle is dropped first:
+ *
+ *     the piece ends with   'aaaa…(100 KiB)…aaaz      the next one begins with   '0aaaz      and the lexer is again in a string
  */
 import { describeDepth, inputLimits } from '../../../lib/input-limits.ts';
 import { SqlLexer, type SqlLexicon } from '../../../lib/sql/lexer.ts';
@@ -11,10 +15,13 @@ import { windowBytes } from './text.ts';
 /** The last characters of a piece may mean something else together with the next ones. No keyword is longer. */
 const unsureChars = 32;
 
-/** Returns the index in `window` at which to go on, or undefined. `offset` turns an index near the end into one of the file. */
+/**
+ * Scans a window up to the index `sure`. Returns the index of the token to carry over, or undefined if it has found the end.
+ * For an index after the carried token, adding `offset` gives the index in the file.
+ */
 type ScanPiece = (window: string, sure: number, offset: number) => number | undefined;
 
-/** All results are indexes in the file. */
+/** Returns indexes in the file: the last token's end (`to`), the delimiter (`end`), and the first `backslash` or -1. */
 export function scanLongStatement(
   file: DumpText,
   at: number,
@@ -26,7 +33,8 @@ export function scanLongStatement(
   const visit = ({ isCut }: SqlLexer): void => void (found.isCut = isCut);
   const part: StatementPart = { sure: 0 };
   scanInPieces(file, at, grammar.lexicon, pieceBytes, (window, sure, offset) => {
-    [part.sure, part.stoppedAt] = [sure, undefined];
+    part.sure = sure;
+    part.stoppedAt = undefined;
     const { from, to, end, backslash } = scanStatement(window, 0, grammar, { delimiter, part, visit });
     if (from < to) found.to = offset + to;
     if (backslash !== -1 && found.backslash === -1) found.backslash = offset + backslash;
@@ -58,31 +66,39 @@ function scanInPieces(
   pieceBytes: number,
   scan: ScanPiece,
 ): void {
-  for (let [carried, next] = ['', at]; ;) {
+  let carried = '';
+  let next = at;
+  for (;;) {
     const offset = next - carried.length;
     const window = carried + file.read(next, next + Math.max(pieceBytes, carried.length));
     next = offset + window.length;
     const sure = next < file.length ? window.length - unsureChars : Infinity;
-    const rest = scan(window, sure, offset);
-    if (rest === undefined) return;
-    carried = shortenToken(window.slice(rest), sure - rest, lexicon, at);
+    const carryFrom = scan(window, sure, offset);
+    if (carryFrom === undefined) return;
+    carried = shortenToken(window.slice(carryFrom), sure - carryFrom, lexicon, at);
   }
 }
 
-/** Drops the middle of the first token, before `sure`. The lexer ends the result at the same place. An error gets `errorAt`. */
+/** Drops the middle of the first token, before `sure`, so that the lexer still ends the token at the same character. */
 function shortenToken(text: string, sure: number, lexicon: SqlLexicon, errorAt: number): string {
   const { kind, end } = readFirstToken(text, lexicon);
-  const opener = (kind === 'string' ? /^(?:\$[^$]*\$|[eE]?.)/ : /^(?:\/\*M?!|\/\*|--|[^])/).exec(text)![0];
-  const quote = /['"`]$/.exec(opener)?.[0];
+  const openerPattern = kind === 'string' ? /^(?:\$[^$]*\$|[eE]?.)/ : /^(?:\/\*M?!|\/\*|--|[^])/;
+  const opener = openerPattern.exec(text)![0];
+
+  // Choose where the tail begins. In a dialect with nested comments, count the inner ones that are open there.
   const wanted = Math.min(sure, end - opener.length);
   const nests = opener === '/*' && readFirstToken('/* /* */', lexicon).isCut;
   const [start, nested] = nests ? followNesting(text, wanted) : [wanted, 0];
-  // The cut must not part an escape or a doubled quote.
+
+  // The tail must not begin inside an escape or a doubled quote. There, a closing quote would not end the string.
+  const quote = /['"`]$/.exec(opener)?.[0];
   const cutsPair = (at: number): boolean =>
     quote !== undefined && readFirstToken(text.slice(0, at) + quote, lexicon).isCut;
   let from = start;
   while (from > opener.length && cutsPair(from)) from -= 1;
   if (from <= opener.length + unsureChars) return text;
+
+  // The filler keeps the opener and the tail from forming another token together.
   if (nested >= inputLimits.comment.depth)
     throw new DumpLimitError(errorAt, describeDepth(inputLimits.comment));
   const filler = kind === 'space' || kind === 'comment' ? ' ' : '0';
@@ -95,7 +111,7 @@ function readFirstToken(text: string, lexicon: SqlLexicon): SqlLexer {
   return lexer;
 }
 
-/** The last index up to `wanted` that parts no mark of the comment, and the number of inner comments that are open there. */
+/** The last index up to `wanted` that splits no opening or closing mark, and the number of inner comments that are open there. */
 function followNesting(comment: string, wanted: number): readonly [at: number, open: number] {
   let open = -1;
   for (const { 0: mark, index } of comment.matchAll(/\/\*|\*\//g)) {

@@ -21,8 +21,8 @@ export function describeMissingEnd(text: DumpText, first: RegExp, last: string):
   return `The dump lacks its last line, "${last}", so it may be cut off.`;
 }
 
-export function describeOtherDatabase(name: string, home: string | null): string {
-  return `The file uses the database ${name}, but the URLs of the cluster lead to ${home}. The option --database of \`up\` and \`run\` changes that.`;
+export function describeOtherDatabase(name: string, defaultDatabase: string | null): string {
+  return `The file uses the database ${name}, but the URLs of the cluster lead to ${defaultDatabase}. The option --database of \`up\` and \`run\` changes that.`;
 }
 
 /** A rollback does not give the values of a sequence back. */

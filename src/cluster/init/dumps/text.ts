@@ -1,4 +1,8 @@
-/** Reads a `DumpText` piece by piece. */
+/**
+ * Searches and reads a dump piece by piece, because it may not fit in memory. A `DumpText` has one character for each byte. A
+ * very long statement has only its start in `text`, and its range in the file in `whole`. The functions for statements here
+ * cover all of it.
+ */
 import { lineAt } from '../../../lib/decode-file.ts';
 import type { LongText } from '../../servers/drivers/long-text.ts';
 import type { DumpRange, DumpStatement, DumpTarget, DumpText } from './contract.ts';
@@ -11,7 +15,7 @@ export function* listPieces(text: DumpText, from = 0, to = text.length): Generat
     yield { at, text: text.read(at, Math.min(to, at + windowBytes)) };
 }
 
-/** The pieces of a range, of which each counts as progress when it is taken. */
+/** Yields the pieces of a range, and reports each to `target` as progress. */
 export function* sendRange({ file, at, end }: DumpRange, target: DumpTarget): Generator<string> {
   for (const piece of listPieces(file, at, end)) {
     target.advance(piece.at);
@@ -35,7 +39,7 @@ export function readStatement({ text, whole }: DumpStatement): string {
   return whole?.file.read(whole.at, whole.end) ?? text;
 }
 
-/** Changes the last words of a statement. */
+/** Changes the end of a statement. For a long one, it returns a view of the file in which the last window is replaced. */
 export function editEnd<S extends DumpStatement>(statement: S, edit: (end: string) => string): S {
   const { text, whole } = statement;
   if (whole === undefined) return { ...statement, text: edit(text) };
@@ -47,7 +51,7 @@ export function editEnd<S extends DumpStatement>(statement: S, edit: (end: strin
   return { ...statement, whole: { file: { length, read }, at: whole.at, end: length } };
 }
 
-/** `pattern` must match no more than a few words. */
+/** Searches in windows that overlap by half, so `pattern` must match only a short text. */
 export function matchesStatement({ text, whole }: DumpStatement, pattern: RegExp): boolean {
   if (whole === undefined) return pattern.test(text);
   for (let { at } = whole; at < whole.end; at += windowBytes / 2)
@@ -64,6 +68,7 @@ export function findInDump(text: DumpText, wanted: string, from: number): number
   return -1;
 }
 
+/** The number of the line that contains the index `at`. */
 export function findDumpLine(text: DumpText, at: number): number {
   let line = 1;
   for (const piece of listPieces(text, 0, at)) line += lineAt(piece.text, Infinity) - 1;

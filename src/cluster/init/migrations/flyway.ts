@@ -1,4 +1,13 @@
-/** The layout of Flyway with its default prefixes, separators and placeholders. */
+/**
+ * Recognizes a folder of Flyway migrations, with the default prefixes, and orders its files as `flyway migrate` would on an
+ * empty database:
+ *
+ *     beforeMigrate.sql         a callback, which is named after its event
+ *     B2__base.sql              the newest baseline, which replaces V1 and V2
+ *     V3__a.sql, V10__b.sql     versioned migrations, by their numbers
+ *     R__views.sql              repeatable migrations, by their descriptions
+ *     afterMigrate.sql
+ */
 import { basename, join, resolve } from 'node:path';
 import { compareText } from '../../../lib/text.ts';
 import {
@@ -15,9 +24,9 @@ import {
 } from './folder.ts';
 
 const tool = 'Flyway';
-const typical = /^(?:[VB]\d+(?:[._]\d+)*|R)__/;
+const migrationPrefix = /^(?:[VB]\d+(?:[._]\d+)*|R)__/;
 const versioned = /^([VB])(\d+(?:[._]\d+)*)(?:__.*)?\.[Ss][Qq][Ll](?:\.[Gg][Zz])?$/;
-const code = /\.(?:java|kt|groovy|scala|class|ps1|bat|cmd|sh|bash|py|js|json)$/i;
+const codeExtension = /\.(?:java|kt|groovy|scala|class|ps1|bat|cmd|sh|bash|py|js|json)$/i;
 /** The events that `flyway migrate` fires before `beforeMigrate`, in their order. */
 const openingEvents = [
   'afterConnect',
@@ -32,20 +41,22 @@ const lastEvent = 'afterMigrateOperationFinish';
 const unsupportedEvent = /^(?:beforeConnect|(?:before|after)EachMigrateStatement)$/;
 
 export function findFlywayLayout(folder: string, top: readonly string[]): MigrationLayout | null {
-  // Beside other SQL, a folder of migrations further down is not what the user has named.
+  // `top` has the folder's own entries. If these include SQL, migrations in a subfolder do not make it a folder of Flyway.
   const candidates = top.some((name) => lowerSqlName.test(name)) ? top : listFiles(folder, maxLevels);
-  if (!candidates.some((name) => typical.test(basename(name)))) return null;
+  if (!candidates.some((name) => migrationPrefix.test(basename(name)))) return null;
   const names = listFiles(folder, maxLevels);
   const sql = names.filter(
     (name) => sqlName.test(name) && readSetting(folder, name, 'shouldExecute') !== 'false',
   );
+
   const toMigration = (name: string): Migration => readMigration(folder, name);
-  const on = (event: string): readonly Migration[] =>
+  const callbacksOn = (event: string): readonly Migration[] =>
     sortByDescription(sql.filter((name) => findEvent(name) === event)).map(toMigration);
+  // Flyway restores the connection's role and schema before each such group of files.
   const resetFirst = (steps: readonly Migration[]): readonly Migration[] =>
     steps.map((step, i) => ({ ...step, resetsSession: i === 0 }));
   const withCallbacks = (name: string): readonly Migration[] =>
-    resetFirst([...on('beforeEachMigrate'), toMigration(name), ...on('afterEachMigrate')]);
+    resetFirst([...callbacksOn('beforeEachMigrate'), toMigration(name), ...callbacksOn('afterEachMigrate')]);
   const repeatable = sortByDescription(sql.filter((name) => basename(name).startsWith('R__')));
   return {
     tool,
@@ -53,13 +64,17 @@ export function findFlywayLayout(folder: string, top: readonly string[]): Migrat
     names,
     sessions: [
       [
-        ...[...openingEvents, 'beforeMigrate'].map(on).map(resetFirst),
+        ...[...openingEvents, 'beforeMigrate'].map(callbacksOn).map(resetFirst),
         ...listVersioned(folder, sql).map(withCallbacks),
-        [...on('afterVersioned'), ...(repeatable.length > 0 ? on('beforeRepeatables') : [])],
+        [
+          ...callbacksOn('afterVersioned'),
+          ...(repeatable.length > 0 ? callbacksOn('beforeRepeatables') : []),
+        ],
         ...repeatable.map(withCallbacks),
-        [...on('afterMigrateApplied'), ...on('afterMigrate'), ...on(lastEvent)],
+        [...callbacksOn('afterMigrateApplied'), ...callbacksOn('afterMigrate'), ...callbacksOn(lastEvent)],
       ].flat(),
     ],
+    // Undo migrations, replaced versions, the callbacks of other commands and of errors, and settings.
     unused:
       /(?:^|\/)(?:[UVB]\d[\d._]*__|(?:before|after)(?:Each)?(?:Clean|Info|Undo|Repair|Baseline|Repeatables|\w+Error))[^/]*$|\.conf$/,
     unsupported: names.filter(isUnsupported),
@@ -71,17 +86,20 @@ export function findFlywayLayout(folder: string, top: readonly string[]): Migrat
   };
 }
 
+/** `afterMigrate__grants.sql` gives `afterMigrate`. */
 function findEvent(name: string): string {
   return basename(name).replace(/__.*|\.\w+$/, '');
 }
 
+/** A callback that runs before `beforeMigrate` or after `afterMigrate`. */
 function isOuterCallback(name: string): boolean {
   return [...openingEvents, lastEvent].includes(findEvent(name));
 }
 
 function isUnsupported(name: string): boolean {
-  const runs = typical.test(basename(name)) || migrateEvent.test(findEvent(name)) || isOuterCallback(name);
-  return unsupportedEvent.test(findEvent(name)) || (runs && code.test(name));
+  const runs =
+    migrationPrefix.test(basename(name)) || migrateEvent.test(findEvent(name)) || isOuterCallback(name);
+  return unsupportedEvent.test(findEvent(name)) || (runs && codeExtension.test(name));
 }
 
 /** On an empty database, the newest baseline takes the place of all versions up to its own. */
@@ -134,7 +152,7 @@ function listCodeElsewhere(folder: string): readonly string[] {
   const root = /^(.*\/src\/\w+)\/resources(?:\/|$)/.exec(resolve(folder))?.[1];
   return (root === undefined ? [] : ['java', 'kotlin']).flatMap((language) =>
     listFiles(join(root!, language), maxLevels)
-      .filter((name) => typical.test(basename(name)))
+      .filter((name) => migrationPrefix.test(basename(name)))
       .map((name) => join(root!, language, name)),
   );
 }

@@ -1,4 +1,7 @@
-/** What the layouts of all tools for migrations share. */
+/**
+ * The types and helpers that the layouts of all migration tools share. A *layout* says how a tool such as Flyway or goose
+ * would run a folder: which files, in which order, and on how many connections.
+ */
 import { closeSync, openSync, readdirSync, readSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -24,7 +27,7 @@ export interface MigrationLayout {
   readonly unused?: RegExp;
   /** The folder may also be one of plain scripts. */
   readonly isGuess?: true;
-  /** As plain scripts, the files would have another order, and only the name of the folder speaks against that. */
+  /** The files may be meant to run in the order of their names (10 before 2). Only the folder's name suggests a tool. */
   readonly mayGoByName?: boolean;
   /** Migrations and callbacks that the tool would run, but replab cannot. */
   readonly unsupported?: readonly string[];
@@ -38,6 +41,7 @@ export const maxLevels = 12;
 
 export const sqlName = /\.sql(?:\.gz)?$/i;
 export const lowerSqlName = /\.sql(?:\.gz)?$/;
+/** Probably a down migration, such as `rollback.sql`. `sureDownName` is certain: `U2__a.sql`, `2_a.down.sql`. */
 export const downName = /(?:^|[._-])(?:down|undo|rollback|revert)\./i;
 export const sureDownName = /^U\d[\d._]*__|^\d+_.*\.down\.sql/i;
 
@@ -45,22 +49,26 @@ export function hasUpperExtension(name: string): boolean {
   return sqlName.test(name) && !lowerSqlName.test(name);
 }
 
-/** The paths in a folder, with up to `levels` parts, without hidden ones. That of a folder that cannot be read ends with a slash. */
+/** The relative paths in a folder, `levels` deep, without hidden ones. That of an unreadable folder ends with a slash. */
 export function listFiles(
   folder: string,
   levels: number,
   parents: readonly string[] = [],
 ): readonly string[] {
   const real = tryOr(() => realpathSync(folder), folder);
-  if (parents.includes(real)) return [];
+  if (parents.includes(real)) return []; // Symbolic links form a cycle.
   return tryOr(() => readdirSync(folder), [])
     .filter((name) => !name.startsWith('.') && name !== 'node_modules')
     .toSorted()
     .flatMap((name) => {
       const path = join(folder, name);
       if (levels === 1 || !tryOr(() => statSync(path).isDirectory(), false)) return [name];
-      const inner = listFiles(path, levels - 1, [...parents, real]).map((one) => `${name}/${one}`);
-      return inner.length > 0 ? inner : [tryOr(() => readdirSync(path) && name, `${name}/`)];
+      const inner = listFiles(path, levels - 1, [...parents, real]).map(
+        (innerPath) => `${name}/${innerPath}`,
+      );
+      if (inner.length > 0) return inner;
+      const isReadable = tryOr(() => readdirSync(path), null) !== null;
+      return [isReadable ? name : `${name}/`];
     });
 }
 
@@ -109,7 +117,7 @@ export function sortByVersion(
   return [...byVersion.keys()].toSorted().map((version) => byVersion.get(version)!);
 }
 
-/** Makes the order of texts that of the numbers. */
+/** Pads with zeros, so that numbers sort correctly as strings. */
 export function padNumber(digits: string): string {
   return digits.replace(/^0+/, '').padStart(64, '0');
 }

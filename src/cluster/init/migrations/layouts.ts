@@ -1,4 +1,11 @@
-/** Tells from the files of a folder which tool for migrations has made it, and what that tool would run on an empty database. */
+/**
+ * Tells from the files of a folder which migration tool has made it, and what that tool would run on an empty database.
+ *
+ *     meta/_journal.json       Drizzle        1_a.sql with `-- +goose Up`     goose
+ *     1_a/migration.sql        Prisma         1_a.sql with `-- migrate:up`    dbmate
+ *     1_a/up.sql               Diesel         1_a.up.sql, 1_a.down.sql        golang-migrate or sqlx
+ *     V1__a.sql                Flyway         1_a.sql alone                   sqlx, as a guess
+ */
 import { basename, dirname, join, resolve } from 'node:path';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -18,13 +25,15 @@ import {
 } from './folder.ts';
 import type { LineRules } from './up-part.ts';
 
-/** `top` has the entries of the folder itself. */
+/** `top` has the entries of the folder itself. Null: the folder is not of this tool. */
 type FindLayout = (folder: string, top: readonly string[]) => MigrationLayout | null;
 
 const numbered = /^(\d+)_/;
 
 const findDrizzleJournal: FindLayout = (folder) => {
-  const [tool, journal, names] = ['Drizzle', 'meta/_journal.json', listFiles(folder, 2)];
+  const tool = 'Drizzle';
+  const journal = 'meta/_journal.json';
+  const names = listFiles(folder, 2);
   if (!names.includes(journal)) return null;
   const path = join(folder, journal);
   const json = checkJsonDepth(readUserFile(path, inputLimits.document), path);
@@ -46,13 +55,8 @@ const findPrisma: FindLayout = (folder, top) => {
   const names = listFiles(folder, 2);
   const isDrizzle = names.some((name) => name.endsWith('/snapshot.json'));
   const tool = isDrizzle ? 'Drizzle' : 'Prisma';
-  const found = listInSubfolders(
-    folder,
-    top,
-    'migration.sql',
-    tool,
-    isDrizzle || top.includes('migration_lock.toml'),
-  );
+  const isSure = isDrizzle || top.includes('migration_lock.toml');
+  const found = listInSubfolders(folder, top, 'migration.sql', tool, isSure);
   if (found.length === 0) return null;
   const ordered = isDrizzle ? found.toSorted((a, b) => a.localeCompare(b)) : found;
   return {
@@ -69,14 +73,13 @@ const findDiesel: FindLayout = (folder, top) => {
   const hasDown = names.some((name) => /^\d.*\/down\.sql$/.test(name));
   const found = listInSubfolders(folder, top, 'up.sql', 'Diesel', hasDown);
   if (found.length === 0) return null;
-  const steps = sortByVersion(folder, 'Diesel', found, (name) =>
-    name.split(/[_/]/)[0]!.replaceAll('-', ''),
-  ).map((name) => ({
-    name,
-    asTransaction: !/^\s*run_in_transaction\s*=\s*false/m.test(
-      readHead(join(folder, name, '../metadata.toml')),
-    ),
-  }));
+
+  // `2024-01-31-120000_users/up.sql` has the version 20240131120000.
+  const findVersion = (name: string): string => name.split(/[_/]/)[0]!.replaceAll('-', '');
+  const steps = sortByVersion(folder, 'Diesel', found, findVersion).map((name) => {
+    const metadata = readHead(join(folder, name, '../metadata.toml'));
+    return { name, asTransaction: !/^\s*run_in_transaction\s*=\s*false/m.test(metadata) };
+  });
   return {
     tool: 'Diesel',
     table: '__diesel_schema_migrations',
@@ -107,8 +110,9 @@ const findDbmate: FindLayout = (folder, top) => {
 const findPairs: FindLayout = (folder, top) => {
   const paired = top.filter((name) => /^\d+_.*\.(?:up|down)\.\w+(?:\.gz)?$/i.test(name));
   const unused = /\.down\.\w+(?:\.gz)?$/i;
-  // Without a down part, the names alone must not cost a folder of scripts any of its files.
+  // Without a down file it may be a folder of plain scripts, of which this layout would skip the unnumbered ones.
   if (paired.length === 0 || !(paired.some((name) => unused.test(name)) || isAllNumbered(top))) return null;
+
   const unsupported = paired.filter((name) => /\.up\.(?!\w*sql|sqlite)\w+$/i.test(name));
   const ups = paired.filter((name) => !unused.test(name) && !unsupported.includes(name));
   // golang-migrate needs `.up.` in lower case, and sqlx `.sql`. If no file suits either, their rules do not apply.
@@ -128,14 +132,14 @@ const findPairs: FindLayout = (folder, top) => {
 };
 
 /**
- * Many folders of scripts look like this too. So each file keeps its own connection and gets no transaction, and the
- * numbers overrule the order of the names only with another sign of migrations.
+ * Numbered files such as `1_a.sql`. Many folders of plain scripts look like this too, so each file keeps its own connection and
+ * gets no transaction. If numbers and names give different orders, Cargo.toml or the folder's name must also point to sqlx.
  */
 const findSqlx: FindLayout = (folder, top) => {
   const hasCargo = /^[^#\n]*\bsqlx\b/m.test(readHead(join(resolve(folder), '../Cargo.toml')));
-  const seen = top.filter((name) => !hasCargo || !hasUpperExtension(name));
-  const sql = seen.filter((name) => sqlName.test(name));
-  if (sql.length === 0 || !isAllNumbered(seen)) return null;
+  const candidates = top.filter((name) => !hasCargo || !hasUpperExtension(name));
+  const sql = candidates.filter((name) => sqlName.test(name));
+  if (sql.length === 0 || !isAllNumbered(candidates)) return null;
   const steps = sortByNumber(folder, 'sqlx', sql);
   const mayGoByName = !hasCargo && steps.some(({ name }, i) => name !== sql[i]);
   if (mayGoByName && !isNamedForSqlx(resolve(folder))) return null;
@@ -193,7 +197,7 @@ function sortByNumber(
   return sorted.map((name) => ({ name, asTransaction: true, ...more }));
 }
 
-/** The migrations of a tool that gives each one a folder. Beside other SQL, it takes the sign that `isSure` stands for. */
+/** The migrations of a tool that gives each one a subfolder. Beside other SQL files, they count only with `isSure`. */
 function listInSubfolders(
   folder: string,
   top: readonly string[],

@@ -1,4 +1,14 @@
-/** The rules that tools for migrations apply to the lines of a file, before a database sees it. */
+/**
+ * Removes the down part of a migration, which would undo its up part. Tools such as goose and dbmate keep both in one file:
+ *
+ *     -- +goose Up            stays
+ *     CREATE TABLE t (…);     stays
+ *     -- +goose Down          becomes `;`
+ *     DROP TABLE t;           becomes an empty line, so that errors still name the right line
+ *
+ * It also applies the other rules that such tools have for lines: marks that end a statement or forbid a transaction, and
+ * placeholders.
+ */
 import type { DumpText } from '../dumps/contract.ts';
 import { DumpCursor } from '../dumps/cursor.ts';
 import { decodeDumpText, findDumpLine } from '../dumps/text.ts';
@@ -6,7 +16,7 @@ import type { Spool } from '../dumps/spool.ts';
 import type { NamedText } from '../dumps/unpack.ts';
 
 export interface LineRules {
-  /** The tool that needs its mark at the start of the file. */
+  /** The tool of the file, if that needs its up mark before the first statement. */
   readonly markedBy?: 'goose' | 'dbmate';
   /** Drizzle ends a statement at `--> statement-breakpoint`. */
   readonly hasBreakpoints?: boolean;
@@ -47,35 +57,37 @@ export async function keepUpPart(
   rules: LineRules,
 ): Promise<UpPart> {
   const head = text.read(0, headBytes);
+  const { markedBy, hasPlaceholders = false, hasBreakpoints = false } = rules;
+
+  // Find the pattern of this file's marks. Only comments may precede the first mark: a later one may stand in a string.
   const first = upMark.exec(head);
   const before = head.slice(0, first?.index);
-  // A mark further down may stand in a string or a comment.
   const isMarked = first !== null && leadingComments.exec(before)![0] === before;
-  const { markedBy, hasPlaceholders = false, hasBreakpoints = false } = rules;
   const mark = isMarked
-    ? Object.values(markLines).find((one) => one.test(first[0]))
+    ? Object.values(markLines).find((pattern) => pattern.test(first[0]))
     : markedBy && markLines[markedBy];
-  const placeholders = new Set<string>();
   const toolWarnings: string[] = [];
   if (!isMarked && markedBy !== undefined)
     toolWarnings.push(
       `${source} lacks the line \`${upLines[markedBy]}\` before its first statement, which ${markedBy} needs. replab runs all but its down part.`,
     );
-  const marks = { isDown: false, fillsVariables: false, optsOut: head.startsWith('-- no-transaction') };
-  if (mark === undefined && !hasBreakpoints && !hasPlaceholders) return { text, toolWarnings, ...marks };
+  const state: MarkState = {
+    isDown: false,
+    fillsVariables: false,
+    optsOut: head.startsWith('-- no-transaction'),
+  };
+  if (mark === undefined && !hasBreakpoints && !hasPlaceholders) return { text, toolWarnings, ...state };
+
+  const placeholders = new Set<string>();
   const edit = (line: string, at: number): string => {
-    const [, word, rest = ''] = mark?.exec(line.replace(/^\xEF\xBB\xBF/, '').toLowerCase()) ?? [];
-    if (word === 'up' || word === 'down') marks.isDown = word === 'down';
-    if (word === 'envsub') marks.fillsVariables = /^\s*on/.test(rest);
-    if (word === 'no' || (word === 'up' && /notransaction|transaction:false/.test(rest)))
-      marks.optsOut = true;
+    const withoutBom = line.replace(/^\xEF\xBB\xBF/, '');
+    const [, word, rest = ''] = mark?.exec(withoutBom.toLowerCase()) ?? [];
+    if (word !== undefined) applyMark(state, word, rest);
     // These marks end a statement also without a semicolon.
     if (word === 'down' || word === 'statementend') return ';';
-    if (marks.isDown) return '';
-    const [variable] =
-      (hasPlaceholders && /\$\{[^}]{0,80}\}?/.exec(line)) ||
-      (marks.fillsVariables && !line.startsWith('--') && /\$(?:\{[^}]{0,80}\}?|\w+|\$)/.exec(line)) ||
-      [];
+    if (state.isDown) return '';
+
+    const variable = findPlaceholder(line, hasPlaceholders, state);
     if (variable !== undefined && !placeholders.has(variable) && placeholders.size < maxPlaceholders) {
       placeholders.add(variable);
       toolWarnings.push(
@@ -84,8 +96,30 @@ export async function keepUpPart(
     }
     return hasBreakpoints ? line.replaceAll('--> statement-breakpoint', ';') : line;
   };
-  const kept = await spool.store(source, (write) => Promise.resolve(editLines(text, edit, write)));
-  return { text: kept, optsOut: marks.optsOut, toolWarnings };
+  const upText = await spool.store(source, (write) => Promise.resolve(editLines(text, edit, write)));
+  return { text: upText, optsOut: state.optsOut, toolWarnings };
+}
+
+/** What the marks so far have said. */
+interface MarkState {
+  isDown: boolean;
+  /** After `-- +goose ENVSUB ON`, goose replaces `$NAME` by an environment variable. */
+  fillsVariables: boolean;
+  optsOut: boolean;
+}
+
+function applyMark(state: MarkState, word: string, rest: string): void {
+  if (word === 'up' || word === 'down') state.isDown = word === 'down';
+  if (word === 'envsub') state.fillsVariables = /^\s*on/.test(rest);
+  // `-- +goose NO TRANSACTION`, `-- +migrate Up notransaction`, or `-- migrate:up transaction:false`.
+  if (word === 'no' || (word === 'up' && /notransaction|transaction:false/.test(rest))) state.optsOut = true;
+}
+
+/** The first text in the line that Flyway or goose would replace. */
+function findPlaceholder(line: string, isFlyway: boolean, { fillsVariables }: MarkState): string | undefined {
+  const ofFlyway = isFlyway ? /\$\{[^}]{0,80}\}?/.exec(line)?.[0] : undefined;
+  if (ofFlyway !== undefined || !fillsVariables || line.startsWith('--')) return ofFlyway;
+  return /\$(?:\{[^}]{0,80}\}?|\w+|\$)/.exec(line)?.[0];
 }
 
 function editLines(
