@@ -1,4 +1,10 @@
-/** Adds and removes the servers in replab's cache. downloads.ts explains the folder. */
+/**
+ * `replab engines install` and `remove`: adds and removes database servers in replab's cache.
+ *
+ * A download builds a conda environment in a folder such as `builds/postgres-1a2b3c4d`, and counts only once the link
+ * `postgres-18.1` leads there. One lock covers all changes, and its holder deletes each folder without a link. So an
+ * interrupted download leaves nothing in use.
+ */
 import { mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { lockFile, type DirLock } from '../state/dir-lock.ts';
@@ -34,31 +40,37 @@ export async function addDownload(
     new ReplabError('no-package', { ...listInstallFacts(database, choice, env), download: null, detail });
   if (product.packages.conda === undefined) throw refuse(null);
   const findPresent = async (wanted: string): Promise<Installed | null> => {
-    for (const one of listDownloads(product.name, env)) {
-      if (!includesChoice(database, { ...choice, version: wanted }, one)) continue;
-      const installation = await inspectEnvironment(database, one.dir, env);
+    for (const download of listDownloads(product.name, env)) {
+      if (!includesChoice(database, { ...choice, version: wanted }, download)) continue;
+      const installation = await inspectEnvironment(database, download.dir, env);
       if (installation !== null) return { installation, changed: false };
     }
     return null;
   };
+
   return await changeDownloads(env, watch, async (builds) => {
     const present = version === null ? null : await findPresent(version);
     if (present !== null) return present;
     if (!hasDownload(product.packages, env)) throw refuse('It builds this server only for x86-64');
+
+    // Create the environment.
     const prefix = join(builds, `${product.name}-${randomHex(4)}`);
     const job = { installer: requireInstaller(env), product, version, prefix, scratch: `${prefix}-archives` };
     mkdirSync(job.scratch);
-    const lack = await createEnvironment(job, env, watch);
-    if (lack !== null) throw refuse(lack);
-    // The server has to run without the archives.
+    const whyNoPackage = await createEnvironment(job, env, watch);
+    if (whyNoPackage !== null) throw refuse(whyNoPackage);
+
+    // Check that the server runs, also without the downloaded archives.
     removeTree(job.scratch);
     const installation = await inspectEnvironment(database, prefix, env);
     if (installation === null) {
       const detail = 'The server of its package does not run on this machine, or lacks a tool';
       throw new ReplabError('install-failed', { database: product.title, detail });
     }
-    const same = await findPresent(installation.version);
-    if (same !== null) return same;
+
+    // Publish it, unless the newest version has turned out to be one that the cache has.
+    const duplicate = await findPresent(installation.version);
+    if (duplicate !== null) return duplicate;
     watch.signal.throwIfAborted();
     const link = join(findDownloadsDir(env), `${product.name}-${installation.version}`);
     // A link of this name can only lead to a damaged environment.
@@ -68,7 +80,7 @@ export async function addDownload(
   });
 }
 
-/** `refuseUsed` runs under the lock, because a cluster may start while this waits for it. */
+/** `refuseUsed` throws if a cluster uses the server. It runs under the lock, because a cluster may start until then. */
 export async function removeDownload(
   { link }: Download,
   env: NodeJS.ProcessEnv,

@@ -49,7 +49,7 @@ const unsolvable = /Could not solve for environment specs|PackagesNotFound|Unsat
 const unreachable = /Download error|Failed to (?:retrieve|download|load)|Subdir \S+ not loaded/i;
 
 /**
- * Returns the words of the installer if conda-forge lacks the packages, and null after a success. Throws `install-failed`.
+ * Returns the installer's error message if conda-forge lacks the packages, and null after a success. Throws `install-failed`.
  * The user's settings still name mirrors and proxies.
  */
 export async function createEnvironment(
@@ -82,7 +82,7 @@ export async function createEnvironment(
     const [output] = await Promise.all([text(child.stdout!), once(child, 'exit')]);
     signal.throwIfAborted();
     if (child.exitCode === 0) return null;
-    const detail = `The installer ${program} says: ${pickLastWords(output) || `exit code ${child.exitCode}`}`;
+    const detail = `The installer ${program} says: ${pickErrorLines(output) || `exit code ${child.exitCode}`}`;
     if (unsolvable.test(output) && !unreachable.test(output)) return detail;
     throw new ReplabError('install-failed', { database: product.title, detail });
   } finally {
@@ -115,7 +115,7 @@ function sumArchives(dir: string): number {
   ].reduce((sum, bytes) => sum + bytes, 0);
 }
 
-function pickLastWords(output: string): string {
+function pickErrorLines(output: string): string {
   const lines = output
     .split('\n')
     .map((line) => line.trim())

@@ -22,17 +22,18 @@ export function findDownloadsDir(env: NodeJS.ProcessEnv): string {
   return join(findCacheRoot(env), 'engines');
 }
 
-/** The newest comes first. Null lists those of all products. replab runs no program that another user may have put there. */
+/** The newest first; null lists all products. A cache in which other users could plant a program counts as empty. */
 export function listDownloads(product: string | null, env: NodeJS.ProcessEnv): readonly Download[] {
   const root = findDownloadsDir(env);
   if (!existsSync(root) || whyRootUnsafe(root) !== null) return [];
   return tryOr(() => readdirSync(root), [])
     .flatMap((name): readonly Download[] => {
-      const [, own, version] = /^(.+)-([\d.]+)$/.exec(name) ?? [];
+      const [, linkedProduct, version] = /^(.+)-([\d.]+)$/.exec(name) ?? [];
       const link = join(root, name);
       const dir = tryOr(() => realpathSync(link), null);
-      if (own === undefined || dir === null || own !== (product ?? own)) return [];
-      return [{ product: own, version: version!, link, dir }];
+      if (linkedProduct === undefined || dir === null) return [];
+      if (product !== null && linkedProduct !== product) return [];
+      return [{ product: linkedProduct, version: version!, link, dir }];
     })
     .toSorted(compareVersions);
 }

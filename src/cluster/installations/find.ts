@@ -1,4 +1,9 @@
-/** Finds the installations of a database: those of the system first, and then those of `engines install`. */
+/**
+ * Finds the installed servers of a database, such as all `postgres` programs on this machine. The first one found is the
+ * default. The order is: the server that last ran the cluster (`lastUsed`), those of the system, one in the user's project,
+ * and those of `engines install`. With REPLAB_ENGINE_PATH, its folders replace those of the system, and the first and last
+ * steps are skipped.
+ */
 import { realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isProgram } from '../os/is-program.ts';
@@ -15,19 +20,16 @@ import {
 
 type Searchable = Omit<Database, 'find'>;
 
-/**
- * Yields the default first, or else `last`, the server of a kept cluster. It runs each server to learn its version, so
- * take only as many as you need.
- */
+/** It runs each server to learn its version, so take only as many as you need. */
 async function* walkInstallations(
   database: Searchable,
   env: NodeJS.ProcessEnv,
-  last?: string,
+  lastUsed?: string,
 ): AsyncGenerator<Installation, void> {
-  const seen = new Set<string>();
-  for (const server of walkServers(database, env, last)) {
-    if (!isProgram(server) || seen.has(realpathSync(server))) continue;
-    seen.add(realpathSync(server));
+  const visitedPaths = new Set<string>();
+  for (const server of walkServers(database, env, lastUsed)) {
+    if (!isProgram(server) || visitedPaths.has(realpathSync(server))) continue;
+    visitedPaths.add(realpathSync(server));
     const installation = await database.search.inspect(server, env);
     if (installation !== null) yield installation;
   }
@@ -46,35 +48,35 @@ export async function findInstallations(
   env: NodeJS.ProcessEnv,
 ): Promise<readonly Installation[]> {
   const all: Installation[] = [];
-  for await (const one of walkInstallations(database, env)) all.push(one);
+  for await (const installation of walkInstallations(database, env)) all.push(installation);
   return all;
 }
 
-/** Takes `last` if that fits. Otherwise a version gets the newest that fits, and a bare name the first. */
+/** Takes `lastUsed` if that fits. Otherwise `postgres@16` gets the newest 16.x, and a bare `postgres` the first found. */
 export async function chooseInstallation(
   database: Database,
   env: NodeJS.ProcessEnv,
   choice: ServerChoice,
-  last?: string,
+  lastUsed?: string,
   accepts?: (installation: Installation) => boolean | Promise<boolean>,
 ): Promise<Installation | null> {
   const fitting: Installation[] = [];
-  for await (const one of walkInstallations(database, env, last)) {
-    if (!includesChoice(database, choice, nameInstallation(database, one))) continue;
-    if ((await accepts?.(one)) === false) continue;
-    if (choice.version === null || one.server === last) return one;
-    fitting.push(one);
+  for await (const installation of walkInstallations(database, env, lastUsed)) {
+    if (!includesChoice(database, choice, nameInstallation(database, installation))) continue;
+    if ((await accepts?.(installation)) === false) continue;
+    if (choice.version === null || installation.server === lastUsed) return installation;
+    fitting.push(installation);
   }
   return fitting.toSorted(compareVersions)[0] ?? null;
 }
 
-function* walkServers(database: Searchable, env: NodeJS.ProcessEnv, last?: string): Generator<string> {
+function* walkServers(database: Searchable, env: NodeJS.ProcessEnv, lastUsed?: string): Generator<string> {
   const { names, versionedDirs, findInProject } = database.search;
   const looksEverywhere = readEnginePath(env) === null;
-  if (last !== undefined && looksEverywhere) yield last;
+  if (lastUsed !== undefined && looksEverywhere) yield lastUsed;
   yield* listPrograms(names, env, listVersionedDirs(versionedDirs));
-  // A kept cluster may come from another project.
-  for (const from of last === undefined ? ['.'] : [last, '.']) {
+  // A cluster that `down --keep` has kept may come from another project, so the search also starts at its last server.
+  for (const from of lastUsed === undefined ? ['.'] : [lastUsed, '.']) {
     const inProject = findInProject?.(resolve(from)) ?? null;
     if (inProject !== null) yield inProject;
   }
