@@ -1,3 +1,8 @@
+/**
+ * Reads an input that the user names: a file, a pipe, a terminal, or standard input for `-`. Each read has a size limit, and
+ * Ctrl-C ends it even if a pipe stays silent. A file that replab reads unasked, such as `.env`, needs read.ts, which opens no
+ * pipe.
+ */
 import { closeSync, constants, createReadStream, fstatSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
@@ -14,7 +19,7 @@ export interface InputSource {
   stdin(limit: InputLimit, take?: TakeBytes): Promise<Buffer>;
 }
 
-/** Gets a large input in pieces, so that it is never whole in memory. The reader then returns only the rest. */
+/** Gets a large input piece by piece, so that it is never whole in memory. An input under 64 KiB is returned instead. */
 type TakeBytes = (piece: Buffer) => void;
 
 const pieceBytes = 2 ** 16;
@@ -120,7 +125,7 @@ function openInput(path: string, limit: InputLimit, isKeptWhole: boolean): Reada
   }
 }
 
-/** `value` is the parsed `json`. The releases accept a repeated field, so it is no error. */
+/** Warns of JSON such as `{"a": 1, "a": 2}`, whose parsed form is `value`. Earlier releases accepted it, so it is no error. */
 export function warnOfRepeatedField(
   context: { announce(text: string): void },
   subject: string,

@@ -1,4 +1,8 @@
-/** The only caller of the YAML parser. It keeps the time linear and the memory bounded, which the parser's defaults do not. */
+/**
+ * The only caller of the package `yaml`. With its defaults, a hostile or huge file can take quadratic time or all memory. So
+ * this file drives the package's three stages itself (lexer, parser, composer), limits tokens and depth, and replaces the
+ * quadratic checks. The dialect `go` is for Compose files, which Docker reads with Go's more tolerant YAML library.
+ */
 import { Composer, isMap, isScalar, Lexer, LineCounter, Parser, visit, YAMLParseError, YAMLSeq } from 'yaml';
 import type { CollectionTag, CST, Document, ErrorCode, Node } from 'yaml';
 import { describeDepth, maxYamlTokens, type NestingLimit } from '../../lib/input-limits.ts';
@@ -10,8 +14,8 @@ export interface ParsedYaml {
 }
 
 /**
- * `go` also accepts what Go's YAML library accepts against the specification, and several documents. The contents of its
- * result is the list of these documents, so an alias finds an anchor of an earlier one, as it does in Go.
+ * `go` also accepts that library's departures from the specification, and several documents. The result then contains the
+ * list of these documents, so an alias finds an anchor of an earlier one, as it does in Go.
  */
 export type YamlDialect = 'strict' | 'go';
 
@@ -76,7 +80,8 @@ function* readTokens(
   lines: LineCounter,
 ): Generator<CST.Token> {
   const parser = new Parser(lines.addNewLine);
-  let [count, depth] = [0, 0];
+  let tokenCount = 0;
+  let depth = 0;
   for (const lexeme of lexemes) {
     const { offset } = parser;
     for (const token of parser.next(lexeme)) {
@@ -86,18 +91,19 @@ function* readTokens(
       yield token;
       if (token.type === 'error') return;
     }
-    const open = parser.stack.reduce((sum, token) => sum + Number('items' in token), 0);
+
+    const openCollections = parser.stack.reduce((sum, token) => sum + Number('items' in token), 0);
     // The lexer's own markers have no length. A new list or map takes the memory of two tokens.
-    count += (parser.offset > offset ? weigh(lexeme) : 0) + (open > depth ? 2 : 0);
-    depth = open;
-    if (count + lines.lineStarts.length > maxYamlTokens)
+    tokenCount += (parser.offset > offset ? weigh(lexeme) : 0) + (openCollections > depth ? 2 : 0);
+    depth = openCollections;
+    if (tokenCount + lines.lineStarts.length > maxYamlTokens)
       fail(offset, 'RESOURCE_EXHAUSTION', `${limit.what} has at most ${maxYamlTokens} YAML tokens`);
     if (depth > limit.depth) fail(offset, 'RESOURCE_EXHAUSTION', describeDepth(limit));
   }
   yield* parser.end();
 }
 
-/** Line ends are counted apart, because a value can contain them. */
+/** The memory that a lexeme costs, in tokens. A line end costs none here, because the caller counts all lines. */
 function weigh(lexeme: string): number {
   // The parser builds a quoted text from many small pieces.
   if (/^["']/.test(lexeme)) return Math.ceil(lexeme.length / 10);
@@ -111,7 +117,9 @@ function compose(tokens: Iterable<CST.Token>, { schema, dialect }: YamlRules, le
   let errors = 0;
   composer['onError'] = (at: unknown, code: ErrorCode, message: string, isWarning = false): void => {
     if (dialect === 'go' && toleratedByGo.test(message)) return;
-    if (!isWarning && (errors += 1) === 1) record(at, code, message);
+    if (isWarning) return;
+    errors += 1;
+    if (errors === 1) record(at, code, message);
   };
 
   let first: Document | undefined;
@@ -129,6 +137,7 @@ function compose(tokens: Iterable<CST.Token>, { schema, dialect }: YamlRules, le
   return first!;
 }
 
+/** Replaces the composer's own check, which compares each key with all others. */
 function requireUniqueKeys(document: Document): void {
   visit(document, {
     Map(_, { items }) {

@@ -1,4 +1,7 @@
-/** Writes the files that a user names, so that a full disk or an interruption leaves the old file or the whole new one. */
+/**
+ * Writes the output files that a user names, such as that of `--report`. The text goes to a temporary file, which a rename then
+ * puts in place. So a full disk or an interruption leaves either the old file or the whole new one.
+ */
 import * as fs from 'node:fs';
 import { dirname, isAbsolute } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,19 +9,21 @@ import { formatUnfinishedJunit } from '../../lib/junit.ts';
 import { tryOr } from '../../lib/try-or.ts';
 import { usageError, userFileError } from '../control/errors/errors.ts';
 
-/** Throws before the work, and not after it, if the file cannot be written. It does not touch the file. */
+/** Throws if the file cannot be written, so that a command can fail before its work. It does not touch the file. */
 export function requireWritable(command: string, file: string): void {
   if (tryOr(() => fs.statSync(file).isDirectory(), file.endsWith('/')))
     throw usageError(command, `${file} is a folder. Name a file.`);
-  if (tryOr(() => fs.accessSync(file, fs.constants.W_OK), false) !== false) return;
+  const isWritable = tryOr(() => fs.accessSync(file, fs.constants.W_OK), false) !== false;
+  if (isWritable) return;
+
   const target = findTarget(command, file);
-  // The slash refuses a file in the place of the folder.
+  // Otherwise the folder must be writable. With the final slash, the check also fails if that "folder" is a file.
   explainFailure(command, file, () =>
     fs.accessSync(target === null ? file : `${dirname(target)}/`, fs.constants.W_OK),
   );
 }
 
-/** Replaces an earlier result, which a CI server would show if this run ends without one. */
+/** Writes an "unfinished" JUnit report. If this run is killed, a CI server would otherwise show the report of an earlier one. */
 export function beginJunitFile(command: string, file: string): void {
   // A fresh checkout has no folder for reports yet. If it cannot be made, the next line says why.
   tryOr(() => fs.mkdirSync(dirname(file), { recursive: true }), undefined);
@@ -41,6 +46,8 @@ export async function writeUserFile(
   signal: AbortSignal,
 ): Promise<void> {
   if (findTarget(command, file) !== null) return replaceUserFile(command, file, text);
+
+  // Retry while a pipe has no reader (ENXIO) or is full (EAGAIN).
   let fd: number | undefined;
   try {
     for (let rest = Buffer.from(text); fd === undefined || rest.length > 0;) {
@@ -74,13 +81,14 @@ export function replaceUserFile(command: string, file: string, text: string, mod
     fs.renameSync(draft, target);
   } catch (error) {
     tryOr(() => fs.rmSync(draft), null);
+    // An existing file may be writable although no rename can replace it.
     if (old === undefined || !hasCode(error, 'EACCES', 'EPERM', 'EROFS', 'EBUSY'))
       throw userFileError(command, file, error);
     explainFailure(command, file, () => overwrite(target, text));
   }
 }
 
-/** For a mount point, or a file in a read-only folder. The old content keeps its blocks, so a full disk can take it back. */
+/** Writes in place, for a mount point or a read-only folder. It truncates last, so even a full disk lets it undo that. */
 function overwrite(file: string, text: string): void {
   const old = fs.readFileSync(file);
   try {

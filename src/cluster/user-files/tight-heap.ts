@@ -2,7 +2,10 @@ import { limitHeapGrowth } from './heap-growth.ts';
 
 const shortCharacters = 2 ** 17;
 
-/** Runs synchronous work on a text of this length, and keeps the heap close to its live data if the text is long. */
+/**
+ * Runs synchronous work on a text of `length` characters, such as parsing YAML. V8 would let the heap grow to several times its
+ * live data, so for a long text this slows the growth. A short text skips that, because V8 refuses cached bytecode meanwhile.
+ */
 export function withTightHeap<T>(length: number, work: () => T): T {
   if (length <= shortCharacters) return work();
   const releases = [limitHeapGrowth('young'), limitHeapGrowth('old')];
