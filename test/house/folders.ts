@@ -33,6 +33,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     from: [
       'app/cli',
       'app/commands',
+      'cluster/init',
       'cluster/client',
       ...kinds,
       ...clusterBase,

@@ -8,7 +8,7 @@ import type { HitView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { splitWords } from '../../lib/shell-words.ts';
 import type { Role } from '../../replication/single-leader/status.ts';
-import type { InitReport } from '../commands/clusters/make-baseline.ts';
+import type { InitReport } from '../../cluster/init/init-report.ts';
 import type { Client, ClientOptions } from './client.ts';
 import {
   errorIn,
@@ -74,9 +74,8 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     const onItem = (item: Document): void => {
       if (item.schema !== 'replab.up/1') return;
       // A file may not have loaded as it is written, and a program has no other place to see that.
-      for (const message of (item['init'] as InitReport | undefined)?.messages ?? [])
-        if (message.startsWith('warning: '))
-          process.emitWarning(message.replace('warning: ', ''), 'ReplabWarning');
+      for (const warning of (item['init'] as InitReport | undefined)?.warnings ?? [])
+        process.emitWarning(warning, 'ReplabWarning');
       ready.resolve();
     };
     const up = startCommandLine(words, { cluster: name, signal, onItem });

@@ -188,7 +188,7 @@ export function locateDumpError({ source, text }: NamedText, error: unknown): Du
 
 /** Loads the files on one connection. */
 export async function loadDumpFiles(
-  host: InitHost,
+  host: Omit<InitHost, 'report'>,
   cluster: ClusterConnection,
   files: readonly DumpFile[],
   route: DumpRoute,

@@ -8,6 +8,7 @@ import type { SqlDialect } from '../servers/kind.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { count, joinWithAnd } from '../../lib/text.ts';
 import type { InitHost } from './host.ts';
+import { asNote, asWarning, type InitMessage } from './message.ts';
 import {
   downName,
   hasUpperExtension,
@@ -48,7 +49,7 @@ export function describeLayout(
   { table, unused, isGuess, unsupported = [], warnings = [] }: MigrationLayout,
   { path, tool, applied, leftOut }: FolderReport,
   options: InitOptions,
-): readonly string[] {
+): readonly InitMessage[] {
   const { sql } = options;
   // A skipped file belongs to the tool (such as a down migration), or may be a stray migration, or is something else.
   const classify = (name: string): 'ofTool' | 'stray' | 'other' => {
@@ -62,22 +63,25 @@ export function describeLayout(
 
   const files = count(applied.length, 'file');
   const versions = `It does not fill the table ${table}; for that, run the tool with --setup in place of --init${sql.isEmbedded ? ', on a real engine' : ''}.`;
-  return [
+  const layout =
     isGuess === true
       ? `${path} has numbered files, which is the layout of ${tool}, so replab applies ${files} in the order of their numbers. ${versions}`
-      : `${path} has the layout of ${tool}, so replab applies ${files} in the tool's order, and no down part. ${versions}`,
-    ...(named.length === 0 ? [] : [`--init leaves out ${joinWithAnd(named)}.`]),
+      : `${path} has the layout of ${tool}, so replab applies ${files} in the tool's order, and no down part. ${versions}`;
+  return [
+    asNote(layout),
+    ...(named.length === 0 ? [] : [asNote(`--init leaves out ${joinWithAnd(named)}.`)]),
     ...stray.flatMap((name) => {
       const why =
         tool !== 'Flyway' && hasUpperExtension(name) ? ': that tool needs a lower-case extension' : '';
       const comesFirst = /^\d/.test(name) && name < applied[0]!;
       return describeSkip(path, name, `is not a ${tool} migration${why}`, options, comesFirst);
     }),
-    ...unsupported.map(
-      (name) =>
-        `warning: --init skips ${join(path, name)}, which only its tool can run. If the data need it, ${adviseTool(tool, sql)}.`,
+    ...unsupported.map((name) =>
+      asWarning(
+        `--init skips ${join(path, name)}, which only its tool can run. If the data need it, ${adviseTool(tool, sql)}.`,
+      ),
     ),
-    ...warnings.map((warning) => `warning: ${warning}`),
+    ...warnings.map(asWarning),
   ];
 }
 
@@ -88,23 +92,25 @@ function describeSkip(
   why: string,
   { paths, pathsGivenIn }: InitOptions,
   comesFirst = false,
-): readonly string[] {
+): readonly InitMessage[] {
   const skipped = join(folder, name);
   if (paths.some((path) => resolve(path) === resolve(skipped))) return [];
-  const warning = `warning: --init skips ${skipped}, which ${why}.`;
-  if (/\.sh$/i.test(name)) return [`${warning} Run a script with --setup.`];
+  const warning = `--init skips ${skipped}, which ${why}.`;
+  if (/\.sh$/i.test(name)) return [asWarning(`${warning} Run a script with --setup.`)];
   if (sureDownName.test(name) || ![name, ...listFiles(skipped, 2)].some((file) => sqlName.test(file)))
-    return [warning];
+    return [asWarning(warning)];
 
   // The advice inserts the path after the folder and the files of it that are given already, or before the folder.
   const last = paths.findLastIndex((path) => path === folder || resolve(path, '..') === resolve(folder));
   const all = paths.toSpliced(comesFirst ? paths.indexOf(folder) : last + 1, 0, skipped);
   if (pathsGivenIn === undefined)
     return [
-      `${warning} To load it too, use \`${all.map((path) => `--init ${quoteWord(path)}`).join(' ')}\`.`,
+      asWarning(
+        `${warning} To load it too, use \`${all.map((path) => `--init ${quoteWord(path)}`).join(' ')}\`.`,
+      ),
     ];
   const values = all.map((path) => JSON.stringify(relative(dirname(pathsGivenIn), path) || '.'));
-  return [`${warning} To load it too, use \`init: [${values.join(', ')}]\` in ${pathsGivenIn}.`];
+  return [asWarning(`${warning} To load it too, use \`init: [${values.join(', ')}]\` in ${pathsGivenIn}.`)];
 }
 
 /** The messages for a folder of plain scripts. It warns if the order of the names puts `10_b.sql` before `2_a.sql`. */
@@ -113,7 +119,7 @@ export function describeScripts(
   sql: readonly string[],
   leftOut: readonly string[],
   options: InitOptions,
-): readonly string[] {
+): readonly InitMessage[] {
   const messages = leftOut.flatMap((name) => {
     const why =
       downName.test(name) || sureDownName.test(name)
@@ -124,7 +130,9 @@ export function describeScripts(
   const early = sql.findIndex((name, i) => Number.parseInt(name, 10) > Number.parseInt(sql[i + 1] ?? '', 10));
   if (early !== -1)
     messages.push(
-      `warning: --init runs ${join(path, sql[early]!)} before ${sql[early + 1]}. It sorts by number only in a folder called migrations, in which each script is NUMBER_NAME.sql with a number of its own. For another order, give --init once for each file.`,
+      asWarning(
+        `--init runs ${join(path, sql[early]!)} before ${sql[early + 1]}. It sorts by number only in a folder called migrations, in which each script is NUMBER_NAME.sql with a number of its own. For another order, give --init once for each file.`,
+      ),
     );
   return messages;
 }

@@ -2,6 +2,7 @@ import type { Engine } from '../servers/kind.ts';
 import type { ServerEngine } from '../servers/server-engine.ts';
 import type { InputSource } from '../user-files/input.ts';
 import type { DumpReader } from './dumps/contract.ts';
+import type { InitMessage } from './message.ts';
 
 /** The part of an engine's descriptor that loads dumps and scripts. */
 export interface DumpEngine extends Engine {
@@ -18,7 +19,7 @@ export interface InitHost extends InputSource {
   readonly timeoutMs: number;
   /** False in a lab, whose files must not make a server start a program. */
   readonly startsPrograms: boolean;
-  /** `progress` shows a passing status line, and `announce` a note or warning that stays. */
+  /** `progress` shows a passing status line, and `report` a note or warning that stays. */
   progress(line: string): void;
-  announce(text: string): void;
+  report(message: InitMessage): void;
 }

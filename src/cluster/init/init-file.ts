@@ -9,11 +9,11 @@ import type { Migration, MigrationLayout } from './migrations/folder.ts';
 import type { Spool } from './dumps/spool.ts';
 import { ReplabError, usageError } from '../control/errors/errors.ts';
 import type { ClusterKind, EngineMode } from '../servers/kind.ts';
-import { escapeControls } from '../../lib/controls.ts';
 import type { InitHost } from './host.ts';
 import { loadDumpFiles, spoolInput, readDump, type DumpFile, type DumpLocation } from './dump-file.ts';
 import { nameInput } from '../user-files/input.ts';
 import { adviseTool } from './folder-messages.ts';
+import { asWarning } from './message.ts';
 import { waitForSilentNodes } from '../client/await-answers.ts';
 
 /** The advice of a load that has failed for its connection, and not for a statement. */
@@ -51,9 +51,8 @@ export async function readInitFile(
   const read = await readDump(host, spool, reader, given, { config, asTransaction, ...rules });
   if ('refusal' in read)
     throw refuseInitFile(kind, read.refusal, adviseForLayout(kind, layout, read.refusal, read.mayBeRequest));
-  for (const warning of read.file.warnings) host.announce(escapeControls(`warning: ${warning}`));
-  if (read.file.statementCount === 0)
-    host.announce(escapeControls(`warning: ${read.file.source} contains no statement.`));
+  for (const warning of read.file.warnings) host.report(asWarning(warning));
+  if (read.file.statementCount === 0) host.report(asWarning(`${read.file.source} contains no statement.`));
   return read.file;
 }
 
@@ -112,5 +111,5 @@ export async function loadInitFiles(
       return refuseInitFile(cluster.kind, location, isOfLine ? advice : connectionAdvice);
     },
   });
-  for (const warning of warnings) host.announce(escapeControls(`warning: ${warning}`));
+  for (const warning of warnings) host.report(asWarning(warning));
 }

@@ -33,6 +33,7 @@ import {
   type FolderReport,
   type InitOptions,
 } from './folder-messages.ts';
+import { asWarning, type InitMessage } from './message.ts';
 
 /** The files of one `--init`. */
 export interface InitFiles {
@@ -41,9 +42,9 @@ export interface InitFiles {
   readonly layout?: MigrationLayout;
   readonly report?: FolderReport;
   /** Notes and warnings about the choice of the files. */
-  readonly messages: readonly string[];
+  readonly messages: readonly InitMessage[];
   /** A warning for each chosen file that may be a down migration, which undoes another one. */
-  readonly downWarnings?: readonly string[];
+  readonly downWarnings?: readonly InitMessage[];
 }
 
 /**
@@ -99,8 +100,10 @@ function runsWithItsFolder(file: string, rule: FolderRule, { paths }: InitOption
   return rule === 'plain' && isFolderGiven && listPlainScripts(dirname(file)).includes(basename(file));
 }
 
-function warnOfDownMigration(file: string): string {
-  return `warning: --init runs ${file}, although its name looks like that of a down migration. If it is one, run its tool with --setup.`;
+function warnOfDownMigration(file: string): InitMessage {
+  return asWarning(
+    `--init runs ${file}, although its name looks like that of a down migration. If it is one, run its tool with --setup.`,
+  );
 }
 
 /** The SQL files of a folder without down migrations. Empty if running them by name would give wrong data. */

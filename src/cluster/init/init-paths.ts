@@ -20,13 +20,13 @@ import type { DumpSetting } from './dumps/contract.ts';
 import type { Spool } from './dumps/spool.ts';
 import { describeError, hasErrorCode, ReplabError } from '../control/errors/errors.ts';
 import type { ClusterKind } from '../servers/kind.ts';
-import { escapeControls } from '../../lib/controls.ts';
 import { joinWithAnd } from '../../lib/text.ts';
 import type { InitHost } from './host.ts';
 import type { DumpFile } from './dump-file.ts';
 import { connectionAdvice, loadInitFiles, readInitFile } from './init-file.ts';
 import { folderRules, listInitFiles, type FolderRule, type InitFiles } from './init-folder.ts';
 import type { FolderReport, InitOptions } from './folder-messages.ts';
+import { asWarning, type InitMessage } from './message.ts';
 
 /** The checked files of one `--init`. */
 interface InitPath {
@@ -110,7 +110,7 @@ class InitAttempts {
 
     const lists = paths.map(({ listed }) => listed);
     if (this.#failure !== undefined)
-      this.#announce([describeFallback(rule, this.#firstChoice!, lists, this.#failure)]);
+      this.#report([asWarning(describeFallback(rule, this.#firstChoice!, lists, this.#failure))]);
     return lists.flatMap(({ report }) => report ?? []);
   }
 
@@ -118,13 +118,13 @@ class InitAttempts {
   #chooseFiles(rule: FolderRule): readonly InitFiles[] | null {
     const lists = this.#options.paths.map((path) => listInitFiles(path, rule, this.#options));
     if (this.#firstChoice === undefined) {
-      this.#announce(lists.flatMap(({ messages }) => messages));
+      this.#report(lists.flatMap(({ messages }) => messages));
       this.#firstChoice = lists;
     }
 
     // `plain` must run all files of the first choice, or it could succeed by omitting the migration that has failed.
     if (rule === 'plain' && !listNames(this.#firstChoice).isSubsetOf(listNames(lists))) return null;
-    this.#announce(lists.flatMap(({ downWarnings = [] }) => downWarnings));
+    this.#report(lists.flatMap(({ downWarnings = [] }) => downWarnings));
 
     // The same files in the same order would fail again.
     const choice = JSON.stringify(lists.map(({ sessions }) => sessions));
@@ -143,8 +143,8 @@ class InitAttempts {
     return paths;
   }
 
-  #announce(messages: readonly string[]): void {
-    for (const message of messages) this.#host.announce(escapeControls(message));
+  #report(messages: readonly InitMessage[]): void {
+    for (const message of messages) this.#host.report(message);
   }
 }
 
@@ -182,7 +182,7 @@ function describeFallback(
   const changes: string[] = [];
   if (rule !== 'required') changes.push(`has run ${joinWithAnd([...names])} in the order of their names`);
   if (omitted.length > 0) changes.push(`has skipped ${joinWithAnd(omitted)}`);
-  return `warning: in a second attempt, --init ${joinWithAnd(changes)}. The first attempt failed: ${describeError(failure).what}`;
+  return `in a second attempt, --init ${joinWithAnd(changes)}. The first attempt failed: ${describeError(failure).what}`;
 }
 
 /** The one error to report when the attempt under `rule` has failed too. It names both failures if either may be the cause. */

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { InitReport } from '../../../src/app/commands/clusters/make-baseline.ts';
+import type { InitReport } from '../../../src/cluster/init/init-report.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
 import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
 import { tempDir } from '../../support/until.ts';
@@ -199,6 +199,8 @@ test('numbered scripts that need the order of their names get it, with a warning
   const { init } = JSON.parse((await start('alter table u add b')).stdout) as { init: InitReport };
   expect(init.folders).toMatchObject([{ applied: ['10_b.sql', '1_a.sql', '2_c.sql'] }]);
   expect(init.messages.at(-1)).toMatch(/order of their names.*2_c\.sql, line 1: no such table: u\.$/);
+  expect(init.messages[0]).toContain('has numbered files');
+  expect(init.warnings).toEqual([expect.stringMatching(/^in a second attempt, /)]);
   expect(await say(['sql', 'select b from t, u'])).toMatchObject({ exit: 0 });
 });
 

@@ -18,6 +18,9 @@ import { Spool } from '../../../cluster/init/dumps/spool.ts';
 import type { DumpSetting } from '../../../cluster/init/dumps/contract.ts';
 import type { FolderReport } from '../../../cluster/init/folder-messages.ts';
 import { readInitPaths } from '../../../cluster/init/init-paths.ts';
+import type { InitReport } from '../../../cluster/init/init-report.ts';
+import type { InitMessage } from '../../../cluster/init/message.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 import type { StartValues } from './up-options.ts';
 import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 
@@ -25,13 +28,6 @@ import { refuseProgramInLab, runSetupCommand } from './setup-command.ts';
 const maxWaitMs = 600_000;
 /** How long replication may look stuck before the wait fails. A subscriber that has halted tries again within this time. */
 const maxStuckMs = 3000;
-
-/** The field `init` in the JSON of `up`, `run`, `drill` and `sweep`. */
-export interface InitReport {
-  readonly folders: readonly FolderReport[];
-  /** The notes and warnings that the command prints. A warning begins with `warning: `. */
-  readonly messages: readonly string[];
-}
 
 export interface BaselinePlan {
   /** Null without `--init`. It is complete after `make`. */
@@ -70,14 +66,20 @@ export async function planBaseline(
   const spool = new Spool();
   const folders: FolderReport[] = [];
   const messages: string[] = [];
-  // Many files of a folder can have the same warning.
-  const announce = (message: string): void => {
-    if (messages.includes(message)) return;
-    messages.push(message);
-    context.announce(message, message.startsWith('warning: '));
+  const warnings: string[] = [];
+  const report = (message: InitMessage): void => {
+    const isWarning = message.level === 'warning';
+    const text = escapeControls(message.text);
+    const line = isWarning ? `warning: ${text}` : text;
+    // Many files of a folder can have the same warning.
+    if (messages.includes(line)) return;
+
+    messages.push(line);
+    if (isWarning) warnings.push(text);
+    context.announce(line, isWarning);
   };
   const pathsGivenIn = context.typed?.options['init']?.length ? undefined : context.optionsFile;
-  const host = { ...context, announce, pathsGivenIn, engine: findEngine(kind.engine.name)! };
+  const host = { ...context, report, pathsGivenIn, engine: findEngine(kind.engine.name)! };
   const load = await readInitPaths(host, spool, init, { kind, config }).catch((error: unknown) => {
     spool.close();
     throw error;
@@ -100,7 +102,11 @@ export async function planBaseline(
       cluster.close();
     }
   };
-  return { report: init.length === 0 ? null : { folders, messages }, make, close: () => spool.close() };
+  return {
+    report: init.length === 0 ? null : { folders, messages, warnings },
+    make,
+    close: () => spool.close(),
+  };
 }
 
 export async function saveBaseline(

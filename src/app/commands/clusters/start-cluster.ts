@@ -30,7 +30,7 @@ import { findEngineOf } from '../../../engines/engine-names.ts';
 import { nodesUpTo } from '../../../model/regions.ts';
 import { startDefaults, type StartValues } from './up-options.ts';
 import { chooseDatabase } from './choose-database.ts';
-import type { InitReport } from './make-baseline.ts';
+import type { InitReport } from '../../../cluster/init/init-report.ts';
 import { addLag, checkLaggingNode, startLag } from './start-lag.ts';
 import { chooseProgram } from './choose-program.ts';
 
