@@ -7,7 +7,7 @@ import type { SimNode } from '../node.ts';
 import type { TrialJudge } from '../trial.ts';
 import type { Turn } from '../turn.ts';
 import type { World } from '../world.ts';
-import { AnswerRules } from './answer-rules.ts';
+import { ReplyRules } from './reply-rules.ts';
 import { DiskRules } from './disk-rules.ts';
 import { KeptDisks } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';
@@ -29,7 +29,7 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
   readonly #diskRules: DiskRules;
   readonly #hints: HintRules;
   readonly #quorums: QuorumRules;
-  readonly #answers: AnswerRules;
+  readonly #replies: ReplyRules;
   #steps = 0;
 
   constructor(world: World<LeaderlessStatus>) {
@@ -42,7 +42,7 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
     this.#diskRules = new DiskRules(facts);
     this.#hints = new HintRules(facts);
     this.#quorums = new QuorumRules(facts);
-    this.#answers = new AnswerRules(facts, this.#quorums);
+    this.#replies = new ReplyRules(facts, this.#quorums);
     for (const node of world.nodes.values()) this.added(node);
   }
 
@@ -50,23 +50,23 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
     this.#steps += 1;
     const { node, failed } = turn;
     must(!failed || !node.conditions.diskFull, 'a full disk ends no turn', { node: node.id });
-    this.#answers.stepped(turn);
+    this.#replies.stepped(turn);
     this.#diskRules.sent(turn.effects);
     // Most turns only take a heartbeat, and write nothing. After a failed turn, `wrote` is about its recovery, so the
     // disk is always read.
     if (turn.failed || turn.node.store.wrote()) {
       const changes = this.#disks.sync(node);
       this.#diskRules.learn(changes);
-      this.#answers.learn(turn);
+      this.#replies.learn(turn);
       this.#diskRules.check(changes, this.layouts.since(turn.before?.layout ?? this.layouts.number));
       this.#hints.check(changes, turn);
     }
-    this.#answers.replied(turn);
+    this.#replies.replied(turn);
     if (this.#steps % fullCheckSteps === 0) this.#checkStatus();
   }
 
   downed(node: SimNode): void {
-    this.#answers.downed(node);
+    this.#replies.downed(node);
   }
 
   added(node: SimNode): void {

@@ -7,7 +7,7 @@ import type { TrialJudge } from '../trial.ts';
 import type { Turn } from '../turn.ts';
 import type { World } from '../world.ts';
 import { Assumptions } from './assumptions.ts';
-import { BackingRules } from './backing-rules.ts';
+import { LeaseRules } from './lease-rules.ts';
 import { DiskConfigs } from './disk-configs.ts';
 import { ElectionRules } from './election-rules.ts';
 import { TurnReader } from './judged-turn.ts';
@@ -38,7 +38,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
   readonly #reader: TurnReader;
   readonly #assumptions = new Assumptions();
   readonly #elections = new ElectionRules();
-  readonly #backing = new BackingRules(this.#assumptions);
+  readonly #leases = new LeaseRules(this.#assumptions);
   readonly #promises: PromiseRules;
   readonly #logKind: LogKindRules;
 
@@ -73,7 +73,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
     this.#elections.check(judged);
     checkMemberChanges(this.ghost, judged);
     this.#promises.check(judged);
-    this.#backing.check(judged);
+    this.#leases.check(judged);
     this.#rejoin.check(judged);
     this.#logKind.check(judged);
     this.#streams.check(turn);

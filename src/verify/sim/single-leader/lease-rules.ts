@@ -7,7 +7,7 @@ import type { DiskConfig } from './disk-configs.ts';
 import type { JudgedTurn, WrittenEntry } from './judged-turn.ts';
 
 /** Checks leases and barriers by the true times of heartbeats, which no node knows. */
-export class BackingRules {
+export class LeaseRules {
   readonly #assumptions: Assumptions;
   readonly #sentAtMs = new Map<Message, number>();
   /** By the disks of sender and receiver: when the newest heartbeat that arrived was sent. */

@@ -40,7 +40,7 @@ interface Asked extends LevelledRequest {
 }
 
 /** Checks each answer at the moment when it is given. */
-export class AnswerRules {
+export class ReplyRules {
   readonly #facts: LeaderlessFacts;
   readonly #asked = new Map<RequestId, Asked>();
 
