@@ -1,4 +1,3 @@
-import { planted, plantedTable } from '../verify/sim/planted/planted.ts';
 import { courseTables, labEnginesTable } from './lab-tables.ts';
 import { limitTable } from './limit-table.ts';
 import { commandTable, topicTable } from './readme-tables.ts';
@@ -10,12 +9,6 @@ const generated: Readonly<Record<string, Readonly<Record<string, () => string | 
   'docs/commands.md': { commands: commandTable },
   'docs/limits.md': { limits: limitTable },
   'labs/README.md': { course: courseTables, engines: labEnginesTable },
-  ...Object.fromEntries(
-    Object.entries(planted).map(([mode, bugs]) => [
-      `src/verify/sim/${mode}/README.md`,
-      { planted: () => plantedTable(bugs) },
-    ]),
-  ),
 };
 
 /** These files as they should be. */

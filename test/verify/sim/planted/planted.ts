@@ -36,13 +36,3 @@ export function rulesIn(sources: readonly string[]): readonly string[] {
   const sentence = /\bmust\([^;]*?,\s*(['"])(.+?)\1,/g;
   return [...new Set(sources.flatMap((source) => [...source.matchAll(sentence)].map((match) => match[2]!)))];
 }
-
-/** For the README: rule by rule, in the order of the alphabet. */
-export function plantedTable(bugs: readonly Planted[]): string {
-  const rules = [...new Set(bugs.flatMap(({ caughtBy }) => caughtBy))].toSorted();
-  const rows = rules.map((rule) => {
-    const caught = bugs.filter(({ caughtBy }) => caughtBy.includes(rule)).map(({ bug }) => bug);
-    return `| ${rule} | ${caught.join(' · ')} |`;
-  });
-  return ['| rule | bugs planted that it catches |', '| --- | --- |', ...rows].join('\n');
-}
