@@ -1,3 +1,10 @@
+/**
+ * Carries frames over a simulated link that a `link` fault delays, throttles or makes lossy. For example, under
+ * `link n1:n2 --delay 50ms` a frame of n1 reaches n2 50 virtual ms later.
+ *
+ * The `TrafficShaper` of the real proxy decides what happens to each frame. This file gives each connection one, and
+ * wakes it up in virtual time. A frame is one message on one connection.
+ */
 import { TrafficShaper } from '../../faults/traffic-shaper.ts';
 import type { SimConnection, FrameStatus, SimFrame } from './connection.ts';
 import { flowOf, type Flows } from './flows.ts';
@@ -5,10 +12,10 @@ import type { Scheduler } from './scheduler.ts';
 
 export interface BadLinkHooks {
   arrive(frame: SimFrame): void;
+  /** Reports that a frame was lost, delayed, duplicated or reordered. */
   tell(status: FrameStatus, frame: SimFrame): void;
 }
 
-/** Carries the frames of connections over slow, lossy or otherwise bad links, in virtual time. */
 export class BadLinks {
   readonly #flows: Flows;
   readonly #clock: Scheduler;
@@ -26,12 +33,13 @@ export class BadLinks {
    */
   pass(frame: SimFrame): void {
     const { connection, message } = frame;
-    const conduit = this.#flows.conduit(flowOf(connection));
-    if (conduit === null && connection.passage === null) return this.#hooks.arrive(frame);
-    connection.passage ??= this.#open(connection);
+    const shaping = this.#flows.shaping(flowOf(connection));
+    if (shaping === null && connection.shaper === null) return this.#hooks.arrive(frame);
+    connection.shaper ??= this.#createShaper(connection);
+
     const messageClass = message.class;
     // Only the bandwidth depends on sizes, and they take time to compute.
-    const bytes = conduit?.gate.isOpen(messageClass) === false ? JSON.stringify(message).length : 0;
+    const bytes = shaping?.gate.isOpen(messageClass) === false ? JSON.stringify(message).length : 0;
     const sent = {
       class: messageClass,
       bytes,
@@ -39,32 +47,32 @@ export class BadLinks {
       isContinuation: false,
       isContinued: false,
     };
-    connection.passage.enter(frame, sent, bytes, this.#clock.now);
-    conduit?.serve();
+    connection.shaper.enter(frame, sent, bytes, this.#clock.now);
+    shaping?.serve();
     this.#advance(connection);
   }
 
   /** Called when the faults in force have changed. The new ones also apply to frames that are under way. */
-  rejudge(connection: SimConnection): void {
-    const { passage } = connection;
-    if (passage === null) return;
+  faultsChanged(connection: SimConnection): void {
+    const { shaper } = connection;
+    if (shaper === null) return;
     const { now } = this.#clock;
-    if (this.#held(connection)) passage.freeze(now);
-    else passage.thaw(now);
-    const conduit = this.#flows.conduit(flowOf(connection));
-    passage.reshape(conduit, now);
-    conduit?.gate.forgetWaits();
-    conduit?.serve();
+    if (this.#isHeld(connection)) shaper.freeze(now);
+    else shaper.thaw(now);
+    const shaping = this.#flows.shaping(flowOf(connection));
+    shaper.reshape(shaping, now);
+    shaping?.gate.forgetWaits();
+    shaping?.serve();
     this.#advance(connection);
   }
 
   /** Called when the connection has ended. Returns the frames that were under way on it. */
-  clear({ passage }: SimConnection): readonly SimFrame[] {
-    return passage === null ? [] : passage.clear();
+  clear({ shaper }: SimConnection): readonly SimFrame[] {
+    return shaper === null ? [] : shaper.clear();
   }
 
-  #open(connection: SimConnection): TrafficShaper<SimFrame> {
-    const passing = (): boolean => !connection.dead && !this.#held(connection);
+  #createShaper(connection: SimConnection): TrafficShaper<SimFrame> {
+    const passing = (): boolean => !connection.dead && !this.#isHeld(connection);
     return new TrafficShaper(
       {
         get passing() {
@@ -77,20 +85,21 @@ export class BadLinks {
         },
         onPaid: () => this.#advance(connection),
       },
-      this.#flows.conduit(flowOf(connection)),
+      this.#flows.shaping(flowOf(connection)),
     );
   }
 
   /** Delivers the frames that are due, and sets a timer for the next one. */
   #advance(connection: SimConnection): void {
-    const { passage } = connection;
-    if (passage === null || connection.dead || this.#held(connection)) return;
+    const { shaper } = connection;
+    if (shaper === null || connection.dead || this.#isHeld(connection)) return;
     for (;;) {
-      const frame = passage.next(this.#clock.now, true);
+      const frame = shaper.next(this.#clock.now, true);
       if (frame === null) break;
       this.#hooks.arrive(frame);
     }
-    const due = passage.dueAt(true);
+
+    const due = shaper.dueAt(true);
     if (due === null || due >= connection.wakeAt) return;
     connection.wakeAt = due;
     this.#clock.after(Math.max(0, due - this.#clock.now), () => {
@@ -99,7 +108,8 @@ export class BadLinks {
     });
   }
 
-  #held(connection: SimConnection): boolean {
-    return this.#flows.of(flowOf(connection)).state === 'hold';
+  /** A fault such as a partition holds frames until it is healed. */
+  #isHeld(connection: SimConnection): boolean {
+    return this.#flows.judge(flowOf(connection)).state === 'hold';
   }
 }

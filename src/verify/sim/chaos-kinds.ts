@@ -28,7 +28,7 @@ export function isChaosKind(kind: string): kind is ChaosKind {
   return (chaosKinds as readonly string[]).includes(kind);
 }
 
-/** These faults change everything that comes after them, or slow it down, so few seeds have them. */
+/** These faults change or slow down the whole rest of a run, so a seed has each of them a quarter as often as others. */
 export const rareKinds: readonly ChaosKind[] = [
   'wipe',
   'disk-stays-full',

@@ -1,3 +1,8 @@
+/**
+ * Injects random faults into a simulated cluster, like Jepsen's nemesis. After each random gap it draws a kind and a
+ * victim, and schedules the end of the fault. For example: isolate n2 at 900 ms, kill n1 at 1400 ms, heal the isolation
+ * at 2100 ms, start n1 at 2500 ms. Faults may overlap, and the seed decides all of them.
+ */
 import { unreachable } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -33,7 +38,7 @@ const nodeFaults = {
   }),
 } as const;
 
-type Cutting = ParamsOf<'partition'> | ParamsOf<'cut'> | ParamsOf<'isolate'>;
+type CutParams = ParamsOf<'partition'> | ParamsOf<'cut'> | ParamsOf<'isolate'>;
 
 export interface ChaosOptions<K extends string = string> {
   /** Faults, and actions of the mode's operator. */
@@ -44,14 +49,14 @@ export interface ChaosOptions<K extends string = string> {
   readonly lastsMs: Range;
 }
 
-/** Causes faults, which the seed decides. Several can be in force at the same time. */
 export class Chaos {
+  /** How often each kind had an effect. */
   readonly hits: Record<string, number> = {};
   readonly #world: World;
   readonly #operator: Operator;
   readonly #options: ChaosOptions;
   readonly #rng: Rng;
-  #over = false;
+  #hasEnded = false;
 
   constructor(world: World, operator: Operator, options: ChaosOptions) {
     this.#world = world;
@@ -62,13 +67,13 @@ export class Chaos {
   }
 
   start(): void {
-    this.#next();
-    this.#attend();
+    this.#scheduleFault();
+    this.#scheduleOperator();
   }
 
   /** Heals, resumes and starts everything. */
   end(): void {
-    this.#over = true;
+    this.#hasEnded = true;
     this.#world.heal();
     this.#world.network.frameFaults = false;
     for (const { id, state } of this.#world.nodes.values()) {
@@ -77,37 +82,38 @@ export class Chaos {
     }
   }
 
-  #next(): void {
+  #scheduleFault(): void {
     this.#world.clock.after(drawMs(this.#rng, this.#options.gapMs), () => {
-      if (this.#over) return;
+      if (this.#hasEnded) return;
       const kind = this.#rng.pick(this.#options.kinds);
-      const struck = isChaosKind(kind) ? this.#strike(kind) : this.#operator.act(kind, this.#rng);
-      if (struck) this.hits[kind] = (this.hits[kind] ?? 0) + 1;
-      this.#next();
+      const hadEffect = isChaosKind(kind) ? this.#inject(kind) : this.#operator.act(kind, this.#rng);
+      if (hadEffect) this.hits[kind] = (this.hits[kind] ?? 0) + 1;
+      this.#scheduleFault();
     });
   }
 
-  #attend(): void {
+  #scheduleOperator(): void {
     this.#world.clock.after(drawMs(this.#rng, [200, 600]), () => {
-      if (this.#over) return;
+      if (this.#hasEnded) return;
       this.#operator.attend(this.#rng);
-      this.#attend();
+      this.#scheduleOperator();
     });
   }
 
-  #strike(kind: ChaosKind): boolean {
+  /** Returns whether the fault counts as a hit now. */
+  #inject(kind: ChaosKind): boolean {
     switch (kind) {
       case 'partition':
       case 'cut':
       case 'isolate':
-        return this.#inForce(this.#cutting(kind));
+        return this.#addUntilHealed(this.#drawCut(kind));
       case 'refuse':
-        return this.#inForce({
-          ...this.#cutting(this.#rng.pick(['partition', 'cut', 'isolate'])),
+        return this.#addUntilHealed({
+          ...this.#drawCut(this.#rng.pick(['partition', 'cut', 'isolate'])),
           reset: true,
         });
       case 'link':
-        return this.#inForce(this.#link());
+        return this.#addUntilHealed(this.#drawBadLink());
       case 'kill':
       case 'kill-process':
       case 'wipe':
@@ -115,24 +121,24 @@ export class Chaos {
       case 'pause':
         return this.#pause();
       case 'commit-fails':
-        return this.#onRunning((id) => this.#world.failNextCommit(id, 'before'));
+        return this.#onRunningVictim((id) => this.#world.failNextCommit(id, 'before'));
       case 'commit-torn':
-        return this.#onRunning((id) => this.#world.failNextCommit(id, 'between'));
+        return this.#onRunningVictim((id) => this.#world.failNextCommit(id, 'between'));
       case 'commit-unknown':
-        return this.#onRunning((id) => this.#world.failNextCommit(id, 'unknown'));
+        return this.#onRunningVictim((id) => this.#world.failNextCommit(id, 'unknown'));
       case 'disk-full':
-        return this.#onRunning((id) => this.#world.failNextWrite(id));
+        return this.#onRunningVictim((id) => this.#world.failNextWrite(id));
       case 'disk-stays-full':
       case 'disk-slow':
       case 'skew':
       case 'limit':
-        return this.#burden(kind);
+        return this.#addUntilHealed(nodeFaults[kind](this.#drawVictim(), this.#rng));
       case 'lose-unsynced':
         return this.#loseUnsynced();
       case 'restore':
         return this.#restore();
       case 'reset':
-        return this.#onRunning((id) => this.#reset(id));
+        return this.#onRunningVictim((id) => this.#reset(id));
       default:
         return unreachable(kind);
     }
@@ -142,69 +148,74 @@ export class Chaos {
     return this.#world.ids;
   }
 
-  #victim(): NodeId {
+  #drawVictim(): NodeId {
     return this.#operator.victim(this.#rng);
   }
 
   /** Another node, or the same one if there is no other. */
-  #other(id: NodeId): NodeId {
+  #drawOtherNode(id: NodeId): NodeId {
     const others = this.#nodes.filter((node) => node !== id);
     return others.length === 0 ? id : this.#rng.pick(others);
   }
 
   #reset(id: NodeId): void {
-    this.#world.network.reset(id, this.#other(id), this.#rng.pick(lanes));
+    this.#world.network.reset(id, this.#drawOtherNode(id), this.#rng.pick(lanes));
   }
 
-  #onRunning(act: (id: NodeId) => void): boolean {
-    const id = this.#victim();
+  #onRunningVictim(act: (id: NodeId) => void): boolean {
+    const id = this.#drawVictim();
     if (this.#world.node(id).state !== 'up') return false;
     act(id);
     return true;
   }
 
-  #later(act: () => void): void {
+  #atFaultEnd(act: () => void): void {
     this.#world.clock.after(drawMs(this.#rng, this.#options.lastsMs), () => {
-      if (!this.#over) act();
+      if (!this.#hasEnded) act();
     });
   }
 
-  #inForce(params: FaultParams): boolean {
+  #addUntilHealed(params: FaultParams): boolean {
     const id = this.#world.fault(params);
-    this.#later(() => this.#world.heal(id));
+    this.#atFaultEnd(() => this.#world.heal(id));
     return true;
   }
 
   /** The two ends of a link: two nodes, or a client and a node. */
-  #ends(node: NodeId): readonly [LinkEndpoint, LinkEndpoint] {
+  #drawLinkEnds(node: NodeId): readonly [LinkEndpoint, LinkEndpoint] {
     const ends: readonly [LinkEndpoint, LinkEndpoint] =
-      this.#rng.chance(0.85) && this.#nodes.length > 1 ? [node, this.#other(node)] : [clientEndpoint, node];
+      this.#rng.chance(0.85) && this.#nodes.length > 1
+        ? [node, this.#drawOtherNode(node)]
+        : [clientEndpoint, node];
     return this.#rng.chance(0.5) ? ends : [ends[1], ends[0]];
   }
 
-  #cutting(kind: 'partition' | 'cut' | 'isolate'): Cutting {
-    const node = this.#victim();
+  #drawCut(kind: 'partition' | 'cut' | 'isolate'): CutParams {
+    const node = this.#drawVictim();
     if (kind === 'isolate') return { kind, node };
     if (kind === 'cut') {
-      const [from, to] = this.#ends(node);
+      const [from, to] = this.#drawLinkEnds(node);
       return { kind, from: [from], to: [to] };
     }
+
+    // A partition: two random groups. Sometimes the clients are in one of them.
     const side: LinkEndpoint[] = this.#nodes.filter(() => this.#rng.chance(0.5));
     const group = side.length === 0 || side.length === this.#nodes.length ? [node] : side;
     const rest: LinkEndpoint[] = this.#nodes.filter((other) => !group.includes(other));
-    (this.#rng.chance(0.5) ? group : rest).push(...(this.#rng.chance(0.3) ? [clientEndpoint] : []));
+    const clientsSide = this.#rng.chance(0.5) ? group : rest;
+    if (this.#rng.chance(0.3)) clientsSide.push(clientEndpoint);
     // A node in both groups is a bridge between them.
     if (this.#rng.chance(0.2) && rest.length > 1) group.push(rest[0]!);
     return { kind, groups: [group, rest] };
   }
 
   /** A link that delays frames, is narrow, or loses, copies and reorders them; often it does several of these. */
-  #link(): FaultParams {
-    const [from, to] = this.#ends(this.#victim());
+  #drawBadLink(): FaultParams {
+    const [from, to] = this.#drawLinkEnds(this.#drawVictim());
     const isClient = from === clientEndpoint || to === clientEndpoint;
     const delayMs = this.#rng.pick([0, 5, 50, 400]);
     const drawProbability = (): number => this.#rng.pick([0, 0, 0.02, 0.3]);
-    const lanesMeant = !isClient && this.#rng.chance(0.3) ? [this.#rng.pick(lanes)] : [];
+    const affectedLanes = !isClient && this.#rng.chance(0.3) ? [this.#rng.pick(lanes)] : [];
     return {
       kind: 'link',
       from: [from],
@@ -216,13 +227,13 @@ export class Chaos {
       loss: drawProbability(),
       duplicate: isClient ? 0 : drawProbability(),
       reorder: isClient ? 0 : drawProbability(),
-      lanes: lanesMeant,
+      lanes: affectedLanes,
       classes: [],
     };
   }
 
   #kill(kind: 'kill' | 'kill-process' | 'wipe'): boolean {
-    const id = this.#victim();
+    const id = this.#drawVictim();
     if (this.#world.node(id).state === 'down') return false;
     this.#world.kill(id, kind === 'kill-process');
     if (kind === 'wipe') this.#world.wipe(id);
@@ -231,23 +242,16 @@ export class Chaos {
   }
 
   #startLater(id: NodeId): void {
-    this.#later(() => {
+    this.#atFaultEnd(() => {
       if (this.#world.node(id).state === 'down' && !this.#world.start(id)) this.#startLater(id);
     });
   }
 
-  /** A fault of a node's machine. It lasts until it is healed, even if the node is killed and started in between. */
-  #burden(kind: keyof typeof nodeFaults): boolean {
-    const id = this.#world.fault(nodeFaults[kind](this.#victim(), this.#rng));
-    this.#later(() => this.#world.heal(id));
-    return true;
-  }
-
   /** A power failure, after some time in which the node can write. It counts as a hit only if commits were lost. */
   #loseUnsynced(): boolean {
-    const id = this.#victim();
+    const id = this.#drawVictim();
     const fault = this.#world.fault({ kind: 'disk', node: id, trouble: 'lose-unsynced' });
-    this.#later(() => {
+    this.#atFaultEnd(() => {
       if (this.#world.node(id).state !== 'down') {
         if (this.#world.kill(id) > 0) this.hits['lose-unsynced'] = (this.hits['lose-unsynced'] ?? 0) + 1;
         this.#startLater(id);
@@ -262,14 +266,14 @@ export class Chaos {
    * earlier. It counts as a hit once the disk is replaced.
    */
   #restore(): boolean {
-    const id = this.#victim();
+    const id = this.#drawVictim();
     const world = this.#world;
     if (!world.node(id).isSaved || this.#rng.chance(0.7)) world.save(id);
-    const keep = this.#rng.chance(0.5);
-    this.#later(() => {
+    const isProcessOnly = this.#rng.chance(0.5);
+    this.#atFaultEnd(() => {
       if (!world.nodes.has(id)) return;
       if (world.node(id).state !== 'down') {
-        world.kill(id, keep);
+        world.kill(id, isProcessOnly);
         this.#startLater(id);
       }
       world.restore(id);
@@ -279,10 +283,10 @@ export class Chaos {
   }
 
   #pause(): boolean {
-    return this.#onRunning((id) => {
+    return this.#onRunningVictim((id) => {
       const { process } = this.#world.node(id);
       this.#world.pause(id);
-      this.#later(() => {
+      this.#atFaultEnd(() => {
         const node = this.#world.node(id);
         if (node.state === 'paused' && node.process === process) this.#world.resume(id);
       });

@@ -1,3 +1,9 @@
+/**
+ * Runs the clients of a simulation as closed loops: each pauses, sends one operation, waits for the reply or a timeout,
+ * and may retry. The mode decides what a client requests and whether a retry is safe. This file carries each request
+ * and its reply through the faults. For example, a cut on the way back leaves the client with an unknown outcome,
+ * although the node has carried out the write.
+ */
 import type { ClientEndpoint } from '../../model/link-endpoint.ts';
 import { clientEndpoints } from '../../model/regions.ts';
 import type { Flow } from '../../faults/fault.ts';
@@ -28,19 +34,19 @@ export interface Tally {
 interface Client {
   readonly endpoint: ClientEndpoint;
   readonly rng: Rng;
-  readonly mind: TrialClient;
+  readonly behaviour: TrialClient;
 }
 
-/** Null: no answer came. */
-type Answer = Outcome | null;
+/** Null: no reply came. */
+type Reply = Outcome | null;
 
 const maxTries = 6;
 const requestMs: Range = [0.1, 3];
 /** The traffic of clients. It has no message class, because only nodes send messages. */
 const requestTraffic = { class: null, bytes: 1, isWholeMessage: true } as const;
 
-/** A request or an answer on its way between a client and a node. */
-interface Journey {
+/** A request or a reply on its way between a client and a node. */
+interface Transit {
   /** False when the client no longer waits. */
   open(): boolean;
   arrive(): void;
@@ -48,10 +54,6 @@ interface Journey {
   broken(): void;
 }
 
-/**
- * Clients that send one request after another, with pauses that the seed decides. The mode decides what they request,
- * and whether they may repeat it.
- */
 export class Clients {
   readonly tally: Tally = { ok: 0, refused: 0, unknown: 0 };
   readonly #world: World;
@@ -68,7 +70,7 @@ export class Clients {
     this.#all = Array.from({ length: options.clients }, (_, i) => {
       const name = `c${i + 1}`;
       const rng = all.fork(name);
-      return { endpoint: endpoints[i % endpoints.length]!, rng, mind: createClient(name, rng) };
+      return { endpoint: endpoints[i % endpoints.length]!, rng, behaviour: createClient(name, rng) };
     });
   }
 
@@ -78,17 +80,17 @@ export class Clients {
   }
 
   start(): void {
-    for (const client of this.#all) this.#think(client);
+    for (const client of this.#all) this.#scheduleOperation(client);
   }
 
   stop(): void {
     this.#stopped = true;
   }
 
-  #think(client: Client): void {
+  #scheduleOperation(client: Client): void {
     this.#world.clock.after(drawMs(client.rng, this.#options.thinkMs), () => {
       if (this.#stopped) return;
-      const operation = client.mind.next();
+      const operation = client.behaviour.next();
       this.#busy += 1;
       this.#try(client, operation, 1);
     });
@@ -96,8 +98,8 @@ export class Clients {
 
   #try(client: Client, operation: TrialOperation, tries: number): void {
     const { to, request } = operation.ask();
-    this.#ask(client, to, request, (answer) => {
-      const mayRepeat = operation.learn(answer);
+    this.#send(client, to, request, (reply) => {
+      const mayRepeat = operation.learn(reply);
       if (mayRepeat && tries < maxTries && !this.#stopped) {
         this.#world.clock.after(drawMs(client.rng, [1, 60 * tries]), () =>
           this.#try(client, operation, tries + 1),
@@ -105,21 +107,23 @@ export class Clients {
         return;
       }
       this.#busy -= 1;
-      this.tally[answer === null ? 'unknown' : answer.type] += 1;
-      this.#think(client);
+      this.tally[reply === null ? 'unknown' : reply.type] += 1;
+      this.#scheduleOperation(client);
     });
   }
 
   /** Sends one request over a connection of its own. The client resets the connection when its time is up. */
-  #ask(client: Client, to: NodeId, request: Request, answer: (answer: Answer) => void): void {
+  #send(client: Client, to: NodeId, request: Request, onReply: (reply: Reply) => void): void {
     const world = this.#world;
     const { process } = world.node(to);
     let open = true;
-    const close = (outcome: Answer): void => {
+    const close = (outcome: Reply): void => {
       if (!open) return;
       open = false;
-      answer(outcome);
+      onReply(outcome);
     };
+
+    // The way back, once the node has replied.
     const id = world.expectReply(to, (outcome) => {
       const back = { from: client.endpoint, to, direction: 'back' } as const;
       this.#travel(client, back, {
@@ -128,6 +132,8 @@ export class Clients {
         broken: () => close(null),
       });
     });
+
+    // The way there. If the node's process has ended meanwhile, the connection is broken.
     const forward = { from: client.endpoint, to, direction: 'forward' } as const;
     this.#travel(client, forward, {
       open: () => open,
@@ -137,6 +143,7 @@ export class Clients {
       },
       broken: () => close(null),
     });
+
     world.clock.after(this.#options.timeoutMs, () => {
       if (!open) return;
       world.forgetReply(to, id);
@@ -147,11 +154,11 @@ export class Clients {
   }
 
   /**
-   * If a fault holds the connection, the request or answer waits for the heal, unless the connection is reset before. A
+   * If a fault holds the connection, the request or reply waits for the heal, unless the connection is reset before. A
    * bad link delays it, and a lost segment delays it more. Nothing waits behind it, because a connection carries one
    * request.
    */
-  #travel(client: Client, flow: Flow, { open, arrive, broken }: Journey): void {
+  #travel(client: Client, flow: Flow, { open, arrive, broken }: Transit): void {
     const { clock } = this.#world;
     const arriveOrWait = (): void => {
       if (!open()) return;
@@ -160,6 +167,7 @@ export class Clients {
       else if (state === 'hold') clock.after(drawMs(client.rng, [5, 40]), arriveOrWait);
       else arrive();
     };
+
     const { shape } = this.#world.judge(flow);
     const outcome = shape.length === 0 ? null : drawOutcome(shape, requestTraffic, client.rng);
     const lateMs = outcome?.line == null ? 0 : latenessMs(shape, null, outcome.line);

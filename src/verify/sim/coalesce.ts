@@ -2,15 +2,18 @@ import { messageClasses } from '../../replication/messages/message-class.ts';
 import type { Message } from '../../replication/protocol.ts';
 
 /**
- * Finds the message that `message` replaces in a queue: its index, or -1 if there is none. `waiting` has the messages
- * of one lane between two nodes, the oldest first. The queues of real nodes have the same rule at both ends of a link.
+ * Finds the queued message that `message` makes obsolete: its index, or -1. `waiting` has the messages of one lane
+ * between two nodes, the oldest first. The queues of real nodes have the same rule at both ends of a link.
+ *
+ * Of some classes only the latest message matters. So an ack replaces the ack in [ack, heartbeat]. It replaces nothing
+ * in [ack, subscribe], because it must not pass a message of a class that keeps `each`.
  */
 export function replacedBy(message: Message, waiting: readonly Message[]): number {
   if (messageClasses[message.class].keep === 'each') return -1;
   for (let i = waiting.length - 1; i >= 0; i -= 1) {
-    const { class: one } = waiting[i]!;
-    if (one === message.class) return i;
-    if (messageClasses[one].keep === 'each') return -1;
+    const { class: queuedClass } = waiting[i]!;
+    if (queuedClass === message.class) return i;
+    if (messageClasses[queuedClass].keep === 'each') return -1;
   }
   return -1;
 }

@@ -1,9 +1,13 @@
+/**
+ * The simulated TCP connections between nodes. Each carries frames (one message each) in one direction, for one lane. A
+ * fault such as a partition "holds" a connection: its frames wait, and arrive after the heal.
+ */
 import type { TrafficShaper } from '../../faults/traffic-shaper.ts';
 import type { Lane } from '../../replication/messages/message-class.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
 
-/** The process that sends. Its messages count only for this disk and this boot. */
+/** The process that sends, identified by its disk and by the number of starts on that disk (`boot`). */
 export interface Sender {
   readonly node: NodeId;
   readonly disk: DiskId;
@@ -23,6 +27,7 @@ export interface SimConnection {
   readonly sender: Sender;
   readonly to: NodeId;
   readonly lane: Lane;
+  /** Counts the connections that the sending process has opened for this lane. */
   readonly dial: number;
   /** The boot of the receiving process. Null until the proxy has connected to it, which it cannot do during a hold. */
   toBoot: number | null;
@@ -31,9 +36,11 @@ export interface SimConnection {
   /** The frames that a hold keeps, in order. */
   readonly held: SimFrame[];
   /** The frames that are under way on a bad link. Null if the link was never bad. */
-  passage: TrafficShaper<SimFrame> | null;
-  /** The next time at which the frames in `passage` are checked. */
+  shaper: TrafficShaper<SimFrame> | null;
+  /** The next time at which the frames in `shaper` are checked. */
   wakeAt: number;
+  /** True while the release of the held frames is scheduled. */
   draining: boolean;
+  /** The arrival time of the newest frame. No later frame may arrive before it. */
   lastArrival: number;
 }

@@ -1,3 +1,8 @@
+/**
+ * Writes a simulated run as text for people: one line for each message, event and fault, with its virtual time in ms.
+ *     303  n1 → n2     append 1@n1/3 (x=1) after 1@n1/2
+ * A scenario puts its explanations between these lines. Tests compare the text with golden files.
+ */
 import type { LinkEndpoint } from '../../model/link-endpoint.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Message } from '../../replication/protocol.ts';
@@ -9,14 +14,11 @@ import type { Watcher } from './watcher.ts';
 
 const width = 78;
 
-/**
- * A run as text for people: one line for each message at its arrival, each event and each fault, with virtual
- * milliseconds, and explanations between them.
- */
 export class Dialogue implements Watcher {
   readonly #clock: Scheduler;
   readonly #words: SimWords;
   readonly #lines: string[] = [];
+  /** Since when a fault has held each message back. */
   readonly #held = new Map<Message, number>();
 
   constructor(clock: Scheduler, words: SimWords) {
@@ -34,11 +36,12 @@ export class Dialogue implements Watcher {
     this.#lines.push(...wrapped(text));
   }
 
-  /** Adds a request or its answer, which go between a client and a node. */
+  /** Adds a request or its reply, which go between a client and a node. */
   exchange(from: LinkEndpoint, to: LinkEndpoint, what: string): void {
     this.#line(`${from} → ${to}`, what);
   }
 
+  /** Called when a message is delivered, held or lost. Routine messages, such as heartbeats, are left out. */
   told(status: FrameStatus, from: Sender, to: NodeId, message: Message): void {
     if (this.#words.isPulse(message)) return;
     const heldSince = this.#held.get(message);
@@ -48,12 +51,14 @@ export class Dialogue implements Watcher {
     this.#line(`${from.node} → ${to}`, `${this.#words.message(message)}${note}`);
   }
 
+  /** Called after each turn of a node. */
   turned({ node, effects }: Turn): void {
     for (const effect of effects) {
       if (effect.type === 'trace') this.#line(node.id, `* ${this.#words.trace(effect.event)}`);
     }
   }
 
+  /** Called for each action on the cluster, such as `kill n1`. */
   noted(what: string): void {
     this.#line('', `$ ${what}`);
   }

@@ -5,8 +5,9 @@ import type { SimMachine } from './machine.ts';
 import type { DiskCopy, MemoryStore } from './memory-store.ts';
 
 /**
- * The disks of one node, one after another. `wipe`, `restore` and `loseUnsynced` may be called only while no process
- * runs.
+ * The disks of one simulated node, one after another. A disk that has lost data gets a new id, so that other nodes do
+ * not rely on what it promised or acknowledged. `wipe`, `restore` and `loseUnsynced` may be called only while no
+ * process runs.
  */
 export class SimDisk {
   store: MemoryStore;
@@ -18,6 +19,7 @@ export class SimDisk {
   #incarnation = 1;
   /** True if a process has opened this disk before. */
   #used = false;
+  /** True while a fault keeps commits from being fsynced. */
   #forgets = false;
   #saved: DiskCopy | null = null;
 
@@ -43,7 +45,7 @@ export class SimDisk {
   /** Called when the conditions of the node's machine have changed. */
   conditionsChanged(): void {
     const { diskLosesUnsynced } = this.#machine.conditions;
-    this.#fill();
+    this.#applyFullDisk();
     if (diskLosesUnsynced !== this.#forgets) this.store.setForgetting(diskLosesUnsynced);
     this.#forgets = diskLosesUnsynced;
   }
@@ -88,12 +90,12 @@ export class SimDisk {
 
   #replace(): void {
     this.store = this.#make(this.id);
-    this.#fill();
+    this.#applyFullDisk();
     this.store.setForgetting(this.#forgets);
     this.#used = false;
   }
 
-  #fill(): void {
+  #applyFullDisk(): void {
     const refused = (): void => this.#machine.hit('diskFull', 'refused');
     this.store.setFull(this.#machine.conditions.diskFull ? refused : null);
   }

@@ -1,3 +1,8 @@
+/**
+ * A flow is the traffic from one endpoint to another, such as from n1 to n2. This file tells what the faults in force
+ * do to a flow. It also keeps the state that all connections of a flow share: under a bandwidth limit of 20 KB/s from
+ * n1 to n2, all three lanes together get 20 KB/s.
+ */
 import { linkName } from '../../model/link-endpoint.ts';
 import { BandwidthGate } from '../../faults/bandwidth.ts';
 import type { Flow } from '../../faults/fault.ts';
@@ -8,12 +13,11 @@ import type { Rng } from '../../lib/rng.ts';
 import type { SimConnection } from './connection.ts';
 import type { Scheduler } from './scheduler.ts';
 
-/** Decides what the faults in force do to each flow, and keeps the bandwidth that the connections of a flow share. */
 export class Flows {
   readonly #judge: (flow: Flow) => Judgement;
   readonly #clock: Scheduler;
   readonly #rng: Rng;
-  readonly #conduits = new Map<string, SimConduit>();
+  readonly #shapings = new Map<string, FlowShaping>();
 
   constructor(judge: (flow: Flow) => Judgement, clock: Scheduler, rng: Rng) {
     this.#judge = judge;
@@ -21,22 +25,23 @@ export class Flows {
     this.#rng = rng;
   }
 
-  of(flow: Flow): Judgement {
+  /** Whether the flow passes, is held or is reset, and its `shape`: the delays, losses and limits on it. */
+  judge(flow: Flow): Judgement {
     return this.#judge(flow);
   }
 
-  /** Null: no fault shapes this flow. */
-  conduit(flow: Flow): SimConduit | null {
-    const { shape } = this.of(flow);
+  /** Null if the flow has no shape. The state starts afresh whenever other faults shape the flow. */
+  shaping(flow: Flow): FlowShaping | null {
+    const { shape } = this.judge(flow);
     if (shape.length === 0) return null;
-    const name = nameOf(flow);
-    let conduit = this.#conduits.get(name);
-    if (conduit === undefined || !sameFaults(conduit.shape, shape)) {
+    const name = nameFlow(flow);
+    let shaping = this.#shapings.get(name);
+    if (shaping === undefined || !sameFaults(shaping.shape, shape)) {
       const rng = this.#rng.fork(`${shape.map(({ by }) => by).join(' ')} on ${name}`);
-      conduit = new SimConduit(shape, rng, this.#clock);
-      this.#conduits.set(name, conduit);
+      shaping = new FlowShaping(shape, rng, this.#clock);
+      this.#shapings.set(name, shaping);
     }
-    return conduit;
+    return shaping;
   }
 }
 
@@ -45,7 +50,7 @@ export function flowOf({ sender, to }: SimConnection): Flow {
   return { from: sender.node, to, direction: 'forward' };
 }
 
-function nameOf(flow: Flow): string {
+function nameFlow(flow: Flow): string {
   return `${linkName(flow)} ${flow.direction}`;
 }
 
@@ -53,8 +58,8 @@ function sameFaults(a: FlowShape, b: FlowShape): boolean {
   return a.length === b.length && a.every(({ by }, at) => by === b[at]!.by);
 }
 
-/** The effect of faults on one flow, in virtual time. */
-class SimConduit implements SharedFlow {
+/** The bandwidth and the random stream that the connections of one flow share. */
+class FlowShaping implements SharedFlow {
   readonly shape: FlowShape;
   readonly gate: BandwidthGate;
   readonly rng: Rng;

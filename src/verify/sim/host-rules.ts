@@ -6,11 +6,11 @@ import type { Turn } from './turn.ts';
 import type { Watcher } from './watcher.ts';
 import { injectedFailures } from './memory-journal.ts';
 
-/** The rules of turns and requests, which are the same in every mode. */
+/** The rules that hold in every replication mode. They are checked after each turn: one batch of a node's inputs. */
 export class HostRules implements Watcher {
   /** The number of turns so far. */
   steps = 0;
-  /** For each running process, the operations that it has not answered yet. */
+  /** For each running process, the operations that it has not replied to yet. */
   readonly #open = new Map<NodeId, Map<RequestId, string>>();
 
   turned(turn: Turn): void {
@@ -24,7 +24,7 @@ export class HostRules implements Watcher {
     this.#open.delete(node.id);
   }
 
-  /** Called when the cluster is at rest. */
+  /** Called at the end of a run, when the cluster is idle: no process that still runs may owe a reply. */
   conclude(): void {
     for (const [node, open] of this.#open) {
       must(open.size === 0, 'every request is answered', { node, open: [...open.values()].join(',') });
@@ -38,7 +38,7 @@ export class HostRules implements Watcher {
     for (const effect of effects) if (effect.type === 'reply') open.delete(effect.id);
   }
 
-  /** `TurnHost` recovers from every error. In the simulator, only injected faults may cause one. */
+  /** `TurnHost` recovers from every error. Without this rule, a `TypeError` in a replica would look like a full disk. */
   #failsOnlyByFaults({ node, effects }: Turn): void {
     for (const effect of effects) {
       if (effect.type !== 'trace' || effect.event.name !== 'recovered') continue;
@@ -55,6 +55,7 @@ export class HostRules implements Watcher {
     }));
   }
 
+  /** A timer must not fire while messages that have already arrived could show that it is not needed. */
   #timersLast({ node, inputs, leftOfPause }: Turn): void {
     const timer = inputs.findIndex(({ type }) => type === 'timer');
     if (timer < 0) return;

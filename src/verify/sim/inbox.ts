@@ -1,45 +1,49 @@
+/**
+ * The inputs that have arrived at a simulated node, and wait for its next turn: messages, requests and commands. A turn
+ * takes them by priority: first the lane `ctl`, then the lane `log` together with requests and commands, then `bulk`.
+ */
 import type { Lane } from '../../replication/messages/message-class.ts';
-import type { Input } from '../../replication/protocol.ts';
+import type { Input, Message } from '../../replication/protocol.ts';
 import { replacedBy } from './coalesce.ts';
 import type { RequestId } from '../../replication/requests/request.ts';
 
 type Timeless<T> = T extends unknown ? Omit<T, 'now' | 'wall'> : never;
+/** An input without its times, which it gets when a turn takes it. */
 export type Arrival = Timeless<Input>;
 
-const lanesFirst = { ctl: 0, log: 1, bulk: 2 } as const;
+const laneRanks = { ctl: 0, log: 1, bulk: 2 } as const;
 
 interface Waiting {
   readonly arrival: Arrival;
-  /** Messages of the lane `ctl` come first. Inputs of the same rank stay in the order of their arrival. */
+  /** The lowest rank comes first. Inputs of the same rank stay in the order of their arrival. */
   readonly rank: number;
   readonly lane: Lane | null;
   /** The time of the arrival. */
   readonly at: number;
+  /** True if it arrived before a long pause ended. No timer may fire while such an input waits. */
   marked?: boolean;
 }
 
-/** The inputs that have arrived at a simulated node, and that no turn has taken yet. */
 export class SimInbox {
   #waiting: Waiting[] = [];
 
   push(arrival: Arrival, lane: Lane | null, at: number): void {
     if (arrival.type === 'message') this.#coalesce(arrival, lane);
-    this.#waiting.push({ arrival, lane, at, rank: lane === null ? 1 : lanesFirst[lane] });
+    this.#waiting.push({ arrival, lane, at, rank: lane === null ? 1 : laneRanks[lane] });
   }
 
+  /** Removes the waiting message that this one makes obsolete, such as an older heartbeat of the same sender. */
   #coalesce({ from, message }: Extract<Arrival, { type: 'message' }>, lane: Lane | null): void {
-    const line = this.#waiting.flatMap((waiting) => {
+    const sameLane: Waiting[] = [];
+    const messages: Message[] = [];
+    for (const waiting of this.#waiting) {
       const { arrival } = waiting;
-      const same = arrival.type === 'message' && arrival.from === from && waiting.lane === lane;
-      return same ? [{ waiting, message: arrival.message }] : [];
-    });
-    const replaced = replacedBy(
-      message,
-      line.map((one) => one.message),
-    );
-    if (replaced < 0) return;
-    const { waiting } = line[replaced]!;
-    this.#waiting = this.#waiting.filter((one) => one !== waiting);
+      if (arrival.type !== 'message' || arrival.from !== from || waiting.lane !== lane) continue;
+      sameLane.push(waiting);
+      messages.push(arrival.message);
+    }
+    const replaced = replacedBy(message, messages);
+    if (replaced >= 0) this.#waiting = this.#waiting.filter((waiting) => waiting !== sameLane[replaced]);
   }
 
   /** Puts inputs before all others, because the turn that took them ended without them. */
@@ -59,37 +63,34 @@ export class SimInbox {
     this.#waiting = [];
   }
 
-  /** Marks all inputs that wait now. `marked` counts those that still wait. */
+  /** Called when a long pause ends. */
   mark(): void {
     for (const waiting of this.#waiting) waiting.marked = true;
   }
 
-  /** Removes the marks of inputs that may not be taken, because they wait for the machine and not for a turn. */
-  unmark(may: (arrival: Arrival) => boolean): void {
-    for (const waiting of this.#waiting) if (!may(waiting.arrival)) waiting.marked = false;
+  /** Removes the marks of requests that a rate limit holds back, because timers do not wait for those. */
+  unmark(mayTake: (arrival: Arrival) => boolean): void {
+    for (const waiting of this.#waiting) if (!mayTake(waiting.arrival)) waiting.marked = false;
   }
 
   get marked(): number {
     return this.#waiting.reduce((sum, { marked }) => sum + (marked === true ? 1 : 0), 0);
   }
 
-  some(may: (arrival: Arrival) => boolean): boolean {
-    return this.#waiting.some(({ arrival }) => may(arrival));
+  some(mayTake: (arrival: Arrival) => boolean): boolean {
+    return this.#waiting.some(({ arrival }) => mayTake(arrival));
   }
 
-  /**
-   * Takes at most `size` inputs for which `may` is true, and calls `onTake` for each. `all`: no others of these are
-   * left.
-   */
+  /** Takes at most `size` inputs that `mayTake` allows, and calls `onTake` for each. `all`: it has left none of them. */
   take(
     size: number,
-    may: (arrival: Arrival) => boolean,
+    mayTake: (arrival: Arrival) => boolean,
     onTake: (arrival: Arrival, at: number) => void,
   ): { readonly arrivals: readonly Arrival[]; readonly all: boolean } {
     const taken = new Set<Waiting>();
     let all = true;
     for (const waiting of this.#waiting.toSorted((a, b) => a.rank - b.rank)) {
-      if (!may(waiting.arrival)) continue;
+      if (!mayTake(waiting.arrival)) continue;
       all = taken.size < size;
       if (!all) break;
       taken.add(waiting);

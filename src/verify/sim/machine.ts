@@ -6,11 +6,15 @@ import type { Scheduler } from './scheduler.ts';
 /** The calendar time of all machines when a world begins, in ms. */
 export const calendarStart = 1_700_000_000_000;
 
-/** The machine that a node of the simulator runs on. It outlives processes. */
+/**
+ * The machine of a simulated node, which outlives its processes. `FaultyMachine` gives it a clock that can be wrong.
+ * This class adds the fault `limit`: at 20 requests a second, a token bucket lets one request through every 50 ms.
+ */
 export class SimMachine extends FaultyMachine {
+  /** Null without a limit. */
   #bucket: TokenBucket | null = null;
   /** The last time at which a request had to wait. */
-  #shutAt = -Infinity;
+  #lastThrottledAt = -Infinity;
 
   constructor(time: Scheduler) {
     super({ monotonic: () => time.now, calendar: () => calendarStart + time.now });
@@ -28,7 +32,7 @@ export class SimMachine extends FaultyMachine {
   isOpen(): boolean {
     const now = this.clock.now();
     if ((this.#bucket?.waitMs(now) ?? 0) === 0) return true;
-    this.#shutAt = now;
+    this.#lastThrottledAt = now;
     return false;
   }
 
@@ -43,7 +47,9 @@ export class SimMachine extends FaultyMachine {
     const now = this.clock.now();
     this.#bucket.take(now);
     this.hit('limitPerS', 'requests');
-    if (this.#shutAt < arrivedAt) return;
+
+    // The request counts as delayed only if the limit has held one back since it arrived.
+    if (this.#lastThrottledAt < arrivedAt) return;
     this.hit('limitPerS', 'delayed');
     this.hit('limitPerS', 'waitMs', now - arrivedAt);
   }

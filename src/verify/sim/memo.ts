@@ -1,9 +1,14 @@
+/**
+ * Caches the hashes of long values. Every simulated disk and the rules hash the same values again and again. Without
+ * the cache, that takes two thirds of the time of a run with long values.
+ */
 import type { Hash48 } from '../../lib/hash.ts';
 import { rowHash } from '../../replication/store/rows.ts';
 
 /** For shorter values, a look-up takes as long as the hash. */
 const longChars = 200;
 const maxKnown = 2000;
+/** By value, then by key. */
 const hashes = new Map<string, Map<string, Hash48>>();
 
 /** `rowHash` of a key and its value. */

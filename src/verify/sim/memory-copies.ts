@@ -1,3 +1,8 @@
+/**
+ * Both ends of a snapshot transfer, for the simulator's store in memory. The sender calls `freeze` to get a consistent
+ * copy of its keys, recent writes and log. The receiver adds the parts to a `stage`, and `install` swaps them in at
+ * once.
+ */
 import { assert } from '../../lib/assert.ts';
 import { compareText } from '../../lib/text.ts';
 import { dedupeWindow } from '../../replication/requests/limits.ts';
@@ -24,10 +29,12 @@ export interface TablesCopy {
 export function memoryCopies(journal: Journal, tables: Copied<TablesCopy>): CopyTables {
   return {
     freeze(base) {
+      // A copy must not contain what this turn has written and not yet committed.
       if (journal.begun) return null;
       const { values, log, clients } = tables.copy();
       return {
         config: configUpTo(log, base),
+        // These would be SQL tables and rows, which a simulated disk lacks.
         items: [].values(),
         pairs: [...values].toSorted(([a], [b]) => compareText(a, b)).values(),
         writes: writesUpTo(clients, base).values(),
@@ -58,9 +65,10 @@ export function memoryCopies(journal: Journal, tables: Copied<TablesCopy>): Copy
   };
 }
 
+/** The writes up to the index `base` that a node must still recognise if their client repeats them. */
 function writesUpTo(clients: RememberedWrites, base: number): readonly RememberedWrite[] {
-  return [...clients].flatMap(([client, all]) => {
-    const rows = all.filter(({ index }) => index <= base);
+  return [...clients].flatMap(([client, remembered]) => {
+    const rows = remembered.filter(({ index }) => index <= base);
     return rows
       .filter(({ seq }) => seq > rows.at(-1)!.newest - dedupeWindow)
       .map(({ seq, index, result }) => ({ client, seq, index, result }));

@@ -1,3 +1,9 @@
+/**
+ * The in-memory counterpart of data.db, the SQLite file with a node's log, keys and versions. Only the tables are
+ * simulated (the `Medium`). The log, state and snapshots on top of them are the same code as in a real node.
+ *
+ * `head` is the summary of these tables: the two ends of the log, the applied index, the digest and the number of keys.
+ */
 import { assert } from '../../lib/assert.ts';
 import { logOf, type TurnLog } from '../../replication/store/log-core.ts';
 import { readLogFormat } from '../../replication/log/log-kinds.ts';
@@ -22,7 +28,6 @@ export interface DataCopy extends TablesCopy {
   readonly versions: VersionsCopy;
 }
 
-/** Does in memory what data.db does on a disk. */
 export interface MemoryData extends Copied<DataCopy> {
   readonly log: TurnLog;
   readonly state: State;
@@ -46,6 +51,7 @@ export function simulatedLogKindOf(options: ModeOptions): SimulatedLogKind {
 
 const noSql = { ok: false, code: 'unsupported', detail: 'a simulated disk has no tables' } as const;
 
+/** Simulated clients write only keys, so all SQL is refused. */
 const noTables: SqlTables = {
   execute: () => noSql,
   draft: () => noSql,
@@ -62,14 +68,14 @@ export function memoryData(
 ): MemoryData {
   const head = emptyHead();
   const kv = memoryKv(journal, head);
-  const table = memoryLog(journal, head);
+  const logTable = memoryLog(journal, head);
   const dedupe = memoryDedupe(journal);
   const versions = memoryVersions(journal);
   const tables: Copied<TablesCopy> = {
-    copy: () => ({ values: kv.copy(), log: table.copy(), clients: dedupe.copy() }),
+    copy: () => ({ values: kv.copy(), log: logTable.copy(), clients: dedupe.copy() }),
     load(copy) {
       kv.load(copy.values);
-      table.load(copy.log);
+      logTable.load(copy.log);
       dedupe.load(copy.clients);
     },
   };
@@ -82,11 +88,11 @@ export function memoryData(
       journal.write(() => void Object.assign(head, before));
     },
     atomically(work) {
-      const back = journal.mark();
+      const undoToMark = journal.mark();
       const before: Head = { ...head };
       const done = work();
       if (!done) {
-        back();
+        undoToMark();
         Object.assign(head, before);
       }
       return done;
@@ -94,7 +100,7 @@ export function memoryData(
     logKind,
     kv,
     tables: noTables,
-    log: table,
+    log: logTable,
     dedupe,
     copies: memoryCopies(journal, tables),
     versions,

@@ -1,3 +1,9 @@
+/**
+ * An undo log that gives the simulator's tables in memory the transactions of SQLite. Before a table sets x from 1 to
+ * 2, it passes `write` a function that sets x back to 1. `rollback` runs these functions, the newest first.
+ *
+ * The journal also injects disk faults: writes that fail, and commits that a power failure undoes.
+ */
 import { assert } from '../../lib/assert.ts';
 import type { TurnState } from '../../replication/store/store-medium.ts';
 
@@ -9,35 +15,35 @@ export const injectedFailures = {
   unknown: 'commit failed (injected: unknown)',
 } as const;
 
-/** Undoes the changes of a turn, as a transaction of SQLite does. */
 export interface Journal {
   /** Called before every write. `undo` reverses the write. */
   write(undo: () => void): void;
+  /** True if the open transaction has written something. */
   readonly begun: boolean;
   /** Returns a function that undoes everything that was written since this call. */
   mark(): () => void;
   commit(): void;
   rollback(): void;
-  /** True: from now on, `lose` can undo commits. False: it can undo none. */
-  remember(commits: boolean): void;
+  /** True: later commits count as not fsynced, so `lose` can undo them. Earlier ones are safe in both cases. */
+  remember(isOn: boolean): void;
   /** The number of commits that `lose` can undo. */
   remembered(): number;
   /** Undoes this number of commits, the newest first. The older ones cannot be undone any more. */
   lose(commits: number): void;
   /** The next write throws, as if the disk were full. */
   failNextWrite(): void;
-  /** Every write throws, and calls `refused`. Null ends this. */
-  setFull(refused: (() => void) | null): void;
+  /** Every write throws, as on a full disk, and calls `onRefusal`. Null ends this. */
+  setFull(onRefusal: (() => void) | null): void;
   /** Whether every write throws. If so, this call counts as a refused write. */
   isFull(): boolean;
 }
 
 export function journalOf(turn: TurnState): Journal {
   const undos: (() => void)[] = [];
-  const committed: (() => void)[][] = [];
+  const unsyncedCommits: (() => void)[][] = [];
   let remembers = false;
-  let failing = false;
-  let refused: (() => void) | null = null;
+  let failsNextWrite = false;
+  let onRefusal: (() => void) | null = null;
   const backTo = (count: number): void => {
     while (undos.length > count) undos.pop()!();
   };
@@ -47,9 +53,9 @@ export function journalOf(turn: TurnState): Journal {
     },
     write(undo) {
       assert(turn.open, 'a store is written only between begin and commit');
-      if (failing || refused !== null) {
-        failing = false;
-        refused?.();
+      if (failsNextWrite || onRefusal !== null) {
+        failsNextWrite = false;
+        onRefusal?.();
         throw new Error(injectedFailures.write);
       }
       undos.push(undo);
@@ -59,27 +65,27 @@ export function journalOf(turn: TurnState): Journal {
       return () => backTo(count);
     },
     commit() {
-      const all = undos.splice(0);
-      if (remembers && all.length > 0) committed.push(all);
+      const ofCommit = undos.splice(0);
+      if (remembers && ofCommit.length > 0) unsyncedCommits.push(ofCommit);
     },
     rollback: () => backTo(0),
-    remember(commits) {
-      remembers = commits;
-      committed.length = 0;
+    remember(isOn) {
+      remembers = isOn;
+      unsyncedCommits.length = 0;
     },
-    remembered: () => committed.length,
+    remembered: () => unsyncedCommits.length,
     lose(commits) {
       assert(undos.length === 0, 'what is under way is rolled back before', { commits });
-      for (const all of committed.slice(committed.length - commits).toReversed()) {
-        for (const undo of all.toReversed()) undo();
+      for (const ofCommit of unsyncedCommits.slice(unsyncedCommits.length - commits).toReversed()) {
+        for (const undo of ofCommit.toReversed()) undo();
       }
-      committed.length = 0;
+      unsyncedCommits.length = 0;
     },
-    failNextWrite: () => void (failing = true),
-    setFull: (now) => void (refused = now),
+    failNextWrite: () => void (failsNextWrite = true),
+    setFull: (callback) => void (onRefusal = callback),
     isFull() {
-      refused?.();
-      return refused !== null;
+      onRefusal?.();
+      return onRefusal !== null;
     },
   };
 }

@@ -1,3 +1,8 @@
+/**
+ * The in-memory counterpart of node.db, the SQLite file with what a node does not replicate: the id of its disk, the
+ * number of its starts (boots), the epochs that it has promised and voted for, and the entries that it has cut off its
+ * log.
+ */
 import type { DiscardedEntry } from '../../replication/log/discarded.ts';
 import type { DiskId } from '../../replication/node-id.ts';
 import { localEpochsOf, noEpochs, type KeptEpochs } from '../../replication/store/local-core.ts';
@@ -12,29 +17,28 @@ export interface NodeCopy {
   readonly discarded: ReadonlyMap<string, DiscardedEntry>;
 }
 
-/** Does in memory what node.db does on a disk. */
 export interface MemoryNode extends Copied<NodeCopy> {
   readonly local: Local;
-  /** Called before a log is cut, so that the promise of its last entry is kept. */
+  /** Called before a log is cut. The epoch of its last entry counts as promised, and that must outlast the entry. */
   keepPromise(epoch: Epoch): void;
   countBoot(): void;
   /** Gives the disk a new id. Its boots are counted from the beginning. */
   rename(disk: DiskId): void;
 }
 
-export function memoryNode(journal: Journal, first: DiskId, lastEpoch: () => Epoch): MemoryNode {
-  let disk = first;
+export function memoryNode(journal: Journal, firstDisk: DiskId, lastEpoch: () => Epoch): MemoryNode {
+  let disk = firstDisk;
   const discarded = new Map<string, DiscardedEntry>();
-  let kept = noEpochs;
+  let storedEpochs = noEpochs;
   let boot = 1;
 
   const epochs = localEpochsOf({
     lastEpoch,
-    read: () => kept,
+    read: () => storedEpochs,
     write(next) {
-      const before = kept;
-      journal.write(() => void (kept = before));
-      kept = next;
+      const before = storedEpochs;
+      journal.write(() => void (storedEpochs = before));
+      storedEpochs = next;
     },
   });
   return {
@@ -44,9 +48,9 @@ export function memoryNode(journal: Journal, first: DiskId, lastEpoch: () => Epo
       disk = to;
       boot = 0;
     },
-    copy: () => ({ epochs: kept, discarded: new Map(discarded) }),
+    copy: () => ({ epochs: storedEpochs, discarded: new Map(discarded) }),
     load(copy) {
-      kept = copy.epochs;
+      storedEpochs = copy.epochs;
       for (const [id, entry] of copy.discarded) discarded.set(id, entry);
     },
     local: {
@@ -58,6 +62,7 @@ export function memoryNode(journal: Journal, first: DiskId, lastEpoch: () => Epo
         for (const entry of entries) {
           const id = JSON.stringify([entry.at, entry.chain]);
           const before = discarded.get(id);
+          // An entry that is already listed is replaced only to say whether it was acknowledged.
           if (before !== undefined && entry.acknowledged === undefined) continue;
           journal.write(() => void (before === undefined ? discarded.delete(id) : discarded.set(id, before)));
           discarded.set(id, entry);

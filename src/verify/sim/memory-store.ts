@@ -1,3 +1,11 @@
+/**
+ * The store of a simulated node. It passes the same tests as the SQLite store of a real node, but lives in memory, and
+ * can fail on command.
+ *
+ * A real node has two files: node.db with its votes and promises, and data.db with its log and keys. Each turn (one
+ * batch of inputs) commits node.db first. So `failNextCommit('between')` leaves a promise on disk without the entries
+ * of that turn.
+ */
 import { assert } from '../../lib/assert.ts';
 import type { DiskId } from '../../replication/node-id.ts';
 import type { Epoch } from '../../replication/log/position.ts';
@@ -21,7 +29,7 @@ export interface DiskCopy {
   readonly data: DataCopy;
 }
 
-/** A store in memory that behaves like the one with SQLite: one disk, and the process that has it open. */
+/** One disk, and the process that has it open. */
 export interface MemoryStore extends HostStore, Copied<DiskCopy> {
   /** Called when the process has ended. Its uncommitted changes are lost. Until `reopen`, the disk can only be read. */
   crash(): void;
@@ -36,8 +44,8 @@ export interface MemoryStore extends HostStore, Copied<DiskCopy> {
   /** True if the last turn that was committed wrote something. */
   wrote(): boolean;
   /**
-   * True: the commits to data.db from now on are not fsynced. False: they are. The earlier ones are fsynced in both
-   * cases.
+   * True: later commits to data.db are not fsynced, so a power failure can undo them. Earlier ones are safe in any
+   * case.
    */
   setForgetting(forgets: boolean): void;
   /** The number of commits that a power failure can undo. */
@@ -58,7 +66,7 @@ export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'log
   const data = memoryData(dataFile, turn, keepPromise, logKind);
   const files = filesOf(nodeFile, dataFile);
   const node = memoryNode(nodeFile, disk, () => data.log.last().epoch);
-  const status: StoreStatus = { alive: true, stale: false };
+  const status: StoreStatus = { alive: true, needsRecovery: false };
   const dropTurn = (): void => {
     turn.open = false;
     turn.unlogged = 0;
@@ -87,7 +95,7 @@ export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'log
       assert(!status.alive, 'a disk is opened by one process at a time');
       node.countBoot();
       status.alive = true;
-      status.stale = false;
+      status.needsRecovery = false;
     },
     failNextCommit: files.failNext,
     failNextWrite: dataFile.failNextWrite,
@@ -116,7 +124,7 @@ interface StoreStatus {
   /** True while a process has the disk open. */
   alive: boolean;
   /** True from a failed turn until the host has recovered from it. */
-  stale: boolean;
+  needsRecovery: boolean;
 }
 
 interface TurnParts {
@@ -131,7 +139,7 @@ function turnsOf(status: StoreStatus, turn: TurnState, { log, files, dropTurn }:
   return {
     begin() {
       assert(
-        status.alive && !turn.open && !status.stale,
+        status.alive && !turn.open && !status.needsRecovery,
         'a turn begins after the one before has ended or was recovered from',
       );
       log.startTurn();
@@ -141,10 +149,10 @@ function turnsOf(status: StoreStatus, turn: TurnState, { log, files, dropTurn }:
       assert(turn.open, 'a turn is committed once');
       assert(turn.unlogged === 0, 'what a turn wrote is in the log');
       const entries = log.fresh();
-      status.stale = true;
+      status.needsRecovery = true;
       try {
         files.commit();
-        status.stale = false;
+        status.needsRecovery = false;
         return entries;
       } finally {
         dropTurn();
@@ -154,7 +162,7 @@ function turnsOf(status: StoreStatus, turn: TurnState, { log, files, dropTurn }:
     recover() {
       assert(status.alive, 'a store is used while it is open');
       dropTurn();
-      status.stale = false;
+      status.needsRecovery = false;
     },
   };
 }

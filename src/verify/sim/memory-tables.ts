@@ -1,3 +1,11 @@
+/**
+ * The tables of the simulator's store in memory: keys and values, the log, and the recent writes of each client, by
+ * which a node recognises a retry (dedupe). Before each change, a table tells the `Journal` how to undo it, so that a
+ * failed turn rolls back as in SQLite.
+ *
+ * All tables share a `Head` with the two ends of the log. Its base is the last entry that was trimmed: with the base at
+ * index 40, `rows[0]` is the entry 41.
+ */
 import { assert } from '../../lib/assert.ts';
 import { addHash, subtractHash } from '../../lib/hash.ts';
 import { compareText } from '../../lib/text.ts';
@@ -41,8 +49,10 @@ export function memoryKv(journal: Journal, head: Head): KvTable & Copied<Values>
   let sorted: readonly string[] | null = null;
 
   function set(key: string, value: string | null): void {
-    if (value === null ? values.delete(key) : !values.has(key)) sorted = null;
-    if (value !== null) values.set(key, value);
+    const changesKeys = value === null ? values.has(key) : !values.has(key);
+    if (changesKeys) sorted = null;
+    if (value === null) values.delete(key);
+    else values.set(key, value);
   }
 
   function change(key: string, old: string | null, value: string | null): void {
@@ -86,6 +96,7 @@ export function memoryKv(journal: Journal, head: Head): KvTable & Copied<Values>
 
 export interface MeasuredEntry {
   readonly entry: Entry;
+  /** The size of the log up to and including this entry, in characters. */
   readonly total: number;
 }
 
@@ -95,6 +106,7 @@ export interface LogCopy {
   readonly config: Entry | null;
 }
 
+/** The newest config entry at or before this index. */
 export function configUpTo({ rows, config }: LogCopy, index: number): Entry | null {
   return (
     rows.findLast(({ entry }) => entry.body.kind === 'config' && entry.at.index <= index)?.entry ?? config
@@ -155,6 +167,7 @@ export function memoryLog(journal: Journal, head: Head): LogTable & Copied<LogCo
   };
 }
 
+/** A write that a client has identified by `seq`, with the index of its entry and its result. */
 export interface Remembered {
   readonly seq: number;
   readonly index: number;

@@ -1,3 +1,8 @@
+/**
+ * The leaderless tables of the simulator's store in memory: the versions of each key, a summary of each partition, and
+ * hints. Each key has a hash, and anti-entropy compares the digests of ranges of these hashes. A hint is a write that
+ * this node holds for another one, its `home`.
+ */
 import { addHash } from '../../lib/hash.ts';
 import { compareText } from '../../lib/text.ts';
 import type { RowHashes, VersionTable } from '../../replication/store/store-medium.ts';
@@ -61,7 +66,7 @@ export function memoryVersions(journal: Journal): VersionTable & Copied<Versions
   const rows = new UndoableMap<string, HashedRow>(journal, compareText);
   const partitions = new UndoableMap<number, VersionPartition>(journal, (a, b) => a - b);
   const hints = new UndoableMap<string, HintRow>(journal, compareText);
-  const within = ({ from, width }: HashRange): readonly HashedRow[] =>
+  const rowsIn = ({ from, width }: HashRange): readonly HashedRow[] =>
     [...rows.entries.values()]
       .filter(({ hash }) => hash >= from && hash < from + width)
       .toSorted((a, b) => a.hash - b.hash);
@@ -70,20 +75,22 @@ export function memoryVersions(journal: Journal): VersionTable & Copied<Versions
     get: (key) => rows.entries.get(key)?.row ?? null,
     set: (row, hashes) => rows.set(row.key, { row, ...hashes }),
     remove: (key) => rows.set(key, null),
-    removeRange: (range) => within(range).forEach(({ row }) => rows.set(row.key, null)),
+    removeRange: (range) => rowsIn(range).forEach(({ row }) => rows.set(row.key, null)),
     page(after, limit) {
       const keys = rows.sortedKeys;
       const from = after === null ? 0 : keys.findIndex((key) => compareText(key, after) > 0);
       return from < 0 ? [] : keys.slice(from, from + limit).map((key) => rows.entries.get(key)!.row);
     },
-    withHash: (from) => within({ from, width: 1 }).map(({ row }) => row),
-    tombstones: (range) => within(range).flatMap(({ row }) => (row.live ? [] : [row])),
+    withHash: (from) => rowsIn({ from, width: 1 }).map(({ row }) => row),
+    tombstones: (range) => rowsIn(range).flatMap(({ row }) => (row.live ? [] : [row])),
     digests(range, step) {
-      const parts = Map.groupBy(within(range), ({ hash }) => Math.floor((hash - range.from) / step));
-      return Array.from(parts, ([part, all]) => [
-        part,
-        all.reduce((sum, { digest }) => addHash(sum, digest), 0),
-      ]);
+      // Splits the range into parts of `step` hashes, and sums the digests of each.
+      const sums = new Map<number, number>();
+      for (const { hash, digest } of rowsIn(range)) {
+        const part = Math.floor((hash - range.from) / step);
+        sums.set(part, addHash(sums.get(part) ?? 0, digest));
+      }
+      return [...sums];
     },
     partition: (id) => partitions.entries.get(id) ?? emptyPartition,
     usedPartitions: () => partitions.sortedKeys,
@@ -113,12 +120,10 @@ function memoryHints(hints: UndoableMap<string, HintRow>): HintTable {
         .filter((row) => row.home === home)
         .toSorted((a, b) => a.wall - b.wall)
         .slice(0, limit),
-    count: () =>
-      Object.fromEntries(
-        Array.from(
-          Map.groupBy(all(), ({ home }) => home),
-          ([home, rows]) => [home, rows.length],
-        ),
-      ),
+    count() {
+      const counts: Record<string, number> = {};
+      for (const { home } of all()) counts[home] = (counts[home] ?? 0) + 1;
+      return counts;
+    },
   };
 }

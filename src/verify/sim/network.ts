@@ -1,3 +1,11 @@
+/**
+ * The simulated network between nodes. Like real nodes, it uses one connection for each sender, receiver and lane
+ * (`ctl`, `log`, `bulk`). A connection keeps the order of its messages, but lanes overtake each other.
+ *
+ * A message passes `send`, `#put` (random loss, duplicates and reordering), `#carry` (latency), `#atProxy` (faults) and
+ * `#atReceiver`. Example: under `cut n1:n2`, the messages of n1 are held at the proxy, and arrive in order after the
+ * heal. If their connection is reset before that, they are lost, and n1 connects again after a backoff.
+ */
 import type { Rng } from '../../lib/rng.ts';
 import type { Flow } from '../../faults/fault.ts';
 import type { Judgement } from '../../faults/faults.ts';
@@ -22,7 +30,7 @@ export interface NetworkOptions {
 }
 
 export interface NetworkHooks {
-  /** The boot of the node's process; null while the node is down. */
+  /** The number of the running process among those of its disk; null while the node is down. */
   bootOf(node: NodeId): number | null;
   /** Whether exactly this process runs. The boot is not enough, because each disk of a node counts its boots from 1. */
   runs(sender: Sender): boolean;
@@ -34,16 +42,16 @@ export interface NetworkHooks {
 }
 
 /** The sending side of a lane. It has a connection, or messages that wait for the next one, but never both. */
-interface Line {
+interface Outbox {
   connection: SimConnection | null;
   waiting: Message[];
   redialAt: number;
-  redialSet: boolean;
+  isRedialScheduled: boolean;
   dials: number;
 }
 
 /** The newest process of a node from which a receiver has heard, and its connection for each lane. */
-interface Acquaintance {
+interface KnownSender {
   disk: DiskId;
   boot: number;
   readonly lanes: Map<Lane, SimConnection>;
@@ -52,24 +60,21 @@ interface Acquaintance {
 /** The number of messages that can wait for a connection. Those that a newer message replaced do not count. */
 const maxWaiting = 64;
 
-/**
- * The links between nodes. A lane uses one connection after another, and keeps its order. The frames of a lost
- * connection are lost. A hold keeps frames, so that they arrive late. A receiver takes nothing from an older boot once
- * it has heard of a newer one.
- */
 export class Network {
   readonly #options: NetworkOptions;
   readonly #hooks: NetworkHooks;
   readonly #clock: Scheduler;
   readonly #rng: Rng;
-  readonly #lines = new Map<string, Line>();
+  /** By `sender>receiver/lane`. */
+  readonly #outboxes = new Map<string, Outbox>();
   readonly #connections = new Set<SimConnection>();
   readonly #flows: Flows;
   readonly #badLinks: BadLinks;
-  readonly #met = new Map<string, Acquaintance>();
+  /** By `receiver<sender`. */
+  readonly #knownSenders = new Map<string, KnownSender>();
   /** The messages that `drop` has named, and that have not reached their receiver yet. */
   readonly #dropped: { readonly to: NodeId; readonly message: Message }[] = [];
-  /** False in the liveness phase, when links lose, copy and reorder nothing. */
+  /** False after the final heal, when links lose, duplicate and reorder nothing. */
   frameFaults = true;
 
   constructor(options: NetworkOptions, hooks: NetworkHooks, clock: Scheduler, rng: Rng) {
@@ -85,10 +90,10 @@ export class Network {
   }
 
   send(sender: Sender, to: NodeId, lane: Lane, message: Message): void {
-    const line = this.#line(sender, to, lane);
-    if (line.connection !== null) this.#put(line.connection, message);
-    else if (this.#clock.now >= line.redialAt) this.#put(this.#dial(sender, to, lane, line), message);
-    else this.#wait(sender, to, lane, line, message);
+    const outbox = this.#outbox(sender, to, lane);
+    if (outbox.connection !== null) this.#put(outbox.connection, message);
+    else if (this.#clock.now >= outbox.redialAt) this.#put(this.#dial(sender, to, lane, outbox), message);
+    else this.#queueUntilRedial(sender, to, lane, outbox, message);
   }
 
   /**
@@ -97,10 +102,10 @@ export class Network {
    */
   verdictsChanged(): void {
     for (const connection of [...this.#connections]) {
-      if (this.#state(connection) === 'reset') this.#kill(connection);
+      if (this.#state(connection) === 'reset') this.#resetConnection(connection);
       else {
-        this.#badLinks.rejudge(connection);
-        if (connection.held.length > 0 && !this.#held(connection)) this.#drain(connection);
+        this.#badLinks.faultsChanged(connection);
+        if (connection.held.length > 0 && !this.#isHeld(connection)) this.#drain(connection);
       }
     }
   }
@@ -114,79 +119,81 @@ export class Network {
   reset(from: NodeId, to: NodeId, lane: Lane): void {
     for (const connection of [...this.#connections]) {
       const { sender } = connection;
-      if (sender.node === from && connection.to === to && connection.lane === lane) this.#kill(connection);
+      if (sender.node === from && connection.to === to && connection.lane === lane)
+        this.#resetConnection(connection);
     }
   }
 
   /**
-   * Called when the process of `node` has ended. `keep`: the frames that it sent before still arrive (`kill
-   * --process`).
+   * Called when the process of `node` has ended. The frames that it has sent are lost with its machine, unless `keep`
+   * says that only the process died (`kill --process`).
    */
   down(node: NodeId, keep: boolean): void {
     for (const connection of [...this.#connections]) {
       if (connection.to === node) {
-        if (connection.toBoot !== null) this.#kill(connection);
-      } else if (connection.sender.node === node && !keep) this.#bury(connection);
+        if (connection.toBoot !== null) this.#resetConnection(connection);
+      } else if (connection.sender.node === node && !keep) this.#closeSilently(connection);
     }
-    for (const key of [...this.#lines.keys()]) {
-      if (key.startsWith(`${node}>`)) this.#lines.delete(key);
+    for (const key of [...this.#outboxes.keys()]) {
+      if (key.startsWith(`${node}>`)) this.#outboxes.delete(key);
     }
-    for (const key of [...this.#met.keys()]) {
-      if (key.startsWith(`${node}<`)) this.#met.delete(key);
+    for (const key of [...this.#knownSenders.keys()]) {
+      if (key.startsWith(`${node}<`)) this.#knownSenders.delete(key);
     }
   }
 
-  #line(sender: Sender, to: NodeId, lane: Lane): Line {
+  #outbox(sender: Sender, to: NodeId, lane: Lane): Outbox {
     const key = `${sender.node}>${to}/${lane}`;
-    let line = this.#lines.get(key);
-    if (line === undefined) {
-      line = { connection: null, waiting: [], redialAt: 0, redialSet: false, dials: 0 };
-      this.#lines.set(key, line);
+    let outbox = this.#outboxes.get(key);
+    if (outbox === undefined) {
+      outbox = { connection: null, waiting: [], redialAt: 0, isRedialScheduled: false, dials: 0 };
+      this.#outboxes.set(key, outbox);
     }
-    return line;
+    return outbox;
   }
 
-  #dial(sender: Sender, to: NodeId, lane: Lane, line: Line): SimConnection {
-    line.dials += 1;
+  #dial(sender: Sender, to: NodeId, lane: Lane, outbox: Outbox): SimConnection {
+    outbox.dials += 1;
     const connection: SimConnection = {
       sender,
       to,
       lane,
-      dial: line.dials,
+      dial: outbox.dials,
       toBoot: null,
       dead: false,
       held: [],
-      passage: null,
+      shaper: null,
       wakeAt: Infinity,
       draining: false,
       lastArrival: 0,
     };
-    line.connection = connection;
+    outbox.connection = connection;
     this.#connections.add(connection);
-    if (this.#state(connection) === 'reset') this.#kill(connection);
-    else if (!this.#held(connection)) this.#dialOn(connection);
+    if (this.#state(connection) === 'reset') this.#resetConnection(connection);
+    else if (!this.#isHeld(connection)) this.#connectToReceiver(connection);
     return connection;
   }
 
   /** The proxy has accepted the connection. Now it connects to the node itself, which may be down. */
-  #dialOn(connection: SimConnection): void {
+  #connectToReceiver(connection: SimConnection): void {
     connection.toBoot = this.#hooks.bootOf(connection.to);
-    if (connection.toBoot === null) this.#kill(connection);
+    if (connection.toBoot === null) this.#resetConnection(connection);
   }
 
-  #wait(sender: Sender, to: NodeId, lane: Lane, line: Line, message: Message): void {
-    const replaced = replacedBy(message, line.waiting);
-    const dropped = replaced < 0 ? [] : line.waiting.splice(replaced, 1);
-    line.waiting.push(message);
-    if (line.waiting.length > maxWaiting) dropped.push(line.waiting.pop()!);
-    for (const one of dropped) this.#hooks.tell('lost', sender, to, one);
-    if (line.redialSet) return;
-    line.redialSet = true;
-    this.#clock.after(line.redialAt - this.#clock.now, () => {
-      if (!this.#hooks.runs(sender) || line.waiting.length === 0) return;
-      line.redialSet = false;
-      const connection = this.#dial(sender, to, lane, line);
-      for (const one of line.waiting.splice(0)) this.#put(connection, one);
+  #queueUntilRedial(sender: Sender, to: NodeId, lane: Lane, outbox: Outbox, message: Message): void {
+    const replaced = replacedBy(message, outbox.waiting);
+    const dropped = replaced < 0 ? [] : outbox.waiting.splice(replaced, 1);
+    outbox.waiting.push(message);
+    if (outbox.waiting.length > maxWaiting) dropped.push(outbox.waiting.pop()!);
+    for (const lost of dropped) this.#hooks.tell('lost', sender, to, lost);
+
+    if (outbox.isRedialScheduled) return;
+    outbox.isRedialScheduled = true;
+    this.#clock.after(outbox.redialAt - this.#clock.now, () => {
+      if (!this.#hooks.runs(sender) || outbox.waiting.length === 0) return;
+      outbox.isRedialScheduled = false;
+      const connection = this.#dial(sender, to, lane, outbox);
+      for (const queued of outbox.waiting.splice(0)) this.#put(connection, queued);
     });
   }
 
@@ -197,13 +204,13 @@ export class Network {
       this.#tell('lost', frame);
       return;
     }
-    if (this.frameFaults && this.#rng.chance(duplicate)) this.#stray(frame);
-    if (this.frameFaults && this.#rng.chance(reorder)) this.#stray(frame);
+    if (this.frameFaults && this.#rng.chance(duplicate)) this.#carryOutOfOrder(frame);
+    if (this.frameFaults && this.#rng.chance(reorder)) this.#carryOutOfOrder(frame);
     else this.#carry(frame);
   }
 
   /** Sends a frame outside the order of its lane, so that later frames overtake it. */
-  #stray(frame: SimFrame): void {
+  #carryOutOfOrder(frame: SimFrame): void {
     const [low, high] = this.#options.latencyMs;
     this.#clock.after(drawMs(this.#rng, [low, 4 * high + 10]), () => this.#atProxy(frame));
   }
@@ -218,9 +225,9 @@ export class Network {
   #atProxy(frame: SimFrame): void {
     const { connection } = frame;
     if (connection.dead) this.#tell('lost', frame);
-    else if (connection.held.length > 0 || this.#held(connection)) {
+    else if (connection.held.length > 0 || this.#isHeld(connection)) {
       connection.held.push(frame);
-      if (this.#held(connection)) this.#tell('held', frame);
+      if (this.#isHeld(connection)) this.#tell('held', frame);
     } else this.#badLinks.pass(frame);
   }
 
@@ -230,7 +237,7 @@ export class Network {
     connection.draining = true;
     this.#clock.after(drawMs(this.#rng, this.#options.latencyMs), () => {
       connection.draining = false;
-      if (this.#held(connection)) return;
+      if (this.#isHeld(connection)) return;
       for (const frame of connection.held.splice(0)) this.#badLinks.pass(frame);
     });
   }
@@ -241,14 +248,14 @@ export class Network {
 
   #atReceiver({ connection, message }: SimFrame): void {
     const { sender, to, lane } = connection;
-    const dropped = this.#dropped.findIndex((one) => one.to === to && one.message === message);
+    const dropped = this.#dropped.findIndex((drop) => drop.to === to && drop.message === message);
     if (dropped >= 0) {
       this.#dropped.splice(dropped, 1);
       this.#hooks.tell('lost', sender, to, message);
       return;
     }
-    if (connection.toBoot === null) this.#dialOn(connection);
-    if (connection.dead || !this.#welcome(connection)) {
+    if (connection.toBoot === null) this.#connectToReceiver(connection);
+    if (connection.dead || !this.#accepts(connection)) {
       this.#hooks.tell(connection.dead ? 'lost' : 'outdated', sender, to, message);
       return;
     }
@@ -256,13 +263,18 @@ export class Network {
     this.#hooks.arrive(to, sender, message, lane);
   }
 
-  /** Decides by the hello at the beginning of a connection whether its messages count. */
-  #welcome(connection: SimConnection): boolean {
+  /** A receiver ignores an older process of a sender once it has heard a newer one, and likewise an older connection. */
+  #accepts(connection: SimConnection): boolean {
     const { sender, to, lane, dial } = connection;
     const key = `${to}<${sender.node}`;
-    const known = this.#met.get(key);
-    if (known === undefined || (sender.disk - known.disk || sender.boot - known.boot) > 0) {
-      this.#met.set(key, { disk: sender.disk, boot: sender.boot, lanes: new Map([[lane, connection]]) });
+    const known = this.#knownSenders.get(key);
+    const isNewer = known === undefined || (sender.disk - known.disk || sender.boot - known.boot) > 0;
+    if (isNewer) {
+      this.#knownSenders.set(key, {
+        disk: sender.disk,
+        boot: sender.boot,
+        lanes: new Map([[lane, connection]]),
+      });
       return true;
     }
     if (sender.disk !== known.disk || sender.boot !== known.boot) return false;
@@ -272,33 +284,34 @@ export class Network {
     return true;
   }
 
-  #held(connection: SimConnection): boolean {
+  #isHeld(connection: SimConnection): boolean {
     return this.#state(connection) === 'hold';
   }
 
   #state(connection: SimConnection): Judgement['state'] {
-    return this.#flows.of(flowOf(connection)).state;
+    return this.#flows.judge(flowOf(connection)).state;
   }
 
   /** Ends a connection. No more frames of it arrive. The sender sees the reset, as soon as the way back is not held. */
-  #kill(connection: SimConnection): void {
-    this.#bury(connection);
+  #resetConnection(connection: SimConnection): void {
+    this.#closeSilently(connection);
     const { sender, to, lane } = connection;
-    const notice = (): void => {
+    const notifySender = (): void => {
       if (!this.#hooks.runs(sender)) return;
-      if (this.#flows.of({ from: sender.node, to, direction: 'back' }).state === 'hold') {
-        this.#clock.after(drawMs(this.#rng, [20, 100]), notice);
+      if (this.#flows.judge({ from: sender.node, to, direction: 'back' }).state === 'hold') {
+        this.#clock.after(drawMs(this.#rng, [20, 100]), notifySender);
         return;
       }
-      const line = this.#line(sender, to, lane);
-      if (line.connection !== connection) return;
-      line.connection = null;
-      line.redialAt = this.#clock.now + drawMs(this.#rng, this.#options.backoffMs);
+      const outbox = this.#outbox(sender, to, lane);
+      if (outbox.connection !== connection) return;
+      outbox.connection = null;
+      outbox.redialAt = this.#clock.now + drawMs(this.#rng, this.#options.backoffMs);
     };
-    this.#clock.after(drawMs(this.#rng, this.#options.latencyMs), notice);
+    this.#clock.after(drawMs(this.#rng, this.#options.latencyMs), notifySender);
   }
 
-  #bury(connection: SimConnection): void {
+  /** Ends a connection and loses its frames, without a notice to the sender. */
+  #closeSilently(connection: SimConnection): void {
     connection.dead = true;
     for (const frame of [...connection.held.splice(0), ...this.#badLinks.clear(connection)]) {
       this.#tell('lost', frame);

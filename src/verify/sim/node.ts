@@ -1,3 +1,10 @@
+/**
+ * One simulated node: a disk and, while the node runs, a process with the real replica.
+ *
+ * The process works in turns. A turn takes some inputs from the inbox, then the timers that are due, runs the replica
+ * on them, and commits. Its effects (messages, replies, new timers) leave the node `commitMs` later. So a node that is
+ * killed in between has a write on its disk, but has told nobody about it.
+ */
 import { sameConditions, type NodeConditions } from '../../faults/conditions.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import { assert } from '../../lib/assert.ts';
@@ -15,8 +22,9 @@ import { drawMs, type Scheduler } from './scheduler.ts';
 import { SimTimers } from './timers.ts';
 import type { NodeHooks, NodeOptions } from './turn.ts';
 
+/** After a longer pause, timers wait until the inbox is empty, so that no timeout ignores a message that has arrived. */
 const drainAfterPauseMs = 250;
-/** One node: a disk and, while the node runs, a process with a turn host, an inbox and timers. */
+
 export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
   readonly id: NodeId;
   state: 'down' | 'up' | 'paused' = 'down';
@@ -29,14 +37,20 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
   readonly #rng: Rng;
   #host: TurnHost<S> | null = null;
   readonly #inbox = new SimInbox();
+  /** What became due during a pause. */
   #deferred: (() => void)[] = [];
   readonly #timers: SimTimers;
-  #scheduled = false;
-  #busy = false;
+  #isTurnScheduled = false;
+  /** True from a turn until its effects have left the node. */
+  #isCommitting = false;
+  /** True after a long pause, until the inbox is empty. */
   #drainFirst = false;
   #pausedAt = 0;
-  #bornAt = 0;
+  /** The monotonic clock of each process has a random zero. */
+  #clockOrigin = 0;
+  /** Grows at each start and each kill, so that the callbacks of a dead process do nothing. */
   #generation = 0;
+  /** True while a wake-up is scheduled for a request that a rate limit holds back. */
   #waitsToServe = false;
 
   constructor(id: NodeId, options: NodeOptions, hooks: NodeHooks<S>, clock: Scheduler, rng: Rng) {
@@ -108,11 +122,11 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
     this.#disk.open();
     this.state = 'up';
     this.#generation += 1;
-    this.#bornAt = this.#machine.clock.now() - this.#rng.below(1_000_000);
+    this.#clockOrigin = this.#machine.clock.now() - this.#rng.below(1_000_000);
     const rng = this.#rng.fork(`boot ${this.#generation}`);
     const create = (): Replica<S> => this.#hooks.replica(this.id, this.store, rng);
     this.#host = new TurnHost({ store: this.store, create, accepted: this.#hooks.accepted });
-    this.#finish([], this.#host.start(this.#time()), null);
+    this.#finishTurn([], this.#host.start(this.#time()), null);
   }
 
   /** Ends the process. The network decides whether its last frames still arrive, which depends on what killed it. */
@@ -125,8 +139,8 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
     this.#inbox.clear();
     this.#deferred = [];
     this.#timers.clear();
-    this.#scheduled = false;
-    this.#busy = false;
+    this.#isTurnScheduled = false;
+    this.#isCommitting = false;
     this.#waitsToServe = false;
     this.store.crash();
   }
@@ -198,9 +212,10 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
   }
 
   #now(): number {
-    return this.#machine.clock.now() - this.#bornAt;
+    return this.#machine.clock.now() - this.#clockOrigin;
   }
 
+  /** Runs a callback after a delay, unless the process has died. A pause postpones it. */
   #later(delayMs: number, run: () => void): void {
     const generation = this.#generation;
     this.#clock.after(delayMs, () => {
@@ -210,13 +225,14 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
     });
   }
 
+  /** Schedules a turn if there is work and no turn is under way. */
   #wake(): void {
-    if (this.#scheduled || this.#busy || this.state !== 'up') return;
+    if (this.#isTurnScheduled || this.#isCommitting || this.state !== 'up') return;
     if (!this.#inbox.some((arrival) => this.#mayTake(arrival)) && this.#timers.due().length === 0) return;
-    this.#scheduled = true;
+    this.#isTurnScheduled = true;
     this.#later(drawMs(this.#rng, this.#options.dispatchMs), () => {
-      this.#scheduled = false;
-      this.#run();
+      this.#isTurnScheduled = false;
+      this.#runTurn();
     });
   }
 
@@ -232,22 +248,23 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
     return false;
   }
 
-  #run(): void {
+  #runTurn(): void {
     const host = this.#host;
     assert(host !== null, 'a running node has a host', { node: this.id });
     const time = this.#time();
-    const taken = this.#take();
+    const taken = this.#takeInputs();
     if (taken.length === 0) return;
+
     const drawn: Input[] = [];
-    const effects = host.turn(drawing(taken, time, drawn), time);
+    const effects = host.turn(feedInputs(taken, time, drawn), time);
     // After an early failure, the inputs that were not read go back to the inbox. Timers do not, because the new
     // replica sets its own.
     const left = taken.slice(drawn.length).filter(({ type }) => type !== 'timer');
     this.#inbox.putBack(left, this.#machine.clock.now());
-    this.#finish(drawn, effects, this.status);
+    this.#finishTurn(drawn, effects, this.status);
   }
 
-  #take(): readonly Arrival[] {
+  #takeInputs(): readonly Arrival[] {
     const [low, high] = this.#options.batch;
     const size = this.#rng.between(low, high);
     const { arrivals, all } = this.#inbox.take(
@@ -262,19 +279,20 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
     return [...arrivals, ...due.map((name) => ({ type: 'timer', name }) as const)];
   }
 
-  #finish(inputs: readonly Input[], effects: readonly Effect[], before: S | null): void {
+  #finishTurn(inputs: readonly Input[], effects: readonly Effect[], before: S | null): void {
     const failed = effects.some((effect) => effect.type === 'trace' && effect.event.name === 'recovered');
     this.status = this.#host?.replica?.status() ?? null;
-    this.#busy = true;
+    this.#isCommitting = true;
     const leftOfPause = this.#inbox.marked;
     this.#hooks.turned({ node: this, inputs, effects, before, after: this.status, failed, leftOfPause });
+
     const slowMs = this.store.wrote() ? this.conditions.diskSlowMs : 0;
     if (slowMs > 0) {
       this.#machine.hit('diskSlowMs', 'commits');
       this.#machine.hit('diskSlowMs', 'waitMs', slowMs);
     }
     this.#later(drawMs(this.#rng, this.#options.commitMs) + slowMs, () => {
-      this.#busy = false;
+      this.#isCommitting = false;
       for (const effect of effects) this.#carryOut(effect);
       this.#wake();
     });
@@ -290,7 +308,8 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
   }
 }
 
-function* drawing(arrivals: readonly Arrival[], time: Clock, drawn: Input[]): Generator<Input> {
+/** Gives the turn its inputs one by one, and notes in `drawn` those that it has read. */
+function* feedInputs(arrivals: readonly Arrival[], time: Clock, drawn: Input[]): Generator<Input> {
   for (const arrival of arrivals) {
     const input: Input = { ...arrival, ...time };
     drawn.push(input);

@@ -3,8 +3,8 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { World } from './world.ts';
 
 /**
- * The supervisor of a simulated cluster, and the person who uses it. This one does nothing: a mode overrides what its
- * clusters need.
+ * Plays the supervisor of a simulated cluster, and its administrator: it does what replicas do not do by themselves,
+ * such as promoting a node. This base class does nothing. Each replication mode overrides what its clusters need.
  */
 export class Operator {
   readonly #world: World;
@@ -19,7 +19,7 @@ export class Operator {
   /** Called every 200 to 600 ms while there are faults. */
   attend(_rng: Rng): void {}
 
-  /** Called every 250 ms after the heal, until the cluster is whole: does what the replicas do not do by themselves. */
+  /** Called every 250 ms after all faults are healed, until the cluster has converged. */
   mend(): void {}
 
   /** The node that the next fault hits. */
@@ -27,15 +27,12 @@ export class Operator {
     return rng.pick(this.#world.ids);
   }
 
-  /** The node that gets the last write, when the cluster is whole. */
+  /** The node that gets the final write, which shows that the cluster is available again. */
   writableNode(): NodeId {
     return this.#world.ids[0]!;
   }
 
-  /**
-   * Carries out one of the actions that the mode has added to the faults of `drawConditions`. Returns false if it could
-   * not.
-   */
+  /** Carries out a random action that the mode has added to the faults, such as `promote`. False if it could not. */
   act(action: string, _rng: Rng): boolean {
     throw new RangeError(`there is no fault or action ${action}`);
   }

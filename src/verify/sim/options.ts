@@ -12,7 +12,10 @@ import type { NodeOptions } from './turn.ts';
 import type { Trial } from './trial.ts';
 import { formatPairs } from '../../lib/text.ts';
 
-/** All choices that a seed makes before the first step of a run. They are printed first. A mode adds its own. */
+/**
+ * All choices that a seed makes before a simulated run begins, such as 3 nodes, 6 clients and 9 s of `kill` and
+ * `pause`. `replab sim` prints them first. Each replication mode (a `Trial`) adds its own.
+ */
 export interface SimOptions {
   readonly nodes: readonly NodeId[];
   readonly modeOptions: ModeOptions;
@@ -53,6 +56,7 @@ export function drawConditions<A extends string>(rng: Rng, nodes: readonly NodeI
 
 /** Draws the options of clients. `drawHabits` draws those that only the clients of this mode have. */
 export function drawWorkload<H extends object>(rng: Rng, drawHabits: (rng: Rng) => H): WorkloadOptions & H {
+  // Large values fill a follower's window by bytes. Such a seed costs thirty times as much as others, so few have them.
   const bulky = rng.chance(0.05);
   return {
     clients: rng.pick([1, 3, 6]),

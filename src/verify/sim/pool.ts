@@ -1,3 +1,8 @@
+/**
+ * Runs many seeds of the simulator on worker threads, and reports them as one thread would: in order, up to the first
+ * seed that fails. If seed 7 fails while seed 5 is still running, the caller gets the reports of 5, 6 and 7, and no
+ * later one.
+ */
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { SimOptions } from './options.ts';
@@ -10,11 +15,7 @@ export type SimProgress =
   | { readonly type: 'begin'; readonly seed: number; readonly options: SimOptions }
   | { readonly type: 'end'; readonly report: SimReport };
 
-/**
- * Runs `jobs` seeds at a time, and reports them in order. It reports the beginning of a seed only after the end of all
- * earlier ones, so the reports do not depend on the number of threads. They end with the first seed that failed.
- * `workerUrl`: another entry, for tests.
- */
+/** Runs `jobs` seeds at a time. A seed's `begin` comes after the `end` of all earlier ones. `workerUrl` is for tests. */
 export async function* runSeeds(
   request: SimRequest,
   jobs: number,
@@ -52,24 +53,24 @@ class Pool {
   readonly #workers: Worker[];
   readonly #idle: Worker[] = [];
   readonly #running = new Map<Worker, number>();
-  #next: number;
-  #asked: number;
+  #nextToStart: number;
+  #awaitedSeed: number;
   /** No seed from this one on has to run. A failure makes the number smaller. */
-  #until: number;
+  #endSeed: number;
 
   constructor(request: SimRequest, jobs: number, workerUrl: URL) {
     this.#request = request;
-    this.#next = request.seed;
-    this.#asked = request.seed;
-    this.#until = request.seed + (request.seeds ?? 1);
-    this.#workers = Array.from({ length: jobs }, () => this.#hire(workerUrl));
-    for (const worker of this.#workers) this.#employ(worker);
+    this.#nextToStart = request.seed;
+    this.#awaitedSeed = request.seed;
+    this.#endSeed = request.seed + (request.seeds ?? 1);
+    this.#workers = Array.from({ length: jobs }, () => this.#startWorker(workerUrl));
+    for (const worker of this.#workers) this.#giveNextSeed(worker);
   }
 
   async report(seed: number): Promise<SimReport> {
-    this.#asked = seed;
-    for (const worker of this.#idle.splice(0)) this.#employ(worker);
-    const report = await this.#slot(seed).promise;
+    this.#awaitedSeed = seed;
+    for (const worker of this.#idle.splice(0)) this.#giveNextSeed(worker);
+    const report = await this.#reportOf(seed).promise;
     this.#reports.delete(seed);
     return report;
   }
@@ -78,43 +79,44 @@ class Pool {
     await Promise.all(this.#workers.map((worker) => worker.terminate()));
   }
 
-  #hire(workerUrl: URL): Worker {
+  #startWorker(workerUrl: URL): Worker {
     // The worker gets none of this process's options. Node.js runs the entry without them, built or from the source.
     const worker = new Worker(workerUrl, { name: 'sim', execArgv: [] });
     worker.on('message', ({ report }: FromSimWorker) => {
-      if (report.failure !== null) this.#until = Math.min(this.#until, report.seed);
-      this.#slot(report.seed).resolve(report);
-      this.#employ(worker);
+      if (report.failure !== null) this.#endSeed = Math.min(this.#endSeed, report.seed);
+      this.#reportOf(report.seed).resolve(report);
+      this.#giveNextSeed(worker);
     });
     worker.on('error', (error: unknown) => {
-      const seed = this.#running.get(worker) ?? this.#asked;
-      this.#slot(seed).reject(new Error(`seed ${seed}: ${String(error)}`, { cause: error }));
+      const seed = this.#running.get(worker) ?? this.#awaitedSeed;
+      this.#reportOf(seed).reject(new Error(`seed ${seed}: ${String(error)}`, { cause: error }));
     });
     return worker;
   }
 
-  #employ(worker: Worker): void {
-    const seed = this.#next;
-    if (seed >= this.#until) return;
-    if (seed > this.#asked + aheadPerJob * this.#workers.length) {
+  #giveNextSeed(worker: Worker): void {
+    const seed = this.#nextToStart;
+    if (seed >= this.#endSeed) return;
+    if (seed > this.#awaitedSeed + aheadPerJob * this.#workers.length) {
       this.#idle.push(worker);
       return;
     }
-    this.#next += 1;
+    this.#nextToStart += 1;
     this.#running.set(worker, seed);
     const message: ToSimWorker = { request: this.#request, seed };
     worker.postMessage(message);
   }
 
-  #slot(seed: number): PromiseWithResolvers<SimReport> {
-    let slot = this.#reports.get(seed);
-    if (slot === undefined) {
-      slot = Promise.withResolvers<SimReport>();
+  /** The promise of a seed's report. Either the worker or the caller may need it first. */
+  #reportOf(seed: number): PromiseWithResolvers<SimReport> {
+    let pending = this.#reports.get(seed);
+    if (pending === undefined) {
+      pending = Promise.withResolvers<SimReport>();
       // The promise may be rejected before `report` waits for it. Without a handler, that would end the process.
-      slot.promise.catch(() => {});
-      this.#reports.set(seed, slot);
+      pending.promise.catch(() => {});
+      this.#reports.set(seed, pending);
     }
-    return slot;
+    return pending;
   }
 }
 

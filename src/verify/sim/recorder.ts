@@ -1,3 +1,8 @@
+/**
+ * Records a simulated run in three ways: it counts events, keeps the last 80 for the report of a failure, and folds all
+ * of them into one hash. The hash covers times, messages and a fingerprint of each replica's contents. So two runs of a
+ * seed were the same exactly if their hashes are equal.
+ */
 import { hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Effect, Message, ReplicaStatus } from '../../replication/protocol.ts';
@@ -9,12 +14,10 @@ import type { Watcher } from './watcher.ts';
 
 const tailLines = 80;
 
-/**
- * Counts events, keeps the last ones for the report of a failure, and computes one hash of all events. Two runs of a
- * seed are the same run if and only if their hashes are equal.
- */
 export class Recorder<S extends ReplicaStatus = ReplicaStatus> implements Watcher<S> {
+  /** Coverage counters: how often each event of a replica, and each notable reply, has occurred. */
   readonly marks: Record<string, number> = {};
+  /** The number of messages with each outcome. */
   readonly frames: Record<FrameStatus, number> = {
     delivered: 0,
     held: 0,
@@ -42,38 +45,40 @@ export class Recorder<S extends ReplicaStatus = ReplicaStatus> implements Watche
       const mark = this.#markOf(effect);
       if (mark !== null) this.marks[mark] = (this.marks[mark] ?? 0) + 1;
     }
-    this.#fold(
+    this.#addToHash(
       `${now} ${node.id} ${inputs.map(({ type }) => type).join()} ${effects.length} ${this.#trial.fingerprint(after)}`,
     );
     const { words } = this.#trial;
-    this.#keep(() => {
-      const heard = inputs.map((input) => words.input(input)).join('; ') || 'starts';
-      const said = effects
+    this.#addToTail(() => {
+      const inputTexts = inputs.map((input) => words.input(input)).join('; ') || 'starts';
+      const effectTexts = effects
         .filter(({ type }) => type !== 'timer')
         .map((effect) => words.effect(effect))
         .join('; ');
-      return `${stamp(now)}  ${node.id}  ${heard} ⇒ ${said || 'nothing'}`;
+      return `${stamp(now)}  ${node.id}  ${inputTexts} ⇒ ${effectTexts || 'nothing'}`;
     });
   }
 
+  /** Called when a message is delivered, held, lost or disturbed. */
   told(status: FrameStatus, from: Sender, to: NodeId, message: Message): void {
     const { now } = this.#clock;
     this.frames[status] += 1;
-    this.#fold(`${now} ${from.node}>${to} ${status} ${message.class}`);
+    this.#addToHash(`${now} ${from.node}>${to} ${status} ${message.class}`);
     if (status !== 'delivered')
-      this.#keep(
+      this.#addToTail(
         () => `${stamp(now)}  ${from.node} → ${to}  ${this.#trial.words.message(message)} (${status})`,
       );
   }
 
+  /** Called for each action on the cluster, such as `kill n1`. */
   noted(what: string): void {
     const { now } = this.#clock;
-    this.#fold(`${now} ${what}`);
-    this.#keep(() => `${stamp(now)}  ### ${what}`);
+    this.#addToHash(`${now} ${what}`);
+    this.#addToTail(() => `${stamp(now)}  ### ${what}`);
   }
 
   tail(): readonly string[] {
-    return [...this.#tail.slice(this.#next), ...this.#tail.slice(0, this.#next)].map((word) => word());
+    return [...this.#tail.slice(this.#next), ...this.#tail.slice(0, this.#next)].map((format) => format());
   }
 
   #markOf(effect: Effect): string | null {
@@ -81,12 +86,12 @@ export class Recorder<S extends ReplicaStatus = ReplicaStatus> implements Watche
     return effect.type === 'reply' ? this.#trial.markOf(effect.outcome) : null;
   }
 
-  #keep(word: () => string): void {
-    this.#tail[this.#next] = word;
+  #addToTail(format: () => string): void {
+    this.#tail[this.#next] = format;
     this.#next = (this.#next + 1) % tailLines;
   }
 
-  #fold(text: string): void {
+  #addToHash(text: string): void {
     this.hash = hash48(text, this.hash);
   }
 }

@@ -25,7 +25,7 @@ export interface SimReport {
   readonly operations: Readonly<Tally>;
   /** The number of times that each fault had an effect, and that the operator carried out each action. */
   readonly faults: Readonly<Record<string, number>>;
-  /** The number of times that each coverage mark was set. */
+  /** Coverage counters: how often each notable event has occurred, such as `promoted`. */
   readonly marks: Readonly<Record<string, number>>;
   /** The number of seeds that showed each kind of harm that their settings allow, such as `lost writes`. */
   readonly anomalies: Readonly<Record<string, number>>;

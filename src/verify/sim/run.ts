@@ -1,3 +1,10 @@
+/**
+ * Runs one seed of the deterministic simulator: `runSeed({ mode: 'single-leader', seed: 7 }, 7)` returns the same
+ * report each time. The seed first draws the options of the run: nodes, settings, clients and kinds of faults. Then
+ * come two phases.
+ * - Safety: clients work while faults strike, and the rules are checked after every turn of a node.
+ * - Liveness: all faults are healed. The cluster must converge ("become whole"), stay so, and accept a write.
+ */
 import { InvariantError } from '../../lib/assert.ts';
 import { formatHash } from '../../lib/hash.ts';
 import type { Outcome } from '../../replication/requests/request.ts';
@@ -30,6 +37,7 @@ export interface SimRequest {
   readonly options?: Partial<SimOptions>;
 }
 
+/** After the heal, the cluster must converge within this time, and then stay unchanged for `restMs`. */
 const settleWithinMs = 20_000;
 const restMs = 2000;
 const pollMs = 250;
@@ -49,7 +57,7 @@ export function runSeed(request: SimRequest, seed: number, parts: Partial<WorldP
   const options = optionsOf(request, seed);
   const world = new World({ seed, ...options }, { mode, disk: createMemoryStore, ...parts });
   const run = new Run(trial, world, options);
-  const failure = run.toTheEnd(request.steps ?? Number.POSITIVE_INFINITY);
+  const failure = run.execute(request.steps ?? Number.POSITIVE_INFINITY);
   const count = request.nodes === undefined ? '' : ` --nodes ${request.nodes}`;
   const log = request.log === undefined ? '' : ` --log ${request.log}`;
   const limit = request.steps === undefined ? '' : ` --steps ${request.steps}`;
@@ -63,8 +71,8 @@ export function runSeed(request: SimRequest, seed: number, parts: Partial<WorldP
     messages: run.recorder.frames,
     operations: run.clients.tally,
     faults: run.chaos.hits,
-    marks: { ...run.recorder.marks, ...run.own.judge.marks },
-    anomalies: Object.fromEntries([...(run.own.judge.anomalies ?? [])].map((name) => [name, 1])),
+    marks: { ...run.recorder.marks, ...run.modeRun.judge.marks },
+    anomalies: Object.fromEntries([...(run.modeRun.judge.anomalies ?? [])].map((name) => [name, 1])),
     hash: formatHash(run.recorder.hash),
     verdict: failure === null ? 'held' : 'violated',
     failure,
@@ -77,88 +85,89 @@ class Run {
   readonly recorder: Recorder;
   readonly clients: Clients;
   readonly chaos: Chaos;
-  readonly own: TrialRun;
+  readonly modeRun: TrialRun;
   readonly #world: World;
   readonly #options: SimOptions;
 
   constructor(trial: Trial, world: World, options: SimOptions) {
     this.#world = world;
     this.#options = options;
-    const own = trial.enter(world, options);
-    this.own = own;
+    const modeRun = trial.enter(world, options);
+    this.modeRun = modeRun;
     this.recorder = new Recorder(world.clock, trial);
-    world.watchers.push(this.recorder, this.host, own.judge);
-    this.clients = new Clients(world, options.workload, (name, rng) => own.createClient(name, rng));
-    this.chaos = new Chaos(world, own.operator, options.chaos);
+    world.watchers.push(this.recorder, this.host, modeRun.judge);
+    this.clients = new Clients(world, options.workload, (name, rng) => modeRun.createClient(name, rng));
+    this.chaos = new Chaos(world, modeRun.operator, options.chaos);
   }
 
-  toTheEnd(steps: number): SimFailure | null {
+  execute(steps: number): SimFailure | null {
     try {
-      this.#faultyPart(steps);
-      this.#healedPart();
+      this.#runWithFaults(steps);
+      this.#runHealed();
       return null;
     } catch (error) {
-      const { invariant, facts } = error instanceof InvariantError ? error : accident(error);
+      const { invariant, facts } = error instanceof InvariantError ? error : asViolation(error);
       return { invariant, facts, step: this.host.steps, tail: this.recorder.tail() };
     }
   }
 
-  /** Safety: there are faults, and no rule may break. */
-  #faultyPart(steps: number): void {
+  #runWithFaults(steps: number): void {
     const { nodes, faultsMs } = this.#options;
     for (const id of nodes) this.#world.start(id);
-    this.own.operator.begin();
+    this.modeRun.operator.begin();
     this.#world.run(500);
     this.clients.start();
     this.chaos.start();
     this.#world.run(faultsMs, () => this.host.steps >= steps);
   }
 
-  /** Liveness: all faults have ended. The cluster must become whole, stay so, and take a write. */
-  #healedPart(): void {
+  #runHealed(): void {
     const world = this.#world;
     this.chaos.end();
     world.note('everything is healed');
     world.run(world.clock.now + restMs);
     this.clients.stop();
-    this.#rest();
-    if (this.own.outlastFault?.() === true) this.#rest();
-    let answer = this.#lastWrite();
-    for (let i = 0; i < armedFailures && answer?.type !== 'ok'; i += 1) answer = this.#lastWrite();
-    must(answer?.type === 'ok', 'a whole cluster takes a write', { answer });
+    this.#waitUntilAtRest();
+    if (this.modeRun.outlastFault?.() === true) this.#waitUntilAtRest();
+
+    let reply = this.#lastWrite();
+    for (let i = 0; i < armedFailures && reply?.type !== 'ok'; i += 1) reply = this.#lastWrite();
+    must(reply?.type === 'ok', 'a whole cluster takes a write', { answer: reply });
+
     this.host.conclude();
-    this.own.judge.conclude();
+    this.modeRun.judge.conclude();
   }
 
   #lastWrite(): Outcome | null {
-    const node = this.own.operator.writableNode();
+    const node = this.modeRun.operator.writableNode();
     let outcome: Outcome | null = null;
-    const id = this.#world.expectReply(node, (answer) => void (outcome = answer));
+    const id = this.#world.expectReply(node, (reply) => void (outcome = reply));
     this.#world.node(node).request(id, { op: { kind: 'put', key: 'last', value: `last.${id}` } });
-    this.#rest();
+    this.#waitUntilAtRest();
     return outcome;
   }
 
-  #rest(): void {
+  /** Polls until the cluster has been converged and unchanged for `restMs`. `unrest` says what is still missing. */
+  #waitUntilAtRest(): void {
     const { clock } = this.#world;
-    const deadline = clock.now + (this.own.settleWithinMs ?? settleWithinMs);
-    let since = clock.now;
-    let mark = this.own.judge.restMark();
+    const deadline = clock.now + (this.modeRun.settleWithinMs ?? settleWithinMs);
+    let quietSince = clock.now;
+    let mark = this.modeRun.judge.restMark();
     let unrest: string | null = null;
-    while (clock.now - since < restMs) {
+    while (clock.now - quietSince < restMs) {
       must(clock.now < deadline, 'after the heal the cluster becomes whole and stays so', { unrest });
       this.#world.run(clock.now + pollMs);
-      unrest = this.clients.busy > 0 ? 'operations are under way' : this.own.judge.unrest();
-      const newMark = this.own.judge.restMark();
-      if (unrest !== null || newMark !== mark) since = clock.now;
+      unrest = this.clients.busy > 0 ? 'operations are under way' : this.modeRun.judge.unrest();
+      const newMark = this.modeRun.judge.restMark();
+      if (unrest !== null || newMark !== mark) quietSince = clock.now;
       mark = newMark;
-      this.own.operator.mend();
+      this.modeRun.operator.mend();
     }
   }
 }
 
 /** An unexpected error in a replica or in a judge is a failure of the seed as well. */
-function accident(error: unknown): InvariantError {
+function asViolation(error: unknown): InvariantError {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
   return new InvariantError('nothing throws by accident', { error: String(error), stack });
 }

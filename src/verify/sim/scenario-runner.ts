@@ -1,3 +1,8 @@
+/**
+ * Runs a scenario: a scripted simulation with fixed delays and no random faults, which shows one behaviour. A script
+ * such as `begin(); kill('n3'); put('n1', 'x', '1'); run(50)` leaves a transcript of all messages in `dialogue`. The
+ * rules of the mode are checked after every turn, as in a random run.
+ */
 import { InvariantError } from '../../lib/assert.ts';
 import type { FaultParams } from '../../faults/fault.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -20,7 +25,6 @@ export interface ScenarioCluster {
   readonly options: ModeOptions;
 }
 
-/** Runs a scenario: a world without chance, in which all delays are equal, and the commands for its story. */
 export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
   readonly dialogue: Dialogue;
   readonly judge: TrialJudge<S>;
@@ -29,7 +33,7 @@ export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
   readonly #world: World<S>;
   readonly #host = new HostRules();
 
-  /** `enter`: as in `Trial`. */
+  /** `enter` creates the mode's rules (the judge) and its operator for the new world. */
   constructor(
     { mode, words }: Pick<Trial<S>, 'mode' | 'words'>,
     { name, nodes, options }: ScenarioCluster,
@@ -51,12 +55,12 @@ export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
     this.#world.watchers.push(this.#host, this.judge);
   }
 
-  /** Starts all nodes, and lets the operator begin. `aloud`: the dialogue shows this. */
-  begin(aloud = false): void {
-    if (aloud) this.#world.watchers.push(this.dialogue);
+  /** Starts all nodes, and lets the operator begin. `isShown`: the transcript includes the start. */
+  begin(isShown = false): void {
+    if (isShown) this.#world.watchers.push(this.dialogue);
     for (const id of this.#world.options.nodes) this.#world.start(id);
     this.operator.begin();
-    if (!aloud) {
+    if (!isShown) {
       this.run(1000);
       this.#world.watchers.push(this.dialogue);
     }
@@ -86,7 +90,7 @@ export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
     this.request(node, { op: { kind: 'get', key } });
   }
 
-  /** Sends a request. `learn` gets the answer, or null if the node dies before it answers. */
+  /** Sends a request. `learn` gets the reply, or null if the node dies first. */
   request(node: NodeId, request: Request, learn?: (outcome: Outcome | null) => void): void {
     this.dialogue.exchange('client', node, operationWords(request.op));
     const id = this.#world.expectReply(node, (outcome) => {
@@ -131,7 +135,7 @@ export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
     this.#world.start(node);
   }
 
-  /** Checks that the cluster is whole and that no rule was broken. */
+  /** Checks that the cluster has converged, and that no rule was broken. */
   whole(): void {
     const unrest = this.judge.unrest();
     if (unrest !== null) throw new InvariantError('the scenario ends whole', { unrest });

@@ -2,7 +2,7 @@ import { assert } from '../../lib/assert.ts';
 import { Heap } from '../../lib/heap.ts';
 import type { Rng } from '../../lib/rng.ts';
 
-/** The unit of virtual time. It is a binary fraction, so that sums of durations are exact. */
+/** The unit of virtual time. It is a binary fraction, so that sums are exact and no rounding makes a timer early. */
 const quantumMs = 1 / 16;
 
 /** Rounds a duration up to a multiple of the unit. */

@@ -1,3 +1,8 @@
+/**
+ * The contract between the simulator and a replication mode, called a trial. The simulator provides virtual time, the
+ * network, disks and faults. The mode provides its replicas, its clients, an operator, and a judge that checks its
+ * invariants. A cluster is "whole" when it has converged after the faults, and "at rest" when it then stays unchanged.
+ */
 import type { Rng } from '../../lib/rng.ts';
 import type { RunnableMode } from '../../replication/mode.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -9,12 +14,10 @@ import type { SimWords } from './words.ts';
 import type { Watcher } from './watcher.ts';
 import type { World } from './world.ts';
 
-/**
- * The part of the simulator that a replication mode provides. `S`: the status of its replicas. `O`: everything that a
- * seed decides. Each mode has one, in the table `trials`.
- */
+/** `S`: the status of the mode's replicas, so that its judge needs no cast. `O`: everything that a seed decides. */
 export interface Trial<S extends ReplicaStatus = ReplicaStatus, O extends SimOptions = SimOptions> {
   readonly mode: RunnableMode<S>;
+  /** Formats the mode's messages and replies. */
   readonly words: SimWords;
   /** Short runs whose messages a reader can follow. The tests keep their text. */
   readonly scenarios: readonly TrialScenario[];
@@ -26,7 +29,7 @@ export interface Trial<S extends ReplicaStatus = ReplicaStatus, O extends SimOpt
   describeOptions(options: O): readonly string[];
   /** Goes into the hash of a run: it differs if the contents of two replicas differ. Null: the node has no replica. */
   fingerprint(status: S | null): string;
-  /** The coverage mark that an answer sets, or null. Each trace sets a mark without this. */
+  /** The name of a coverage counter for this reply, or null. Each event of a replica is counted without this. */
   markOf(outcome: Outcome): string | null;
   /** Called once for each run, before the nodes start. */
   enter(world: World<S>, options: O): TrialRun<S>;
@@ -51,7 +54,7 @@ export interface TrialRun<S extends ReplicaStatus = ReplicaStatus> {
 export interface TrialJudge<S extends ReplicaStatus = ReplicaStatus> extends Watcher<S> {
   /** After the heal: why the cluster is not whole yet; null if it is. */
   unrest(): string | null;
-  /** The cluster is at rest only while this stays the same. */
+  /** A count of changes, such as writes to disks. The cluster is at rest only while it stays the same. */
   restMark(): number;
   /** Called at the end, when the cluster is whole and at rest. Checks the rules about the whole run. */
   conclude(): void;
@@ -68,10 +71,10 @@ export interface TrialClient {
 
 /** One operation of a client, which may take several requests. */
 export interface TrialOperation {
-  /** The request to send now, and its receiver. */
+  /** The request to send now, and its receiver. It is called again for each retry. */
   ask(): { readonly to: NodeId; readonly request: Request };
-  /** Null: no answer came. Returns whether the client may send the operation again. */
-  learn(answer: Outcome | null): boolean;
+  /** Null: no reply came. Returns whether the client may send the operation again. */
+  learn(reply: Outcome | null): boolean;
 }
 
 export interface TrialScenario {

@@ -4,7 +4,7 @@ import { multiLeaderTrial } from './multi-leader/trial.ts';
 import { singleLeaderTrial } from './single-leader/trial.ts';
 import type { Trial } from './trial.ts';
 
-/** One row for each mode. */
+/** What each replication mode provides to the simulator. */
 export const trials: Readonly<Record<ModeName, Trial>> = {
   'single-leader': singleLeaderTrial,
   'multi-leader': multiLeaderTrial,
@@ -13,7 +13,7 @@ export const trials: Readonly<Record<ModeName, Trial>> = {
 
 /** Throws `RangeError` when there is no such mode. */
 export function trialOf(mode: string): Trial {
-  const trial = Object.values(trials).find((one) => one.mode.name === mode);
+  const trial = Object.values(trials).find((candidate) => candidate.mode.name === mode);
   if (trial === undefined) throw new RangeError(`there is no mode ${mode}`);
   return trial;
 }

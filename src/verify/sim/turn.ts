@@ -1,3 +1,7 @@
+/**
+ * What a simulated node needs from its world, and what it reports. A node works in turns: each runs its replica on one
+ * batch of inputs, in one transaction, and yields effects such as messages and replies.
+ */
 import type { Rng } from '../../lib/rng.ts';
 import type { Accepted } from '../../replication/requests/accepted.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
@@ -20,6 +24,7 @@ export interface NodeOptions {
 export interface NodeHooks<S extends ReplicaStatus = ReplicaStatus> {
   /** Creates an empty disk at its first boot. */
   disk(disk: DiskId): MemoryStore;
+  /** The requests and commands that the mode supports. */
   readonly accepted: Accepted;
   replica(node: NodeId, store: MemoryStore, rng: Rng): Replica<S>;
   send(sender: Sender, effect: Extract<Effect, { type: 'send' }>): void;
@@ -34,7 +39,7 @@ export interface Turn<S extends ReplicaStatus = ReplicaStatus> {
   readonly node: SimNode<S>;
   readonly inputs: readonly Input[];
   readonly effects: readonly Effect[];
-  /** Null before the first start, and while the recovery fails. */
+  /** The status of the replica. Null before the first start, and while the recovery fails. */
   readonly before: S | null;
   readonly after: S | null;
   readonly failed: boolean;

@@ -19,6 +19,7 @@ export interface Watcher<S extends ReplicaStatus = ReplicaStatus> {
   removed?(node: SimNode<S>): void;
   /** The faults in force have changed. */
   faulted?(): void;
+  /** A message was delivered, held, lost or disturbed. */
   told?(status: FrameStatus, from: Sender, to: NodeId, message: Message): void;
   /** An action on the world, in words: `kill n1`, `isolate n3`. */
   noted?(what: string): void;

@@ -3,7 +3,7 @@ import type { TraceEvent } from '../../replication/events/event.ts';
 import type { Op, Outcome } from '../../replication/requests/request.ts';
 
 /**
- * Messages and events in words, for scenarios and for the last lines before a failure. A mode overrides what it can say
+ * Formats messages and events, for scenarios and for the last lines before a failure. A mode overrides what it knows
  * better.
  */
 export class SimWords {

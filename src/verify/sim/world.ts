@@ -1,3 +1,11 @@
+/**
+ * A simulated cluster: real replicas on simulated nodes, with the network between them and the faults in force. Its
+ * methods match the commands of replab. For example, `start('n1')`, `fault({ kind: 'isolate', node: 'n1' })` and
+ * `run(1000)` start a node, cut it off and let virtual time pass until 1000 ms. `watchers` see every event.
+ *
+ * The seed decides everything random. Each part forks its own random stream by name (`network`, `chaos`, `node n2`), so
+ * that one part does not shift what another draws.
+ */
 import { latencyMs } from '../../model/regions.ts';
 import { createRng, type Rng } from '../../lib/rng.ts';
 import type { ActiveFault, FaultParams, Flow } from '../../faults/fault.ts';
@@ -24,14 +32,10 @@ export interface WorldParts<S extends ReplicaStatus = ReplicaStatus> {
   disk(disk: DiskId, logKind: SimulatedLogKind): MemoryStore;
 }
 
-const good: Judgement = { state: 'pass', by: [], shape: [] };
+const unaffected: Judgement = { state: 'pass', by: [], shape: [] };
 
 type ReplyTo = (outcome: Outcome | null) => void;
 
-/**
- * Runs the same replicas and turn hosts as real nodes, in virtual time, with the network between them and the faults in
- * force. The seed decides everything random, so a seed always gives the same run.
- */
 export class World<S extends ReplicaStatus = ReplicaStatus> {
   readonly options: WorldOptions;
   readonly clock = new Scheduler();
@@ -43,7 +47,8 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
   /** For modes whose host keeps the settings and the layout. */
   configuration: Configuration | null = null;
   readonly #parts: WorldParts<S>;
-  readonly #open = new Map<string, ReplyTo>();
+  /** By `node#request`. */
+  readonly #awaitedReplies = new Map<string, ReplyTo>();
   readonly #removed = new Map<NodeId, SimNode<S>>();
   #members: readonly NodeId[];
   #faults: readonly ActiveFault[] = [];
@@ -66,7 +71,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
           this.node(to).arrive({ type: 'message', from: node, disk, boot, message }, lane);
         },
         tell: (status, from, to, message) =>
-          this.#each((watcher) => watcher.told?.(status, from, to, message)),
+          this.#notify((watcher) => watcher.told?.(status, from, to, message)),
       },
       this.clock,
       this.rng.fork('network'),
@@ -88,9 +93,10 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     return node;
   }
 
+  /** What the faults in force, and the distance between regions, do to the traffic from one endpoint to another. */
   judge(flow: Flow): Judgement {
     const regions = this.options.regions ?? undefined;
-    if (regions === undefined) return this.#faults.length === 0 ? good : judgeFlow(this.#faults, flow);
+    if (regions === undefined) return this.#faults.length === 0 ? unaffected : judgeFlow(this.#faults, flow);
     const base = distanceShape(latencyMs(regions, senderOf(flow), receiverOf(flow)));
     return judgeFlow(this.#faults, flow, base);
   }
@@ -111,7 +117,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
   add(): void {
     const node = this.#makeNode(`n${this.nodes.size + this.#removed.size + 1}`);
     this.nodes.set(node.id, node);
-    this.#each((watcher) => watcher.added?.(node));
+    this.#notify((watcher) => watcher.added?.(node));
     this.wantMembers([...this.#members, node.id]);
     this.start(node.id);
   }
@@ -122,7 +128,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     this.note(`remove ${id}`);
     this.nodes.delete(id);
     this.#removed.set(id, node);
-    this.#each((watcher) => watcher.removed?.(node));
+    this.#notify((watcher) => watcher.removed?.(node));
   }
 
   /** False: the node was removed, or its disk is full, so that the new boot cannot be counted. */
@@ -135,7 +141,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     }
     this.note(`start ${id}`);
     node.start();
-    this.#each((watcher) => watcher.started?.(node));
+    this.#notify((watcher) => watcher.started?.(node));
     return true;
   }
 
@@ -147,23 +153,24 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     this.note(keep ? `kill --process ${id}` : `kill ${id}`);
     this.node(id).kill();
     this.network.down(id, keep);
-    for (const [key, replyTo] of [...this.#open]) {
+    for (const [key, replyTo] of [...this.#awaitedReplies]) {
       if (!key.startsWith(`${id}#`)) continue;
-      this.#open.delete(key);
+      this.#awaitedReplies.delete(key);
       replyTo(null);
     }
-    this.#each((watcher) => watcher.downed?.(this.node(id)));
+    this.#notify((watcher) => watcher.downed?.(this.node(id)));
+
     const commits = keep ? 0 : this.node(id).loseUnsynced();
     if (commits === 0) return 0;
     this.note(`${id} has lost ${commits} commits that were not fsynced`);
-    this.#each((watcher) => watcher.wiped?.(this.node(id)));
+    this.#notify((watcher) => watcher.wiped?.(this.node(id)));
     return commits;
   }
 
   wipe(id: NodeId): void {
     this.note(`wipe ${id}`);
     this.node(id).wipe();
-    this.#each((watcher) => watcher.wiped?.(this.node(id)));
+    this.#notify((watcher) => watcher.wiped?.(this.node(id)));
   }
 
   save(id: NodeId): void {
@@ -174,7 +181,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
   restore(id: NodeId): void {
     this.note(`disk ${id} restore`);
     this.node(id).restore();
-    this.#each((watcher) => watcher.wiped?.(this.node(id)));
+    this.#notify((watcher) => watcher.wiped?.(this.node(id)));
   }
 
   pause(id: NodeId): void {
@@ -197,6 +204,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     this.node(id).store.failNextWrite();
   }
 
+  /** Adds a fault, and returns its id for `heal`. */
   fault(params: FaultParams): string {
     this.note(formatFault(params));
     this.#faultCount += 1;
@@ -205,24 +213,24 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
       since: calendarStart + this.clock.now,
       params,
     });
-    this.#inForce(added.faults);
+    this.#setFaults(added.faults);
     return added.fault.id;
   }
 
   /** Ends one fault, or all of them. */
   heal(id: string | null = null): void {
     this.note(id === null ? 'heal' : `heal ${id}`);
-    this.#inForce(id === null ? [] : this.#faults.filter((fault) => fault.id !== id));
+    this.#setFaults(id === null ? [] : this.#faults.filter((fault) => fault.id !== id));
   }
 
-  /** Returns a new id for a request to this node. `replyTo` gets the answer, or null if the node dies first. */
+  /** Returns a new id for a request to this node. `replyTo` gets the reply, or null if the node dies first. */
   expectReply(node: NodeId, replyTo: ReplyTo): RequestId {
     this.#requests += 1;
-    this.#open.set(`${node}#${this.#requests}`, replyTo);
+    this.#awaitedReplies.set(`${node}#${this.#requests}`, replyTo);
     return this.#requests;
   }
 
-  /** Gives a command to a node, and ignores the answer. */
+  /** Gives a command to a node, and ignores the reply. */
   order(node: NodeId, command: OperatorCommand): void {
     this.node(node).operate(
       this.expectReply(node, () => {}),
@@ -230,13 +238,13 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     );
   }
 
-  /** Called when the client has stopped waiting. An answer is then ignored. */
+  /** Called when the client has stopped waiting. A reply is then ignored. */
   forgetReply(node: NodeId, id: RequestId): void {
-    this.#open.delete(`${node}#${id}`);
+    this.#awaitedReplies.delete(`${node}#${id}`);
   }
 
   note(what: string): void {
-    this.#each((watcher) => watcher.noted?.(what));
+    this.#notify((watcher) => watcher.noted?.(what));
   }
 
   /** Runs until the virtual time `at`, or until `done` returns true. */
@@ -249,11 +257,11 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     for (const node of this.nodes.values()) node.operate((this.#requests += 1), command);
   }
 
-  #inForce(faults: readonly ActiveFault[]): void {
+  #setFaults(faults: readonly ActiveFault[]): void {
     this.#faults = faults;
     this.network.verdictsChanged();
     for (const node of this.nodes.values()) node.conditions = conditionsOf(faults, node.id);
-    this.#each((watcher) => watcher.faulted?.());
+    this.#notify((watcher) => watcher.faulted?.());
   }
 
   #makeNode(id: NodeId): SimNode<S> {
@@ -269,7 +277,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
         send: (sender, { to, lane, message }) => this.network.send(sender, to, lane, message),
         reply: (from, request, outcome) => this.#reply(from, request, outcome),
         shutDown: (order) => this.clock.after(order.afterMs, () => this.#shutDown(this.node(order.node))),
-        turned: (turn) => this.#each((watcher) => watcher.turned?.(turn)),
+        turned: (turn) => this.#notify((watcher) => watcher.turned?.(turn)),
         disk: (diskId) => disk(diskId, simulatedLogKindOf(this.options.modeOptions)),
       },
       this.clock,
@@ -280,17 +288,17 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
   #shutDown(node: SimNode<S>): void {
     if (node.state === 'down') return;
     this.kill(node.id);
-    this.#each((watcher) => watcher.shutDown?.(node));
+    this.#notify((watcher) => watcher.shutDown?.(node));
   }
 
   #reply(node: NodeId, id: RequestId, outcome: Outcome): void {
     const key = `${node}#${id}`;
-    const replyTo = this.#open.get(key);
-    this.#open.delete(key);
+    const replyTo = this.#awaitedReplies.get(key);
+    this.#awaitedReplies.delete(key);
     replyTo?.(outcome);
   }
 
-  #each(tell: (watcher: Watcher<S>) => void): void {
-    for (const watcher of this.watchers) tell(watcher);
+  #notify(call: (watcher: Watcher<S>) => void): void {
+    for (const watcher of this.watchers) call(watcher);
   }
 }

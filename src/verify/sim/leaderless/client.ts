@@ -1,3 +1,4 @@
+/** A simulated client of a leaderless cluster. It writes, reads and deletes one key at a time, at a random node. */
 import type { Rng } from '../../../lib/rng.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import { nodesOfLayout } from '../../../replication/layout.ts';
@@ -17,7 +18,7 @@ import type { Layouts } from './layouts.ts';
 export interface LeaderlessHabits {
   /** Clients whose writes carry (client, seq); only they repeat a write of unknown outcome. */
   readonly identified: number;
-  /** Clients that send the newest context that they have of a key. A client with neither habit is like one of Redis. */
+  /** Clients that send the newest context (version vector) that they got for a key. A Redis client does neither. */
   readonly remembering: number;
   /** Requests that say how many replicas must take part. */
   readonly levels: number;
@@ -29,18 +30,20 @@ export interface LeaderlessHabits {
   readonly deleting: number;
 }
 
+/** The keys that `nameKey` has found so far, by the number of partitions. */
 const keyLists = new Map<number, string[]>();
 
+/** The key with this index among those of k0, k1, k2, … that fall into the first `partitions` partitions. */
 function nameKey(index: number, partitions: number): string {
   const keys = keyLists.get(partitions) ?? [];
   keyLists.set(partitions, keys);
-  for (let i = Number(keys.at(-1)?.slice(1) ?? -1) + 1; keys.length <= index; i += 1) {
+  const lastNumber = Number(keys.at(-1)?.slice(1) ?? -1);
+  for (let i = lastNumber + 1; keys.length <= index; i += 1) {
     if (partitionOf(`k${i}`) < partitions) keys.push(`k${i}`);
   }
   return keys[index]!;
 }
 
-/** Writes, reads and deletes one key at a time, at any node. */
 export class LeaderlessClient implements TrialClient {
   readonly #name: string;
   readonly #rng: Rng;
@@ -68,38 +71,45 @@ export class LeaderlessClient implements TrialClient {
     const request: Request = {
       op,
       ...(this.#isIdentified && isWrite(op) ? { client: this.#name, seq: (this.#seq += 1) } : {}),
-      ...(key === null ? {} : this.#drawParts(op, key)),
+      ...(key === null ? {} : this.#drawOptionalFields(op, key)),
     };
     return {
       ask: () => ({ to: this.#rng.pick(nodesOfLayout(this.#layouts.newest.layout)), request }),
-      learn: (answer) => {
-        if (key !== null) this.#learn(key, answer);
-        if (answer?.type === 'ok') return false;
-        if (answer?.type === 'refused') return answer.code === 'unavailable' || answer.code === 'turn-failed';
-        return this.#isIdentified || !isWrite(op);
+      learn: (reply) => {
+        if (key !== null) this.#rememberContext(key, reply);
+        return this.#mayRetry(op, reply);
       },
     };
   }
 
-  #learn(key: string, answer: Outcome | null): void {
-    if (answer === null || answer.type === 'refused' || answer.context === undefined) return;
-    this.#contexts?.set(key, answer.context);
+  #mayRetry(op: Op, reply: Outcome | null): boolean {
+    if (reply?.type === 'ok') return false;
+    if (reply?.type === 'refused') return reply.code === 'unavailable' || reply.code === 'turn-failed';
+    return this.#isIdentified || !isWrite(op);
   }
 
-  #drawParts(op: Op, key: string): Pick<Request, 'context' | 'level' | 'replicas'> {
+  #rememberContext(key: string, reply: Outcome | null): void {
+    if (reply === null || reply.type === 'refused' || reply.context === undefined) return;
+    this.#contexts?.set(key, reply.context);
+  }
+
+  #drawOptionalFields(op: Op, key: string): Pick<Request, 'context' | 'level' | 'replicas'> {
     const rng = this.#rng;
     const context = this.#contexts?.get(key);
-    const homes = this.#layouts.newest.placeKey(key).readers;
-    const isNamed = !isWrite(op) && rng.chance(this.#options.named);
-    const named = homes.filter(() => rng.chance(0.5));
-    const replicas = named.length > 0 ? named : [rng.pick(homes)];
-    const max = isNamed ? replicas.length : homes.length;
+
+    // Some reads name the replicas that must reply: at least one node of the key's preference list.
+    const preferenceList = this.#layouts.newest.placeKey(key).readers;
+    const namesReplicas = !isWrite(op) && rng.chance(this.#options.named);
+    const subset = preferenceList.filter(() => rng.chance(0.5));
+    const replicas = subset.length > 0 ? subset : [rng.pick(preferenceList)];
+
+    const maxLevel = namesReplicas ? replicas.length : preferenceList.length;
     const regional =
-      isNamed || this.#layouts.settings.perRegion === null ? [] : ['local-quorum', 'each-quorum'];
-    const level = rng.pick(['one', 'quorum', 'all', ...regional, String(rng.between(1, max))]);
+      namesReplicas || this.#layouts.settings.perRegion === null ? [] : ['local-quorum', 'each-quorum'];
+    const level = rng.pick(['one', 'quorum', 'all', ...regional, String(rng.between(1, maxLevel))]);
     return {
       ...(context === undefined ? {} : { context }),
-      ...(isNamed ? { replicas } : {}),
+      ...(namesReplicas ? { replicas } : {}),
       ...(op.kind !== 'versions' && rng.chance(this.#options.levels) ? { level } : {}),
     };
   }

@@ -1,5 +1,5 @@
 import type { LeaderlessSettings } from '../../../replication/leaderless/settings.ts';
-import type { KeptDisks } from './disks.ts';
+import type { DiskMirrors } from './disks.ts';
 import type { KnownVersions } from './known-versions.ts';
 import type { Layouts } from './layouts.ts';
 import type { TriedWrites } from './tries.ts';
@@ -8,8 +8,12 @@ import type { TriedWrites } from './tries.ts';
 export interface LeaderlessFacts {
   /** As at the start. The operator changes no setting that a rule takes from here. */
   readonly settings: LeaderlessSettings;
+  /** Every layout of the ring so far. */
   readonly layouts: Layouts;
-  readonly disks: KeptDisks;
+  /** The contents of all disks. */
+  readonly disks: DiskMirrors;
+  /** Every version of every key, also those that were replaced. */
   readonly known: KnownVersions;
+  /** Every write that a client has sent. */
   readonly tries: TriedWrites;
 }

@@ -1,3 +1,7 @@
+/**
+ * Checks the invariants of leaderless replication after every turn of a simulated node, and decides when the cluster
+ * has converged after the faults. It compares with the disks, never with what one node believes of another.
+ */
 import { termOfActor } from '../../../replication/causality/actor.ts';
 import { nodesOfLayout } from '../../../replication/layout.ts';
 import { collectsByClock } from '../../../replication/leaderless/settings.ts';
@@ -9,7 +13,7 @@ import type { Turn } from '../turn.ts';
 import type { World } from '../world.ts';
 import { ReplyRules } from './reply-rules.ts';
 import { DiskRules } from './disk-rules.ts';
-import { KeptDisks } from './disks.ts';
+import { DiskMirrors } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';
 import { HintRules } from './hint-rules.ts';
 import { KnownVersions } from './known-versions.ts';
@@ -19,12 +23,11 @@ import { TriedWrites } from './tries.ts';
 
 const fullCheckSteps = 200;
 
-/** The rules of replication without a leader, checked after every turn. */
 export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
   readonly layouts: Layouts;
   /** The operator sets it while keys move. */
   isMoving = false;
-  readonly #disks = new KeptDisks();
+  readonly #disks = new DiskMirrors();
   readonly #world: World<LeaderlessStatus>;
   readonly #diskRules: DiskRules;
   readonly #hints: HintRules;
@@ -49,9 +52,11 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
   turned(turn: Turn<LeaderlessStatus>): void {
     this.#steps += 1;
     const { node, failed } = turn;
+    // A node with a full disk must skip what it cannot write, and reply all the same.
     must(!failed || !node.conditions.diskFull, 'a full disk ends no turn', { node: node.id });
     this.#replies.stepped(turn);
     this.#diskRules.sent(turn.effects);
+
     // Most turns only take a heartbeat, and write nothing. After a failed turn, `wrote` is about its recovery, so the
     // disk is always read.
     if (turn.failed || turn.node.store.wrote()) {
@@ -84,6 +89,7 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
     this.#diskRules.check(this.#disks.sync(node), this.layouts.since(1));
   }
 
+  /** Why the cluster has not converged yet, or null. */
   unrest(): string | null {
     for (const { id, status, failure } of this.#world.nodes.values()) {
       if (status === null) return `${id} has no replica: ${failure ?? 'down'}`;
@@ -98,17 +104,18 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
   /** The work that is left for anti-entropy, or null. */
   findUnrepaired(): string | null {
     const { newest, number, settings } = this.layouts;
-    const collects = collectsByClock(settings) && !this.#disks.hasLostDisk && number === 1;
+    // Tombstones must go only in a run without a lost disk and without a change of the nodes.
+    const expectsCollection = collectsByClock(settings) && !this.#disks.hasLostDisk && number === 1;
     for (const key of this.#disks.keys.keys()) {
       const [first, ...others] = newest.placeKey(key).readers;
       const other = others.find((node) => !this.#disks.isEqual(key, first!, node));
       if (other !== undefined) return `${first} and ${other} differ in ${key}`;
-      const kept = this.#disks.diskOf(first!).rows.get(key);
-      const isDue =
-        collects &&
-        kept?.row.live === false &&
-        kept.versions.clock.every(([actor]) => termOfActor(actor) === 0);
-      if (isDue) return `the tombstone of ${key} is still there`;
+
+      const stored = this.#disks.diskOf(first!).rows.get(key);
+      if (!expectsCollection || stored?.row.live !== false) continue;
+      // Collection is required only for keys that natural replicas alone have written. In term 0, a node writes as one.
+      const hasOnlyReplicaWrites = stored.versions.clock.every(([actor]) => termOfActor(actor) === 0);
+      if (hasOnlyReplicaWrites) return `the tombstone of ${key} is still there`;
     }
     return null;
   }
@@ -129,22 +136,23 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
         status?.layout === this.layouts.number && nodesOfLayout(this.layouts.newest.layout).includes(id),
     );
     for (const [i, node] of running.entries()) {
-      const kept = [...this.#disks.diskOf(node.id).rows.values()];
-      const living = kept.filter(({ versions }) => versions.siblings.some(({ value }) => value !== null));
+      const rows = [...this.#disks.diskOf(node.id).rows.values()];
+      const living = rows.filter(({ versions }) => versions.siblings.some(({ value }) => value !== null));
       must(node.status!.keys === living.length, 'a node counts the keys that have a value', () => ({
         node: node.id,
         counted: node.status!.keys,
         there: living.length,
       }));
-      for (const other of running.slice(i + 1)) this.#compare(node, other);
+      for (const other of running.slice(i + 1)) this.#checkDigests(node, other);
     }
   }
 
-  #compare(one: SimNode<LeaderlessStatus>, other: SimNode<LeaderlessStatus>): void {
+  /** Each node reports, for each other node, a digest of the keys that both should have (`shared`). */
+  #checkDigests(one: SimNode<LeaderlessStatus>, other: SimNode<LeaderlessStatus>): void {
     const keys = new Set([one, other].flatMap(({ id }) => [...this.#disks.diskOf(id).rows.keys()]));
     const shared = [...keys].filter((key) => {
-      const homes = this.layouts.newest.placeKey(key).keepers;
-      return homes.includes(one.id) && homes.includes(other.id);
+      const replicas = this.layouts.newest.placeKey(key).keepers;
+      return replicas.includes(one.id) && replicas.includes(other.id);
     });
     const areEqual = shared.every((key) => this.#disks.isEqual(key, one.id, other.id));
     must(

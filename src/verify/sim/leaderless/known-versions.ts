@@ -1,3 +1,11 @@
+/**
+ * Remembers every version of every key in a leaderless run, with the versions that its client had seen. Disks forget
+ * replaced versions, but the rules need them: if x=milk (n1:1) leaves a disk, `isReplaced` looks for a write whose
+ * client had seen n1:1.
+ *
+ * A dot, such as n1:1, names a version by its actor and a counter. A clock is a version vector, which covers dots. The
+ * floor of a partition is the clock of those keys whose tombstones were collected.
+ */
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import type { Sibling } from '../../../replication/leaderless/siblings.ts';
 import { covers, type Dot, type VersionVector } from '../../../replication/causality/version-vector.ts';
@@ -14,12 +22,11 @@ export interface KnownVersion extends Sibling {
   readonly context: VersionVector;
 }
 
-/** All versions of a run. Disks forget those that were replaced. */
 export class KnownVersions {
   readonly #tries: TriedWrites;
   readonly #byDot = new Map<string, KnownVersion>();
   readonly #byKey = new Map<string, KnownVersion[]>();
-
+  /** By partition: the join of the floors of all disks. */
   readonly #collected: GrowingClocks;
 
   constructor(tries: TriedWrites, collected: GrowingClocks) {
@@ -31,12 +38,12 @@ export class KnownVersions {
     return this.#byKey.keys();
   }
 
-  /** True if some floor covers the version. Then all homes have had it. */
+  /** True if the floor of some disk covers the version. Then all natural replicas have had it. */
   isBelowFloor(key: string, dot: Dot): boolean {
     return covers(this.#collected.get(partitionOf(key)), dot);
   }
 
-  /** Leaves out the entries that some floor covers, because they may be about other keys. */
+  /** Leaves out the entries that a floor covers. A floor belongs to a partition, so these may be about other keys. */
   uncollected(key: string, clock: VersionVector): VersionVector {
     return clock.filter(([actor, counter]) => !this.isBelowFloor(key, { actor, counter }));
   }
@@ -47,7 +54,7 @@ export class KnownVersions {
 
   /** Null: the version is not known. */
   find(key: string, { actor, counter }: Dot): KnownVersion | null {
-    const found = this.#byDot.get(nameOf(partitionOf(key), actor, counter));
+    const found = this.#byDot.get(nameDot(partitionOf(key), actor, counter));
     return found?.key === key ? found : null;
   }
 
@@ -55,8 +62,8 @@ export class KnownVersions {
    * Records a version that a node has made. `clock` is the clock of its key, at the node where the version was found
    * first.
    */
-  meet(key: string, version: Sibling, clock: VersionVector): void {
-    const name = nameOf(partitionOf(key), version.actor, version.counter);
+  record(key: string, version: Sibling, clock: VersionVector): void {
+    const name = nameDot(partitionOf(key), version.actor, version.counter);
     const known = this.#byDot.get(name);
     if (known !== undefined) {
       must(known.key === key && isSameWrite(known, version), 'no two writes have the same dot', () => ({
@@ -67,7 +74,8 @@ export class KnownVersions {
       return;
     }
     const all = this.#byKey.get(key) ?? [];
-    const context = this.#tries.contextOf(key, version) ?? without(clock, version);
+    // A write that names no context replaces what its node has read for it.
+    const context = this.#tries.contextOf(key, version) ?? clockBefore(clock, version);
     const added: KnownVersion = { ...version, key, index: all.length, context };
     this.#byDot.set(name, added);
     this.#byKey.set(key, all);
@@ -80,18 +88,18 @@ export class KnownVersions {
     return this.listVersions(key).filter((version) => !covers(old, version) && covers(clock, version));
   }
 
-  /** The same for all keys of a partition. */
+  /** The versions of all keys of a partition that `clock` covers and `old` does not. */
   *inPartition(partition: number, old: VersionVector, clock: VersionVector): Iterable<KnownVersion> {
-    const before = new Map(old);
-    for (const [actor, counter] of clock) {
-      for (let one = counter; one > (before.get(actor) ?? 0); one -= 1) {
-        const known = this.#byDot.get(nameOf(partition, actor, one));
+    const oldCounters = new Map(old);
+    for (const [actor, highest] of clock) {
+      for (let counter = highest; counter > (oldCounters.get(actor) ?? 0); counter -= 1) {
+        const known = this.#byDot.get(nameDot(partition, actor, counter));
         if (known !== undefined) yield known;
       }
     }
   }
 
-  /** Whether the context of a write that `clock` or some floor covers has this version. */
+  /** Whether `clock` or a floor covers a write whose client had seen this version. */
   isReplaced(version: KnownVersion, clock: VersionVector): boolean {
     const all = this.#byKey.get(version.key)!;
     const replaces = (other: KnownVersion): boolean =>
@@ -106,7 +114,7 @@ export class KnownVersions {
 }
 
 /** Disks count their writes by partition, so two keys of a partition cannot share a dot either. */
-function nameOf(partition: number, actor: number, counter: number): string {
+function nameDot(partition: number, actor: number, counter: number): string {
   return `${partition} ${actor} ${counter}`;
 }
 
@@ -115,6 +123,6 @@ function isSameWrite(a: Sibling, b: Sibling): boolean {
 }
 
 /** The clock as it was before this version was made. */
-function without(clock: VersionVector, { actor, counter }: Dot): VersionVector {
-  return clock.map(([one, highest]) => [one, one === actor ? Math.min(highest, counter - 1) : highest]);
+function clockBefore(clock: VersionVector, { actor, counter }: Dot): VersionVector {
+  return clock.map(([other, highest]) => [other, other === actor ? Math.min(highest, counter - 1) : highest]);
 }

@@ -1,3 +1,7 @@
+/**
+ * Plays the administrator of a simulated leaderless cluster: it orders repairs, changes settings, and adds and removes
+ * nodes. Keys then move by the same `MovePlan` as on a real cluster, one step every 30 virtual ms.
+ */
 import type { Rng } from '../../../lib/rng.ts';
 import { MovePlan } from '../../../replication/leaderless/move-plan.ts';
 import { findOptionsMistake } from '../../../replication/leaderless/settings.ts';
@@ -12,13 +16,14 @@ export const leaderlessActions = ['repair', 'set', 'add-node', 'remove-node'] as
 const stepMs = 30;
 const maxNodes = 8;
 
-/** Orders repairs, changes settings, and moves keys with the plan that the supervisor uses. */
 export class LeaderlessOperator extends Operator {
   readonly #world: World<LeaderlessStatus>;
   readonly #judge: LeaderlessJudge;
   readonly #plan = new MovePlan();
   readonly #regions: Record<NodeId, string>;
+  /** The node that is being removed. */
   #leaving: NodeId | null = null;
+  /** True if the removal goes on while that node is down. */
   #isForced = false;
   #wasLeavingDown = false;
   #repairs = 0;
@@ -39,7 +44,7 @@ export class LeaderlessOperator extends Operator {
     return true;
   }
 
-  /** With anti-entropy in the background, the nodes must become equal by themselves. */
+  /** Orders repairs after the heal. With background anti-entropy it does not, because the nodes must converge alone. */
   override mend(): void {
     const judge = this.#judge;
     if (judge.isMoving || judge.layouts.settings.antiEntropyMs !== null || judge.findUnrepaired() === null)
@@ -82,14 +87,9 @@ export class LeaderlessOperator extends Operator {
   #removeNode(rng: Rng): boolean {
     const world = this.#world;
     const node = this.victim(rng);
-    if (
-      findOptionsMistake(
-        world.configuration!.options,
-        world.ids.filter((id) => id !== node),
-        this.#regions,
-      ) !== null
-    )
-      return false;
+    const remaining = world.ids.filter((id) => id !== node);
+    if (findOptionsMistake(world.configuration!.options, remaining, this.#regions) !== null) return false;
+
     this.#leaving = node;
     this.#isForced = rng.chance(0.5);
     this.#wasLeavingDown = false;
@@ -97,7 +97,7 @@ export class LeaderlessOperator extends Operator {
     return true;
   }
 
-  /** Some removals are given up, in any phase or after the last one, so that the node gets its keys back. */
+  /** Takes one step of the plan, and schedules the next one until no keys move. */
   #move(rng: Rng): void {
     const world = this.#world;
     const { layouts } = this.#judge;
@@ -112,19 +112,23 @@ export class LeaderlessOperator extends Operator {
       regions: { ...this.#regions },
       living,
     });
+
     if (step.do === 'order') world.order(step.node, step.command);
     if (step.do === 'announce') {
       world.note(`layout ${JSON.stringify(step.layout)}`);
       layouts.announce({ layout: step.layout });
+      // Some removals are cancelled midway, so that the node gets its keys back.
       if (rng.chance(0.1)) this.#leaving = null;
     }
+
     this.#judge.isMoving = step.do !== 'nothing' || this.#leaving !== null;
-    if (step.do === 'nothing' && this.#leaving !== null) this.#release(this.#leaving, rng);
+    if (step.do === 'nothing' && this.#leaving !== null) this.#finishRemoval(this.#leaving, rng);
     if (this.#judge.isMoving)
       world.clock.after(step.do === 'nothing' ? 10 * stepMs : stepMs, () => this.#move(rng));
   }
 
-  #release(node: NodeId, rng: Rng): void {
+  /** Deletes a node whose keys have all moved. In 4 of 10 cases the node stays after all, and gets its keys back. */
+  #finishRemoval(node: NodeId, rng: Rng): void {
     this.#leaving = null;
     if (rng.chance(0.4)) return;
     if (this.#isForced && this.#wasLeavingDown) this.#judge.noteAbandoned();

@@ -1,3 +1,4 @@
+/** Draws the settings and the clients' habits of one leaderless run from its seed, such as `n=3 w=quorum r=one`. */
 import type { Rng } from '../../../lib/rng.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { WorkloadOptions } from '../clients.ts';
@@ -31,20 +32,19 @@ function drawModeOptions(
   members: number,
   regions: Regions | null,
 ): Readonly<Record<string, string>> {
-  const byRegion = Map.groupBy(Object.values(rng.chance(0.7) ? (regions?.of ?? {}) : {}), String);
-  const counts = Array.from(byRegion, ([name, nodes]) => ({
+  // In a cluster with regions, most seeds give each region its own number of replicas, such as `n=east:2,west:1`.
+  const regionOfEachNode = Object.values(rng.chance(0.7) ? (regions?.of ?? {}) : {});
+  const counts = Array.from(Map.groupBy(regionOfEachNode, String), ([name, nodes]) => ({
     name,
     count: rng.between(1, Math.min(3, nodes.length)),
   }));
-  const n =
-    counts.reduce((sum, { count }) => sum + count, 0) ||
-    rng.between(Math.min(members, rng.pick([1, 2, 3, 3, 3])), Math.min(rng.pick([3, 5]), members));
-  const level = (): string =>
-    rng.pick(
-      counts.length > 0 && rng.chance(0.6)
-        ? ['local-quorum', 'each-quorum']
-        : ['quorum', 'quorum', 'one', 'all', String(rng.between(1, n))],
-    );
+  const isRegional = counts.length > 0;
+  const n = isRegional ? counts.reduce((sum, { count }) => sum + count, 0) : drawReplicaCount(rng, members);
+
+  const level = (): string => {
+    if (isRegional && rng.chance(0.6)) return rng.pick(['local-quorum', 'each-quorum']);
+    return rng.pick(['quorum', 'quorum', 'one', 'all', String(rng.between(1, n))]);
+  };
   const versions = rng.chance(0.15)
     ? rng.pick(['vectors', 'single'])
     : rng.pick(['dotted', 'dotted', 'dotted', 'lww']);
@@ -63,6 +63,12 @@ function drawModeOptions(
     'write-timeout': rng.pick(['1s', '1s', '5s']),
     'election-timeout': rng.pick(['600ms', '1500ms']),
   };
+}
+
+function drawReplicaCount(rng: Rng, members: number): number {
+  const min = Math.min(members, rng.pick([1, 2, 3, 3, 3]));
+  const max = Math.min(members, rng.pick([3, 5]));
+  return rng.between(min, max);
 }
 
 function drawHabits(rng: Rng): LeaderlessHabits {

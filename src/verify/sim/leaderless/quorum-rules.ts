@@ -1,3 +1,14 @@
+/**
+ * Checks that leaderless reads and writes have the quorums that their clients asked for, also while nodes join and
+ * leave.
+ *
+ * Example with n=3: a `quorum` write of x is acknowledged by n1 and n2. Both disks must have the write, and every later
+ * `quorum` read must show it, because any two of the three nodes include n1 or n2. A read at the level `one` may miss
+ * it.
+ *
+ * A write is strict if only natural replicas of its key acknowledged it. A sloppy write also counts fallback nodes
+ * (`standIns`), which hold a hint for a natural replica (`home`). No read is required to show a sloppy write.
+ */
 import type { Ring } from '../../../replication/leaderless/ring.ts';
 import {
   leaderlessSettings,
@@ -11,85 +22,105 @@ import { must } from '../must.ts';
 import { GrowingClocks } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';
 
-type Answered = Extract<Outcome, { type: 'ok' | 'unknown' }>;
+type Reply = Extract<Outcome, { type: 'ok' | 'unknown' }>;
 
 export interface LevelledRequest {
   readonly node: NodeId;
   readonly key: string;
+  /** The consistency level, such as `one`, `quorum` or `2`. */
   readonly level: string;
   /** The newest layout when the node took the request. The nodes may still have the one before it. */
   readonly layout: number;
 }
 
-/** Checks the nodes that answers name, and the promises that hold across changes of the nodes. */
+/** For each level of writes, the acknowledged strict writes of one key, as a version vector. */
+export type StrictWrites = readonly (readonly [level: string, clock: VersionVector])[];
+
 export class QuorumRules {
   readonly #facts: LeaderlessFacts;
-  /** By key. */
+  /** All acknowledged writes, by key. */
   readonly #acknowledged = new GrowingClocks();
-  /** The strict ones among them, by the level of their writes. */
-  readonly #strict = new Map<string, GrowingClocks>();
-  readonly #settings = new Map<string, LeaderlessSettings>();
+  /** The acknowledged strict writes, by level and then by key. */
+  readonly #strictByLevel = new Map<string, GrowingClocks>();
+  /** The results of `#parseLevels`. */
+  readonly #parsedLevels = new Map<string, LeaderlessSettings>();
 
   constructor(facts: LeaderlessFacts) {
     this.#facts = facts;
   }
 
-  /** `written`: the versions that the answer confirms. */
-  checkWrite(asked: LevelledRequest, outcome: Answered, written: VersionVector): void {
+  /** `written`: the versions that the reply confirms. */
+  checkWrite(request: LevelledRequest, outcome: Reply, written: VersionVector): void {
     const { disks, layouts } = this.#facts;
-    const { key, level } = asked;
+    const { key, level } = request;
     const { copies, holders = [], standIns = [] } = outcome;
     const facts = () => ({ key, level, outcome: JSON.stringify(outcome) });
+
+    const holdersHaveWrite = holders.every((node) => includesClock(disks.everKnown(node, key), written));
     must(
-      copies === holders.length &&
-        holders.every((node) => includesClock(disks.everKnown(node, key), written)),
+      copies === holders.length && holdersHaveWrite,
       'an answer counts and names only homes that have the write',
       facts,
     );
+
     const nodes = [...holders, ...standIns.map(({ node }) => node)];
-    const haveHints = standIns.every(
+    const areDistinct = new Set(nodes).size === nodes.length;
+    const fallbacksHaveHints = standIns.every(
       ({ node, home }) =>
         layouts.wasSloppy && includesClock(disks.everHinted.get(`${node} ${home} ${key}`), written),
     );
     must(
-      haveHints && new Set(nodes).size === nodes.length,
+      fallbacksHaveHints && areDistinct,
       'the stand-ins of a write are different nodes with a hint',
       facts,
     );
     if (outcome.type !== 'ok') return;
-    const isEnough = layouts
-      .since(asked.layout - 1)
-      .some((ring) => ring.placeKey(key).writeSets.every((homes) => fulfils(asked, outcome, homes, ring)));
-    must(isEnough, 'a write is acknowledged when as many homes have it as its client waits for', facts);
+
+    // While the key moves, a write needs its level in both the old and the new preference list (`writeSets`).
+    const hasQuorumIn = (ring: Ring): boolean =>
+      ring.placeKey(key).writeSets.every((replicas) => meetsLevel(request, outcome, replicas, ring));
+    const hasQuorum = layouts.since(request.layout - 1).some(hasQuorumIn);
+    must(hasQuorum, 'a write is acknowledged when as many homes have it as its client waits for', facts);
+
     this.#acknowledged.add(key, written);
-    if (!this.#strict.has(level)) this.#strict.set(level, new GrowingClocks());
-    if (standIns.length === 0) this.#strict.get(level)!.add(key, written);
+    if (!this.#strictByLevel.has(level)) this.#strictByLevel.set(level, new GrowingClocks());
+    if (standIns.length === 0) this.#strictByLevel.get(level)!.add(key, written);
   }
 
-  /** The writes that a read which begins now has to show, by their levels. */
-  listDue(key: string): readonly (readonly [level: string, clock: VersionVector])[] {
-    return Array.from(this.#strict, ([level, clocks]) => [level, clocks.get(key)]);
+  /** Called when a read begins. The result goes to `checkRead`. */
+  listStrictWrites(key: string): StrictWrites {
+    return Array.from(this.#strictByLevel, ([level, clocks]) => [level, clocks.get(key)]);
   }
 
+  /** `shown`: the versions in the reply. `earlierWrites`: those that were acknowledged before the read began. */
   checkRead(
-    asked: LevelledRequest,
-    outcome: Answered,
+    request: LevelledRequest,
+    outcome: Reply,
     shown: VersionVector,
-    due: ReturnType<QuorumRules['listDue']>,
+    earlierWrites: StrictWrites,
   ): void {
     const { disks, layouts, settings } = this.#facts;
-    const { key, level } = asked;
-    const facts = () => ({ key, level, outcome: JSON.stringify(outcome), due: JSON.stringify(due) });
+    const { key, level } = request;
+    const facts = () => ({
+      key,
+      level,
+      outcome: JSON.stringify(outcome),
+      due: JSON.stringify(earlierWrites),
+    });
+
     const counted = settings.sloppyReads ? outcome : { ...outcome, standIns: [] };
-    const isEnough = layouts
-      .since(asked.layout - 1)
-      .some((ring) => fulfils(asked, counted, ring.placeKey(key).readers, ring));
-    must(isEnough, 'a strict read counts only answers of homes', facts);
+    const hasQuorumIn = (ring: Ring): boolean =>
+      meetsLevel(request, counted, ring.placeKey(key).readers, ring);
+    const hasQuorum = layouts.since(request.layout - 1).some(hasQuorumIn);
+    must(hasQuorum, 'a strict read counts only answers of homes', facts);
+
+    // Overlapping quorums guarantee nothing after the loss of a disk, or for a read from fallback nodes.
     if (disks.hasLostDisk || outcome.standIns !== undefined) return;
-    for (const [writeLevel, clock] of due) {
+    for (const [writeLevel, clock] of earlierWrites) {
       const levels = this.#parseLevels(writeLevel, level);
-      // A change of the nodes may go on without w - 1 homes, which may be the only ones with a write of a lower level.
-      if (!quorumsOverlap(levels) || (layouts.number > 1 && levels.w < settings.w)) continue;
+      if (!quorumsOverlap(levels)) continue;
+      // Keys may move without w - 1 of their replicas, which may be the only ones with a write of a lower level.
+      if (layouts.number > 1 && levels.w < settings.w) continue;
       must(
         includesClock(shown, clock),
         'a read shows each acknowledged write whose quorum overlaps with its own',
@@ -112,34 +143,34 @@ export class QuorumRules {
     }
   }
 
+  /** The settings of a cluster like this one, but with these default levels. */
   #parseLevels(w: string, r: string): LeaderlessSettings {
     const { n, perRegion } = this.#facts.settings;
-    if (!this.#settings.has(`${w} ${r}`)) {
-      const counts =
-        Object.entries(perRegion ?? {})
-          .map((count) => count.join(':'))
-          .join() || String(n);
-      this.#settings.set(`${w} ${r}`, leaderlessSettings({ n: counts, w, r }, []));
+    const name = `${w} ${r}`;
+    if (!this.#parsedLevels.has(name)) {
+      const regionCounts = Object.entries(perRegion ?? {}).map(([region, count]) => `${region}:${count}`);
+      this.#parsedLevels.set(name, leaderlessSettings({ n: regionCounts.join() || String(n), w, r }, []));
     }
-    return this.#settings.get(`${w} ${r}`)!;
+    return this.#parsedLevels.get(name)!;
   }
 }
 
-/** The levels, written a second time, so that a mistake in the replica's own rules shows. */
-function fulfils(
-  { node, level }: LevelledRequest,
-  { holders = [], standIns = [] }: Answered,
-  homes: readonly NodeId[],
+/** Whether enough of `replicas` took part. This uses no code of the nodes, so that a mistake in theirs shows. */
+function meetsLevel(
+  { node: coordinator, level }: LevelledRequest,
+  { holders = [], standIns = [] }: Reply,
+  replicas: readonly NodeId[],
   { regionOf }: Ring,
 ): boolean {
-  const counts = (home: NodeId): boolean =>
-    holders.includes(home) || standIns.some((one) => one.home === home);
-  const hasMajority = (group: readonly NodeId[]): boolean => 2 * group.filter(counts).length > group.length;
-  const hasMajorityNear = (other: NodeId): boolean =>
-    hasMajority(homes.filter((home) => regionOf(home) === regionOf(other)));
-  if (level === 'local-quorum') return hasMajorityNear(node);
-  if (level === 'each-quorum') return homes.every(hasMajorityNear);
-  if (level === 'quorum') return hasMajority(homes);
-  if (level === 'all') return homes.every(counts);
-  return homes.filter(counts).length >= (level === 'one' ? 1 : Number(level));
+  const tookPart = (replica: NodeId): boolean =>
+    holders.includes(replica) || standIns.some(({ home }) => home === replica);
+  const hasMajority = (group: readonly NodeId[]): boolean => 2 * group.filter(tookPart).length > group.length;
+  const hasMajorityInRegionOf = (node: NodeId): boolean =>
+    hasMajority(replicas.filter((replica) => regionOf(replica) === regionOf(node)));
+
+  if (level === 'local-quorum') return hasMajorityInRegionOf(coordinator);
+  if (level === 'each-quorum') return replicas.every(hasMajorityInRegionOf);
+  if (level === 'quorum') return hasMajority(replicas);
+  if (level === 'all') return replicas.every(tookPart);
+  return replicas.filter(tookPart).length >= (level === 'one' ? 1 : Number(level));
 }

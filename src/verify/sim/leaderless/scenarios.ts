@@ -1,3 +1,7 @@
+/**
+ * Scripted runs that each show one behaviour of leaderless replication, such as read repair. Tests compare their text
+ * with golden files. In that text, a "home" is a natural replica of a key.
+ */
 import type { Outcome } from '../../../replication/requests/request.ts';
 import { type ScenarioCluster, ScenarioRunner } from '../scenario-runner.ts';
 import type { TrialScenario } from '../trial.ts';
@@ -130,7 +134,6 @@ const scenarios: readonly Scenario[] = [
   },
 ];
 
-/** Each scenario shows one behaviour of replication without a leader. */
 export const leaderlessScenarios: readonly TrialScenario[] = scenarios.map((scenario) => ({
   name: scenario.name,
   tell() {

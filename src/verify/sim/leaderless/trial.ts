@@ -8,6 +8,7 @@ import { leaderlessScenarios } from './scenarios.ts';
 import { leaderlessWords } from './words.ts';
 import { runnableModes } from '../../../replication/replicas.ts';
 
+/** Plugs leaderless replication into the simulator: its options, rules (the judge), operator and clients. */
 export const leaderlessTrial: Trial<LeaderlessStatus, LeaderlessSimOptions> = {
   mode: runnableModes.leaderless,
   words: leaderlessWords,
@@ -25,7 +26,8 @@ export const leaderlessTrial: Trial<LeaderlessStatus, LeaderlessSimOptions> = {
     const judge = new LeaderlessJudge(world);
     return {
       judge,
-      // New homes pull one after the other. A lost batch is repeated only after the time that a slow link needs for it.
+      // New replicas copy their keys one after another, and a lost batch is sent again only after the time that a slow
+      // link needs for it. So large values need much longer to converge.
       settleWithinMs: workload.valueChars[1] > 10_000 ? 600_000 : 60_000,
       operator: new LeaderlessOperator(world, judge),
       createClient: (name, rng) => new LeaderlessClient(name, rng, judge.layouts, workload),

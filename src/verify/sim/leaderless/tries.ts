@@ -1,3 +1,8 @@
+/**
+ * Checks that a leaderless write takes effect no more often than its client sent it, and never if it was refused. A
+ * client may retry a write, so the rules count its tries: a write that was sent twice and refused once may be on a
+ * disk, but one that was refused both times may not.
+ */
 import { parseContext } from '../../../replication/causality/context.ts';
 import type { Sibling } from '../../../replication/leaderless/siblings.ts';
 import { isWrite, type Request, keyOfOp } from '../../../replication/requests/request.ts';
@@ -7,21 +12,22 @@ import { tagIn } from '../values.ts';
 
 interface Tries {
   readonly request: Request;
+  /** The number of tries that a node has begun to process. */
   stepped: number;
-  /** The number of tries that were refused, or did nothing. */
-  idle: number;
+  /** The number of tries that were refused, or were deletions of nothing. */
+  withoutEffect: number;
   /** The number of versions that the write has made. */
   made: number;
 }
 
-/** The writes that clients sent to nodes. A client may send the same write several times. */
 export class TriedWrites {
   readonly #tries = new Map<string, Tries>();
 
+  /** Called when a node begins to process a request. */
   stepped(request: Request): void {
     const name = nameOfRequest(request);
     if (name === null) return;
-    const tries = this.#tries.get(name) ?? { request, stepped: 0, idle: 0, made: 0 };
+    const tries = this.#tries.get(name) ?? { request, stepped: 0, withoutEffect: 0, made: 0 };
     this.#tries.set(name, tries);
     tries.stepped += 1;
   }
@@ -30,15 +36,16 @@ export class TriedWrites {
   didNothing(request: Request): void {
     const tries = this.#triesOf(nameOfRequest(request));
     if (tries === null) return;
-    tries.idle += 1;
-    checkIdle(tries);
+    tries.withoutEffect += 1;
+    checkRefusals(tries);
   }
 
+  /** Called once for each new version. */
   made(version: Sibling): void {
     const tries = this.#triesOf(nameOfVersion(version));
     if (tries === null) return;
     tries.made += 1;
-    checkIdle(tries);
+    checkRefusals(tries);
     must(tries.made <= tries.stepped, 'a write that was sent once is carried out once', () => ({
       write: nameOfVersion(version),
       sent: tries.stepped,
@@ -54,6 +61,7 @@ export class TriedWrites {
     const request = this.#triesOf(nameOfVersion(version))?.request;
     if (request === undefined) return null;
     if (request.context !== undefined) return parseContext(key, request.context)?.seen ?? null;
+    // A `put` of a named client without a context says that the client has seen nothing.
     return request.op.kind === 'put' && request.client !== undefined ? [] : null;
   }
 
@@ -62,9 +70,9 @@ export class TriedWrites {
   }
 }
 
-function checkIdle({ request, stepped, idle, made }: Tries): void {
+function checkRefusals({ request, stepped, withoutEffect, made }: Tries): void {
   must(
-    idle < stepped || made === 0,
+    withoutEffect < stepped || made === 0,
     'a write that was refused or did nothing is on no disk, then and later',
     () => ({
       key: keyOfOp(request.op),

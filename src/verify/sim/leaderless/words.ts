@@ -1,3 +1,4 @@
+/** Formats leaderless messages and replies for scenarios and failure reports, such as `store x = red (n1:1)`. */
 import { formatActor } from '../../../replication/causality/actor.ts';
 import { isBundle, unbundle } from '../../../replication/leaderless/bundles.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
@@ -11,7 +12,7 @@ class LeaderlessWords extends SimWords {
   override message(message: Message): string {
     if (isBundle(message))
       return unbundle(message)
-        .map((one) => this.message(one))
+        .map((part) => this.message(part))
         .join('; ');
     const known = message as LeaderlessMessage;
     switch (known.class) {

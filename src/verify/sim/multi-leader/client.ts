@@ -10,13 +10,16 @@ import { uniqueValues } from '../values.ts';
 /** Only increments change this key, so its value must be their sum. */
 export const summedKey = 'sum';
 
-/** Stays with one node for a while. It mostly uses plain keys, and sometimes uses a key as the wrong type. */
+/**
+ * A simulated client of a multi-leader cluster. It stays with one node for a while. It mostly uses plain keys, and also
+ * counters and collections such as sets, each in a key named after its type. Sometimes it uses a key as the wrong type.
+ */
 export class RegionClient implements TrialClient {
   readonly #name: string;
   readonly #rng: Rng;
   readonly #options: SimOptions;
   readonly #value: () => string;
-  /** The newest context of each key; null for a client without a name. */
+  /** The newest context (version vector) that it got for each key. Null for an anonymous client, which sends none. */
   readonly #contexts: Map<string, string> | null;
   #node: NodeId;
   #seq = 0;
@@ -41,11 +44,12 @@ export class RegionClient implements TrialClient {
     };
     return {
       ask: () => ({ to: this.#node, request }),
-      learn: (answer) => {
-        if (answer?.type === 'ok' && answer.context !== undefined) this.#contexts?.set(key, answer.context);
-        if (answer?.type !== 'ok' || this.#rng.chance(0.3)) this.#node = this.#rng.pick(this.#options.nodes);
-        if (answer?.type === 'refused') return answer.code === 'not-leader' || answer.code === 'not-home';
-        return answer?.type !== 'ok' && this.#contexts !== null;
+      learn: (reply) => {
+        if (reply?.type === 'ok' && reply.context !== undefined) this.#contexts?.set(key, reply.context);
+        if (reply?.type !== 'ok' || this.#rng.chance(0.3)) this.#node = this.#rng.pick(this.#options.nodes);
+        if (reply?.type === 'refused') return reply.code === 'not-leader' || reply.code === 'not-home';
+        // Only a client with a name repeats an operation whose outcome is unknown.
+        return reply?.type !== 'ok' && this.#contexts !== null;
       },
     };
   }

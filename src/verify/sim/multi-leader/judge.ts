@@ -1,3 +1,10 @@
+/**
+ * Checks the invariants of multi-leader replication after every turn: replies, the routes of changes between regions,
+ * and that replicas with the same changes have the same values. `EntryRules` checks the log entries.
+ *
+ * Example: clients only increment the key `sum`. If +5 and +2 were acknowledged and the outcome of -3 is unknown, its
+ * final value must be between 4 and 7.
+ */
 import { nodeOfActor } from '../../../replication/causality/actor.ts';
 import { parseContext } from '../../../replication/causality/context.ts';
 import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
@@ -6,6 +13,7 @@ import { showKey } from '../../../replication/multi-leader/data/views.ts';
 import type { ChangeBatch } from '../../../replication/multi-leader/message.ts';
 import { findUnlinked } from '../../../replication/multi-leader/observer/findings.ts';
 import { findBacklog } from '../../../replication/multi-leader/observer/regions.ts';
+import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import type { MultiLeaderStatus } from '../../../replication/multi-leader/status.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { TraceEvent } from '../../../replication/events/event.ts';
@@ -27,15 +35,15 @@ import type { RegionOperator } from './operator.ts';
 
 const fullCheckSteps = 300;
 
-/** The rules of replication with several leaders, checked after every turn. */
 export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
   readonly #world: World<MultiLeaderStatus>;
   readonly #operator: RegionOperator;
   readonly #entries: EntryRules;
   readonly #requests = new Map<RequestId, Op>();
   #acknowledged: VersionVector = [];
-  /** The sums of the increments that certainly happened, and of those that may have. */
-  readonly #sum = { least: 0, most: 0 };
+  /** The range in which the final value of `summedKey` must lie. */
+  readonly #sum = { min: 0, max: 0 };
+  /** True once a disk was replaced or has lost commits. */
   #hasLostWrites = false;
   #steps = 0;
 
@@ -47,14 +55,15 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
 
   turned(turn: Turn<MultiLeaderStatus>): void {
     const { node, inputs, effects, failed } = turn;
-    // A turn can be committed although its effects are dropped.
+    // A failed turn can be committed although its effects are dropped, including an event `stamp-ignored`.
     if (failed && this.#world.faults.some(({ params }) => params.kind === 'skew'))
       this.#entries.hasIgnoredStamp = true;
+
     for (const input of inputs) if (input.type === 'request') this.#noteRequest(input.id, input.request.op);
     for (const effect of effects) if (effect.type === 'trace') this.#checkEvent(effect.event);
     if (failed || node.store.wrote()) this.#entries.checkNewEntries(node);
     for (const effect of effects) {
-      if (effect.type === 'reply') this.#checkAnswer(effect.id, effect.outcome);
+      if (effect.type === 'reply') this.#checkReply(effect.id, effect.outcome);
       if (effect.type === 'send' && effect.message.class === 'changes')
         this.#checkRoute(turn, effect.to, effect.message as ChangeBatch);
     }
@@ -65,6 +74,7 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
     this.#hasLostWrites = true;
   }
 
+  /** Why the cluster has not converged yet, or null. */
   unrest(): string | null {
     const round = this.#operator.readRound();
     if (round.answered.length < this.#world.nodes.size) return 'a node has no replica';
@@ -86,52 +96,50 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
   conclude(): void {
     this.#checkAll();
     const { all, answered, settings } = this.#operator.readRound();
-    // The old leader cannot return changes that it has trimmed.
-    if (
-      this.#hasLostWrites ||
-      (this.#operator.hasReplacedLeader && answered.some(({ status }) => status.base.index > 0))
-    )
-      return;
+
+    // A replaced leader sends back the changes that its successor lacks, but cannot if it has trimmed them.
+    const mayHaveTrimmed =
+      this.#operator.hasReplacedLeader && answered.some(({ status }) => status.base.index > 0);
+    if (this.#hasLostWrites || mayHaveTrimmed) return;
     must(
       includesClock(all, this.#acknowledged),
       'an acknowledged write reaches all nodes unless a disk loses it',
       { lost: countLacking(all, this.#acknowledged) },
     );
+
     const sum = Number(
       showKey(readStoredKey(this.#world.node('n1').store.state, summedKey), settings)[0] ?? 0,
     );
-    must(sum >= this.#sum.least && sum <= this.#sum.most, 'a counter is the sum of its increments', {
-      sum,
-      ...this.#sum,
-    });
+    const { min, max } = this.#sum;
+    must(sum >= min && sum <= max, 'a counter is the sum of its increments', { sum, least: min, most: max });
   }
 
   #noteRequest(id: RequestId, op: Op): void {
     this.#requests.set(id, op);
     const by = incrementIn(op);
-    this.#sum[by < 0 ? 'least' : 'most'] += by;
+    // Until its reply, an increment may or may not have happened, so it widens the range.
+    this.#sum[by < 0 ? 'min' : 'max'] += by;
   }
 
-  #checkAnswer(id: RequestId, outcome: Outcome): void {
+  #checkReply(id: RequestId, outcome: Outcome): void {
     const op = this.#requests.get(id);
     this.#requests.delete(id);
     if (op === undefined || outcome.type === 'unknown') return;
+
+    // A definite reply narrows the range again: the other bound follows, or the widened one goes back.
     const by = incrementIn(op);
     if (outcome.type === 'ok' && isWrite(op) && outcome.at.index > 0) {
       this.#acknowledged = withDot(this.#acknowledged, dotOfPosition(outcome.at));
-      this.#sum[by < 0 ? 'most' : 'least'] += by;
-    } else this.#sum[by < 0 ? 'least' : 'most'] -= by;
-    if (
-      outcome.type !== 'ok' ||
-      outcome.context === undefined ||
-      !('key' in op) ||
-      !this.#operator.settings.isCausal
-    )
-      return;
+      this.#sum[by < 0 ? 'max' : 'min'] += by;
+    } else this.#sum[by < 0 ? 'min' : 'max'] -= by;
+
+    // The next write with this context replaces all values that it covers, so the client must have seen them.
+    if (outcome.type !== 'ok' || outcome.context === undefined) return;
+    if (!('key' in op) || !this.#operator.settings.isCausal) return;
     const shown = outcome.result.kind === 'siblings' ? outcome.result.values : [];
     const covered = this.#entries.made.listLive(op.key, parseContext(op.key, outcome.context)!.seen);
-    const showsAll =
-      covered.some(({ type }) => type !== undefined) || covered.every(({ value }) => shown.includes(value!));
+    const isTyped = covered.some(({ type }) => type !== undefined);
+    const showsAll = isTyped || covered.every(({ value }) => shown.includes(value!));
     must(showsAll, 'an answer shows all values that its context covers', {
       key: op.key,
       context: outcome.context,
@@ -140,15 +148,13 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
 
   #checkEvent({ name, fields }: TraceEvent): void {
     if (name === 'stamp-ignored') this.#entries.hasIgnoredStamp = true;
+    if (name !== 'conflict') return;
+
+    // Two settings rule out conflicts, as long as no leader was replaced and no disk has lost writes.
     const { settings, hasReplacedLeader } = this.#operator;
+    if (hasReplacedLeader || this.#hasLostWrites) return;
     // A policy that ignores causes also lists writes that lose against an earlier one.
-    if (
-      name !== 'conflict' ||
-      hasReplacedLeader ||
-      this.#hasLostWrites ||
-      rowOfPolicy(settings.policy).ignoresCauses === true
-    )
-      return;
+    if (rowOfPolicy(settings.policy).ignoresCauses === true) return;
     must(!settings.detectsAtWrite, 'detection at write time leaves no conflict', fields);
     must(
       !settings.usesHomes || rowOfPolicy(settings.policy).showsAll === true,
@@ -162,43 +168,45 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
     receiver: NodeId,
     { place: sequence, changes }: ChangeBatch,
   ): void {
+    // Changes that loop, and those that a follower has salvaged, belong to no stream.
     if (sequence === null) return;
     const [from, to] = [node.id, receiver].map((id) => this.#operator.settings.regions.regionOf(id));
-    const isAllowed = this.#operator.history
-      .slice(before?.configuration ?? 1, after!.configuration + 1)
-      .some(
-        ({ edges, offline }) =>
-          edges.some((edge) => edge.from === from && edge.to === to) &&
-          !offline.includes(from!) &&
-          !offline.includes(to!),
-      );
+    const allows = ({ edges, offline }: MultiLeaderSettings): boolean =>
+      edges.some((edge) => edge.from === from && edge.to === to) &&
+      !offline.includes(from!) &&
+      !offline.includes(to!);
+    const settingsOfTurn = this.#operator.history.slice(before?.configuration ?? 1, after!.configuration + 1);
+    const isAllowed = settingsOfTurn.some(allows);
     must(isAllowed, 'changes travel only along the topology, between regions that are online', { from, to });
+
     if (this.#operator.hasReplacedLeader || this.#hasLostWrites) return;
-    const returns = changes.some(({ version }) => nodeOfActor(version.actor) === receiver);
-    must(!returns, 'no change is sent back to its origin', { from, to });
+    const goesToOrigin = changes.some(({ version }) => nodeOfActor(version.actor) === receiver);
+    must(!goesToOrigin, 'no change is sent back to its origin', { from, to });
   }
 
   #checkAll(): void {
     const { answered, settings } = this.#operator.readRound();
     const { keys } = this.#entries.made;
-    const seen = new Map<string, string>();
+    const byChanges = new Map<string, string>();
     for (const { id, status } of answered) {
       const { totals } = status;
       const node = this.#world.node(id);
       this.#entries.checkKeys(node, keys);
       const values = keys.map((key) => showKey(readStoredKey(node.store.state, key), settings));
       must(
-        totals.keys === values.filter((one) => one.length > 0).length,
+        totals.keys === values.filter((ofKey) => ofKey.length > 0).length,
         'a region counts the keys that have a value',
         { node: id },
       );
+
+      // `have` is the version vector of the changes that the replica has applied.
       const shown = JSON.stringify([totals.digest, totals.answers, values]);
       must(
-        (seen.get(String(totals.have)) ?? shown) === shown,
+        (byChanges.get(String(totals.have)) ?? shown) === shown,
         'replicas with the same changes have the same values and digests',
         { node: id },
       );
-      seen.set(String(totals.have), shown);
+      byChanges.set(String(totals.have), shown);
     }
   }
 }

@@ -1,3 +1,12 @@
+/**
+ * A reference model of multi-leader replication. It records each write, and computes which versions of a key a replica
+ * must have after it has applied some of them. It uses none of the replica's code for that, so a bug there shows.
+ *
+ * Example: n1 writes x=a, and n2 concurrently x=b. A replica that has applied both must have two versions. If n1 then
+ * writes x=c after it has applied both, a replica with all three must have only c.
+ *
+ * A write is called a change, and its origin is the leader that accepted it.
+ */
 import type { Change, KeyVersion } from '../../../replication/multi-leader/data/change.ts';
 import {
   covers,
@@ -15,7 +24,6 @@ interface MadeChange {
   readonly replacers: Dot[];
 }
 
-/** The simulator's own record of all writes. It says what a replica must contain, without the code of the replica. */
 export class MadeChanges {
   readonly #byDot = new Map<string, MadeChange>();
   readonly #byKey = new Map<string, MadeChange[]>();
@@ -28,38 +36,44 @@ export class MadeChanges {
     return this.#byDot.get(`${actor}/${counter}`);
   }
 
+  /** `past`: all that the origin had applied before this change. */
   add(change: Change, past: VersionVector): void {
     const { key, version } = change;
     must(this.find(version) === undefined, 'no two writes have the same origin and counter', {
       dot: formatDot(version),
     });
-    const others = this.#byKey.get(key) ?? [];
-    for (const { change: other, replacers } of others) {
-      const old = other.version;
-      const isMeant =
-        version.type === undefined ||
-        (version.type === old.type && version.field === old.field) ||
-        (version.type !== 'counter' && version.type !== old.type);
-      if (
-        isMeant &&
-        !replacers.some(({ actor }) => actor === version.actor) &&
-        covers(change.context ?? past, old)
-      )
-        replacers.push(version);
+
+    // The change replaces the versions that its writer had seen.
+    const changesOfKey = this.#byKey.get(key) ?? [];
+    const seenByWriter = change.context ?? past;
+    for (const { change: older, replacers } of changesOfKey) {
+      const isReplaced = mayReplace(version, older.version) && covers(seenByWriter, older.version);
+      if (isReplaced && !replacers.some(({ actor }) => actor === version.actor)) replacers.push(version);
     }
+
     const made = { change, past, replacers: [] };
-    others.push(made);
-    this.#byKey.set(key, others);
+    changesOfKey.push(made);
+    this.#byKey.set(key, changesOfKey);
     this.#byDot.set(`${version.actor}/${version.counter}`, made);
   }
 
-  /** The versions of a key at a replica that has applied `have`. */
-  listLive(key: string, have: VersionVector): readonly KeyVersion[] {
-    return (this.#byKey.get(key) ?? [])
-      .filter(
-        ({ change: { version }, replacers }) =>
-          !replacers.some((one) => covers(have, one)) && version.value !== null && covers(have, version),
-      )
-      .map(({ change }) => change.version);
+  /** The versions of a key, without deletions, at a replica that has applied the changes in `applied`. */
+  listLive(key: string, applied: VersionVector): readonly KeyVersion[] {
+    const live: KeyVersion[] = [];
+    for (const { change, replacers } of this.#byKey.get(key) ?? []) {
+      const { version } = change;
+      if (version.value === null || !covers(applied, version)) continue;
+      if (!replacers.some((replacer) => covers(applied, replacer))) live.push(version);
+    }
+    return live;
   }
+}
+
+/** Whether both writes concern the same part of a key. A typed value, such as a set, has one part for each `field`. */
+function mayReplace(newer: KeyVersion, older: KeyVersion): boolean {
+  // A plain write or a deletion concerns the whole key.
+  if (newer.type === undefined) return true;
+  if (newer.type === older.type) return newer.field === older.field;
+  // A write of another type replaces the old contents, unless it is an increment.
+  return newer.type !== 'counter';
 }

@@ -1,3 +1,7 @@
+/**
+ * Plays the administrator of a simulated multi-leader cluster. It gives each region a leader, changes the topology, and
+ * takes regions offline. It promotes nodes without any safety check, which is the worst case for the replicas.
+ */
 import type { Rng } from '../../../lib/rng.ts';
 import { firstLayout } from '../../../replication/layout.ts';
 import { findHome } from '../../../replication/multi-leader/homes.ts';
@@ -14,14 +18,13 @@ import { formatPairs } from '../../../lib/text.ts';
 
 export const regionActions = ['promote', 'hold-writes', 'rewire', 'offline'] as const;
 
-/** Gives each region a leader, and changes the settings. It promotes without any check, which is the worst case. */
 export class RegionOperator extends Operator {
   /** The settings by the number of their configuration. */
   readonly history: MultiLeaderSettings[] = [];
   /** Until a leader is replaced, no log is rewound. */
   hasReplacedLeader = false;
   readonly #world: World<MultiLeaderStatus>;
-  #epochs = 1;
+  #highestEpoch = 1;
 
   constructor(world: World<MultiLeaderStatus>) {
     super(world);
@@ -33,6 +36,7 @@ export class RegionOperator extends Operator {
     return this.history.at(-1)!;
   }
 
+  /** The status of all running nodes, by region. */
   readRound(): RegionRound {
     const nodes = [...this.#world.nodes.values()];
     return readRound(
@@ -48,18 +52,21 @@ export class RegionOperator extends Operator {
     }
   }
 
+  /** Called regularly while there are faults. */
   override attend(rng: Rng): void {
-    if (rng.chance(0.3)) this.#replaceLeaders();
+    if (rng.chance(0.3)) this.#promoteWhereNoLeader();
   }
 
+  /** Called regularly after all faults are healed. */
   override mend(): void {
     if (this.settings.offline.length > 0) this.set({ offline: 'none' });
-    this.#replaceLeaders();
+    this.#promoteWhereNoLeader();
   }
 
+  /** The run ends with a write of the key `last`, which may have to go to its home region. */
   override writableNode(): NodeId {
-    const home = findHome(this.settings, 'last');
-    return this.readRound().regions.find(({ name }) => name === home)!.leader!;
+    const homeRegion = findHome(this.settings, 'last');
+    return this.readRound().regions.find(({ name }) => name === homeRegion)!.leader!;
   }
 
   override act(action: string, rng: Rng): boolean {
@@ -67,14 +74,19 @@ export class RegionOperator extends Operator {
     if (action === 'promote') this.promote(node);
     else if (action === 'hold-writes') this.#world.order(node, { kind: 'hold-writes', forMs: 300 });
     else if (action === 'offline') this.set({ offline: rng.pick([node, node, 'none']) });
-    else {
-      const { ids } = this.#world;
-      const backwards = [...ids.map((id, i) => `${id}:${ids.at(i - 1)}`), `${node}:${rng.pick(ids)}`];
-      this.set({ topology: rng.pick([...Object.keys(topologyKinds), `star:${node}`, backwards.join()]) });
-    }
+    else this.set({ topology: this.#drawTopology(node, rng) });
     return true;
   }
 
+  /** A built-in topology, a star around `node`, or a ring that runs backwards and has one more edge. */
+  #drawTopology(node: NodeId, rng: Rng): string {
+    const { ids } = this.#world;
+    const backwardRing = ids.map((id, i) => `${id}:${ids.at(i - 1)}`);
+    const customEdges = [...backwardRing, `${node}:${rng.pick(ids)}`].join();
+    return rng.pick([...Object.keys(topologyKinds), `star:${node}`, customEdges]);
+  }
+
+  /** Sends all nodes a new configuration with these options changed. */
   set(changes: ModeOptions): void {
     const { configuration } = this.#world;
     const { nodes, regions } = this.#world.options;
@@ -87,14 +99,14 @@ export class RegionOperator extends Operator {
 
   promote(node: NodeId): void {
     this.hasReplacedLeader = true;
-    this.#epochs = nextEpochNumber(this.readRound().answered, this.#epochs);
+    this.#highestEpoch = nextEpochNumber(this.readRound().answered, this.#highestEpoch);
     this.#world.order(node, {
       kind: 'promote',
-      epoch: { number: this.#epochs, disk: this.#world.node(node).disk },
+      epoch: { number: this.#highestEpoch, disk: this.#world.node(node).disk },
     });
   }
 
-  #replaceLeaders(): void {
+  #promoteWhereNoLeader(): void {
     const { regions, answered } = this.readRound();
     for (const { nodes, leader } of regions) {
       const next = successorOf(answered.filter(({ id }) => nodes.includes(id)));

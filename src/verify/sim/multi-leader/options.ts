@@ -9,6 +9,7 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import { drawConditions, drawWorkload, type SimOptions } from '../options.ts';
 import { regionActions } from './operator.ts';
 
+/** Draws all options of one multi-leader run from its seed. */
 export function drawRegionOptions(rng: Rng, nodes: readonly NodeId[]): SimOptions {
   const conditions = drawConditions(rng, nodes, regionActions);
   const workload = drawWorkload(rng.fork('workload'), () => ({}));
@@ -21,13 +22,14 @@ export function drawRegionOptions(rng: Rng, nodes: readonly NodeId[]): SimOption
   };
 }
 
-/** Only regions have followers, so this mode needs them more often than the others. */
+/** Without regions, each node is a leader and has no followers. So this mode draws regions more often than the others. */
 function drawNearRegions(rng: Rng, nodes: readonly NodeId[]): Regions | null {
   if (rng.chance(0.65)) return null;
   const { names, of } = parseRegions('east,west,south', nodes, 0) as Dealt;
   return { of, latencyMs: parseLatency('2ms', names) as LatencyMatrix };
 }
 
+/** No seed uses `eager=on` or `loop-guard=off`, which break the rules on purpose. Their labs test them. */
 function drawModeOptions(rng: Rng): ModeOptions {
   const policy = rng.pick(Object.keys(conflictPolicies));
   return {

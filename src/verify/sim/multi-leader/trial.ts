@@ -16,14 +16,17 @@ import { RegionOperator } from './operator.ts';
 import { drawRegionOptions } from './options.ts';
 import { runnableModes } from '../../../replication/replicas.ts';
 
-/** Neither associative nor total, because convergence must need neither. */
-const pickLongest: ConflictHandler = (versions) =>
-  versions.length === 3
-    ? { error: 'three versions' }
-    : {
-        value: `${versions.length} ${versions.toSorted((a, b) => b.value.length - a.value.length)[0]!.value}`,
-      };
+/**
+ * The handler for the custom conflict policy. It is awkward on purpose, because replicas must converge with any handler: it fails
+ * for three versions, and its result changes if versions are merged in pairs.
+ */
+const pickLongest: ConflictHandler = (versions) => {
+  if (versions.length === 3) return { error: 'three versions' };
+  const [longest] = versions.toSorted((a, b) => b.value.length - a.value.length);
+  return { value: `${versions.length} ${longest!.value}` };
+};
 
+/** Formats messages for failure reports. Within a region, nodes use the messages of single-leader replication. */
 class RegionWords extends SimWords {
   override message(message: Message): string {
     if (!isForLeader(message)) return singleLeaderWords.message(message);
@@ -37,6 +40,7 @@ class RegionWords extends SimWords {
   }
 }
 
+/** Plugs multi-leader replication into the simulator: its options, rules (the judge), operator and clients. */
 export const multiLeaderTrial: Trial<MultiLeaderStatus> = {
   mode: {
     ...multiLeader,

@@ -1,3 +1,7 @@
+/**
+ * A simulated client of a single-leader cluster. It sends random reads and writes of all kinds, goes to the leader that
+ * a refusal names, and retries only what is safe to retry.
+ */
 import type { Rng } from '../../../lib/rng.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, type Epoch, type Position } from '../../../replication/log/position.ts';
@@ -28,10 +32,6 @@ interface ClientCluster {
   readonly roaming: number;
 }
 
-/**
- * Sends reads and writes of all kinds. It goes to the leader that a refusal names, and repeats only what is safe to
- * repeat.
- */
 export class SingleLeaderClient implements TrialClient {
   readonly #name: string;
   readonly #rng: Rng;
@@ -42,7 +42,8 @@ export class SingleLeaderClient implements TrialClient {
   readonly #isFenced: boolean;
   readonly #isPinned: boolean;
   readonly #session: SimSession | null;
-  readonly #seen = new Map<string, string | null>();
+  /** The last value that it saw of each key, which its next compare-and-set expects. */
+  readonly #lastValues = new Map<string, string | null>();
   #node: NodeId;
   #seq = 0;
   #epochSeen: Epoch | null = null;
@@ -67,47 +68,52 @@ export class SingleLeaderClient implements TrialClient {
   }
 
   next(): TrialOperation {
-    const op = this.#draw();
+    const op = this.#drawOp();
     const identity = this.#isIdentified && isWrite(op) ? { client: this.#name, seq: (this.#seq += 1) } : {};
     return {
-      ask: () => this.#ask(op, identity),
-      learn: (answer) => {
-        this.#learn(op, answer);
-        if (answer?.type === 'ok') return false;
-        const definite = answer?.type === 'refused' && answer.code !== 'not-an-integer';
-        return definite || identity.client !== undefined || !isWrite(op);
+      ask: () => this.#buildRequest(op, identity),
+      learn: (reply) => {
+        this.#learn(op, reply);
+        if (reply?.type === 'ok') return false;
+        // A refused write did not happen, and nodes recognise a repeated write by its identity.
+        const isTransientRefusal = reply?.type === 'refused' && reply.code !== 'not-an-integer';
+        return isTransientRefusal || identity.client !== undefined || !isWrite(op);
       },
     };
   }
 
-  #ask(op: Op, identity: Pick<Request, 'client' | 'seq'>): ReturnType<TrialOperation['ask']> {
+  #buildRequest(op: Op, identity: Pick<Request, 'client' | 'seq'>): ReturnType<TrialOperation['ask']> {
     const epochSeen = this.#isFenced && this.#epochSeen !== null ? { epochSeen: this.#epochSeen } : {};
     const session = this.#session;
-    if (session?.wanders(op) === true && !this.#isPinned) this.#node = session.pick(this.#cluster.nodes());
+    if (session?.drawNodeChange(op) === true && !this.#isPinned)
+      this.#node = session.pick(this.#cluster.nodes());
     const leaders = this.#cluster.leaders();
     if (leaders.length > 1 && this.#rng.chance(this.#cluster.roaming)) this.#node = this.#rng.pick(leaders);
-    return { to: this.#node, request: { op, ...identity, ...epochSeen, ...session?.fieldsOf(op) } };
+    return { to: this.#node, request: { op, ...identity, ...epochSeen, ...session?.drawGuarantees(op) } };
   }
 
-  /** Chooses the node for the next request: the leader that a refusal names, or else any node. */
-  #learn(op: Op, answer: Outcome | null): void {
-    if (answer !== null) this.#session?.learn(answer);
-    if (answer?.type === 'ok') {
-      const { epoch } = answer.at;
+  /** Remembers what a successful reply shows. After any other, changes to the leader that it names, or else to any node. */
+  #learn(op: Op, reply: Outcome | null): void {
+    if (reply !== null) this.#session?.learn(reply);
+    if (reply?.type === 'ok') {
+      const { epoch } = reply.at;
       if (this.#epochSeen === null || compareEpochs(epoch, this.#epochSeen) > 0) this.#epochSeen = epoch;
-      if (isWrite(op)) this.#lastWrite = answer.at;
-      if (op.kind === 'get' && answer.result.kind === 'value') this.#seen.set(op.key, answer.result.value);
-      if (op.kind === 'put') this.#seen.set(op.key, op.value);
+      if (isWrite(op)) this.#lastWrite = reply.at;
+      if (op.kind === 'get' && reply.result.kind === 'value')
+        this.#lastValues.set(op.key, reply.result.value);
+      if (op.kind === 'put') this.#lastValues.set(op.key, op.value);
       return;
     }
     if (this.#isPinned) return;
-    const named = answer?.type === 'refused' ? answer.leader : null;
-    this.#node = named ?? this.#rng.pick(this.#cluster.nodes());
+    const namedLeader = reply?.type === 'refused' ? reply.leader : null;
+    this.#node = namedLeader ?? this.#rng.pick(this.#cluster.nodes());
   }
 
-  #draw(): Op {
+  #drawOp(): Op {
     const rng = this.#rng;
     const key = (): string => `k${rng.below(this.#keys)}`;
+
+    // The keys k0, k1, … hold texts, and n0 to n2 counters. Some increments hit a text, and must be refused.
     const roll = rng.below(100);
     if (roll < 42) return { kind: 'put', key: key(), value: this.#value() };
     if (roll < 54)
@@ -116,7 +122,7 @@ export class SingleLeaderClient implements TrialClient {
         key: rng.chance(0.9) ? `n${rng.below(3)}` : key(),
         by: String(rng.between(-3, 9)),
       };
-    if (roll < 64) return this.#swap(key());
+    if (roll < 64) return this.#drawCas(key());
     if (roll < 72) return { kind: 'del', keys: [key(), key(), `n${rng.below(3)}`].slice(rng.below(3)) };
     if (roll < 86) return { kind: 'get', key: key() };
     if (roll < 89) return { kind: 'mget', keys: [key(), key(), 'n0'] };
@@ -133,8 +139,8 @@ export class SingleLeaderClient implements TrialClient {
     };
   }
 
-  #swap(key: string): Op {
-    const expected = this.#seen.get(key) ?? null;
+  #drawCas(key: string): Op {
+    const expected = this.#lastValues.get(key) ?? null;
     return { kind: 'cas', key, expected, value: this.#rng.chance(0.1) ? null : this.#value() };
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * A leader is degraded while it acknowledges writes without its synchronous followers. It must say so in the event log,
+ * and not only in its status: `degraded` must be true exactly from the event `sync-degraded` to an event that ends it.
+ */
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { EventName } from '../../../replication/events/event.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
@@ -13,11 +17,8 @@ const degradedEnds: readonly EventName[] = [
   'recovered',
 ];
 
-/**
- * Checks that a leader reports in the event log when it goes on without its followers, and that its status says the
- * same.
- */
 export class DegradedRule {
+  /** The nodes that are degraded according to their events. */
   readonly #degraded = new Set<NodeId>();
 
   /** Called when the process of the node has ended. */
@@ -31,15 +32,12 @@ export class DegradedRule {
       if (effect.event.name === 'sync-degraded') this.#degraded.add(node.id);
       else if (degradedEnds.includes(effect.event.name)) this.#degraded.delete(node.id);
     }
-    const said = this.#degraded.has(node.id);
-    must(
-      after === null || after.degraded === said,
-      'a leader that goes on without its followers says so',
-      () => ({
-        node: node.id,
-        degraded: after?.degraded,
-        said,
-      }),
-    );
+    const byEvents = this.#degraded.has(node.id);
+    const statusAgrees = after === null || after.degraded === byEvents;
+    must(statusAgrees, 'a leader that goes on without its followers says so', () => ({
+      node: node.id,
+      degraded: after?.degraded,
+      said: byEvents,
+    }));
   }
 }

@@ -1,3 +1,8 @@
+/**
+ * Finds the settings and members that are in force at an entry of a log. Both are replicated as config entries, so two
+ * nodes can disagree about them. The rules therefore read them from the disk of the node that acts, not from its
+ * status.
+ */
 import type { Entry } from '../../../replication/log/entry.ts';
 import { nodeOfDisk, type DiskId, type NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
@@ -5,7 +10,7 @@ import { readMembership, type Membership } from '../../../replication/single-lea
 import { readSettings, type SingleLeaderSettings } from '../../../replication/single-leader/settings.ts';
 import type { WorldOptions } from '../world-options.ts';
 
-/** The settings and members that a log on a disk names. Only the parsers are the replica's. */
+/** The contents of a config entry. Only its parsers are shared with the replica. */
 export interface DiskConfig extends Membership {
   readonly settings: SingleLeaderSettings;
   /** The members that are not joining. */
@@ -31,10 +36,10 @@ export function readDiskConfig({ modeOptions, nodes }: WorldOptions, entry: Entr
   };
 }
 
-/** Finds the config that is in force at an entry. The chain of an entry names its whole log, so the results are kept. */
 export class DiskConfigs {
   readonly #options: WorldOptions;
   readonly #initial: DiskConfig;
+  /** A cache by the chain hash of an entry, which identifies the whole log up to that entry. */
   readonly #byChain = new Map<number, DiskConfig>();
 
   constructor(options: WorldOptions) {
@@ -42,12 +47,13 @@ export class DiskConfigs {
     this.#initial = readDiskConfig(options, null);
   }
 
+  /** The config after the first `index` entries. */
   at(log: readonly Entry[], index = log.length): DiskConfig {
     for (let i = index - 1; i >= 0; i -= 1) {
       const entry = log[i]!;
-      const known = this.#byChain.get(entry.chain);
-      if (known === undefined && entry.body.kind !== 'config') continue;
-      const config = known ?? readDiskConfig(this.#options, entry);
+      const cached = this.#byChain.get(entry.chain);
+      if (cached === undefined && entry.body.kind !== 'config') continue;
+      const config = cached ?? readDiskConfig(this.#options, entry);
       this.#byChain.set(log[index - 1]!.chain, config);
       return config;
     }

@@ -1,14 +1,18 @@
+/**
+ * Checks elections as Raft defines them: a vote is on disk before it is sent, a node never goes back behind its vote,
+ * and an elected leader has a majority. Example: once n3 has voted for the epoch 3@n1, it may acknowledge nothing of
+ * 2@n2.
+ */
 import { diskName, type DiskId } from '../../../replication/node-id.ts';
 import { compareEpochs, formatEpoch, zeroEpoch, type Epoch } from '../../../replication/log/position.ts';
 import type { SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
 import { must } from '../must.ts';
 import type { JudgedTurn, WrittenEntry } from './judged-turn.ts';
 
-/** Checks votes by the disks of the voters, and new leaders by these votes. */
 export class ElectionRules {
   /** The vote on each disk after its last turn. */
   readonly #voted = new Map<DiskId, Epoch>();
-  /** For each ballot, the disks that have sent a vote for it. */
+  /** For each ballot (the epoch that a candidate wants to lead), the disks that have sent a vote for it. */
   readonly #votes = new Map<string, readonly DiskId[]>();
 
   check({ mirror: { disk, node, store }, effects, written }: JudgedTurn): void {
@@ -17,15 +21,16 @@ export class ElectionRules {
     this.#voted.set(disk, voted);
     const facts = () => ({ node, earlier: formatEpoch(earlier), voted: formatEpoch(voted) });
     must(compareEpochs(voted, earlier) >= 0, 'a vote never falls on a disk', facts);
+
     for (const effect of effects) {
       if (effect.type !== 'send') continue;
       const message = effect.message as SingleLeaderMessage;
-      if (message.class === 'ack' || message.class === 'heartbeat')
-        must(
-          compareEpochs(message.epoch, earlier) >= 0,
-          'a node leads and follows no epoch below its vote',
-          facts,
-        );
+      if (message.class === 'ack' || message.class === 'heartbeat') {
+        const keepsVote = compareEpochs(message.epoch, earlier) >= 0;
+        must(keepsVote, 'a node leads and follows no epoch below its vote', facts);
+      }
+
+      // A candidate that asks for votes has voted for itself.
       if (message.class !== 'vote' && message.class !== 'ask-vote') continue;
       must(compareEpochs(voted, message.ballot) >= 0, 'a vote is on disk before it is sent', facts);
       must(
@@ -36,10 +41,12 @@ export class ElectionRules {
       const ballot = formatEpoch(message.ballot);
       this.#votes.set(ballot, [...(this.#votes.get(ballot) ?? []), disk]);
     }
-    for (const one of written) if (one.entry.body.kind === 'epochStart') this.#checkLeader(one);
+
+    for (const created of written)
+      if (created.entry.body.kind === 'epochStart') this.#checkNewLeader(created);
   }
 
-  #checkLeader({ entry, before, origin }: WrittenEntry): void {
+  #checkNewLeader({ entry, before, origin }: WrittenEntry): void {
     const { failover } = before.settings;
     const epoch = formatEpoch(entry.at.epoch);
     must(
@@ -47,6 +54,8 @@ export class ElectionRules {
       'under manual failover no node takes over by itself',
       { epoch },
     );
+
+    // The first promotion of a cluster and a forced one are imposed, and ask for no votes.
     if (failover !== 'quorum' || origin === 'imposed') return;
     const votes = [...new Set([entry.at.epoch.disk, ...(this.#votes.get(epoch) ?? [])])];
     must(

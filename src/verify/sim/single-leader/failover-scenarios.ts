@@ -1,3 +1,4 @@
+/** Scripted runs that each show one rule of elections under `failover=quorum`. `say` adds the explanation to their text. */
 import { diskOf, type NodeId } from '../../../replication/node-id.ts';
 import type { SingleLeaderScenario, SingleLeaderStage } from './stage.ts';
 
@@ -110,15 +111,15 @@ function elect(stage: SingleLeaderStage, node: NodeId, number: number): void {
   stage.runUntil(node, ({ role, epoch }) => role === 'leader' && epoch.number === number);
 }
 
-/** Heartbeats and votes still arrive. */
+/** Drops all log entries on these links. Heartbeats and votes still arrive. */
 function loseEntries(stage: SingleLeaderStage, from: NodeId, to: readonly NodeId[]): void {
-  const sound = { delayMs: 0, jitterMs: 0, bytesPerSecond: null, duplicate: 0, reorder: 0 };
+  const noOtherFaults = { delayMs: 0, jitterMs: 0, bytesPerSecond: null, duplicate: 0, reorder: 0 };
   stage.fault({
     kind: 'link',
     from: [from],
     to,
     both: false,
-    ...sound,
+    ...noOtherFaults,
     loss: 1,
     lanes: [],
     classes: ['append'],

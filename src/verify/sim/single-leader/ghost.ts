@@ -1,3 +1,13 @@
+/**
+ * The ghost state of a single-leader run: facts that the simulator knows and no node does. It has a mirror of each
+ * disk, including replaced ones, and every entry that was ever durable. While it reads the disks, it checks the rules
+ * of logs.
+ *
+ * Example: n1 writes the entry 1@n1/5 and dies. n2 begins the epoch 2@n2 without it, and n1 later cuts it off its log.
+ * The ghost still knows that n1 had the entry, and that 2@n2 began without it, which is what allows the cut.
+ *
+ * The `chain` of an entry is a hash of the whole log up to it. The base of a log is the last entry that was trimmed.
+ */
 import { chainOf, type Entry } from '../../../replication/log/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import {
@@ -16,16 +26,15 @@ import type { SimNode } from '../node.ts';
 
 type Facts = Readonly<Record<string, unknown>>;
 
-/**
- * The facts that the simulator knows and no node does, so that it can judge the nodes: a mirror of each disk, including
- * dead and replaced ones, and every entry that was ever durable.
- */
 export class Ghost {
   /** All nodes that the cluster has ever had. */
   readonly #nodes: NodeId[] = [];
+  /** All disks that each node has had, the present one last. */
   readonly #mirrors = new Map<NodeId, Mirror[]>();
+  /** By position. */
   readonly #known = new Map<string, KnownEntry>();
-  readonly #branches = new Map<string, readonly Entry[]>();
+  /** By epoch. */
+  readonly #startingLogs = new Map<string, readonly Entry[]>();
   /** Called for each entry when it becomes durable on a disk. */
   readonly onEntry: ((entry: Entry, mirror: Mirror) => void)[] = [];
   /** Called for each entry when it leaves the end of a log, the newest first. */
@@ -70,47 +79,44 @@ export class Ghost {
    * The log with which the leader of an epoch began, up to its first entry in that epoch. Null until a disk has this
    * entry.
    */
-  branch(epoch: Epoch): readonly Entry[] | null {
-    return this.#branches.get(formatEpoch(epoch)) ?? null;
+  startingLog(epoch: Epoch): readonly Entry[] | null {
+    return this.#startingLogs.get(formatEpoch(epoch)) ?? null;
   }
 
-  /** Whether a leader began without the entry, in an epoch above `above` and not above `upTo`. */
-  someLacks(
+  /** Whether some leader began its epoch without the entry. Only the epochs in (`above`, `upTo`] count. */
+  someLeaderLacks(
     { at, chain }: Entry,
     above: Epoch,
     { upTo, except }: { readonly upTo?: Epoch; readonly except?: Epoch } = {},
   ): boolean {
-    for (const branch of this.#branches.values()) {
-      const { epoch } = branch.at(-1)!.at;
+    for (const startingLog of this.#startingLogs.values()) {
+      const { epoch } = startingLog.at(-1)!.at;
       if (compareEpochs(epoch, above) <= 0) continue;
       if (upTo !== undefined && compareEpochs(epoch, upTo) > 0) continue;
       if (except !== undefined && sameEpoch(epoch, except)) continue;
-      if (branch[at.index - 1]?.chain !== chain) return true;
+      if (startingLog[at.index - 1]?.chain !== chain) return true;
     }
     return false;
   }
 
   /**
-   * The members, except `leader`, that have the entry on a disk. A disk also counts if it had the entry and was
-   * replaced, or if it has cut the entry because it promised a later epoch. Its earlier acknowledgement was true in
-   * both cases. `counts` chooses the disks to look at.
+   * The nodes, except `leader`, that could truthfully have acknowledged the entry. That includes a disk that had it and
+   * was replaced, and one that has cut it under a later epoch. `counts` chooses the disks to look at.
    */
   holders(
     entry: Entry,
     leader: NodeId,
-    appliedToo: boolean,
+    mustBeApplied: boolean,
     counts: (disk: DiskId) => boolean = () => true,
   ): readonly NodeId[] {
-    const ever = this.known(entry.at)?.heldBy;
-    return this.#nodes.filter((member) => {
-      if (member === leader) return false;
-      return this.#mirrors.get(member)!.some((mirror) => {
-        if (!counts(mirror.disk)) return false;
-        if (mirror.holds(entry))
-          return !appliedToo || !mirror.present || mirror.appliedIndex >= entry.at.index;
-        return ever?.has(mirror) === true && mirror.promisedBeyond(entry.at.epoch);
-      });
-    });
+    const everHeldBy = this.known(entry.at)?.heldBy;
+    const isHolder = (mirror: Mirror): boolean => {
+      if (!counts(mirror.disk)) return false;
+      if (mirror.holds(entry))
+        return !mustBeApplied || !mirror.present || mirror.appliedIndex >= entry.at.index;
+      return everHeldBy?.has(mirror) === true && mirror.promisedBeyond(entry.at.epoch);
+    };
+    return this.#nodes.filter((node) => node !== leader && this.#mirrors.get(node)!.some(isHolder));
   }
 
   /** Reads the changes that a turn or a crash made on a disk. */
@@ -118,7 +124,7 @@ export class Ghost {
     const mirror = this.of(node);
     const { log, local, state } = mirror.store;
     const last = log.last();
-    this.#cut(mirror);
+    this.#removeCutEntries(mirror);
     this.#fillToBase(mirror);
     if (!samePosition(last, mirror.last)) {
       for (const entry of log.read(mirror.last, Number.MAX_SAFE_INTEGER)) this.#add(mirror, entry);
@@ -128,6 +134,7 @@ export class Ghost {
       last: formatPosition(last),
       read: formatPosition(mirror.last),
     });
+
     mirror.appliedIndex = state.applied().index;
     const { promised } = local.get();
     must(compareEpochs(promised, mirror.promised) >= 0, 'promised never falls on a disk', {
@@ -143,15 +150,20 @@ export class Ghost {
    * Removes entries that are no longer in the log. They must be among the discarded ones, and only a later epoch may
    * cut them.
    */
-  #cut(mirror: Mirror): void {
+  #removeCutEntries(mirror: Mirror): void {
     const { log, local } = mirror.store;
     let discarded: Set<string> | null = null;
     while (mirror.entries.length > 0) {
       const { at, chain } = mirror.entries.at(-1)!;
-      if (at.index <= log.last().index && log.chainAt(at) === chain) return;
-      if (at.index < log.base().index && containsAt(log.epochs(), log.last(), at) === 'yes') return;
+      const isInLog = at.index <= log.last().index && log.chainAt(at) === chain;
+      if (isInLog) return;
+      const isBelowBase = at.index < log.base().index && containsAt(log.epochs(), log.last(), at) === 'yes';
+      if (isBelowBase) return;
+
       const entry = mirror.removeLast();
       for (const listener of this.onCut) listener(entry);
+
+      // A disk cannot list an entry as discarded that it had trimmed before.
       const wasTrimmed = at.index <= mirror.baseIndex;
       this.known(at)!.wasUnlisted ||= wasTrimmed;
       discarded ??= new Set(local.discarded().map(keyOf));
@@ -164,7 +176,7 @@ export class Ghost {
         },
       );
       must(
-        this.someLacks(entry, entry.at.epoch, { upTo: local.get().promised }),
+        this.someLeaderLacks(entry, entry.at.epoch, { upTo: local.get().promised }),
         'what is cut is not in the log of the epoch it is cut for',
         {
           node: mirror.node,
@@ -175,7 +187,7 @@ export class Ghost {
     }
   }
 
-  /** A snapshot stands for the whole history up to its base, which other disks have had. */
+  /** A disk that has installed a snapshot lacks the entries up to its base. Its mirror gets them from other disks. */
   #fillToBase(mirror: Mirror): void {
     const { log } = mirror.store;
     const base = log.base();
@@ -186,6 +198,7 @@ export class Ghost {
       node: mirror.node,
       base: formatPosition(base),
     }));
+
     const missing: Entry[] = [];
     for (; known !== null && known.entry.at.index > mirror.last.index; known = known.previous)
       missing.push(known.entry);
@@ -200,6 +213,7 @@ export class Ghost {
     });
     must(entry.at.index === mirror.last.index + 1, 'indexes are gapless', facts);
     must(compareEpochs(entry.at.epoch, mirror.last.epoch) >= 0, 'epochs never fall along a log', facts);
+
     const name = formatPosition(entry.at);
     let known = this.#known.get(name);
     if (known === undefined) {
@@ -214,16 +228,18 @@ export class Ghost {
       elsewhere: known.entry.chain,
       disks: [...known.heldBy].map(({ node }) => node).join(','),
     }));
+
     known.heldBy.add(mirror);
     mirror.append(entry);
     if (entry.body.kind === 'epochStart') {
       const epoch = formatEpoch(entry.at.epoch);
-      if (!this.#branches.has(epoch)) this.#branches.set(epoch, mirror.entries.slice());
+      if (!this.#startingLogs.has(epoch)) this.#startingLogs.set(epoch, mirror.entries.slice());
     }
-    for (const tell of this.onEntry) tell(entry, mirror);
+    for (const listener of this.onEntry) listener(entry, mirror);
   }
 }
 
+/** Identifies an entry together with the log before it. */
 export function keyOf({ at, chain }: Pick<Entry, 'at' | 'chain'>): string {
   return `${formatPosition(at)}#${chain}`;
 }

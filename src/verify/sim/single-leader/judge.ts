@@ -1,3 +1,9 @@
+/**
+ * Checks the invariants of single-leader replication after every turn of a simulated node, and decides when the cluster
+ * has converged after the faults. Each group of rules has its own file. All of them compare with the true contents of
+ * the disks, which `Ghost` mirrors, and never with what a leader believes of its followers.
+ */
+import type { DiscardedEntry } from '../../../replication/log/discarded.ts';
 import { formatPosition, samePosition } from '../../../replication/log/position.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import { simulatedLogKindOf } from '../memory-data.ts';
@@ -13,6 +19,7 @@ import { ElectionRules } from './election-rules.ts';
 import { TurnReader } from './judged-turn.ts';
 import { LogKindRules } from './log-kind-rules.ts';
 import { checkMemberChanges } from './member-rules.ts';
+import type { Mirror } from './mirror.ts';
 import { PromiseRules } from './promise-rules.ts';
 import { DegradedRule } from './degraded-rule.ts';
 import { Ghost, keyOf } from './ghost.ts';
@@ -22,9 +29,9 @@ import { StatusRules } from './status-rules.ts';
 import { StreamRules } from './stream-rules.ts';
 import { SurvivalRule, type Promotion } from './survival.ts';
 
+/** The checks that read whole logs run once in this many turns. */
 const fullCheckSteps = 100;
 
-/** The rules of single-leader replication, checked after every turn. */
 export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
   readonly ghost: Ghost;
   readonly #world: World<SingleLeaderStatus>;
@@ -114,6 +121,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
     this.#survival.promoting(promotion);
   }
 
+  /** Why the cluster has not converged yet, or null. It needs one leader, and all nodes with that leader's log and data. */
   unrest(): string | null {
     const nodes = [...this.#world.nodes.values()];
     const broken = nodes.find(({ status }) => status === null);
@@ -140,47 +148,57 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
     return findUnsettledMember(leader.status!, nodes);
   }
 
-  /** The number of discarded entries. */
+  /** The cluster is at rest only while the number of discarded entries stays the same. */
   restMark(): number {
     return this.ghost.present().reduce((sum, { store }) => sum + store.local.discarded().length, 0);
   }
 
-  /**
-   * Called at the end, when the cluster is at rest. An acknowledged write must be in the log or among the discarded
-   * entries, unless all disks that had it were replaced.
-   */
+  /** Called at the end, when all nodes have the same log. */
   conclude(): void {
-    for (const mirror of this.ghost.present()) this.#status.checkFully(mirror);
-    const log = this.ghost.present()[0]!;
-    this.#promises.conclude(log);
-    const listed = this.ghost.present().flatMap(({ store }) => store.local.discarded());
-    const discarded = new Set(listed.map(keyOf));
-    for (const { at, acknowledged } of listed) {
-      const position = formatPosition(at);
-      const told = this.#promises.acknowledgedInEpoch.has(position);
-      must(!told || acknowledged !== false, 'what was acknowledged is not listed as if it never was', {
-        at: position,
+    const disks = this.ghost.present();
+    for (const mirror of disks) this.#status.checkFully(mirror);
+    const finalLog = disks[0]!;
+    this.#promises.conclude(finalLog);
+
+    const discarded = disks.flatMap(({ store }) => store.local.discarded());
+    this.#checkAcknowledgedFlags(discarded);
+    for (const mirror of disks) this.#checkNeededCopies(mirror);
+
+    // A write may also vanish together with all disks that had it.
+    const discardedKeys = new Set(discarded.map(keyOf));
+    for (const entry of this.#survival.acknowledged.values()) {
+      const isAccountedFor =
+        finalLog.holds(entry) || discardedKeys.has(keyOf(entry)) || this.ghost.isGone(entry);
+      must(isAccountedFor, 'an acknowledged write is kept or listed as discarded', {
+        at: formatPosition(entry.at),
       });
     }
-    for (const { disk, store } of this.ghost.present()) {
-      for (const { at, needs = 1 } of store.local.discarded()) {
-        if (at.epoch.disk !== disk || !this.#survival.acknowledged.has(formatPosition(at))) continue;
-        const copies = this.ghost.known(at)!.heldBy.size;
-        must(copies >= needs, 'the number of its copies never rules out a write that was acknowledged', {
-          at: formatPosition(at),
-          copies,
-          needs,
-        });
-      }
-    }
-    for (const entry of this.#survival.acknowledged.values()) {
+  }
+
+  #checkAcknowledgedFlags(discarded: readonly DiscardedEntry[]): void {
+    for (const { at, acknowledged } of discarded) {
+      const position = formatPosition(at);
+      const wasAcknowledged = this.#promises.acknowledgedInEpoch.has(position);
       must(
-        log.holds(entry) || discarded.has(keyOf(entry)) || this.ghost.isGone(entry),
-        'an acknowledged write is kept or listed as discarded',
+        !wasAcknowledged || acknowledged !== false,
+        'what was acknowledged is not listed as if it never was',
         {
-          at: formatPosition(entry.at),
+          at: position,
         },
       );
+    }
+  }
+
+  /** With `needs`, a former leader says that its discarded write was not acknowledged unless so many disks had it. */
+  #checkNeededCopies({ disk, store }: Mirror): void {
+    for (const { at, needs = 1 } of store.local.discarded()) {
+      if (at.epoch.disk !== disk || !this.#survival.acknowledged.has(formatPosition(at))) continue;
+      const copies = this.ghost.known(at)!.heldBy.size;
+      must(copies >= needs, 'the number of its copies never rules out a write that was acknowledged', {
+        at: formatPosition(at),
+        copies,
+        needs,
+      });
     }
   }
 }

@@ -1,3 +1,9 @@
+/**
+ * Checks what depends on the kind of log: logical, statement or trigger. Each write must have the body of that kind.
+ * And a node with entries that its leader lacks must undo them, unless it cannot: only a logical log has the old values
+ * to undo an applied write. With another log, or after it has trimmed such an entry, the node installs a snapshot
+ * instead.
+ */
 import { isWriteEntry, type BodyKind, type Entry } from '../../../replication/log/entry.ts';
 import { formatPosition } from '../../../replication/log/position.ts';
 import type { SimulatedLogKind } from '../memory-data.ts';
@@ -12,8 +18,8 @@ const bodyKinds: Readonly<Record<SimulatedLogKind, BodyKind>> = {
   trigger: 'changes',
 };
 
-/** Checks that a cluster writes its kind of log, and that a node chooses correctly between a rewind and a snapshot. */
 export class LogKindRules {
+  /** Coverage counters, which show that the seeds reach these cases. */
   readonly marks: Record<string, number> = {};
   readonly #kind: SimulatedLogKind;
 
@@ -22,12 +28,16 @@ export class LogKindRules {
     ghost.onEntry.push((entry) => this.#checkEntry(entry));
   }
 
-  /** A failed undo leads to a snapshot. Without this rule, that would hide a mistake in the undo of rows. */
+  /** A failed undo falls back to a snapshot. Without this rule, that would hide a bug in the undo of rows. */
   check({ cut, before, effects, mirror }: JudgedTurn): void {
     const oldest = cut.at(-1);
-    if (oldest === undefined || before === null || oldest.at.index <= before.base.index) return;
-    if (!effects.some((effect) => effect.type === 'trace' && effect.event.name === 'snapshot-installed'))
-      return;
+    if (oldest === undefined || before === null) return;
+    const wasTrimmed = oldest.at.index <= before.base.index;
+    const tookSnapshot = effects.some(
+      (effect) => effect.type === 'trace' && effect.event.name === 'snapshot-installed',
+    );
+    if (wasTrimmed || !tookSnapshot) return;
+
     const hasAppliedWrite = cut.some(
       (entry) => isWriteEntry(entry) && entry.at.index <= before.applied.index,
     );

@@ -1,3 +1,10 @@
+/**
+ * The simulator's own copy of one disk's log, and of the keys and values that result from it. The rules compare a
+ * replica with this copy, which is read from the store after each turn, and never from the replica's status.
+ *
+ * A mirror never trims, and keeps the old value of each change. So it can tell the value of a key at any position, for
+ * every kind of log: after `put x 1` and `incr x 2`, `valueAt` gives 1 at the first entry and 3 at the second.
+ */
 import { zeroChain, type Entry, isWriteEntry, type RowChange } from '../../../replication/log/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import {
@@ -26,18 +33,16 @@ export interface KnownEntry {
   readonly heldBy: Set<Mirror>;
 }
 
-/**
- * The durable contents of one disk. They are read from the store after each turn, and never from the status of a
- * replica.
- */
 export class Mirror {
   readonly node: NodeId;
   readonly disk: DiskId;
   readonly store: MemoryStore;
   /** False once the disk was replaced. */
   present = true;
+  /** The highest epoch whose leader the disk has promised to follow. */
   promised: Epoch = zeroEpoch;
   appliedIndex = 0;
+  /** The real log has trimmed its entries up to this index. */
   baseIndex = 0;
   /** The whole history, including the entries up to the base. The entry with index i is at i − 1. */
   readonly entries: Entry[] = [];
@@ -58,6 +63,7 @@ export class Mirror {
     return this.entries.at(-1)?.at ?? zeroPosition;
   }
 
+  /** `chain` is a hash of the whole log up to the entry, so all earlier entries match too. */
   holds({ at, chain }: Pick<Entry, 'at' | 'chain'>): boolean {
     const entry = this.entries[at.index - 1];
     return entry !== undefined && entry.chain === chain && samePosition(entry.at, at);
@@ -153,10 +159,8 @@ function readRow(row: RowChange, values: Values, hasOldValue: boolean): KeyChang
   if (row.table !== 'kv' || typeof key !== 'string') return null;
   if (value !== null && typeof value !== 'string') return null;
   const old = values.get(key) ?? null;
-  const fits =
-    old === null
-      ? row.old === null
-      : row.old !== null && row.old['value'] === (hasOldValue ? old : undefined);
+  const expectedOld = hasOldValue ? old : undefined;
+  const fits = old === null ? row.old === null : row.old !== null && row.old['value'] === expectedOld;
   return fits ? { key, old, new: value } : null;
 }
 
@@ -170,8 +174,10 @@ function runOperation(op: KeyWriteOp, values: Values): readonly KeyChange[] {
   if (op.kind === 'del')
     return [...new Set(op.keys)].filter((key) => values.has(key)).map((key) => write(key, null));
   const old = values.get(op.key) ?? null;
-  if (op.kind === 'cas')
-    return old === op.expected && (old ?? op.value) !== null ? [write(op.key, op.value)] : [];
+  if (op.kind === 'cas') {
+    const deletesNothing = old === null && op.value === null;
+    return old === op.expected && !deletesNothing ? [write(op.key, op.value)] : [];
+  }
   if (op.kind !== 'incr' || !/^-?\d+$/.test(old ?? '0')) return [];
   return [write(op.key, String(BigInt(old ?? '0') + BigInt(op.by)))];
 }

@@ -1,3 +1,11 @@
+/**
+ * Plays the supervisor and the administrator of a simulated single-leader cluster: it promotes nodes, changes settings,
+ * and adds and removes members, one command at a time.
+ *
+ * `promote`, `failover` and `switchover` run the same steps as on a real cluster. A generator yields each step, such as
+ * "poll all nodes" or "send this command", and `#takeStep` carries it out in virtual time. Polls and commands use the
+ * control channel, which no fault affects. So only nodes that are down, paused or recovering do not reply.
+ */
 import { unreachable } from '../../../lib/assert.ts';
 import type { Rng } from '../../../lib/rng.ts';
 import { diskName, type NodeId, isNodeId } from '../../../replication/node-id.ts';
@@ -39,6 +47,7 @@ import { fullMembersOf } from '../../../replication/single-leader/membership.ts'
 import { readDiskConfig } from './disk-configs.ts';
 import { formatPairs } from '../../../lib/text.ts';
 
+/** The delay of the control channel. */
 const controlMs: Range = [1, 25];
 const answerWithinMs = 3000;
 
@@ -60,26 +69,22 @@ export type OperatorAction = (typeof operatorActions)[number];
 interface Promoting {
   readonly name: string;
   readonly force: boolean;
-  /** The nodes whose acknowledged writes must survive. */
-  findParties(looked: readonly AnsweredNode[]): readonly AnsweredNode[];
-  /** The nodes that answered the last poll. */
-  readonly looked: readonly AnsweredNode[];
+  /** Of the polled nodes, those whose acknowledged writes the new leader must have. */
+  findParticipants(polled: readonly AnsweredNode[]): readonly AnsweredNode[];
+  /** The nodes that replied to the last poll. */
+  readonly polled: readonly AnsweredNode[];
   /** The number of steps until the supervisor dies. */
-  readonly left: number;
+  readonly stepsLeft: number;
   onEnd?(result: Promoted): void;
 }
 
-/**
- * The supervisor and its operator. Probes and commands use the control channel, which no fault affects. So only nodes
- * that are down, paused or recovering do not answer. One command runs at a time.
- */
 export class SingleLeaderOperator extends Operator {
   readonly #world: World<SingleLeaderStatus>;
   readonly #rng: Rng;
   readonly #judge: Pick<SingleLeaderJudge, 'promoting'>;
   readonly #resizer: Resizer;
   readonly #plan: Omit<PromotionPlan, 'node' | 'force'> = {
-    draw: (node, answered) => this.#draw(node, answered),
+    draw: (node, answered) => this.#drawEpoch(node, answered),
     isCancelled: () => false,
     onWaiting: () => {},
   };
@@ -119,8 +124,9 @@ export class SingleLeaderOperator extends Operator {
     this.#resizer.attend(this.#answering());
   }
 
+  /** Called after the heal. Does what the cluster cannot do by itself to converge. */
   override mend(): void {
-    // A safety catch can still shut nodes down after the heal.
+    // With the setting `catch`, a replica can have a second leader shut down even after the heal.
     for (const { id, state } of this.#world.nodes.values()) if (state === 'down') this.#world.start(id);
     this.#resizer.attend(this.#answering());
     if (this.leaders().length === 0) this.#promoteIfNeeded();
@@ -192,7 +198,7 @@ export class SingleLeaderOperator extends Operator {
     const node = to ?? successorOf(this.#answering())?.id ?? null;
     if (node === null) return;
     const steps = promotionSteps({ ...this.#plan, node, force });
-    this.#start(steps, { name: `promote ${node}`, force, findParties: (looked) => looked });
+    this.#start(steps, { name: `promote ${node}`, force, findParticipants: (polled) => polled });
   }
 
   /** Takes all steps of a promotion that a user has asked for: the supervisor does not die, and no rule is checked. */
@@ -200,8 +206,14 @@ export class SingleLeaderOperator extends Operator {
     createSteps: (plan: Omit<PromotionPlan, 'node' | 'force'>) => PromotionSteps,
     onEnd: (result: Promoted) => void,
   ): void {
-    const promoting = { name: 'promote', force: true, findParties: () => [], looked: [], left: Infinity };
-    this.#next(createSteps(this.#plan), null, { ...promoting, onEnd });
+    const promoting = {
+      name: 'promote',
+      force: true,
+      findParticipants: () => [],
+      polled: [],
+      stepsLeft: Infinity,
+    };
+    this.#takeStep(createSteps(this.#plan), null, { ...promoting, onEnd });
   }
 
   #replaceLeader(name: 'failover' | 'switchover', rng: Rng): void {
@@ -212,36 +224,39 @@ export class SingleLeaderOperator extends Operator {
       killsOld: rng.chance(0.2),
       onChosen: (_, replaced) => void (old = replaced),
     });
-    const findParties: Promoting['findParties'] = (looked) =>
-      name === 'switchover' ? looked : findHeirs({}, looked, old);
-    this.#start(steps, { name, force: false, findParties });
+    const findParticipants: Promoting['findParticipants'] = (polled) =>
+      name === 'switchover' ? polled : findHeirs({}, polled, old);
+    this.#start(steps, { name, force: false, findParticipants });
   }
 
-  #start(steps: PromotionSteps, promoting: Omit<Promoting, 'looked' | 'left'>): void {
+  /** In one promotion of ten, the supervisor dies after at most 11 steps. */
+  #start(steps: PromotionSteps, promoting: Omit<Promoting, 'polled' | 'stepsLeft'>): void {
     if (this.#busy) return;
     this.#busy = true;
-    const left = this.#rng.chance(0.1) ? this.#rng.below(12) : Number.POSITIVE_INFINITY;
-    this.#next(steps, null, { ...promoting, looked: [], left });
+    const stepsLeft = this.#rng.chance(0.1) ? this.#rng.below(12) : Number.POSITIVE_INFINITY;
+    this.#takeStep(steps, null, { ...promoting, polled: [], stepsLeft });
   }
 
-  #draw(node: NodeId, answered: readonly AnsweredNode[]): Epoch {
+  #drawEpoch(node: NodeId, answered: readonly AnsweredNode[]): Epoch {
     const number = nextEpochNumber(answered, this.#remembers ? this.#highestNumber : 0);
     this.#highestNumber = Math.max(this.#highestNumber, number);
     return { number, disk: this.#world.node(node).disk };
   }
 
-  #next(steps: PromotionSteps, result: StepResult, promoting: Promoting): void {
+  /** Gives the generator the result of the last step, and carries out the next one. */
+  #takeStep(steps: PromotionSteps, result: StepResult, promoting: Promoting): void {
     const { done, value } = steps.next(result);
     const { clock } = this.#world;
-    if (done === true || promoting.left === 0) {
+    if (done === true || promoting.stepsLeft === 0) {
       this.#busy = false;
       if (done !== true) this.#world.note('the supervisor dies');
       else if (value.type !== 'promoted') this.#world.note(`${promoting.name}: ${value.type}`);
       if (done === true) promoting.onEnd?.(value);
       return;
     }
-    const goOn = (next: StepResult, looked = promoting.looked): void =>
-      this.#next(steps, next, { ...promoting, looked, left: promoting.left - 1 });
+
+    const goOn = (next: StepResult, polled = promoting.polled): void =>
+      this.#takeStep(steps, next, { ...promoting, polled, stepsLeft: promoting.stepsLeft - 1 });
     switch (value.do) {
       case 'wait':
         clock.after(value.ms, () => goOn(null));
@@ -256,7 +271,7 @@ export class SingleLeaderOperator extends Operator {
         return;
       }
       case 'command':
-        this.#tellPromotion(value, promoting);
+        this.#reportPromotion(value, promoting);
         this.#commandNodes(value.nodes, value.command, goOn);
         return;
       default:
@@ -264,18 +279,20 @@ export class SingleLeaderOperator extends Operator {
     }
   }
 
-  #tellPromotion(
+  /** Tells the judge about a promotion, and which nodes took part in it. */
+  #reportPromotion(
     { nodes, command }: PromotionStep & { readonly do: 'command' },
-    { force, looked, findParties }: Promoting,
+    { force, polled, findParticipants }: Promoting,
   ): void {
     if (command.kind !== 'promote') return;
     const { epoch } = command;
     this.#world.note(`promote ${nodes.join()} as ${formatEpoch(epoch)}${force ? ', by force' : ''}`);
-    // A full disk cannot promise. While the votes are on their way, it may get room again and take more entries.
-    const isBound = ({ id, status }: AnsweredNode): boolean =>
+    // A node with a full disk cannot store its promise to reject the old leader. While the votes are on their way, it
+    // may get room again and take more entries. So it does not count as a participant.
+    const keepsItsPromise = ({ id, status }: AnsweredNode): boolean =>
       status.settings['failover'] !== 'quorum' || this.#world.nodes.get(id)?.conditions.diskFull !== true;
-    const answering = findParties(looked)
-      .filter(isBound)
+    const answering = findParticipants(polled)
+      .filter(keepsItsPromise)
       .map(({ id }) => id);
     this.#judge.promoting({ epoch, node: nodes[0]!, answering, forced: force });
   }
@@ -293,25 +310,25 @@ export class SingleLeaderOperator extends Operator {
   #commandNodes(
     nodes: readonly NodeId[],
     command: OperatorCommand,
-    answer: (outcomes: readonly (Outcome | null)[]) => void,
+    onReply: (outcomes: readonly (Outcome | null)[]) => void,
   ): void {
     const outcomes = new Map<NodeId, Outcome | null>();
     for (const node of nodes) {
       this.#commandNode(this.#world.node(node), command, (outcome) => {
         outcomes.set(node, outcome);
-        if (outcomes.size === nodes.length) answer(nodes.map((one) => outcomes.get(one)!));
+        if (outcomes.size === nodes.length) onReply(nodes.map((id) => outcomes.get(id)!));
       });
     }
   }
 
-  #commandNode(node: SimNode, command: OperatorCommand, answer: (outcome: Outcome | null) => void): void {
+  #commandNode(node: SimNode, command: OperatorCommand, onReply: (outcome: Outcome | null) => void): void {
     const world = this.#world;
     let open = true;
     const done = (outcome: Outcome | null): void => {
       if (!open) return;
       open = false;
       if (outcome?.type === 'refused') world.note(`${node.id} refuses: ${outcome.detail ?? outcome.code}`);
-      answer(outcome);
+      onReply(outcome);
     };
     const { process } = node;
     const id = world.expectReply(node.id, done);
@@ -339,32 +356,43 @@ function findNeededPromotion(world: World<AnsweredNode['status']>): 'plain' | 'f
         config: readDiskConfig(world.options, entry),
       };
     });
+
   const furthest = disks[0]!;
   const { failover } = furthest.config.settings;
+  // Nothing happens by itself in a cluster without a log, or under manual failover.
   if (!furthest.hasBegun || failover === 'manual') return 'plain';
-  // The setting rejoin=refuse leaves it to a person whether the writes of such a node come back.
+
+  // With `rejoin=refuse`, a node with diverged writes is kept out: a person decides whether these writes come back.
   const candidates = disks.filter(({ isKeptOut }) => failover === 'quorum' || !isKeptOut);
-  const best = candidates.find(({ disk, hasBegun, config }) => hasBegun && config.counts(disk))?.config;
-  if (best?.settings.failover !== failover) return failover === 'quorum' ? 'forced' : 'plain';
-  const voters = disks.filter(({ disk }) => best.counts(disk));
-  return failover === 'quorum' && voters.length < best.majority ? 'forced' : null;
+  const newestConfig = candidates.find(
+    ({ disk, hasBegun, config }) => hasBegun && config.counts(disk),
+  )?.config;
+  // The nodes cannot choose a leader if the newest logs disagree about `failover`.
+  if (newestConfig?.settings.failover !== failover) return failover === 'quorum' ? 'forced' : 'plain';
+
+  // An election cannot succeed if a majority of the voting disks is gone.
+  const voters = disks.filter(({ disk }) => newestConfig.counts(disk));
+  return failover === 'quorum' && voters.length < newestConfig.majority ? 'forced' : null;
 }
 
-/** The settings that a leader needs before the cluster can become whole, or null. All nodes must have answered. */
+/** The settings that a leader needs before the cluster can converge, or null. All nodes must have replied. */
 function findNeededSettings(nodes: readonly AnsweredNode[]): ModeOptions | null {
   const leaders = nodes.map(({ status }) => status).filter(({ role }) => role === 'leader');
   if (leaders.length > 0 && needsMissingNode(leaders.at(-1)!, nodes))
     return { sync: 'all', 'on-sync-lost': 'block' };
+
+  // Without fencing, a leader goes on although other nodes have moved to a higher epoch.
   const isOvertaken = leaders.some(({ epoch }) =>
     nodes.some(({ status }) => compareEpochs(status.voted, epoch) > 0),
   );
   if (isOvertaken && leaders.every(({ settings }) => settings['fencing'] === 'off'))
     return { fencing: 'on', catch: 'off' };
+
   if (nodes.some(({ status }) => status.keptOut)) return { rejoin: 'keep' };
   return null;
 }
 
-/** A failover can bring back a rule that needs a removed node. The leader then accepts no other change before this one. */
+/** A failover can bring back a `sync` rule that needs a removed node. The leader then accepts no other change first. */
 function needsMissingNode(
   { settings, membership }: AnsweredNode['status'],
   nodes: readonly AnsweredNode[],

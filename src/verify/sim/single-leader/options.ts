@@ -22,14 +22,18 @@ export interface SingleLeaderSimOptions extends SimOptions {
   readonly lastCut: 'to' | 'from' | null;
 }
 
-/** These actions end the promises of the settings, so half of the seeds do without them. */
-const unsettling: readonly string[] = ['set', 'set-failover', 'promote-forced'];
+/**
+ * After these actions the rules can often demand less, such as no longer that all writes survive. Half of the seeds
+ * omit them.
+ */
+const weakeningActions: readonly string[] = ['set', 'set-failover', 'promote-forced'];
 
+/** Draws all options of one simulated single-leader run from its seed. */
 export function drawSingleLeaderOptions(rng: Rng, nodes: readonly NodeId[]): SingleLeaderSimOptions {
   const failover = drawFailoverSettings(rng.fork('failover'));
   const timeoutMs = parseDuration(failover['election-timeout']!)!;
   const isSteady = rng.chance(0.5);
-  const actions = operatorActions.filter((action) => !isSteady || !unsettling.includes(action));
+  const actions = operatorActions.filter((action) => !isSteady || !weakeningActions.includes(action));
   const { chaos, ...conditions } = drawConditions(rng, nodes, actions);
   return {
     modeOptions: {

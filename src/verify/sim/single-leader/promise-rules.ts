@@ -1,3 +1,11 @@
+/**
+ * Checks what the settings guarantee to clients across failovers: no confirmed entry is lost, and barrier reads are
+ * linearizable. An entry is confirmed once a client may rely on it.
+ *
+ * Example: n1 acknowledges x=1, and n2 later begins an epoch without that entry. With `sync=majority` and
+ * `failover=quorum`, that breaks a rule. With `sync=none` it is allowed, and the run only reports the anomaly
+ * `lost writes`. `Assumptions` knows which guarantees apply.
+ */
 import type { Entry } from '../../../replication/log/entry.ts';
 import { compareEpochs, formatPosition, sameEpoch, type Epoch } from '../../../replication/log/position.ts';
 import { must } from '../must.ts';
@@ -7,21 +15,25 @@ import type { Ghost } from './ghost.ts';
 import type { JudgedTurn, ServedRequest } from './judged-turn.ts';
 import type { Mirror } from './mirror.ts';
 
-/** An entry that a client may rely on: its write was acknowledged, or a read that waits for the rule showed it. */
+/** An entry whose write was acknowledged, or that a read showed which may show only replicated entries. */
 interface Confirmed {
   readonly entry: Entry;
-  /** The epoch of the node that answered. */
+  /** The epoch of the node that replied. */
   readonly epoch: Epoch;
   readonly atMs: number;
-  /** True if the answer acknowledged the write that made the entry. */
+  /** True if the reply acknowledged the write that made the entry. */
   readonly isOwnWrite: boolean;
 }
 
-/** Checks what the settings promise to clients across failovers, and notes the harm that weaker settings allow. */
 export class PromiseRules {
+  /**
+   * `lost writes`: the final log lacks an acknowledged write. `split brain`: a leader acknowledged a write that a
+   * successor had begun without.
+   */
   readonly anomalies = new Set<'lost writes' | 'split brain'>();
   /** The positions of the writes that the leader of their own epoch acknowledged. */
   readonly acknowledgedInEpoch = new Set<string>();
+  /** The true contents of all disks, past and present. A `Mirror` is the copy of one disk. */
   readonly #ghost: Ghost;
   readonly #assumptions: Assumptions;
   readonly #confirmed: Confirmed[] = [];
@@ -32,16 +44,23 @@ export class PromiseRules {
   }
 
   check(turn: JudgedTurn): void {
-    for (const { entry: start } of turn.written) {
-      if (start.body.kind !== 'epochStart') continue;
-      for (const { entry, epoch } of this.#confirmed)
-        if (compareEpochs(start.at.epoch, epoch) > 0 && !turn.mirror.holds(entry)) this.#checkLoss(entry);
+    for (const { entry } of turn.written) {
+      if (entry.body.kind === 'epochStart') this.#checkNewLeader(entry.at.epoch, turn.mirror);
     }
+
     for (const served of turn.served) {
-      if (served.isRead) this.#checkFreshness(turn, served);
       const { entry, isWrite, isRead } = served;
-      if (entry !== null && (isWrite || this.#checkShown(turn, served, entry)))
-        this.#confirm(turn, entry, !isRead);
+      if (isRead) this.#checkFreshness(turn, served);
+      if (entry === null) continue;
+      const isConfirmed = isWrite || this.#checkRead(turn, served, entry);
+      if (isConfirmed) this.#confirm(turn, entry, !isRead);
+    }
+  }
+
+  /** A new leader must have all entries that were confirmed in lower epochs. */
+  #checkNewLeader(newEpoch: Epoch, log: Mirror): void {
+    for (const { entry, epoch } of this.#confirmed) {
+      if (compareEpochs(newEpoch, epoch) > 0 && !log.holds(entry)) this.#checkLossIsAllowed(entry);
     }
   }
 
@@ -49,7 +68,7 @@ export class PromiseRules {
   conclude(log: Mirror): void {
     for (const { entry, isOwnWrite } of this.#confirmed) {
       if (log.holds(entry)) continue;
-      this.#checkLoss(entry);
+      this.#checkLossIsAllowed(entry);
       if (isOwnWrite) this.anomalies.add('lost writes');
     }
   }
@@ -59,12 +78,14 @@ export class PromiseRules {
     this.#confirmed.push({ entry, epoch, atMs: nowMs, isOwnWrite });
     if (isOwnWrite && sameEpoch(epoch, entry.at.epoch))
       this.acknowledgedInEpoch.add(formatPosition(entry.at));
-    if (!this.#ghost.someLacks(entry, epoch)) return;
-    this.#checkLoss(entry);
+
+    // A successor may already have begun without the entry.
+    if (!this.#ghost.someLeaderLacks(entry, epoch)) return;
+    this.#checkLossIsAllowed(entry);
     if (isOwnWrite) this.anomalies.add('split brain');
   }
 
-  #checkLoss({ at }: Entry): void {
+  #checkLossIsAllowed({ at }: Entry): void {
     must(
       !this.#assumptions.keepsWrites,
       'no acknowledged write is lost where the settings promise that',
@@ -72,10 +93,10 @@ export class PromiseRules {
     );
   }
 
-  /** Returns true if the settings let this read show only entries that the acknowledgement rule covers. */
-  #checkShown(turn: JudgedTurn, { level }: ServedRequest, entry: Entry): boolean {
+  /** Returns true if the read confirms its entry, because the settings let it show only entries with enough copies. */
+  #checkRead(turn: JudgedTurn, { level }: ServedRequest, entry: Entry): boolean {
     const facts = () => ({ node: turn.node.id, at: formatPosition(entry.at) });
-    if (turn.led.length === 2 && level !== 'local') {
+    if (turn.ledThroughout && level !== 'local') {
       must(
         isCovered(this.#ghost, turn, entry),
         'a durable read shows only what the acknowledgement rule covers',
@@ -83,8 +104,9 @@ export class PromiseRules {
       );
       return true;
     }
-    if (turn.led.length > 0 || turn.configs.some(({ settings }) => settings.apply !== 'committed'))
-      return false;
+
+    const isFollower = turn.led.length === 0;
+    if (!isFollower || turn.configs.some(({ settings }) => settings.apply !== 'committed')) return false;
     const hasCopies = this.#ghost.known(entry.at)!.heldBy.size >= this.#assumptions.fewestCopies;
     must(hasCopies, 'under apply=committed a follower shows only what has enough copies', facts);
     return true;

@@ -1,3 +1,8 @@
+/**
+ * Checks the result of each read against the log on the disk of the node that serves it. A reply names its log
+ * position, so a `get x` at 1@n1/7 must return the value that x has after the first seven entries, however stale that
+ * is.
+ */
 import {
   compareEpochs,
   formatEpoch,
@@ -13,8 +18,8 @@ import { must } from '../must.ts';
 
 type Ok = Extract<Outcome, { type: 'ok' }>;
 
-/** Checks the results of reads by the log on the disk of the node that answers. */
 export class ReadRules {
+  /** The true contents of all disks, past and present. A `Mirror` is the copy of one disk. */
   readonly #ghost: Ghost;
 
   constructor(ghost: Ghost) {
@@ -25,7 +30,7 @@ export class ReadRules {
     const facts = { node: mirror.node, op: JSON.stringify(op), at: formatPosition(at) };
     must(at.index > 0, 'a node without data serves no reads', facts);
     must(mirror.at(at) !== null, 'a read is made at a position of the log', facts);
-    this.#readOfBranch(turn, mirror, at);
+    this.#checkNotDiverged(turn, mirror, at);
     const expected = expectedRead(mirror, op, at);
     if (expected === null) return;
     must(
@@ -39,13 +44,14 @@ export class ReadRules {
     );
   }
 
-  /** A follower must not show entries that its leader never had. */
-  #readOfBranch({ before, after }: Turn<SingleLeaderStatus>, mirror: Mirror, at: Position): void {
+  /** A follower must not show entries of an older epoch that its leader lacks. It has to undo them first. */
+  #checkNotDiverged({ before, after }: Turn<SingleLeaderStatus>, mirror: Mirror, at: Position): void {
     if (before?.role !== 'follower' || after?.role !== 'follower') return;
+    // If the epoch changed within the turn, the read may have been served under the lower one.
     const epoch = compareEpochs(before.epoch, after.epoch) < 0 ? before.epoch : after.epoch;
-    const branch = compareEpochs(at.epoch, epoch) < 0 ? this.#ghost.branch(epoch) : null;
-    const there = branch === null || branch[at.index - 1]?.chain === mirror.at(at)?.chain;
-    must(there, 'a node that has to rewind serves no reads', {
+    const leaderLog = compareEpochs(at.epoch, epoch) < 0 ? this.#ghost.startingLog(epoch) : null;
+    const leaderHasEntry = leaderLog === null || leaderLog[at.index - 1]?.chain === mirror.at(at)?.chain;
+    must(leaderHasEntry, 'a node that has to rewind serves no reads', {
       node: mirror.node,
       at: formatPosition(at),
       follows: formatEpoch(epoch),

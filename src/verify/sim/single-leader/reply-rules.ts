@@ -1,3 +1,11 @@
+/**
+ * Checks each reply of a single-leader node against the disks, at the moment when the node gives it.
+ * - An `ok` to a write needs a leader that is not fenced, the right entry on its disk, and enough copies on followers.
+ * - A refused write is in no log, then or later. Each written value is unique, so it identifies its write.
+ * - A request of a session names the positions that its client has seen, and needs a log that contains them.
+ *
+ * Example: with `sync=1`, an `ok` for `put x 1` at 1@n1/5 breaks a rule if no follower has had the entry 1@n1/5.
+ */
 import type { Entry } from '../../../replication/log/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/log/position.ts';
@@ -26,9 +34,9 @@ import type { SingleLeaderStatus } from '../../../replication/single-leader/stat
 
 type Ok = Extract<Outcome, { type: 'ok' }>;
 
-interface Asked {
+interface OpenRequest {
   readonly request: Request;
-  /** The highest epoch that the process knew when it stepped the request. */
+  /** The highest epoch that the process had heard of when it took the request. */
   readonly learned: Epoch | null;
 }
 
@@ -39,23 +47,23 @@ interface Process {
   readonly boot: number;
   learned: Epoch | null;
   /** True if this process has ever run with a read level other than `local`. */
-  holdsReads: boolean;
-  readonly asked: Map<RequestId, Asked>;
-  /** All requests that it has ever stepped. If one is stepped again, this is not another try of the client. */
-  readonly met: Set<RequestId>;
+  mayDelayReads: boolean;
+  readonly open: Map<RequestId, OpenRequest>;
+  /** All requests that it has ever taken. A request that it takes again is not another try of the client. */
+  readonly countedIds: Set<RequestId>;
 }
 
-/** How often a write with this value was stepped, and how often it was refused. */
+/** How often nodes took a write with this value, how often they refused it, and whether any log has it. */
 interface Tries {
   stepped: number;
   refused: number;
   logged: boolean;
 }
 
-/** Checks each answer by the contents of the disks at the moment when it is given. */
 export class ReplyRules {
-  /** Called with the entry of each write that was answered with `ok`. */
+  /** Called with the entry of each write that got the reply `ok`. */
   onAcknowledged: (entry: Entry) => void = () => {};
+  /** The true contents of all disks, past and present. A `Mirror` is the copy of one disk. */
   readonly #ghost: Ghost;
   readonly #reads: ReadRules;
   readonly #processes = new Map<NodeId, Process>();
@@ -64,25 +72,26 @@ export class ReplyRules {
   constructor(ghost: Ghost) {
     this.#ghost = ghost;
     this.#reads = new ReadRules(ghost);
-    ghost.onEntry.push((entry, mirror) => this.#logged(entry, mirror));
+    ghost.onEntry.push((entry, mirror) => this.#checkNotRefused(entry, mirror));
   }
 
   /** Must be called before the ghost reads the changes of the turn. */
   stepped(turn: Turn): void {
     const process = this.#processOf(turn.node);
-    for (const input of turn.inputs) this.#stepped(process, input);
+    for (const input of turn.inputs) this.#countTry(process, input);
   }
 
   /** Must be called after the ghost has read the changes of the turn. */
   replied(turn: JudgedTurn): void {
     const process = this.#processOf(turn.node);
-    for (const input of turn.inputs) this.#learn(process, input, turn);
-    for (const effect of turn.effects) if (effect.type === 'reply') this.#reply(turn, process, effect);
-    // At a leader, a read may also wait for its read level.
-    process.holdsReads ||= turn.configs.some(({ settings }) => settings.readLevel !== 'local');
-    if (turn.after === null || (process.holdsReads && turn.after.role === 'leader')) return;
+    for (const input of turn.inputs) this.#noteInput(process, input, turn);
+    for (const effect of turn.effects) if (effect.type === 'reply') this.#checkReply(turn, process, effect);
+
+    // An open read of a session must have a reason to wait. At a leader, the read level may be that reason.
+    process.mayDelayReads ||= turn.configs.some(({ settings }) => settings.readLevel !== 'local');
+    if (turn.after === null || (process.mayDelayReads && turn.after.role === 'leader')) return;
     const mirror = this.#ghost.of(turn.node.id);
-    for (const { request } of process.asked.values()) sessionRules.waits(mirror, turn.after, request);
+    for (const { request } of process.open.values()) checkSessionWait(mirror, turn.after, request);
   }
 
   #processOf(node: SimNode): Process {
@@ -93,48 +102,48 @@ export class ReplyRules {
       disk: node.disk,
       boot,
       learned: null,
-      holdsReads: false,
-      asked: new Map<RequestId, Asked>(),
-      met: new Set<RequestId>(),
+      mayDelayReads: false,
+      open: new Map<RequestId, OpenRequest>(),
+      countedIds: new Set<RequestId>(),
     };
     this.#processes.set(node.id, process);
     return process;
   }
 
-  #stepped(process: Process, input: Input): void {
-    if (input.type !== 'request' || process.met.has(input.id)) return;
-    process.met.add(input.id);
+  #countTry(process: Process, input: Input): void {
+    if (input.type !== 'request' || process.countedIds.has(input.id)) return;
+    process.countedIds.add(input.id);
     for (const value of tagsOf(input.request.op)) this.#triesOf(value).stepped += 1;
   }
 
-  #learn(process: Process, input: Input, turn: JudgedTurn): void {
+  #noteInput(process: Process, input: Input, turn: JudgedTurn): void {
     // A node cannot keep an epoch that it could not write to its disk.
     if (!turn.failed && !turn.node.conditions.diskFull)
       process.learned = higher(process.learned, findFence(input, turn));
     if (input.type === 'request')
-      process.asked.set(input.id, { request: input.request, learned: process.learned });
+      process.open.set(input.id, { request: input.request, learned: process.learned });
   }
 
-  #reply(turn: JudgedTurn, process: Process, { id, outcome }: Extract<Effect, { type: 'reply' }>): void {
-    const asked = process.asked.get(id);
-    if (asked === undefined) return;
-    process.asked.delete(id);
-    const { request } = asked;
+  #checkReply(turn: JudgedTurn, process: Process, { id, outcome }: Extract<Effect, { type: 'reply' }>): void {
+    const open = process.open.get(id);
+    if (open === undefined) return;
+    process.open.delete(id);
+    const { request } = open;
     const { op } = request;
     const mirror = this.#ghost.of(turn.node.id);
     if (outcome.type === 'refused') {
-      this.#refused(turn, op);
-      sessionRules.refused(mirror, request, outcome);
+      this.#checkRefusal(turn, op);
+      checkSessionRefusal(mirror, request, outcome);
     }
     if (outcome.type !== 'ok') return;
-    sessionRules.served(mirror, request, outcome);
-    if (isWrite(op)) this.#acknowledged(turn, mirror, asked, outcome);
-    else if (op.kind === 'copies') this.#copies(turn, mirror, outcome);
+    checkSessionReply(mirror, request, outcome);
+    if (isWrite(op)) this.#checkAcknowledgement(turn, mirror, open, outcome);
+    else if (op.kind === 'copies') this.#checkCopiesQuery(turn, mirror, outcome);
     else this.#reads.check(turn, mirror, op, outcome);
   }
 
-  /** A refused write is in no log, now or later. */
-  #refused({ node }: JudgedTurn, op: Op): void {
+  /** A write may be in a log only if at least one of its tries was not refused. */
+  #checkRefusal({ node }: JudgedTurn, op: Op): void {
     for (const value of tagsOf(op)) {
       const tries = this.#triesOf(value);
       tries.refused += 1;
@@ -145,7 +154,7 @@ export class ReplyRules {
     }
   }
 
-  #logged(entry: Entry, mirror: Mirror): void {
+  #checkNotRefused(entry: Entry, mirror: Mirror): void {
     for (const change of mirror.changesOf(entry)) {
       const tries = change.new === null ? undefined : this.#tries.get(tagIn(change.new));
       if (tries === undefined) continue;
@@ -166,24 +175,30 @@ export class ReplyRules {
     return tries;
   }
 
-  #acknowledged(turn: JudgedTurn, mirror: Mirror, { request, learned }: Asked, outcome: Ok): void {
+  #checkAcknowledgement(
+    turn: JudgedTurn,
+    mirror: Mirror,
+    { request, learned }: OpenRequest,
+    outcome: Ok,
+  ): void {
     const facts = { node: mirror.node, at: formatPosition(outcome.at) };
     const { led } = turn;
     must(led.length > 0, 'only a leader acknowledges writes', facts);
-    const fenced = learned !== null && led.every((epoch) => compareEpochs(learned, epoch) > 0);
-    must(!fenced, 'no ok to a write received after a higher epoch was known', {
+    const isFenced = learned !== null && led.every((epoch) => compareEpochs(learned, epoch) > 0);
+    must(!isFenced, 'no ok to a write received after a higher epoch was known', {
       ...facts,
       learned: learned === null ? null : formatEpoch(learned),
     });
     const entry = mirror.at(outcome.at);
     must(entry !== null, "an acknowledged write is on its leader's disk", facts);
     must(
-      saysIt(mirror.changesOf(entry), request.op as WriteOp, outcome),
+      matchesWrite(mirror.changesOf(entry), request.op as WriteOp, outcome),
       'an acknowledged write is the entry it is said to be',
       facts,
     );
+
     const { client, seq } = request;
-    const write = entry.writes?.find((one) => one.client === client && one.seq === seq);
+    const write = entry.writes?.find((logged) => logged.client === client && logged.seq === seq);
     if (write !== undefined) {
       must(
         JSON.stringify(write.result) === JSON.stringify(outcome.result),
@@ -191,7 +206,8 @@ export class ReplyRules {
         facts,
       );
     }
-    this.#copiesTrue(turn, mirror, entry, outcome.copies);
+
+    this.#checkCopies(turn, mirror, entry, outcome.copies);
     must(
       isCovered(this.#ghost, turn, entry, outcome.copies),
       'ok is sent only when the acknowledgement rule holds',
@@ -206,7 +222,7 @@ export class ReplyRules {
     this.onAcknowledged(entry);
   }
 
-  #copiesTrue({ before, after }: JudgedTurn, mirror: Mirror, entry: Entry, copies: number): void {
+  #checkCopies({ before, after }: JudgedTurn, mirror: Mirror, entry: Entry, copies: number): void {
     const applied = [before, after].every(
       (status) => status === null || status.settings['ack'] === 'applied',
     );
@@ -219,9 +235,10 @@ export class ReplyRules {
     });
   }
 
-  #copies(turn: JudgedTurn, mirror: Mirror, outcome: Ok): void {
+  /** The operation `copies` asks how many nodes have the entry at a position. */
+  #checkCopiesQuery(turn: JudgedTurn, mirror: Mirror, outcome: Ok): void {
     const entry = mirror.at(outcome.at);
-    if (entry !== null) this.#copiesTrue(turn, mirror, entry, outcome.copies);
+    if (entry !== null) this.#checkCopies(turn, mirror, entry, outcome.copies);
     else
       must(outcome.copies === 0, 'no copies are claimed of what is not in the log', {
         node: mirror.node,
@@ -229,7 +246,7 @@ export class ReplyRules {
   }
 }
 
-/** The epoch in an input, if the settings make a leader of a lower epoch stop at it. */
+/** The epoch in an input, if the settings fence a leader of a lower epoch with it: that leader must stop acknowledging. */
 function findFence(input: Input, { configs }: JudgedTurn): Epoch | null {
   const fences = configs.every(({ settings }) => settings.fencing === 'on');
   if (input.type === 'request') return fences ? (input.request.epochSeen ?? null) : null;
@@ -254,58 +271,57 @@ function writeTags(op: WriteOp): readonly string[] {
   return op.kind === 'cas' && op.value !== null ? [tagIn(op.value)] : [];
 }
 
-/**
- * Whether an entry's changes are those that the write asked for, with the result of the answer. The answer to a write that
- * changed nothing can name any entry.
- */
-function saysIt(changes: readonly KeyChange[], op: WriteOp, { result }: Ok): boolean {
-  const left = (key: string, value: string | null): boolean =>
+/** Whether an entry has the changes that the write and its result say. A write that changed nothing may name any entry. */
+function matchesWrite(changes: readonly KeyChange[], op: WriteOp, { result }: Ok): boolean {
+  const isSetTo = (key: string, value: string | null): boolean =>
     changes.some((change) => change.key === key && change.new === value);
-  if (op.kind === 'put') return left(op.key, op.value);
-  if (op.kind === 'incr') return result.kind !== 'integer' || left(op.key, result.value);
+  if (op.kind === 'put') return isSetTo(op.key, op.value);
+  if (op.kind === 'incr') return result.kind !== 'integer' || isSetTo(op.key, result.value);
   if (op.kind === 'cas')
-    return result.kind !== 'cas' || !result.swapped || op.value === op.expected || left(op.key, op.value);
+    return result.kind !== 'cas' || !result.swapped || op.value === op.expected || isSetTo(op.key, op.value);
   if (result.kind !== 'count' || result.count === 0) return true;
-  return [...new Set(namedKeys(op))].filter((key) => left(key, null)).length === result.count;
+  return [...new Set(namedKeys(op))].filter((key) => isSetTo(key, null)).length === result.count;
 }
 
-/** Checks requests that name positions which their client has seen, by the disk of the node that answers. */
-const sessionRules = {
-  served(mirror: Mirror, { after }: Request, { at }: Extract<Outcome, { type: 'ok' }>): void {
-    if (after === undefined) return;
-    const shown = after.every((one) => mirror.at(one) !== null && one.index <= at.index);
-    must(shown, 'who has seen a position is served only by a log that contains it', {
-      node: mirror.node,
-      after: after.map(formatPosition).join(', '),
-      at: formatPosition(at),
-    });
-  },
+/** `after` has the positions that the client has seen. */
+function checkSessionReply(mirror: Mirror, { after }: Request, { at }: Ok): void {
+  if (after === undefined) return;
+  const containsAll = after.every((seen) => mirror.at(seen) !== null && seen.index <= at.index);
+  must(containsAll, 'who has seen a position is served only by a log that contains it', {
+    node: mirror.node,
+    after: after.map(formatPosition).join(', '),
+    at: formatPosition(at),
+  });
+}
 
-  refused(mirror: Mirror, { after }: Request, { code }: Extract<Outcome, { type: 'refused' }>): void {
-    if (after === undefined || code !== 'write-lost') return;
-    const another = after.some(
-      (one) => mirror.at(one) === null && compareEpochs(mirror.last.epoch, one.epoch) >= 0,
-    );
-    must(another, 'what a client has seen is called lost only by a log of its epoch or a later one', {
-      node: mirror.node,
-      after: after.map(formatPosition).join(', '),
-      last: formatPosition(mirror.last),
-    });
-  },
+function checkSessionRefusal(
+  mirror: Mirror,
+  { after }: Request,
+  { code }: Extract<Outcome, { type: 'refused' }>,
+): void {
+  if (after === undefined || code !== 'write-lost') return;
+  const isReplaced = after.some(
+    (seen) => mirror.at(seen) === null && compareEpochs(mirror.last.epoch, seen.epoch) >= 0,
+  );
+  must(isReplaced, 'what a client has seen is called lost only by a log of its epoch or a later one', {
+    node: mirror.node,
+    after: after.map(formatPosition).join(', '),
+    last: formatPosition(mirror.last),
+  });
+}
 
-  /** Checks a request that is still unanswered after a turn. The status is that of the node after this turn. */
-  waits(
-    mirror: Mirror,
-    { stopped, rewinding, holding, role, settings }: SingleLeaderStatus,
-    { op, after }: Request,
-  ): void {
-    if (after === undefined || isWrite(op) || stopped !== null || rewinding || holding) return;
-    // The read may wait behind a write that waits for a copy.
-    if (role === 'leader' && settings['snapshot'] === 'locking') return;
-    const shown = after.every((one) => mirror.at(one) !== null && one.index <= mirror.appliedIndex);
-    must(!shown, 'a read waits no longer than until the log contains what it is to be after', {
-      node: mirror.node,
-      after: after.map(formatPosition).join(', '),
-    });
-  },
-};
+/** Checks a request that is still open after a turn. The status is that of the node after this turn. */
+function checkSessionWait(
+  mirror: Mirror,
+  { stopped, rewinding, holding, role, settings }: SingleLeaderStatus,
+  { op, after }: Request,
+): void {
+  if (after === undefined || isWrite(op) || stopped !== null || rewinding || holding) return;
+  // The read may wait behind a write that waits for a copy.
+  if (role === 'leader' && settings['snapshot'] === 'locking') return;
+  const containsAll = after.every((seen) => mirror.at(seen) !== null && seen.index <= mirror.appliedIndex);
+  must(!containsAll, 'a read waits no longer than until the log contains what it is to be after', {
+    node: mirror.node,
+    after: after.map(formatPosition).join(', '),
+  });
+}

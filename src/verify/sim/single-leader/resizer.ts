@@ -7,7 +7,7 @@ const fewestNodes = 2;
 const maxNodes = 6;
 const removeWithinMs = 3000;
 
-/** Adds and removes nodes for the operator. Changes may overlap, because the leader must put them in order. */
+/** Adds and removes the nodes of a simulated cluster. Changes may overlap, because the leader must put them in order. */
 export class Resizer {
   readonly #world: World;
   /** The nodes that are no longer wanted and still run, and since when. */
@@ -31,7 +31,10 @@ export class Resizer {
     return true;
   }
 
-  /** Deletes a node once an established leader has removed it, and takes back a removal that does not succeed. */
+  /**
+   * Called regularly. Deletes a node once an established leader has removed it, or else cancels the removal after 3
+   * s.
+   */
   attend(answering: readonly AnsweredNode[]): void {
     const leader = currentLeader(answering)?.status;
     for (const [id, sinceMs] of this.#leaving) {

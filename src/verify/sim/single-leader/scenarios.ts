@@ -1,3 +1,4 @@
+/** Scripted runs that each show one behaviour of single-leader replication. Tests compare their text with golden files. */
 import type { TrialScenario } from '../trial.ts';
 import { failoverScenarios } from './failover-scenarios.ts';
 import { singleLeaderStage, type SingleLeaderScenario } from './stage.ts';
@@ -232,7 +233,6 @@ const scenarios: readonly SingleLeaderScenario[] = [
   },
 ];
 
-/** Each scenario shows one behaviour of single-leader replication. */
 export const singleLeaderScenarios: readonly TrialScenario[] = [...scenarios, ...failoverScenarios].map(
   (scenario) => ({
     name: scenario.name,

@@ -1,3 +1,11 @@
+/**
+ * The session guarantees of a simulated client, such as read-your-writes. The client remembers the log positions that
+ * it has seen, and sends them with its requests as `after`. Any node may serve it, once its log contains these
+ * positions.
+ *
+ * Three in ten requests go without guarantees. So the client can see writes of a later epoch before it learns that some
+ * writes of an earlier epoch are lost.
+ */
 import type { Rng } from '../../../lib/rng.ts';
 import type { Position } from '../../../replication/log/position.ts';
 import { isWrite, type Op, type Outcome, type Request } from '../../../replication/requests/request.ts';
@@ -5,11 +13,6 @@ import { withSeen } from '../../../replication/log/token.ts';
 
 const longestWaitMs = 600;
 
-/**
- * A client with all session guarantees. It reads at any node, and only logs that contain what it has seen may serve it.
- * Sometimes it sends a request without guarantees. So it can see writes of a later epoch before it learns that some of
- * an earlier epoch are lost.
- */
 export class SimSession {
   readonly #rng: Rng;
   #seen: readonly Position[] = [];
@@ -18,7 +21,8 @@ export class SimSession {
     this.#rng = rng;
   }
 
-  wanders(op: Op): boolean {
+  /** Whether the client sends this operation to a random node, as it does with most reads. */
+  drawNodeChange(op: Op): boolean {
     return !isWrite(op) && op.kind !== 'copies' && this.#rng.chance(0.6);
   }
 
@@ -26,7 +30,7 @@ export class SimSession {
     return this.#rng.pick(items);
   }
 
-  fieldsOf(op: Op): Pick<Request, 'after' | 'waitMs'> {
+  drawGuarantees(op: Op): Pick<Request, 'after' | 'waitMs'> {
     if (this.#seen.length === 0 || op.kind === 'copies' || this.#rng.chance(0.3)) return {};
     return { after: this.#seen, waitMs: this.#rng.below(longestWaitMs) };
   }

@@ -1,19 +1,24 @@
+/**
+ * Draws the settings of a simulated single-leader cluster, at the start of a run and whenever the operator changes
+ * them. A value that stands twice in a list is drawn twice as often.
+ */
 import type { Rng } from '../../../lib/rng.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { singleLeader } from '../../../replication/single-leader/mode.ts';
 
 /** Draws valid live settings for a cluster with one leader. */
 export function drawSettings(rng: Rng, nodes: readonly NodeId[]): Readonly<Record<string, string>> {
-  const max = nodes.length - 1;
-  const counts = [Math.min(1, max), rng.between(Math.min(1, max), max)].map(String);
-  const sync = rng.pick(['none', ...counts, 'all', 'majority', rng.pick(nodes), rng.pick(nodes)]);
-  const lost = nodes.includes(sync)
+  const followers = nodes.length - 1;
+  const syncCounts = [Math.min(1, followers), rng.between(Math.min(1, followers), followers)].map(String);
+  const sync = rng.pick(['none', ...syncCounts, 'all', 'majority', rng.pick(nodes), rng.pick(nodes)]);
+  // `handover` needs a `sync` that names one node.
+  const onSyncLost = nodes.includes(sync)
     ? ['block', 'degrade', 'handover', 'handover']
     : ['block', 'block', 'degrade'];
   return {
     sync,
     ack: rng.pick(['durable', 'durable', 'received', 'applied']),
-    'on-sync-lost': rng.pick(lost),
+    'on-sync-lost': rng.pick(onSyncLost),
     'write-timeout': rng.pick(['300ms', '1s', '5s']),
     snapshot: rng.fork('snapshot').pick(['online', 'online', 'locking']),
     'log-keep': rng.fork('log-keep').pick(['1KB', '1KB', '8KB', '256MB']),
@@ -23,8 +28,17 @@ export function drawSettings(rng: Rng, nodes: readonly NodeId[]): Readonly<Recor
 
 /** Draws valid settings of failover. They replace those of `drawSettings` that would contradict them. */
 export function drawFailoverSettings(rng: Rng): Readonly<Record<string, string>> {
-  const kind = rng.pick(['manual', 'manual', 'naive', 'naive', 'quorum', 'quorum', 'quorum', 'consensus']);
-  const failover = kind === 'consensus' ? 'quorum' : kind;
+  const failoverOrPreset = rng.pick([
+    'manual',
+    'manual',
+    'naive',
+    'naive',
+    'quorum',
+    'quorum',
+    'quorum',
+    'consensus',
+  ]);
+  const failover = failoverOrPreset === 'consensus' ? 'quorum' : failoverOrPreset;
   const fences = failover === 'quorum' || rng.chance(failover === 'naive' ? 0.5 : 0.8);
   return {
     failover,
@@ -35,10 +49,11 @@ export function drawFailoverSettings(rng: Rng): Readonly<Record<string, string>>
     rejoin: rng.fork('rejoin').pick(['discard', 'discard', 'keep', 'refuse']),
     'read-level': rng.pick(['local', 'local', 'durable', 'barrier']),
     ...(rng.chance(0.3) ? { apply: 'committed', ack: 'durable' } : { apply: 'received' }),
-    ...(kind === 'consensus' ? consensus : {}),
+    ...(failoverOrPreset === 'consensus' ? consensus : {}),
   };
 }
 
+/** The preset that makes the cluster behave like Raft. */
 const consensus = {
   ...singleLeader.presets.find(({ name }) => name === 'consensus')!.settings,
   ack: 'durable',

@@ -1,3 +1,7 @@
+/**
+ * Sets up a scenario: a scripted single-leader run. Its `play` function kills nodes and sends requests through a
+ * "stage".
+ */
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import { ScenarioRunner, type ScenarioCluster } from '../scenario-runner.ts';
 import { SingleLeaderJudge } from './judge.ts';

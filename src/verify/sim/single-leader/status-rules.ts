@@ -1,3 +1,10 @@
+/**
+ * Compares the status that a single-leader replica reports with the true contents of all disks, which `Ghost` mirrors.
+ * For example, a leader that reports n2 at 1@n1/9 breaks a rule if the disk of n2 has only ever reached 1@n1/8.
+ *
+ * The `chain` of an entry is a hash of the log up to it, and a digest is a hash of all keys and values. The base of a
+ * log is the last entry that was trimmed.
+ */
 import { type Hash48, addHash } from '../../../lib/hash.ts';
 import type { DiskId } from '../../../replication/node-id.ts';
 import {
@@ -15,15 +22,17 @@ import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
 import { dedupeWindow } from '../../../replication/requests/limits.ts';
 
-/** The limits of a follower's window. They are defined here again, so that a wrong limit in the replica is found. */
+/** The most that a leader may send a follower unacknowledged. Defined again here, so that a wrong limit shows. */
 const windowBytes = 1024 * 1024;
 const windowEntries = 1024;
 
-/** Compares the status of a replica with the contents of all disks. */
 export class StatusRules {
   readonly #ghost: Ghost;
+  /** By epoch. */
   readonly #leaders = new Map<string, DiskId>();
+  /** By position and chain: the first digest that any node reported there. */
   readonly #digests = new Map<string, Hash48>();
+  /** The base of each disk after its last turn. */
   readonly #bases = new Map<Mirror, number>();
 
   constructor(ghost: Ghost) {
@@ -32,14 +41,14 @@ export class StatusRules {
 
   check(node: SimNode, status: SingleLeaderStatus): void {
     const mirror = this.#ghost.of(node.id);
-    this.#oneLeader(node, status);
-    this.#positions(mirror, status);
-    this.#digest(mirror, status);
+    this.#checkOneLeader(node, status);
+    this.#checkPositions(mirror, status);
+    this.#checkDigest(mirror, status);
     if (status.copy?.phase === 'catching-up') checkInstalledRows(mirror);
     const hasTrimmed = mirror.baseIndex > (this.#bases.get(mirror) ?? mirror.baseIndex);
     this.#bases.set(mirror, mirror.baseIndex);
     if (hasTrimmed && status.established) checkLeaderBase(this.#ghost, status);
-    for (const follower of status.followers) this.#follower(status, follower);
+    for (const follower of status.followers) this.#checkFollower(status, follower);
   }
 
   /** Computes everything again from the whole log. This takes too long to do after every turn. */
@@ -58,9 +67,12 @@ export class StatusRules {
       'the epoch history is that of the entries',
       facts,
     );
-    const cutDigest = new Set(local.discarded().map((entry) => `${formatPosition(entry.at)}#${entry.chain}`));
-    must(cutDigest.size === local.discarded().length, 'an entry is discarded once', facts);
+    const distinctDiscarded = new Set(
+      local.discarded().map((entry) => `${formatPosition(entry.at)}#${entry.chain}`),
+    );
+    must(distinctDiscarded.size === local.discarded().length, 'an entry is discarded once', facts);
     checkTrimmedLog(mirror);
+
     if (mirror.appliedIndex !== mirror.last.index) return;
     must(state.size() === mirror.values.size, 'the contents are what the log makes', facts);
     let digest = 0;
@@ -68,7 +80,7 @@ export class StatusRules {
     must(state.digest().value === digest, 'the digest is that of the contents the log makes', facts);
   }
 
-  #oneLeader(node: SimNode, status: SingleLeaderStatus): void {
+  #checkOneLeader(node: SimNode, status: SingleLeaderStatus): void {
     if (status.role !== 'leader') return;
     const epoch = formatEpoch(status.epoch);
     const disk = this.#leaders.get(epoch) ?? node.disk;
@@ -81,25 +93,25 @@ export class StatusRules {
     }));
   }
 
-  #positions(mirror: Mirror, status: SingleLeaderStatus): void {
+  #checkPositions(mirror: Mirror, status: SingleLeaderStatus): void {
     const { committed, durable, received, applied } = status;
-    const ordered =
+    const isOrdered =
       committed.index <= durable.index && durable.index <= received.index && applied.index <= received.index;
-    must(ordered, 'committed ≤ durable ≤ received, applied ≤ received', () => ({
+    must(isOrdered, 'committed ≤ durable ≤ received, applied ≤ received', () => ({
       node: mirror.node,
-      ...texts({ committed, durable, received, applied }),
+      ...formatAll({ committed, durable, received, applied }),
     }));
     for (const [name, position] of Object.entries({ committed, durable, received, applied })) {
-      const here = position.index === 0 || mirror.at(position) !== null;
-      must(here, 'what a replica says it holds is on its disk', () => ({
+      const isOnDisk = position.index === 0 || mirror.at(position) !== null;
+      must(isOnDisk, 'what a replica says it holds is on its disk', () => ({
         node: mirror.node,
         what: name,
-        ...texts({ position, last: mirror.last }),
+        ...formatAll({ position, last: mirror.last }),
       }));
     }
     must(samePosition(durable, mirror.last), 'durable is the end of the log on disk', () => ({
       node: mirror.node,
-      ...texts({ durable, last: mirror.last }),
+      ...formatAll({ durable, last: mirror.last }),
     }));
   }
 
@@ -107,35 +119,36 @@ export class StatusRules {
    * A leader may know less than a follower has, but never assume more. Entries also count if the follower has cut them
    * since, under a later epoch.
    */
-  #follower(
+  #checkFollower(
     leader: SingleLeaderStatus,
     { id, disk, durable, unackedBytes, unackedEntries }: FollowerStatus,
   ): void {
     const mirror = this.#ghost.of(id);
-    if (mirror.disk === disk) {
-      const entry = durable.index === 0 ? null : this.#ghost.known(durable);
-      const honest =
-        durable.index === 0 ||
-        (entry !== null &&
-          (mirror.holds(entry.entry) || (entry.heldBy.has(mirror) && mirror.promisedBeyond(leader.epoch))));
-      must(honest, "a leader's match is durable on the follower's present disk", () => ({
+    if (mirror.disk === disk && durable.index !== 0) {
+      const known = this.#ghost.known(durable);
+      const hasEntry = known !== null && mirror.holds(known.entry);
+      const hasCutEntry = known !== null && known.heldBy.has(mirror) && mirror.promisedBeyond(leader.epoch);
+      must(hasEntry || hasCutEntry, "a leader's match is durable on the follower's present disk", () => ({
         leader: formatEpoch(leader.epoch),
         follower: id,
-        ...texts({ match: durable, last: mirror.last }),
+        ...formatAll({ match: durable, last: mirror.last }),
       }));
     }
-    const within = unackedEntries <= windowEntries && (unackedBytes <= windowBytes || unackedEntries === 1);
-    must(within, 'what a follower has not acknowledged stays within the window', () => ({
+
+    // A single entry may be larger than the window.
+    const isWithinWindow =
+      unackedEntries <= windowEntries && (unackedBytes <= windowBytes || unackedEntries === 1);
+    must(isWithinWindow, 'what a follower has not acknowledged stays within the window', () => ({
       follower: id,
       unackedEntries,
       unackedBytes,
     }));
   }
 
-  #digest(mirror: Mirror, { digest, applied }: SingleLeaderStatus): void {
+  #checkDigest(mirror: Mirror, { digest, applied }: SingleLeaderStatus): void {
     must(samePosition(digest.at, applied), 'a digest is of what was applied', () => ({
       node: mirror.node,
-      ...texts({ at: digest.at, applied }),
+      ...formatAll({ at: digest.at, applied }),
     }));
     const chain = mirror.at(digest.at)?.chain ?? 0;
     const key = `${formatPosition(digest.at)}#${chain}`;
@@ -148,7 +161,7 @@ export class StatusRules {
   }
 }
 
-function texts(positions: Readonly<Record<string, Position>>): Readonly<Record<string, string>> {
+function formatAll(positions: Readonly<Record<string, Position>>): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(positions).map(([name, at]) => [name, formatPosition(at)]));
 }
 
@@ -170,6 +183,8 @@ function checkTrimmedLog({ store, entries, node, appliedIndex, baseIndex }: Mirr
   must(store.log.newest('config')?.chain === config?.chain, 'a trimmed log keeps its newest config', {
     node,
   });
+
+  // A node must recognise the newest `dedupeWindow` writes of each client, also if their entries are trimmed.
   const newest = new Map<string, number>();
   const writes = entries.slice(0, appliedIndex).flatMap((entry) => entry.writes ?? []);
   for (const { client, seq } of writes) newest.set(client, Math.max(seq, newest.get(client) ?? 0));
@@ -194,9 +209,9 @@ function checkLeaderBase(ghost: Ghost, { base, membership }: SingleLeaderStatus)
 /** Reads the rows themselves, because an install takes the digest and the number of keys from the sender. */
 function checkInstalledRows(mirror: Mirror): void {
   const { state } = mirror.store;
-  const key = [...mirror.values.keys()].find((one) => {
-    const found = state.read({ kind: 'get', key: one });
-    return found.kind !== 'value' || found.value !== mirror.valueAt(one, state.applied());
+  const key = [...mirror.values.keys()].find((candidate) => {
+    const found = state.read({ kind: 'get', key: candidate });
+    return found.kind !== 'value' || found.value !== mirror.valueAt(candidate, state.applied());
   });
   must(key === undefined, 'an installed snapshot has the whole state of its position', {
     node: mirror.node,

@@ -1,3 +1,11 @@
+/**
+ * Checks the guarantee of a promotion that is not forced: if a node with an acknowledged write took part in it, the new
+ * leader has that write. Example: n1 acknowledges x=1, which only n3 has copied, and dies. If n3 replied to the
+ * supervisor's poll, the new leader must have x=1. If n3 was down, the write may be lost.
+ *
+ * The rule is checked when the new leader begins, and again at each later `ok`, because the old leader may still be
+ * acknowledging writes.
+ */
 import type { Entry } from '../../../replication/log/entry.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/log/position.ts';
@@ -9,98 +17,92 @@ import { must } from '../must.ts';
 export interface Promotion {
   readonly epoch: Epoch;
   readonly node: NodeId;
-  /** The nodes that answered the supervisor's last poll. */
+  /** The nodes that replied to the supervisor's last poll. */
   readonly answering: readonly NodeId[];
   /** True if the operator used force. Such a promotion promises nothing. */
   readonly forced: boolean;
 }
 
-/**
- * A leadership that has begun, and the disks that took part in the promotion. There are none if the promotion promised
- * nothing.
- */
-interface Begun {
+/** A leadership that has begun. It has no participants if it began by force or without an operator. */
+interface Leadership {
   readonly epoch: Epoch;
-  readonly parties: readonly Mirror[];
+  readonly participants: readonly Mirror[];
 }
 
-/**
- * Checks the promise of promotions: an acknowledged write survives if a disk that counts as its holder took part. This
- * also applies to a write that is acknowledged only after the new leader began.
- *
- * A disk with the write counts as a holder if all leaders of epochs above its last one began with the write. A leader
- * can begin without it, by force or because no holder answered. Its branch then replaces all logs that end in a lower
- * epoch, so the disks with these logs no longer count. Disks that end in a higher epoch still do.
- */
 export class SurvivalRule {
+  /** The true contents of all disks, past and present. A `Mirror` is the copy of one disk. */
   readonly #ghost: Ghost;
   readonly #promotions = new Map<string, Promotion>();
   /** The epochs that nodes began without an operator. */
   readonly #automatic = new Set<string>();
   /** In the order in which they began. */
-  readonly #begun: Begun[] = [];
+  readonly #leaderships: Leadership[] = [];
   /** All acknowledged writes, by position. */
   readonly acknowledged = new Map<string, Entry>();
 
   constructor(ghost: Ghost) {
     this.#ghost = ghost;
-    ghost.onEntry.push((entry, mirror) => this.#appended(entry, mirror));
+    ghost.onEntry.push((entry, mirror) => this.#checkNewLeader(entry, mirror));
   }
 
-  /**
-   * Finds the first leader that began without the write. No disk that had the write may have taken part in its
-   * promotion.
-   */
+  /** If a later leader has already begun without the write, no disk with the write may have taken part in its promotion. */
   onAcknowledged(entry: Entry): void {
     this.acknowledged.set(formatPosition(entry.at), entry);
-    const later = this.#begun.filter(({ epoch }) => compareEpochs(epoch, entry.at.epoch) > 0);
-    const taker = later.find(({ epoch }) => !this.#beganWith(epoch, entry));
-    if (taker === undefined || this.#isOfRival(entry, taker.epoch)) return;
-    // A leader of a higher epoch began with the write, so it is in the log again.
-    if (later.some(({ epoch }) => compareEpochs(epoch, taker.epoch) > 0 && this.#beganWith(epoch, entry)))
-      return;
+
+    const later = this.#leaderships.filter(({ epoch }) => compareEpochs(epoch, entry.at.epoch) > 0);
+    const firstWithout = later.find(({ epoch }) => !this.#beganWith(epoch, entry));
+    if (firstWithout === undefined || this.#isFromRivalLeader(entry, firstWithout.epoch)) return;
+    // A leader of a still higher epoch may have begun with the write, which is then in the log again.
+    const successors = later.filter(({ epoch }) => compareEpochs(epoch, firstWithout.epoch) > 0);
+    if (successors.some(({ epoch }) => this.#beganWith(epoch, entry))) return;
+
     const { heldBy } = this.#ghost.known(entry.at)!;
-    const holder = taker.parties.find((disk) => heldBy.has(disk));
+    const holder = firstWithout.participants.find((disk) => heldBy.has(disk));
     must(
       holder === undefined,
       'no write is acknowledged after a promotion that a holder took part in has lost it',
       {
         write: formatPosition(entry.at),
-        epoch: formatEpoch(taker.epoch),
+        epoch: formatEpoch(firstWithout.epoch),
         holder: holder?.node,
       },
     );
   }
 
+  /** Called when the supervisor sends the command to promote. */
   promoting(promotion: Promotion): void {
     this.#promotions.set(formatEpoch(promotion.epoch), promotion);
   }
 
   /**
    * True for a write of a node that took over by itself, if the leader of `epoch` never followed that node. A node that
-   * is cut off can do so in the middle of a promotion. The failover setting answers for these writes (`promise-rules.ts`).
+   * is cut off can do so in the middle of a promotion. `promise-rules.ts` checks such writes against the failover
+   * setting.
    */
-  #isOfRival({ at }: Entry, epoch: Epoch): boolean {
+  #isFromRivalLeader({ at }: Entry, epoch: Epoch): boolean {
     if (!this.#automatic.has(formatEpoch(at.epoch))) return false;
-    return this.#ghost.branch(epoch)!.every((entry) => compareEpochs(entry.at.epoch, at.epoch) !== 0);
+    return this.#ghost.startingLog(epoch)!.every((entry) => compareEpochs(entry.at.epoch, at.epoch) !== 0);
   }
 
   #beganWith(epoch: Epoch, { at, chain }: Entry): boolean {
-    return this.#ghost.branch(epoch)?.[at.index - 1]?.chain === chain;
+    return this.#ghost.startingLog(epoch)?.[at.index - 1]?.chain === chain;
   }
 
-  #appended(entry: Entry, mirror: Mirror): void {
+  /** Called for each entry that becomes durable. Only the start of an epoch on its leader's disk matters. */
+  #checkNewLeader(entry: Entry, mirror: Mirror): void {
     const { epoch } = entry.at;
     if (entry.body.kind !== 'epochStart' || epoch.disk !== mirror.disk) return;
+
     const name = formatEpoch(epoch);
-    const known = this.#promotions.get(name) ?? null;
-    if (known === null && this.#ghost.known(entry.at)!.heldBy.size === 1) this.#automatic.add(name);
+    const ordered = this.#promotions.get(name) ?? null;
+    if (ordered === null && this.#ghost.known(entry.at)!.heldBy.size === 1) this.#automatic.add(name);
     this.#promotions.delete(name);
-    const promotion = known?.forced === false ? known : null;
-    const parties = (promotion?.answering ?? []).map((node) => this.#ghost.of(node));
-    this.#begun.push({ epoch, parties });
+    const promotion = ordered?.forced === false ? ordered : null;
+    const participants = (promotion?.answering ?? []).map((node) => this.#ghost.of(node));
+    this.#leaderships.push({ epoch, participants });
+
     if (promotion === null) return;
-    for (const promised of this.#promisedBy(promotion)) {
+    for (const promised of this.#listProtectedWrites(promotion)) {
       must(
         mirror.holds(promised),
         'a write acknowledged before survives a promotion that a holder took part in',
@@ -118,16 +120,21 @@ export class SurvivalRule {
    * The acknowledged writes that this promotion must keep. They are computed when the new leader begins, because the
    * old one may have acknowledged more writes since the supervisor's last poll.
    */
-  #promisedBy({ answering, epoch }: Promotion): readonly Entry[] {
+  #listProtectedWrites({ answering, epoch }: Promotion): readonly Entry[] {
     const furthestFirst = answering
       .map((node) => this.#ghost.of(node))
       .toSorted((a, b) => compareEpochs(b.last.epoch, a.last.epoch));
     return [...this.acknowledged.values()].filter((entry) => {
       // Delayed votes can reach a candidate after a later leader has begun. Its lower epoch replaces nothing.
-      if (compareEpochs(entry.at.epoch, epoch) > 0 || this.#isOfRival(entry, epoch)) return false;
-      // The first holder decides. For one with a lower last epoch, even more leaders must have begun with the entry.
+      if (compareEpochs(entry.at.epoch, epoch) > 0 || this.#isFromRivalLeader(entry, epoch)) return false;
+
+      // A disk protects its write only if all leaders of epochs above its last one began with that write. A leader
+      // that began without it, by force or because no holder replied, has superseded all logs of lower epochs. So the
+      // holder with the highest last epoch decides.
       const holder = furthestFirst.find((disk) => disk.holds(entry));
-      return holder !== undefined && !this.#ghost.someLacks(entry, holder.last.epoch, { except: epoch });
+      return (
+        holder !== undefined && !this.#ghost.someLeaderLacks(entry, holder.last.epoch, { except: epoch })
+      );
     });
   }
 }

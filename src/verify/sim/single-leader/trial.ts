@@ -17,6 +17,7 @@ import { runnableModes } from '../../../replication/replicas.ts';
 
 const electWithinMs = 20_000;
 
+/** Plugs single-leader replication into the simulator: its options, rules (the judge), operator and clients. */
 export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions> = {
   mode: runnableModes['single-leader'],
   words: singleLeaderWords,
@@ -25,7 +26,7 @@ export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions
   drawOptions: drawSingleLeaderOptions,
   describeOptions: describeSingleLeaderOptions,
   fingerprint: (status) => `${status?.chain} ${status?.digest.value}`,
-  /** Answers to sessions. */
+  /** Counts the refusals that only clients with sessions get, to show that the seeds reach them. */
   markOf(outcome) {
     if (outcome.type !== 'refused') return null;
     return outcome.code === 'behind' || outcome.code === 'write-lost' ? outcome.code : null;
@@ -37,17 +38,21 @@ export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions
     return {
       judge,
       operator,
-      outlastFault: () => lastCut !== null && outlastCut(world, operator.writableNode(), lastCut),
+      outlastFault: () => lastCut !== null && checkFailoverDuringCut(world, operator.writableNode(), lastCut),
       createClient: (name, rng) => new SingleLeaderClient(name, rng, cluster, workload),
     };
   },
 };
 
 /**
- * Cuts the messages to or from the leader of a whole cluster, and heals the cut only when the other nodes have replaced
- * that leader. Returns false, and does nothing, if the settings do not promise this.
+ * Cuts the messages to or from the leader of a healthy cluster, and heals the cut only when the other nodes have
+ * replaced that leader. Returns false, and does nothing, if the settings do not promise such a failover.
  */
-function outlastCut(world: World<SingleLeaderStatus>, leader: NodeId, direction: 'to' | 'from'): boolean {
+function checkFailoverDuringCut(
+  world: World<SingleLeaderStatus>,
+  leader: NodeId,
+  direction: 'to' | 'from',
+): boolean {
   const others = world.ids.filter((id) => id !== leader);
   if (others.length < 2 || world.node(leader).status?.settings['failover'] !== 'quorum') return false;
   const [from, to] = direction === 'to' ? [others, [leader]] : [[leader], others];

@@ -1,3 +1,7 @@
+/**
+ * Formats single-leader messages, commands and replies for scenarios and failure reports. For example, an append reads
+ * `append 1@n1/3 (x=1) after 1@n1/2`.
+ */
 import type { Entry, Row, RowChange } from '../../../replication/log/entry.ts';
 import {
   formatEpoch,
@@ -46,29 +50,29 @@ class SingleLeaderWords extends SimWords {
   }
 
   override trace({ name, fields }: TraceEvent): string {
-    const told = Object.entries(fields).map(([key, value]) => [
+    const readable = Object.entries(fields).map(([key, value]) => [
       key,
       value === nowhere ? theBeginning : value,
     ]);
-    return super.trace({ name, fields: Object.fromEntries(told) as AnyFields } as TraceEvent);
+    return super.trace({ name, fields: Object.fromEntries(readable) as AnyFields } as TraceEvent);
   }
 }
 
 export const singleLeaderWords: SimWords = new SingleLeaderWords();
 
 function fieldWords(message: SingleLeaderMessage): string {
-  if (message.class === 'poll') return `its log ends at ${at(message.last)}`;
+  if (message.class === 'poll') return `its log ends at ${describePosition(message.last)}`;
   if (message.class === 'polled')
-    return `${message.wouldVote ? 'yes' : 'no'}, its log ends at ${at(message.last)}`;
+    return `${message.wouldVote ? 'yes' : 'no'}, its log ends at ${describePosition(message.last)}`;
   if (message.class === 'ask-vote' || message.class === 'vote') return `for ${formatEpoch(message.ballot)}`;
   const epoch = formatEpoch(message.epoch);
   switch (message.class) {
     case 'heartbeat':
-      return `${epoch}, ends at ${at(message.last)}, covered to ${at(message.committed)}`;
+      return `${epoch}, ends at ${describePosition(message.last)}, covered to ${describePosition(message.committed)}`;
     case 'ack':
-      return `${epoch}, ${message.stream === null ? 'not subscribed, ' : ''}holds ${at(message.durable)}`;
+      return `${epoch}, ${message.stream === null ? 'not subscribed, ' : ''}holds ${describePosition(message.durable)}`;
     case 'subscribe':
-      return `${epoch}, from ${at(message.last)} on`;
+      return `${epoch}, from ${describePosition(message.last)} on`;
     case 'snapshot':
       return message.chunk === null
         ? `probe after ${message.seq} chunks`
@@ -84,12 +88,12 @@ function fieldWords(message: SingleLeaderMessage): string {
 
 function rejectWords(message: Reject): string {
   if (message.reason === 'stale-epoch') return `the epoch is ${formatEpoch(message.voted)} now`;
-  if (message.reason === 'fork') return `the logs part after ${at(message.fork)}`;
+  if (message.reason === 'fork') return `the logs part after ${describePosition(message.fork)}`;
   return message.reason.replaceAll('-', ' ');
 }
 
 function appendWords({ entries, previous }: Append): string {
-  const after = `after ${at(previous)}`;
+  const after = `after ${describePosition(previous)}`;
   if (entries.length === 0) return `nothing ${after}`;
   const [first, last] = [entries[0]!.at, entries.at(-1)!.at];
   const range = entries.length === 1 ? formatPosition(first) : `${formatPosition(first)}..${last.index}`;
@@ -104,11 +108,11 @@ function entryWords(entry: Entry): string {
   return changesOf(entry.body).map(changeWords).join(' ');
 }
 
-function changeWords({ old, new: now }: RowChange): string {
-  const { key, value } = (now ?? old) as Row & KeyValue;
-  return now === null ? `${key} deleted` : `${key}=${excerpt(value)}`;
+function changeWords({ old, new: newRow }: RowChange): string {
+  const { key, value } = (newRow ?? old) as Row & KeyValue;
+  return newRow === null ? `${key} deleted` : `${key}=${excerpt(value)}`;
 }
 
-function at(position: Position): string {
+function describePosition(position: Position): string {
   return position.index === 0 ? theBeginning : formatPosition(position);
 }

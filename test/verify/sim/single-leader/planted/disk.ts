@@ -11,7 +11,9 @@ const state = 'replication/store/state-core.ts';
 export const disk: readonly Planted[] = [
   {
     bug: 'a promise is not persisted',
-    edits: [[file, 'countBoot: () => void (boot += 1)', 'countBoot: () => { boot += 1; kept = noEpochs; }']],
+    edits: [
+      [file, 'countBoot: () => void (boot += 1)', 'countBoot: () => { boot += 1; storedEpochs = noEpochs; }'],
+    ],
     caughtBy: ['promised never falls on a disk'],
   },
   {
