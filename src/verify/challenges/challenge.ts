@@ -1,3 +1,8 @@
+/**
+ * A challenge tests a node that the user has written. It runs a workload under planned faults, and then checks demands:
+ * requirements on the recorded history. For example, Maelstrom's `g-set` demands that the nodes serve requests,
+ * replicate, recover from the faults, lose no write and converge.
+ */
 import type { MessageWorkload } from '../workloads/messages/message-workload.ts';
 import type { TopologyName } from '../workloads/messages/topologies.ts';
 import { demandClaim, distinctIds, finalSum, type IsolationLevel } from './claims.ts';
@@ -17,7 +22,7 @@ export interface Challenge {
   readonly ratePerS: number;
   readonly forMs: number;
   readonly keys: number;
-  /** A client waits this long for an answer. */
+  /** A client waits this long for a reply. */
   readonly withinMs: number;
   readonly topology?: TopologyName;
   /** The options of a `link` between all nodes, which lasts for the whole run, such as `--delay 100ms`. */
@@ -25,7 +30,7 @@ export interface Challenge {
   planFaults(setting: FaultSetting): readonly PlannedFault[];
   /** They run before the load. With scenarios, written values rise over all clients. */
   readonly scenarios: readonly Scenario[];
-  /** The weakest first. */
+  /** The weakest first, because the verdict names the first one that is broken. */
   readonly demands: readonly Demand[];
 }
 

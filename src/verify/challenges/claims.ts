@@ -1,4 +1,8 @@
-/** The demands on what clients see. Most are claims of `check`. */
+/**
+ * Turns consistency properties into demands: the requirements that a challenge checks on a user's node. Most use a
+ * checker of `replab check`, where such a property is called a claim. For example, `demandClaim('staleness')` fails a
+ * run with "A read missed an acknowledged write", followed by the operations that show it.
+ */
 import { unknown, violated, type Checker, type Finding, type OutOfTime } from '../checkers/checker.ts';
 import { checkers, type ClaimName } from '../checkers/checkers.ts';
 import { judgeHistory } from '../checkers/judge.ts';
@@ -10,7 +14,7 @@ import type { ChallengeRun, Demand } from './demand.ts';
 import { readUncommitted } from './read-uncommitted.ts';
 import { noReturn } from './single-values.ts';
 
-const brokenWords = {
+const failureSentences = {
   'read-your-writes': 'A client missed its own write',
   'monotonic-reads': 'A client read backwards in time',
   'consistent-prefix': 'A node showed writes out of their order',
@@ -26,7 +30,7 @@ const brokenWords = {
   'strict-serializable': 'The transactions are not strictly serializable',
 } as const satisfies Partial<Record<ClaimName | 'read-uncommitted', string>>;
 
-type DemandedClaim = keyof typeof brokenWords;
+type DemandedClaim = keyof typeof failureSentences;
 
 /** The weakest first. Each implies those before it. */
 export const isolationLevels = [
@@ -39,6 +43,7 @@ export const isolationLevels = [
 
 export type IsolationLevel = (typeof isolationLevels)[number];
 
+/** The weaker claims that follow from this one. Their violations are easier to read, so the verdict prefers them. */
 function listImplied(name: DemandedClaim): readonly DemandedClaim[] {
   if (name === 'linearizable') return ['read-your-writes', 'monotonic-reads', 'lost-updates', 'staleness'];
   return isolationLevels.slice(0, Math.max(0, isolationLevels.indexOf(name as IsolationLevel)));
@@ -52,18 +57,19 @@ export const writtenValues: Demand = {
 };
 
 export function demandClaim(name: DemandedClaim): Demand {
-  const checker: Checker = checkers.find((one) => one.name === name) ?? readUncommitted;
+  const checker: Checker = checkers.find((candidate) => candidate.name === name) ?? readUncommitted;
   return {
     name,
-    broken: brokenWords[name],
-    // Without this, the sentence about a value from nowhere would speak of a lost or missed write.
+    broken: failureSentences[name],
+    // Without `writtenValues`, the verdict about a value that nobody wrote would speak of a lost or missed write.
     implied: [
       ...(isolationLevels.includes(name as IsolationLevel) ? [] : [writtenValues]),
       ...listImplied(name).map(demandClaim),
       ...(name === 'linearizable' ? [noReturn] : []),
     ],
     judge: ({ subject }: ChallengeRun, outOfTime: OutOfTime): Finding =>
-      // A witness may take as long as `outOfTime` allows, because a learner reads each of its operations.
+      // The search for the fewest operations that show a violation gets all the time left, because a learner reads each
+      // one.
       judgeHistory(checker, subject!, outOfTime),
   };
 }
@@ -72,26 +78,26 @@ export const distinctIds: Demand = {
   name: 'unique-ids',
   broken: 'Two ids are equal',
   judge({ operations }) {
-    const firsts = new Map<unknown, Operation>();
-    for (const one of operations.filter(({ outcome }) => outcome === 'ok')) {
-      const first = firsts.get(one.output);
+    const firstWithId = new Map<unknown, Operation>();
+    for (const operation of operations.filter(({ outcome }) => outcome === 'ok')) {
+      const first = firstWithId.get(operation.output);
       if (first !== undefined)
         return violated(
           null,
           [
-            `${first.node} gave ${one.output as string} to ${first.session}, and ${one.node} gave it to ${one.session}`,
+            `${first.node} gave ${operation.output as string} to ${first.session}, and ${operation.node} gave it to ${operation.session}`,
           ],
-          [first, one],
+          [first, operation],
         );
-      firsts.set(one.output, one);
+      firstWithId.set(operation.output, operation);
     }
-    return firsts.size < 2
+    return firstWithId.size < 2
       ? unknown('the nodes gave fewer than two ids')
-      : { verdict: 'valid', seen: firsts.size };
+      : { verdict: 'valid', seen: firstWithId.size };
   },
 };
 
-/** Only final reads count, because a counter may be behind meanwhile. */
+/** Only the final reads count, because a counter may lag during the run. */
 export const finalSum: Demand = {
   name: 'final-sum',
   broken: 'The counter ends with a wrong sum',
@@ -99,15 +105,14 @@ export const finalSum: Demand = {
     const sums = [...listPossibleSums(operations)].toSorted((a, b) => a - b);
     const finals = operations.filter(({ final, outcome }) => final && outcome === 'ok');
     const wrong = finals.find(({ output }) => !sums.includes(output as number));
-    const shown = new Set(
-      operations.flatMap(({ f, outcome, output }) => (f === 'read' && outcome === 'ok' ? [output] : [])),
-    );
-    if (wrong === undefined && shown.size === 1 && shown.has(0))
-      return unknown('every read showed 0, which a node without any state does too');
-    if (wrong === undefined)
-      return finals.length === 0
-        ? unknown('no node answered a final read')
-        : { verdict: 'valid', seen: finals.length };
+    if (wrong === undefined) {
+      const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
+      if (reads.length > 0 && reads.every(({ output }) => output === 0))
+        return unknown('every read showed 0, which a node without any state does too');
+      if (finals.length === 0) return unknown('no node answered a final read');
+      return { verdict: 'valid', seen: finals.length };
+    }
+
     const right =
       sums.length === 1
         ? `the acknowledged additions make ${sums[0]}`

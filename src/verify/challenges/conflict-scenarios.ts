@@ -1,4 +1,8 @@
-/** The scenarios about conflicts between several leaders. */
+/**
+ * Scripted tests of a user's multi-leader node: after conflicting writes, all nodes must agree on one value.
+ * `host.write(1, key, [1])` lets client 1 write a new value at n1. A `Symptom` has the verdict for a failure, and the
+ * numbers of the hints to show.
+ */
 import { planRead, planWrite } from '../workloads/messages/keys.ts';
 import { holdMessages } from './nemesis.ts';
 import type { Scenario, Symptom } from './scenario.ts';
@@ -15,41 +19,47 @@ const tie: Symptom = {
   hints: { 'many-leaders': [3] },
 };
 
-/** Any versions settle the key that one node writes twice. Only a tie-break settles the key that each writes once. */
+/**
+ * n0 and n1 write two keys while no message passes. n0 writes the first key twice and n1 once, so a counter of versions
+ * picks a winner. Each writes the second key once, so that key also needs a tie-break.
+ */
 export const conflictingWrites: Scenario = {
   summary: 'two nodes write the same keys before they hear from each other',
   async run(host) {
-    const unequal = host.createKey();
-    const equal = host.createKey();
+    const unequalCounts = host.createKey();
+    const equalCounts = host.createKey();
     await host.withFault(holdMessages(host.nodes.join(), host.nodes.join()), async () => {
-      await host.write(0, equal, [0]);
-      await host.write(1, equal, [1]);
-      for (const node of [0, 1, 0]) await host.write(node, unequal, [node]);
+      await host.write(0, equalCounts, [0]);
+      await host.write(1, equalCounts, [1]);
+      for (const node of [0, 1, 0]) await host.write(node, unequalCounts, [node]);
     });
-    await host.requireAgreement({ [unequal]: arrivalOrder, [equal]: tie });
+    await host.requireAgreement({ [unequalCounts]: arrivalOrder, [equalCounts]: tie });
   },
 };
 
-const lowVersion: Symptom = {
+const notReplaced: Symptom = {
   promise: 'overwrites',
   broken: 'A write did not replace the value that its node had',
   hints: { 'many-leaders': [2] },
 };
 
-/** All other values rise, so without a lower one a node could take a value for its version. */
+/**
+ * All other writes have rising values, so a node could pass by using the value as its version. This write has a lower
+ * one.
+ */
 export const lowerValue: Scenario = {
   summary: 'a node replaces the third write of another node with a lower value',
   async run(host) {
     const key = host.createKey();
     const lower = host.nextValue();
     for (let i = 0; i < 3; i += 1) await host.write(0, key);
-    await host.requireAgreement({ [key]: { ...lowVersion, promise: 'convergence' } });
+    await host.requireAgreement({ [key]: { ...notReplaced, promise: 'convergence' } });
 
     const before = await host.read(1, key, [1]);
     const write = await host.request(1, planWrite(key, lower, 1));
     if (write.outcome !== 'ok') return;
-    await host.requireAgreement({ [key]: { ...lowVersion, promise: 'convergence' } });
+    await host.requireAgreement({ [key]: { ...notReplaced, promise: 'convergence' } });
     const after = await host.request(1, planRead(key, 1));
-    if (after.output === before.output) host.requireFresh(lowVersion, write, after, [before]);
+    if (after.output === before.output) host.requireFresh(notReplaced, write, after, [before]);
   },
 };

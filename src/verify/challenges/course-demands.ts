@@ -1,4 +1,7 @@
-/** The demands that only the course has. They refuse programs that avoid the topic of a challenge. */
+/**
+ * Requirements that only the challenges of the course have. They fail programs that avoid the topic of a challenge. For
+ * example, a "follower" that forwards every read to the leader is consistent, but serves no read while it is cut off.
+ */
 import { formatDuration } from '../../lib/duration.ts';
 import { unknown, violated, type Finding } from '../checkers/checker.ts';
 import { describeOperation } from '../checkers/words.ts';
@@ -43,25 +46,25 @@ export const servesDuringFaults: Demand = {
   judge: (run) =>
     judgeFaults(run, (fault) => {
       const hit = listHitNodes(fault.line);
-      const writes = run.timed.filter((one) => isChange(one) && !hit.includes(one.node!));
+      const writes = run.timed.filter((write) => isChange(write) && !hit.includes(write.node!));
       return [requireSuccess(run, fault, writes, 'write at another node')];
     }),
 };
 
 /** During each fault, each node that runs must serve such a request. A node that only asks another one cannot. */
 export function demandEachNode(f: 'read' | 'write'): Demand {
+  const judgeFault = (run: ChallengeRun, fault: FaultTime): readonly Finding[] => {
+    const killed = fault.line.startsWith('kill') ? listHitNodes(fault.line) : [];
+    const running = run.nodes.filter((node) => !killed.includes(node));
+    return running.map((node) => {
+      const requests = run.timed.filter((request) => request.node === node && request.f === f);
+      return requireSuccess(run, fault, requests, `${f} at ${node}`);
+    });
+  };
   return {
     name: `${f}s-at-each-node`,
     broken: `Each node that runs must serve ${f}s during a fault`,
-    judge: (run) =>
-      judgeFaults(run, (fault) =>
-        run.nodes
-          .filter((node) => !(fault.line.startsWith('kill') && listHitNodes(fault.line).includes(node)))
-          .map((node) => {
-            const own = run.timed.filter((one) => one.node === node && one.f === f);
-            return requireSuccess(run, fault, own, `${f} at ${node}`);
-          }),
-      ),
+    judge: (run) => judgeFaults(run, (fault) => judgeFault(run, fault)),
   };
 }
 
@@ -78,12 +81,15 @@ function requireSuccess(
 ): Finding {
   const served = requests.filter(({ outcome, endMs }) => outcome === 'ok' && endMs! < toMs);
   if (served.some(({ startMs }) => startMs! >= fromMs)) return { verdict: 'valid', seen: served.length };
-  // A request near the end of the fault had no fair chance. One without an answer may have waited since shortly before it.
+
+  // Only requests with a fair chance count as misses: not those of the last quarter of the fault. A request without a
+  // reply counts even if it began up to a quarter of that time before the fault.
   const marginMs = (toMs - fromMs) / 4;
-  const missed = requests
-    .filter((one) => !served.includes(one))
-    .filter(({ startMs, endMs }) => (endMs ?? startMs! + marginMs) > fromMs && startMs! <= toMs - marginMs);
+  const hadFairChance = ({ startMs, endMs }: Operation): boolean =>
+    (endMs ?? startMs! + marginMs) > fromMs && startMs! <= toMs - marginMs;
+  const missed = requests.filter((request) => !served.includes(request) && hadFairChance(request));
   const why = `no ${kind} succeeded in the ${formatDuration(toMs - fromMs)} after \`${line}\``;
+
   // A single miss may come from a busy machine.
   return missed.length < 2
     ? unknown(`${why}, but the clients had too few tries`)

@@ -1,4 +1,10 @@
-/** The chapter on replication as challenges. Each has a page in `docs/challenges/`. */
+/**
+ * The challenges of the course, in which a user writes a replicated node. Each has a page in `docs/challenges/`.
+ *
+ * A challenge first runs its `scenarios`: scripted requests and faults. Then clients run its `workload` for `forMs`,
+ * under the faults of `planFaults`. At the end, the history must meet its `demands`. For example, `one-node` kills n0
+ * about 1.5 s into the load, and demands a linearizable history.
+ */
 import type { Rng } from '../../lib/rng.ts';
 import { anyNodeKv, leaderKv, linKv, quorumKv, sessionKv } from '../workloads/messages/keys.ts';
 import type { Challenge } from './challenge.ts';
@@ -51,28 +57,28 @@ export interface CourseChallenge extends Challenge {
   readonly lab: string;
 }
 
-/** With a negative calm time, the fault begins before the previous one ends. */
-type Turn = readonly [calmMs: number, command: string, forMs: number];
+/** A fault, and the calm time before it. With a negative calm time, the fault begins before the previous one ends. */
+type FaultStep = readonly [calmMs: number, command: string, forMs: number];
 
-/** Each fault follows a calm time, which the seed makes up to 200 ms longer. */
-function takeTurns(rng: Rng, turns: readonly Turn[]): readonly PlannedFault[] {
+/** Plans the faults one after another. The seed makes each calm time up to 200 ms longer. */
+function planInSequence(rng: Rng, steps: readonly FaultStep[]): readonly PlannedFault[] {
   let endMs = 0;
-  return turns.map(([calmMs, begin, forMs]) => {
+  return steps.map(([calmMs, begin, forMs]) => {
     const atMs = endMs + calmMs + 10 * rng.between(0, 20);
     endMs = atMs + forMs;
     return { atMs, forMs, begin };
   });
 }
 
-const usual = { nodes: 3, clients: 9, ratePerS: 60, keys: 5, withinMs: 1000 } as const;
-const reordering = '--delay 60ms --jitter 60ms --reorder 50%';
-const quick = '--delay 10ms --jitter 10ms --reorder 50%';
-const basics = [noServices, serves, replicates, demandRecovery(true)];
-const ofLog = [demandClaim('consistent-prefix'), leaderKeepsWrites, demandClaim('convergence')];
+const defaults = { nodes: 3, clients: 9, ratePerS: 60, keys: 5, withinMs: 1000 } as const;
+const slowReordering = '--delay 60ms --jitter 60ms --reorder 50%';
+const fastReordering = '--delay 10ms --jitter 10ms --reorder 50%';
+const basicDemands = [noServices, serves, replicates, demandRecovery(true)];
+const logDemands = [demandClaim('consistent-prefix'), leaderKeepsWrites, demandClaim('convergence')];
 
 export const courseChallenges: readonly CourseChallenge[] = [
   {
-    ...usual,
+    ...defaults,
     name: 'one-node',
     summary: 'one node that keeps its data through a crash',
     lab: 'why-availability',
@@ -82,12 +88,12 @@ export const courseChallenges: readonly CourseChallenge[] = [
     keys: 10,
     forMs: 3000,
     network: null,
-    planFaults: ({ rng }) => takeTurns(rng, [[1500, 'kill n0', 300]]),
+    planFaults: ({ rng }) => planInSequence(rng, [[1500, 'kill n0', 300]]),
     scenarios: [restartedCluster, restartAfterCas],
     demands: [noServices, serves, demandRecovery(true), demandClaim('linearizable'), trueMismatches],
   },
   {
-    ...usual,
+    ...defaults,
     name: 'followers',
     summary: 'followers that replicate the log of a leader',
     lab: 'leader-follower',
@@ -95,23 +101,23 @@ export const courseChallenges: readonly CourseChallenge[] = [
     ratePerS: 100,
     keys: 3,
     forMs: 4500,
-    network: reordering,
-    planFaults: ({ nodes, rng }) => takeTurns(rng, [[2300, holdBack(rng.pick(nodes.slice(1))), 1800]]),
+    network: slowReordering,
+    planFaults: ({ nodes, rng }) => planInSequence(rng, [[2300, holdBack(rng.pick(nodes.slice(1))), 1800]]),
     scenarios: [shuffledWrites],
-    demands: [...basics, { ...servesDuringFaults, hints: [1] }, demandEachNode('read'), ...ofLog],
+    demands: [...basicDemands, { ...servesDuringFaults, hints: [1] }, demandEachNode('read'), ...logDemands],
   },
   {
-    ...usual,
+    ...defaults,
     name: 'catch-up',
     summary: 'a follower that catches up after a crash',
     lab: 'follower-catch-up',
     workload: leaderKv,
     forMs: 7500,
-    network: reordering,
+    network: slowReordering,
     // No demand during a fault needs a node that has started again, because a start may take any time.
     planFaults({ nodes, rng }) {
       const [cutOff, killed] = shuffleNodes(nodes.slice(1), rng);
-      return takeTurns(rng, [
+      return planInSequence(rng, [
         [1000, `isolate ${cutOff}`, 1500],
         [200, `kill ${killed}`, 1500],
         [1200, 'kill n0', 300],
@@ -121,28 +127,28 @@ export const courseChallenges: readonly CourseChallenge[] = [
     },
     scenarios: [droppedWrite, repeatedEntry, restartedNodes, shuffledWrites],
     demands: [
-      ...basics,
+      ...basicDemands,
       limitToFaults(/^isolate|^kill n[12]/, servesDuringFaults),
       limitToFaults(/^isolate/, demandEachNode('read')),
-      ...ofLog,
+      ...logDemands,
     ],
   },
   {
-    ...usual,
+    ...defaults,
     name: 'read-your-writes',
     summary: 'clients that read their own writes on any node',
     lab: 'read-your-writes',
     workload: sessionKv,
     forMs: 6000,
-    network: reordering,
+    network: slowReordering,
     planFaults: ({ nodes, rng }) =>
-      takeTurns(rng, [
+      planInSequence(rng, [
         [1000, holdBack(rng.pick(nodes.slice(1))), 1500],
         [1000, 'kill n0 --process', 1800],
       ]),
     scenarios: [waitingReads, laggingSecondRead],
     demands: [
-      ...basics,
+      ...basicDemands,
       limitToFaults(/^link/, servesDuringFaults),
       limitToFaults(/^kill/, { ...demandEachNode('read'), hints: [1, 3] }),
       demandClaim('read-your-writes'),
@@ -153,7 +159,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
     ],
   },
   {
-    ...usual,
+    ...defaults,
     name: 'failover',
     summary: 'a failover without a lost write',
     lab: 'failover-lost-writes',
@@ -161,12 +167,12 @@ export const courseChallenges: readonly CourseChallenge[] = [
     ratePerS: 45,
     keys: 10,
     forMs: 12_000,
-    network: quick,
+    network: fastReordering,
     planFaults({ nodes, rng }) {
       const [behind, ...rest] = shuffleNodes(nodes, rng);
-      return takeTurns(rng, [
-        // replab guesses no leader, so each node has its turn.
-        ...[...rest, behind].map((node, i): Turn => [i === 0 ? 1200 : 400, `isolate ${node}`, 2800]),
+      return planInSequence(rng, [
+        // replab does not know which node leads, so it isolates each in turn.
+        ...[...rest, behind].map((node, i): FaultStep => [i === 0 ? 1200 : 400, `isolate ${node}`, 2800]),
         // The last node returns with an old log, and asks for votes while the others are still starting.
         [-300, `kill ${rest.join()}`, 400],
       ]);
@@ -190,21 +196,27 @@ export const courseChallenges: readonly CourseChallenge[] = [
     ],
   },
   {
-    ...usual,
+    ...defaults,
     name: 'many-leaders',
     summary: 'several leaders that converge',
     lab: 'convergence-lww',
     workload: anyNodeKv,
     keys: 8,
     forMs: 3800,
-    network: reordering,
+    network: slowReordering,
     // The fault outlasts the clients, so that no later write can hide a difference.
-    planFaults: ({ nodes, rng }) => takeTurns(rng, [[1600, `isolate ${rng.pick(nodes)}`, 2200]]),
+    planFaults: ({ nodes, rng }) => planInSequence(rng, [[1600, `isolate ${rng.pick(nodes)}`, 2200]]),
     scenarios: [conflictingWrites, lowerValue, droppedWrite],
-    demands: [...basics, demandEachNode('write'), writtenValues, overwrites, demandClaim('convergence')],
+    demands: [
+      ...basicDemands,
+      demandEachNode('write'),
+      writtenValues,
+      overwrites,
+      demandClaim('convergence'),
+    ],
   },
   {
-    ...usual,
+    ...defaults,
     name: 'quorums',
     summary: 'quorums with read repair',
     lab: 'read-repair',
@@ -215,11 +227,11 @@ export const courseChallenges: readonly CourseChallenge[] = [
     keys: 2,
     withinMs: 1500,
     forMs: 13_600,
-    network: quick,
+    network: fastReordering,
     planFaults({ nodes, rng }) {
       const others = shuffleNodes(nodes.slice(1), rng);
       const rest = others.slice(1).join();
-      return takeTurns(rng, [
+      return planInSequence(rng, [
         // A write at n0 reaches one other node at once, and the rest much later. They form a quorum without that node.
         [0, `link ${others[0]}:${rest} --delay 80ms --add`, 6500],
         [-6400, `link n0:${rest} --delay 500ms --add`, 6200],
@@ -242,7 +254,7 @@ export const courseChallenges: readonly CourseChallenge[] = [
       restartedCopies,
     ],
     demands: [
-      ...basics,
+      ...basicDemands,
       limitToFaults(/^partition|^kill n0$/, servesDuringFaults),
       demandClaim('linearizable'),
       demandClaim('convergence'),

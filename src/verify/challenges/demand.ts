@@ -41,7 +41,7 @@ export interface ChallengeRun {
   describeError(operation: Operation): string;
 }
 
-/** One promise that a program must keep to pass. */
+/** One requirement that a user's program must meet to pass a challenge. */
 export interface Demand {
   readonly name: string;
   /** The beginning of the sentence about a failure, such as `A read missed a write`. */

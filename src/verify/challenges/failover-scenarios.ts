@@ -1,6 +1,11 @@
 /**
- * The scenarios for a leader that three nodes elect. Most take away the leader, and let the other two acknowledge a write.
- * Then they give the old leader a chance to undo that write: by a read, by its old messages, or by an election.
+ * Scripted tests of a user's node with leader election, on three nodes. Most take away the leader, and let the other
+ * two acknowledge a write. Then they give the old leader a chance to undo that write: by a read, by its old messages,
+ * or by an election.
+ *
+ * Nodes and clients are numbers: `host.write(0, key, [1, 2])` lets client 0 write a new value at n1 or n2.
+ * `requireFresh` fails the run if a read misses a write. Its `Symptom` has the verdict, and the numbers of the hints to
+ * show.
  */
 import type { Operation } from '../history/operation.ts';
 import { planRead, planWrite } from '../workloads/messages/keys.ts';
@@ -28,16 +33,19 @@ interface Leadership {
   readonly others: readonly number[];
 }
 
-/** On slow links, the leader serves a read a round trip sooner than a node that forwards it. A wrong guess fails no program. */
+/**
+ * Finds the likely leader: on slow links, it serves a read one round trip sooner than a node that forwards the read. A
+ * wrong guess makes the scenario weaker, but fails no correct program.
+ */
 async function guessLeader(host: ScenarioHost, key: string, among = [0, 1, 2]): Promise<Leadership> {
   const all = host.nodes.join();
   const { node } = await host.read(0, key, among);
   const reads = await host.withFault(`link ${all}:${all} --delay 80ms --add`, () =>
-    Promise.all(among.map((one) => host.request(one, planRead(key, one)))),
+    Promise.all(among.map((candidate) => host.request(candidate, planRead(key, candidate)))),
   );
   const [first] = reads.filter(({ outcome }) => outcome === 'ok').toSorted((a, b) => a.end - b.end);
   const leader = host.nodes.indexOf((first?.node ?? node)!);
-  return { leader, others: [0, 1, 2].filter((one) => one !== leader) };
+  return { leader, others: [0, 1, 2].filter((other) => other !== leader) };
 }
 
 /** Gives a leader that is cut off a longer log than its successor will have. */
@@ -68,7 +76,7 @@ export const restartedFollowers: Scenario = {
     await host.beginFault(`kill n${leader}`);
     for (let i = 0; i < 2; i += 1) await restart(host, formatNodes(others));
 
-    // A new leader applies its log by its first write. A read before that is the mistake of another hint.
+    // Some leaders apply their log only at their first write. Without this write, that other bug would fail the read.
     await host.write(0, host.createKey(), others);
     host.requireFresh(notPersisted, write, await host.read(0, key, others));
   },
@@ -88,7 +96,7 @@ export const isolatedLeader: Scenario = {
       host.requireFresh(earlyReply, acknowledged, await host.read(0, acknowledged.key!, others));
     host.requireFresh(staleRead, write, read);
 
-    // A node that returns as a leader is the case of `delayedLeader`, which names another hint.
+    // The restart keeps the node from returning as a leader. `delayedLeader` tests that case, and names another hint.
     await restart(host, `n${leader}`);
   },
 };
@@ -116,8 +124,9 @@ export const delayedLeader: Scenario = {
 };
 
 /**
- * While the voter is paused, the epoch of the node that starts rises above its own, so that node asks for votes first.
- * The third node is killed, because two voters could elect one of them before they read the candidate's requests.
+ * Starts a node so that it asks for votes first: while the voter is paused, its failed elections raise its epoch above
+ * the voter's. The third node is killed, because two voters could elect one of them before they read the candidate's
+ * requests.
  */
 async function startCandidate(
   host: ScenarioHost,
@@ -125,10 +134,11 @@ async function startCandidate(
   voter: number,
   third: number,
 ): Promise<void> {
+  const candidate = [0, 1, 2].find((node) => node !== voter && node !== third)!;
   await host.beginFault(`kill n${third}`);
   const resume = await host.beginFault(`pause n${voter}`);
   // The cut drops the last messages of the two, which would bring the candidate's log up to date.
-  await host.withFault(`cut n${voter},n${third}:n${3 - voter - third}`, async () => {
+  await host.withFault(`cut n${voter},n${third}:n${candidate}`, async () => {
     await start();
     await host.sleep(2000);
   });
@@ -152,7 +162,11 @@ export const laggingCandidate: Scenario = {
   },
 };
 
-/** A program that forgets its epoch when the others restart gives their write a lower epoch than the old leader's log has. */
+/**
+ * The old leader returns with a long log that lacks the newest write, and asks for votes. With `restartsOthers`, a
+ * program that forgets its epoch in a restart gives that write a lower epoch than the old leader's log has, and so
+ * elects it.
+ */
 function electOldLeader(summary: string, symptom: Symptom, restartsOthers: boolean): Scenario {
   return {
     summary,

@@ -1,3 +1,7 @@
+/**
+ * Plans the faults of a challenge, as commands of replab with a start and a duration. "Nemesis" is Jepsen's word for a
+ * source of faults. With an interval of 1 s, `kill` and `pause` may give `kill n2` at 400 ms and `pause n0` at 2100 ms.
+ */
 import type { Rng } from '../../lib/rng.ts';
 
 /** One fault of a challenge. */
@@ -34,7 +38,7 @@ export function listHitNodes(command: string): readonly string[] {
   return target.includes(':') ? [] : target.split(',');
 }
 
-/** The messages arrive when the fault ends, so none is lost. */
+/** Holds back all messages between the leader n0 and a follower. They arrive when the fault ends, so none is lost. */
 export function holdBack(follower: string): string {
   return `link n0:${follower} --both --delay 5s --add`;
 }
@@ -49,21 +53,26 @@ export function shuffleNodes(nodes: readonly string[], rng: Rng): readonly strin
   return ranked.toSorted((a, b) => a.rank - b.rank).map(({ node }) => node);
 }
 
-/** Calm times and faults take turns, and each lasts about `intervalMs`. The first calm is short, so each kind occurs. */
+/** Calm times and faults alternate, and each lasts about `intervalMs`: less, if the run is too short for every kind. */
 export function planNemeses(
   names: readonly NemesisName[],
   intervalMs: number,
   { nodes, forMs, rng }: FaultSetting,
 ): readonly PlannedFault[] {
-  const turnMs = Math.min(intervalMs, forMs / (2 * names.length + 1));
+  const periodMs = Math.min(intervalMs, forMs / (2 * names.length + 1));
+  // A duration between `low` and `high` periods, rounded up to 10 ms.
   const drawMs = (low: number, high: number): number =>
-    Math.ceil(((low + rng.next() * (high - low)) * turnMs) / 10) * 10;
+    Math.ceil(((low + rng.next() * (high - low)) * periodMs) / 10) * 10;
+
   const faults: PlannedFault[] = [];
-  for (let atMs = drawMs(0.3, 0.6); names.length > 0 && atMs + turnMs / 4 < forMs; atMs += drawMs(0.5, 1)) {
+  // The first calm time is short, so that each kind of fault occurs.
+  let atMs = drawMs(0.3, 0.6);
+  while (names.length > 0 && atMs + periodMs / 4 < forMs) {
     const lastsMs = Math.min(drawMs(0.7, 1.3), forMs - atMs);
-    const draw = nemeses[names[faults.length % names.length]!];
-    faults.push({ atMs, forMs: lastsMs, begin: draw(shuffleNodes(nodes, rng), rng) });
+    const createCommand = nemeses[names[faults.length % names.length]!];
+    faults.push({ atMs, forMs: lastsMs, begin: createCommand(shuffleNodes(nodes, rng), rng) });
     atMs += lastsMs;
+    atMs += drawMs(0.5, 1);
   }
   return faults;
 }

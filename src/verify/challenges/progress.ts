@@ -1,4 +1,7 @@
-/** The demands that the nodes do any work. A history in which nothing happens breaks no claim. */
+/**
+ * The liveness requirements of a challenge: the user's nodes must serve requests, and recover after the faults. Without
+ * them, a node that refuses everything would pass, because an empty history violates no consistency property.
+ */
 import { count } from '../../lib/text.ts';
 import { unknown, violated, type Finding } from '../checkers/checker.ts';
 import type { Operation } from '../history/operation.ts';
@@ -26,6 +29,7 @@ export function blame(run: ChallengeRun, why: string, failed: readonly Operation
   return violated(null, [`${why}; in one such case, ${run.describeError(example)}`], [example]);
 }
 
+/** At least `share` of the operations must be done, and at least one. `of` names them in the verdict. */
 function requireShare(
   run: ChallengeRun,
   operations: readonly Operation[],
@@ -40,7 +44,7 @@ function requireShare(
   return blame(
     run,
     why,
-    operations.filter((one) => !isDone(one)),
+    operations.filter((operation) => !isDone(operation)),
   );
 }
 
@@ -51,7 +55,7 @@ export function findWorst(findings: readonly Finding[]): Finding {
   return find('violated') ?? find('unknown') ?? findings[0]!;
 }
 
-/** A tenth of all requests must be served, or half of one node's share if that is less, and one of each kind. */
+/** The nodes must serve a tenth of all requests (half of one node's share, if that is less), and one of each kind. */
 export const serves: Demand = {
   name: 'serves',
   broken: 'The nodes serve too few requests',
@@ -60,13 +64,15 @@ export const serves: Demand = {
       return unknown(
         `the clients made ${count(run.timed.length, 'request')}, and a verdict needs ${minTries}`,
       );
-    const wasServed = (one: Operation): boolean => run.wasServed(one);
-    const kinds = Map.groupBy(run.timed, (one) =>
-      one.f === 'txn' && !isChange(one) ? 'read-only txn' : one.f,
+    const wasServed = (operation: Operation): boolean => run.wasServed(operation);
+    const kinds = Map.groupBy(run.timed, (operation) =>
+      operation.f === 'txn' && !isChange(operation) ? 'read-only txn' : operation.f,
     );
     return findWorst([
       requireShare(run, run.timed, Math.min(minShare, 0.5 / run.nodes.length), 'requests', wasServed),
-      ...[...kinds].map(([f, own]) => requireShare(run, own, 0, `requests of the kind \`${f}\``, wasServed)),
+      ...[...kinds].map(([f, ofKind]) =>
+        requireShare(run, ofKind, 0, `requests of the kind \`${f}\``, wasServed),
+      ),
     ]);
   },
 };
@@ -76,52 +82,62 @@ export function demandAvailability(share: number): Demand {
   return {
     name: 'availability',
     broken: `The nodes must serve ${share === 1 ? 'every request' : `${Number((share * 100).toFixed(6))}% of the requests`}`,
-    judge: (run) => requireShare(run, run.timed, share, 'requests', (one) => run.wasServed(one)),
+    judge: (run) => requireShare(run, run.timed, share, 'requests', (operation) => run.wasServed(operation)),
   };
 }
 
-/** A follower may send clients away, so each node must only answer. With `readsEverywhere`, it must also serve reads. */
+/** A follower may send clients away, so each node must only reply. With `readsEverywhere`, it must also serve reads. */
 export function demandRecovery(readsEverywhere: boolean): Demand {
   return {
     name: 'recovers',
     broken: 'The nodes do not serve at the end, without any fault',
-    judge(run) {
-      const { afterHeal, operations, nodes } = run;
-      const unread = operations.find((one) => readsEverywhere && one.final && !isOk(one));
-      if (unread !== undefined) {
-        // A final read keeps no error, so the node's last reply to a read stands in.
-        const last = run.timed.findLast(
-          (read) => read.f === 'read' && read.node === unread.node && (isOk(read) || run.hasErrorReply(read)),
-        );
-        const earlier =
-          last === undefined || isOk(last) ? [] : [`at an earlier read, ${run.describeError(last)}`];
-        return violated(null, [`${unread.node} did not serve a final read`, ...earlier], [unread]);
-      }
-      const changes = afterHeal.filter(isChange);
-      if (changes.length === 0) return unknown('no client tried a write after the faults');
-      if (!changes.some(isOk))
-        return blame(
-          run,
-          `none of ${count(changes.length, run.subject === null ? 'request' : 'write')} succeeded`,
-          changes,
-        );
-      for (const node of nodes) {
-        const asked = afterHeal.filter((one) => one.node === node);
-        // Two requests that get no answer use up the time of the test, so a final read counts too.
-        const hasRead = operations.some((one) => one.final && one.node === node && isOk(one));
-        if (asked.length > 0 && !hasRead && !asked.some((one) => run.wasAnswered(one)))
-          return blame(run, `${node} neither served nor refused a request`, asked);
-      }
-      const finals = Map.groupBy(
-        operations.filter(({ final }) => final),
-        ({ node }) => node,
-      );
-      // Only the final reads may show that a key is lost.
-      return finals.size === 0 || finals.values().some((own) => own.every(isOk))
-        ? { verdict: 'valid', seen: afterHeal.length }
-        : unknown(
-            `no node served all final reads${run.operations.at(-1)!.f === 'read' ? '; the answer for a missing key is the error 20' : ''}`,
-          );
-    },
+    judge: (run) =>
+      (readsEverywhere ? findFailedFinalRead(run) : null) ??
+      findMissingWrite(run) ??
+      findSilentNode(run) ??
+      requireFinalReads(run),
   };
+}
+
+function findFailedFinalRead(run: ChallengeRun): Finding | null {
+  const failed = run.operations.find((operation) => operation.final && !isOk(operation));
+  if (failed === undefined) return null;
+  // The history has no error for a final read, so the verdict quotes the node's last reply to another read.
+  const last = run.timed.findLast(
+    (read) => read.f === 'read' && read.node === failed.node && (isOk(read) || run.hasErrorReply(read)),
+  );
+  const earlier = last === undefined || isOk(last) ? [] : [`at an earlier read, ${run.describeError(last)}`];
+  return violated(null, [`${failed.node} did not serve a final read`, ...earlier], [failed]);
+}
+
+function findMissingWrite(run: ChallengeRun): Finding | null {
+  const changes = run.afterHeal.filter(isChange);
+  if (changes.length === 0) return unknown('no client tried a write after the faults');
+  if (changes.some(isOk)) return null;
+  return blame(
+    run,
+    `none of ${count(changes.length, run.subject === null ? 'request' : 'write')} succeeded`,
+    changes,
+  );
+}
+
+function findSilentNode(run: ChallengeRun): Finding | null {
+  for (const node of run.nodes) {
+    const requests = run.afterHeal.filter((request) => request.node === node);
+    // Two requests without a reply use up the time of the test, so a final read counts too.
+    const hasRead = run.operations.some((read) => read.final && read.node === node && isOk(read));
+    if (requests.length > 0 && !hasRead && !requests.some((request) => run.wasAnswered(request)))
+      return blame(run, `${node} neither served nor refused a request`, requests);
+  }
+  return null;
+}
+
+/** Some node must serve all final reads, because they may be the only ones that show a lost key. */
+function requireFinalReads({ operations, afterHeal }: ChallengeRun): Finding {
+  const finalReads = operations.filter(({ final }) => final);
+  const byNode = Map.groupBy(finalReads, ({ node }) => node);
+  if (byNode.size === 0 || byNode.values().some((reads) => reads.every(isOk)))
+    return { verdict: 'valid', seen: afterHeal.length };
+  const advice = operations.at(-1)!.f === 'read' ? '; the answer for a missing key is the error 20' : '';
+  return unknown(`no node served all final reads${advice}`);
 }

@@ -1,8 +1,11 @@
 /**
- * The scenarios for quorums of three among five nodes. replab cannot tell a program's messages apart, so it stops a request
- * between its two rounds: it holds back the replies to the first round, cuts the links that the second needs, and then
- * delivers the replies. For example, a write that is stopped so at n0 exists only on n0 and n1. If a read there returns
- * it without a finished repair, a later read on n2, n3 and n4 returns the older value.
+ * Scripted tests of a user's leaderless node, with quorums of three among five. replab cannot tell a program's messages
+ * apart, so it stops a request between its two rounds: it holds back the replies to the first round, cuts the links
+ * that the second needs, and then delivers the replies. A write that is stopped so at n0 exists only on n0 and n1. If a
+ * read there returns it without a finished repair, a later read on n2, n3 and n4 returns the older value.
+ *
+ * Nodes and clients are numbers: `host.read(1, key, [2])` lets client 1 read at n2, and a write goes to n0 by default.
+ * `requireFresh` fails the run if a read misses a write. Its `Symptom` has the verdict, and the hint to show.
  */
 import type { Operation } from '../history/operation.ts';
 import { planPatientRead, planRead, planWrite } from '../workloads/messages/keys.ts';
@@ -54,7 +57,7 @@ export const staleNodes: Scenario = {
       host.requireFresh(notHighest, write, read);
     }
 
-    // All other values rise, so without a lower one a node could take a value for its version.
+    // All other writes have rising values, so a node could pass by using the value as its version. This one is lower.
     const lower = host.nextValue();
     await missWrite();
     const replaced = await missWrite();
@@ -107,9 +110,10 @@ function writeConcurrently(summary: string, coordinators: readonly number[]): Sc
         },
       );
 
-      for (const [key, own] of Map.groupBy(writes, (write) => write.key!)) {
+      for (const [key, writesOfKey] of Map.groupBy(writes, (write) => write.key!)) {
         // A write without a reply may still take effect between two reads.
-        if (own.every(({ outcome }) => outcome === 'ok')) await host.requireSameValue(sameVersion, key);
+        if (writesOfKey.every(({ outcome }) => outcome === 'ok'))
+          await host.requireSameValue(sameVersion, key);
       }
     },
   };
@@ -118,7 +122,10 @@ function writeConcurrently(summary: string, coordinators: readonly number[]): Sc
 export const twoCoordinators = writeConcurrently('two nodes coordinate concurrent writes of a key', [0, 1]);
 export const oneCoordinator = writeConcurrently('one node coordinates concurrent writes of a key', [0, 0]);
 
-/** With all links to the majority cut, no write and no repair can finish. So none may have been acknowledged. */
+/**
+ * Reads from the majority, which no write and no repair could reach. So the pending operations must not have
+ * acknowledged or returned a value that this read lacks.
+ */
 async function askMajority(host: ScenarioHost, pending: readonly Promise<Operation>[]): Promise<void> {
   const operations = await Promise.all(pending);
   await host.beginFault('partition n0,n1');
@@ -167,7 +174,7 @@ function readAfterWrite(summary: string, reader: 0 | 1): Scenario {
       const endCut = await host.beginFault(`cut n0:${unreached}`);
       await releaseWrite();
       // A write with a timestamp as its version has only one round, so it must begin after the cut.
-      const timed = host.request(5, planWrite(key, host.nextValue(), 0));
+      const oneRoundWrite = host.request(5, planWrite(key, host.nextValue(), 0));
       await host.sleep(pauseMs);
 
       const releaseRead = await host.beginFault(holdMessages(majority, `n${reader}`));
@@ -176,7 +183,7 @@ function readAfterWrite(summary: string, reader: 0 | 1): Scenario {
       await host.sleep(pauseMs);
       await host.beginFault(`cut n0,n1:${majority}`);
       await releaseRead();
-      await askMajority(host, [write, timed, read]);
+      await askMajority(host, [write, oneRoundWrite, read]);
     },
   };
 }

@@ -27,7 +27,10 @@ export interface ScenarioHost {
   nextValue(): number;
   /** In all methods, `client` must be below the challenge's `clients`. */
   request(client: number, planned: PlannedMessage): Promise<Operation>;
-  /** Repeats the write, each time with the next value, until a node acknowledges it. It tries `nodes` in turn. */
+  /**
+   * Repeats the write, each time with the next value, until a node acknowledges it. It tries `nodes` in turn, or else
+   * n0.
+   */
   write(client: number, key: string, nodes?: readonly number[]): Promise<Operation>;
   /** Repeats the read until a node serves it. It tries `nodes` in turn. */
   read(client: number, key: string, nodes: readonly number[]): Promise<Operation>;

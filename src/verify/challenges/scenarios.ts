@@ -1,4 +1,10 @@
-/** The scenarios about crashes, and about the log of one leader. */
+/**
+ * Scripted tests of a user's node, about crashes and about the log of one leader, n0. Each provokes one typical bug,
+ * such as a write that is acknowledged before it is on disk.
+ *
+ * Nodes and clients are numbers: `host.read(1, key, [2])` lets client 1 read at n2, and a write goes to n0 by default.
+ * `requireFresh` fails the run if a read misses a write. Its `Symptom` has the verdict, and the hints to show.
+ */
 import { quoteOperation } from '../checkers/words.ts';
 import type { Operation } from '../history/operation.ts';
 import { planCas, planPatientRead, planRead } from '../workloads/messages/keys.ts';
@@ -11,15 +17,18 @@ export async function waitForWrite(
   write: Operation,
   { client, node, untilMs }: Readonly<Record<'client' | 'node' | 'untilMs', number>>,
 ): Promise<Operation> {
-  for (; ; await host.sleep(30)) {
+  for (;;) {
     const read = await host.request(client, planRead(write.key!, node));
     if (read.output === write.input || read.startMs! > untilMs) return read;
+    await host.sleep(30);
   }
 }
 
 /** Waits up to 1 s until the write reaches the one of n1 and n2 that is not `host.follower`. */
 async function waitForOtherFollower(host: ScenarioHost, write: Operation): Promise<void> {
-  await waitForWrite(host, write, { client: 2, node: 3 - host.follower, untilMs: write.endMs! + 1000 });
+  // The followers have the indexes 1 and 2.
+  const node = 3 - host.follower;
+  await waitForWrite(host, write, { client: 2, node, untilMs: write.endMs! + 1000 });
 }
 
 export async function restart(host: ScenarioHost, nodes: string): Promise<void> {
@@ -32,7 +41,7 @@ const crashLoss: Symptom = {
   hints: { 'one-node': [2, 3], failover: [1, 6], quorums: [1] },
 };
 
-/** Only a second start reads the files as the first one has left them. No write comes between, so none can repair them. */
+/** Only a second restart shows whether the first one has damaged the files. No write in between can repair them. */
 export const restartedCluster: Scenario = {
   summary: 'every node is killed right after a write, and restarted twice',
   async run(host) {
@@ -108,15 +117,16 @@ export const shuffledWrites: Scenario = {
 
 /** Once the follower shows one write, it must show all earlier ones. */
 async function requirePrefix(host: ScenarioHost, newestFirst: readonly Operation[]): Promise<void> {
-  let later: readonly [write: Operation, read: Operation] | null = null;
+  /** A later write that the follower has shown, and the read that showed it. */
+  let later: { readonly write: Operation; readonly read: Operation } | null = null;
   for (const write of newestFirst) {
     const read = await host.request(1, planRead(write.key!, host.follower));
     if (host.hasTimedOut(read)) return;
     if (read.outcome !== 'ok') continue;
-    if (read.output === write.input) later = [write, read];
+    if (read.output === write.input) later = { write, read };
     else if (read.output === null && later !== null) {
-      const why = `${read.node} had ${quoteOperation(later[0])}, but not the earlier ${quoteOperation(write)}`;
-      host.fail(disorder, why, [write, ...later, read]);
+      const why = `${read.node} had ${quoteOperation(later.write)}, but not the earlier ${quoteOperation(write)}`;
+      host.fail(disorder, why, [write, later.write, later.read, read]);
     }
   }
 }
@@ -127,7 +137,7 @@ const noResend: Symptom = {
   hints: { 'catch-up': [1, 2], 'many-leaders': [4] },
 };
 
-/** No later write shows the node its gap. */
+/** The follower misses a write, and no later write reveals the gap to it. So the write must be sent again unprompted. */
 async function dropLastWrite(host: ScenarioHost, symptom: Symptom): Promise<void> {
   const key = host.createKey();
   await host.withFault(`isolate ${host.nodes[host.follower]}`, async () => {
@@ -149,7 +159,10 @@ const countedTwice: Symptom = {
   hints: { 'catch-up': [2] },
 };
 
-/** A follower that appends each copy of the entry reports too high a position, so it never gets the next one. */
+/**
+ * While its messages are held, the leader may send the same entry several times. A follower that appends each copy
+ * reports too high a position, so it never gets the next entry.
+ */
 export const repeatedEntry: Scenario = {
   summary: 'a follower gets all delayed replies of the leader at once, and then misses a write',
   async run(host) {
@@ -173,7 +186,10 @@ const wrongPosition: Symptom = {
   hints: { 'catch-up': [3, 4] },
 };
 
-/** The delay lets a read see what the node has saved, before another node sends it again. A cut could block its `init`. */
+/**
+ * Restarts a node while messages to it are delayed, so that a read shows what it had saved, and not what another node
+ * sends it again. A cut instead of the delay could block the node's `init`.
+ */
 async function restartAndRead(host: ScenarioHost, node: number, restarts: number): Promise<void> {
   const key = host.createKey();
   const write = await host.write(0, key);
@@ -190,8 +206,8 @@ async function restartAndRead(host: ScenarioHost, node: number, restarts: number
 }
 
 /**
- * A log that grows at one restart gives a wrong position after the next. The leader's next entry then leaves a gap, and a
- * follower takes the next entry for one that it has already.
+ * Finds nodes whose log grows when they restart, which gives a wrong position after the next restart.
+ * Such a leader leaves a gap before its next entry, and such a follower skips an entry as one that it already has.
  */
 export const restartedNodes: Scenario = {
   summary: 'the leader and then a follower are killed and restarted twice, and get new writes',

@@ -1,3 +1,8 @@
+/**
+ * Checks the demands (requirements) of a challenge against a finished run, and words the verdict. It names the simplest
+ * thing that is wrong: if `linearizable` is violated, and so is the weaker `read-your-writes`, the user reads "A client
+ * missed its own write", whose operations are easier to follow.
+ */
 import { deadline, timeIsUp, type Finding } from '../checkers/checker.ts';
 import type { Operation } from '../history/operation.ts';
 import { explainByCrash } from './crash-loss.ts';
@@ -27,16 +32,25 @@ export function judgeDemands(
 ): readonly JudgedDemand[] {
   const judged: JudgedDemand[] = [];
   for (const demand of demands) {
-    const own = judgeDemand(demand, run, deadline(now, budgetMs));
-    // A weaker promise is quick to judge, and may be broken where the search for the stronger one has found no end.
-    const weaker = (own.verdict === 'valid' ? [] : (demand.implied ?? []))
-      .values()
-      .map((one) => judgeDemand(one, run, deadline(now, impliedMs)))
-      .find(({ verdict }) => verdict === 'violated');
-    judged.push(weaker ?? own);
-    if ((weaker ?? own).verdict === 'violated') break;
+    let result = judgeDemand(demand, run, deadline(now, budgetMs));
+    // A weaker demand is quick to check, and may be broken even where the search for the stronger one timed out.
+    if (result.verdict !== 'valid') result = findBrokenImplied(demand, run, now) ?? result;
+    judged.push(result);
+    if (result.verdict === 'violated') break;
   }
   return judged;
+}
+
+function findBrokenImplied(
+  { implied = [] }: Demand,
+  run: ChallengeRun,
+  now: () => number,
+): JudgedDemand | null {
+  for (const weaker of implied) {
+    const result = judgeDemand(weaker, run, deadline(now, impliedMs));
+    if (result.verdict === 'violated') return result;
+  }
+  return null;
 }
 
 function judgeDemand(demand: Demand, run: ChallengeRun, outOfTime: () => boolean): JudgedDemand {
@@ -45,11 +59,16 @@ function judgeDemand(demand: Demand, run: ChallengeRun, outOfTime: () => boolean
   const { verdict } = finding;
   if (verdict === 'valid') return { name, verdict, sentence: null, operations: [] };
   if (verdict === 'unknown') {
-    // The usual reason names an option of `check`.
+    // The checker's own text for a timeout names an option of `replab check`, which does not help here.
     const reason = finding.reason === timeIsUp ? tookLong : finding.reason;
     return { name, verdict, sentence: `The promise ${name} is not decided: ${reason}.`, operations: [] };
   }
   const { why, operations } = finding.witness;
-  const loss = operations.map((operation) => explainByCrash(run, operation)).find(Boolean);
-  return { name, verdict, hints, ...(loss ?? { sentence: `${broken}: ${why.join('; ')}.`, operations }) };
+  const crashLoss = operations.map((operation) => explainByCrash(run, operation)).find(Boolean);
+  return {
+    name,
+    verdict,
+    hints,
+    ...(crashLoss ?? { sentence: `${broken}: ${why.join('; ')}.`, operations }),
+  };
 }
