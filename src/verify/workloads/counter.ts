@@ -9,11 +9,11 @@ export const counter: Workload = {
   excluded: ['linearizable', 'sequential'],
   reads: 0.5,
   create({ prefix, keys, clients, reads, rng }) {
-    const own = forkClients(rng, clients);
+    const clientRngs = forkClients(rng, clients);
     const names = Array.from({ length: keys }, (_, i) => `${prefix}/c${i}`);
     return {
       next(client) {
-        const clientRng = own[client]!;
+        const clientRng = clientRngs[client]!;
         const key = clientRng.pick(names);
         if (clientRng.chance(reads)) return { f: 'read', key, value: null, call: { kind: 'get', key } };
         const by = clientRng.between(1, 5);

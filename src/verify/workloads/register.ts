@@ -10,11 +10,11 @@ export const register: Workload = {
   reads: 0.5,
   create({ prefix, keys, clients, reads, rng }) {
     const number = createNumbers(clients);
-    const own = forkClients(rng, clients);
+    const clientRngs = forkClients(rng, clients);
     const names = Array.from({ length: keys }, (_, i) => `${prefix}/k${i}`);
     return {
       next(client) {
-        const clientRng = own[client]!;
+        const clientRng = clientRngs[client]!;
         const key = clientRng.pick(names);
         if (clientRng.chance(reads)) return { f: 'read', key, value: null, call: { kind: 'get', key } };
         const value = `v${number(client)}`;

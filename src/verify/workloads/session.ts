@@ -1,6 +1,7 @@
 import { createNumbers } from './unique.ts';
 import type { Workload } from './workload.ts';
 
+/** No key is shared, so the history shows what one user sees of their own writes, whatever other users do. */
 export const session: Workload = {
   name: 'session',
   summary: 'each user writes its own key and then reads it; the history shows read-your-writes violations',
@@ -10,17 +11,17 @@ export const session: Workload = {
   reads: 2 / 3,
   create({ prefix, clients, reads }) {
     const number = createNumbers(clients);
-    const after = readsAfterAWrite(reads);
-    const left = Array.from({ length: clients }, () => 0);
+    const readsPerWrite = readsAfterAWrite(reads);
+    const readsLeft = Array.from({ length: clients }, () => 0);
     const names = Array.from({ length: clients }, (_, client) => `${prefix}/u${client + 1}`);
     return {
       next(client) {
         const key = names[client]!;
-        if (left[client]! > 0) {
-          left[client]! -= 1;
+        if (readsLeft[client]! > 0) {
+          readsLeft[client]! -= 1;
           return { f: 'read', key, value: null, call: { kind: 'get', key } };
         }
-        left[client] = after;
+        readsLeft[client] = readsPerWrite;
         const value = `v${number(client)}`;
         return { f: 'write', key, value, call: { kind: 'put', key, value } };
       },

@@ -5,6 +5,10 @@ import type { Workload } from './workload.ts';
 /** The most elements in one set. It is small, because each read returns all of them. */
 const setMax = 128;
 
+/**
+ * Each element is a key of its own, such as `s0/7`. So adding one is a blind write: its unknown outcome affects no
+ * other element, and only the cluster can lose it. A read of a set is one scan, at one position of the log.
+ */
 export const set: Workload = {
   name: 'set',
   summary: 'clients add elements to sets, one key per element; the history shows which elements are lost',
@@ -14,11 +18,11 @@ export const set: Workload = {
   reads: 0.2,
   create({ prefix, keys, clients, reads, rng }) {
     const number = createNumbers(clients);
-    const own = forkClients(rng, clients);
+    const clientRngs = forkClients(rng, clients);
     const sets = createRotation((i) => `${prefix}/s${i}`, keys, setMax);
     return {
       next(client) {
-        const clientRng = own[client]!;
+        const clientRng = clientRngs[client]!;
         const slot = clientRng.below(keys);
         if (clientRng.chance(reads)) {
           const key = sets.at(slot);

@@ -6,8 +6,8 @@ export function forkClients(rng: Rng, clients: number): readonly Rng[] {
 }
 
 /**
- * Creates numbers for operations. No two operations share a number, and a client always gets its numbers in the same
- * order.
+ * Creates unique values for writes, so that each read shows which write it saw. With 3 clients, client 0 gets 0, 3, 6,
+ * … and client 1 gets 1, 4, 7, …, however fast the others are.
  */
 export function createNumbers(clients: number, first = 0): (client: number) => number {
   const next = Array.from({ length: clients }, (_, client) => first + client);

@@ -1,3 +1,7 @@
+/**
+ * The contract of a workload: the operations that the clients of a load generate from a seed. Each operation has two
+ * forms. For example, the history records `{ f: 'add', key: 's0', value: 7 }`, and the node gets the call `put s0/7 1`.
+ */
 import type { Siblings, Value, FinalPage } from '../history/value.ts';
 import type { Rng } from '../../lib/rng.ts';
 
@@ -32,6 +36,7 @@ export interface MessageCall {
 
 /** The next operation of a client: as its history records it, and as a request to nodes. */
 export interface Planned {
+  /** The name of the operation, as in Jepsen's histories. */
   readonly f: 'read' | 'write' | 'incr' | 'add' | 'append' | 'cas' | 'txn' | 'echo' | 'generate';
   /** Null: the operation has several keys, or the nodes have only one object. */
   readonly key: string | null;
@@ -43,11 +48,11 @@ export interface Planned {
 /** An operation on nodes that the calls of a workload are made of. */
 export type NeededOp = 'get' | 'scan' | 'put' | 'incr' | 'cas';
 
-/** The answer of a node: the value of a key, several values at once, or the keys that `scan` found. */
+/** The result of a read: the value of a key, several values at once, or the keys that `scan` found. */
 export type Answer = string | null | Siblings | readonly string[];
 
 export interface WorkloadSetup {
-  /** Every key begins with this and a slash. No other load uses it. */
+  /** Every key begins with this and a slash. No other load uses it, so the keys are known to be empty at first. */
   readonly prefix: string;
   /** The number of keys at a time. */
   readonly keys: number;
@@ -67,7 +72,7 @@ export interface Generator {
   keys(): readonly string[];
 }
 
-/** Operations of one kind, from a seed. One file each; the table is `workloads.ts`. */
+/** Each workload has its own file, and an entry in `workloads.ts`. */
 export interface Workload {
   readonly name: string;
   readonly summary: string;
@@ -76,15 +81,15 @@ export interface Workload {
   /** The type of the keys, for checkers. */
   readonly model: 'register' | 'counter' | 'set' | 'list';
   /**
-   * A load is checked for every claim about its model except these: nothing that its clients do could violate them,
-   * or their checkers take too long for thousands of operations.
+   * A load is checked for every consistency property (claim) of its model except these: nothing that its clients do
+   * could violate them, or their checkers take too long for thousands of operations.
    */
   readonly excluded: readonly string[];
   /** The default share of reads. */
   readonly reads: number;
   create(setup: WorkloadSetup): Generator;
-  /** Converts the answer to a read into the value for the history. */
+  /** Converts the result of a read into the value for the history, such as the text `1 2` into the list [1, 2]. */
   shown(answer: Answer): Value;
-  /** The same for one key, from all that a node has under the load's prefix. */
+  /** The final value of one key for the history. `page` has all keys and values of the load at one node. */
   inPage(key: string, page: FinalPage): Value;
 }

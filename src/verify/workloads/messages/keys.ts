@@ -1,4 +1,8 @@
-/** Workloads of `read`, `write` and `cas`. Each value is written once, so a read shows which write it saw. */
+/**
+ * Key-value workloads for a user's own nodes, in Maelstrom's messages, such as `{ type: 'write', key: 3, value: 17 }`.
+ * Each value is written once, so a read shows which write it saw. A `plan…` function builds one request; its `node` is
+ * the index of the receiver, and the default is the client's own node.
+ */
 import type { Rng } from '../../../lib/rng.ts';
 import { createRotation } from '../rotation.ts';
 import { createNumbers, forkClients } from '../unique.ts';
@@ -14,7 +18,7 @@ import {
   type PlannedMessage,
 } from './message-workload.ts';
 
-/** The error 20 counts as a read of nil. As a failure, it would hide a node that has lost all its data. */
+/** Maelstrom's error 20, "no such key", counts as a read of nil. As a failure, it would hide a node that lost all data. */
 export function planRead(key: string, node?: number): PlannedMessage {
   const call = {
     kind: 'message',
@@ -28,7 +32,7 @@ export function planRead(key: string, node?: number): PlannedMessage {
   return { f: 'read', key, value: null, call };
 }
 
-/** Longer than the usual timeout, so that a late answer does not count as a missing one. */
+/** Longer than the usual timeout, so that a late reply does not count as a missing one. */
 export const patientMs = 3000;
 
 export function planPatientRead(key: string, node?: number): PlannedMessage {
@@ -62,21 +66,30 @@ export const linKv: MessageWorkload = {
   converges: false,
   create({ firstKey, keys, clients, reads, rng, nextValue }) {
     const number = nextValue ?? createNumbers(clients, firstValue);
-    const own = forkClients(rng, clients);
+    const clientRngs = forkClients(rng, clients);
     const rotation = createRotation((i) => nameKey(firstKey + i), keys, writesPerKey);
-    const latest = new Map<string, number>();
+    const lastPlanned = new Map<string, number>();
     return {
       next(client) {
-        const clientRng = own[client]!;
+        const clientRng = clientRngs[client]!;
         const slot = clientRng.below(keys);
         if (clientRng.chance(reads)) return planRead(rotation.at(slot));
-        const [key, to, isCas] = [rotation.put(slot), number(client), clientRng.chance(0.5)];
-        const known = latest.get(key);
-        // Three in ten `cas` are not noted, so that the next one expects an old value and must fail.
-        if (!isCas || (known !== undefined && clientRng.chance(0.7))) latest.set(key, to);
-        if (!isCas) return planWrite(key, to);
-        // A `cas` of a missing key expects a value that nobody writes.
-        return planCas(key, known ?? number(client), to);
+
+        const key = rotation.put(slot);
+        const value = number(client);
+        const isCas = clientRng.chance(0.5);
+        if (!isCas) {
+          lastPlanned.set(key, value);
+          return planWrite(key, value);
+        }
+
+        // A `cas` expects the value that any client has planned last, so it depends on the speed of the others.
+        const expected = lastPlanned.get(key);
+        // For a missing key, it expects a value that nobody writes.
+        if (expected === undefined) return planCas(key, number(client), value);
+        // Three in ten are not noted. If such a `cas` succeeds, the next one expects an old value and must fail.
+        if (clientRng.chance(0.7)) lastPlanned.set(key, value);
+        return planCas(key, expected, value);
       },
       keys: () => rotation.all(),
     };
@@ -91,11 +104,11 @@ function createReadsAndWrites(
   maxWrites = Infinity,
 ): Generator {
   const number = nextValue ?? createNumbers(clients, firstValue);
-  const own = forkClients(rng, clients);
+  const clientRngs = forkClients(rng, clients);
   const rotation = createRotation((i) => nameKey(firstKey + i), keys, maxWrites);
   return {
     next(client) {
-      const clientRng = own[client]!;
+      const clientRng = clientRngs[client]!;
       const slot = clientRng.below(keys);
       return clientRng.chance(reads)
         ? planRead(rotation.at(slot))
@@ -126,8 +139,8 @@ export const leaderKv: MessageWorkload = {
 };
 
 /**
- * If the first node's links are slow, many writes are unfinished while other nodes serve reads. A full key is never
- * written again, so its final read shows whether a crash has lost it.
+ * Half of the writes go to the first node. If its links are slow, many are unfinished while other nodes serve reads. A
+ * key is retired after `writesPerKey` writes, so its final read shows whether a crash has lost it.
  */
 export const quorumKv: MessageWorkload = {
   ...converging,
@@ -138,7 +151,10 @@ export const quorumKv: MessageWorkload = {
   create: (setup) => createReadsAndWrites(setup, (rng) => (rng.chance(0.5) ? 0 : undefined), writesPerKey),
 };
 
-/** The token of a write covers its writer's reads. Only a client that never writes shows that reads need tokens too. */
+/**
+ * A node can pass with a token (a log position that the client sends back) from writes alone, unless some clients never
+ * write. So each third client only reads, and shows whether reads return tokens too.
+ */
 export const sessionKv: MessageWorkload = {
   ...converging,
   name: 'session-kv',
@@ -146,12 +162,14 @@ export const sessionKv: MessageWorkload = {
   claims: ['read-your-writes', 'monotonic-reads', 'lost-writes', 'convergence'],
   create({ firstKey, clients, nodes, reads, rng, nextValue }) {
     const number = nextValue ?? createNumbers(clients, firstValue);
-    const own = forkClients(rng, clients);
+    const clientRngs = forkClients(rng, clients);
     const isReader = (client: number): boolean => client % 3 === 2;
-    const names = own.map((_, client) => nameKey(firstKey + client - Number(isReader(client))));
+    // A reader uses the key of the client before it.
+    const names = clientRngs.map((_, client) => nameKey(firstKey + (isReader(client) ? client - 1 : client)));
     return {
       next(client) {
-        const [clientRng, key] = [own[client]!, names[client]!];
+        const clientRng = clientRngs[client]!;
+        const key = names[client]!;
         return isReader(client) || clientRng.chance(reads)
           ? planRead(key, clientRng.below(nodes))
           : planWrite(key, number(client), 0);

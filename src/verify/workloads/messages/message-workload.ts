@@ -5,7 +5,7 @@ import type { Generator, MessageCall, Planned, WorkloadSetup } from '../workload
 /** As in Maelstrom: a write has this long to spread, and nodes that still differ then have not converged. */
 export const quietMs = 10_000;
 
-/** Many programs answer 0 for a missing key. No client writes 0, so that the verdict can name that mistake. */
+/** Many programs return 0 for a missing key. No client writes 0, so that the verdict can name that mistake. */
 export const firstValue = 1;
 
 export interface MessageSetup extends Omit<WorkloadSetup, 'prefix'> {

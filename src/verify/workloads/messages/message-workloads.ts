@@ -21,5 +21,5 @@ export const maelstromWorkloads: readonly MessageWorkload[] = [
 const chapterWorkloads: readonly MessageWorkload[] = [anyNodeKv, leaderKv, sessionKv, quorumKv];
 
 export function findMessageWorkload(name: string): MessageWorkload | null {
-  return [...maelstromWorkloads, ...chapterWorkloads].find((one) => one.name === name) ?? null;
+  return [...maelstromWorkloads, ...chapterWorkloads].find((workload) => workload.name === name) ?? null;
 }

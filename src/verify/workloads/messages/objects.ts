@@ -1,4 +1,8 @@
-/** Workloads on one set or one counter. */
+/**
+ * Maelstrom's workloads on one set or one counter, without keys. Clients add at any node, and in the end all nodes must
+ * have all additions. For example, `g-set` sends `{ type: 'add', element: 7 }`, and `{ type: 'read' }` must return a
+ * list.
+ */
 import type { Rng } from '../../../lib/rng.ts';
 import type { Operation } from '../../history/operation.ts';
 import { onlyKey } from '../../history/steps.ts';
@@ -13,6 +17,7 @@ import {
   type PlannedMessage,
 } from './message-workload.ts';
 
+/** `take` extracts the value from a reply, or returns undefined. `expected` then tells the user what was wrong. */
 function planRead(expected: string, take: MessageCall['take']): PlannedMessage {
   return {
     f: 'read',
@@ -27,29 +32,29 @@ function mixReads(
   read: PlannedMessage,
   planAdd: (client: number, clientRng: Rng) => PlannedMessage,
 ): Generator {
-  const own = forkClients(rng, clients);
+  const clientRngs = forkClients(rng, clients);
   return {
-    next: (client) => (own[client]!.chance(reads) ? read : planAdd(client, own[client]!)),
+    next: (client) => (clientRngs[client]!.chance(reads) ? read : planAdd(client, clientRngs[client]!)),
     keys: () => [onlyKey],
   };
 }
 
 const oneObject = { reads: 0.5, hasOneObject: true, converges: true } as const;
 
-/** The words in which the two workloads on a set differ. */
-interface SetWords extends Pick<MessageWorkload, 'name' | 'summary' | 'needsTopology'> {
+/** The two workloads on a set differ only in the names in their messages. */
+interface SetVariant extends Pick<MessageWorkload, 'name' | 'summary' | 'needsTopology'> {
   readonly add: readonly [type: string, field: string];
   readonly listField: string;
 }
 
-function defineSet({ add: [type, field], listField, ...words }: SetWords): MessageWorkload {
+function defineSet({ add: [type, field], listField, ...description }: SetVariant): MessageWorkload {
   // Go encodes an empty list as null.
   const read = planRead(`"${listField}" must be a list of numbers`, ({ [listField]: list }) =>
     list === null || isNumberList(list) ? [...new Set(list)].toSorted((a, b) => a - b) : undefined,
   );
   return {
     ...oneObject,
-    ...words,
+    ...description,
     model: 'set',
     claims: ['lost-writes', 'convergence'],
     create(setup) {
@@ -84,12 +89,13 @@ export const gSet = defineSet({
 
 /** The final values that a counter may have: the acknowledged additions, with any of the unknown ones. */
 export function listPossibleSums(operations: readonly Operation[]): ReadonlySet<number> {
-  const pick = (wanted: Operation['outcome']): readonly number[] =>
+  const listDeltas = (wanted: Operation['outcome']): readonly number[] =>
     operations.flatMap(({ f, outcome, input }) =>
       f === 'incr' && outcome === wanted ? (input as number) : [],
     );
-  const sums = new Set([pick('ok').reduce((sum, delta) => sum + delta, 0)]);
-  for (const delta of pick('info')) for (const sum of Array.from(sums)) sums.add(sum + delta);
+  const sums = new Set([listDeltas('ok').reduce((sum, delta) => sum + delta, 0)]);
+  // An addition with an unknown outcome (`info`) may or may not count. After +5, an unknown +2 gives 5 or 7.
+  for (const delta of listDeltas('info')) for (const sum of Array.from(sums)) sums.add(sum + delta);
   return sums;
 }
 

@@ -1,6 +1,7 @@
 /** For each shape, whether the nodes at two different indexes are neighbours. `a` is the lower one. */
 const shapes = {
   grid(a: number, b: number, count: number): boolean {
+    // Nodes fill a square row by row. With 9 nodes, 4 is the neighbour of 1, 3, 5 and 7.
     const side = Math.ceil(Math.sqrt(count));
     return b - a === side || (b - a === 1 && b % side !== 0);
   },

@@ -1,4 +1,7 @@
-/** Workloads whose requests are transactions: lists of `[f, key, value]`. */
+/**
+ * Maelstrom's workloads of transactions. A request is a list of steps, such as `[['r', 3, null], ['append', 3, 7]]`.
+ * The reply must repeat these steps with the results of the reads filled in: `[['r', 3, [1, 4]], ['append', 3, 7]]`.
+ */
 import type { Value } from '../../history/value.ts';
 import { createRotation } from '../rotation.ts';
 import { createNumbers, forkClients } from '../unique.ts';
@@ -18,17 +21,23 @@ type Step = readonly [f: 'r' | 'w' | 'append', key: string, value: number | null
 const maxSteps = 4;
 const writesPerKey = 16;
 
-interface TxnWords extends Pick<MessageWorkload, 'name' | 'summary' | 'model'> {
+interface TxnVariant extends Pick<MessageWorkload, 'name' | 'summary' | 'model'> {
   readonly write: 'w' | 'append';
+  /** Describes a valid result of a read, for the message about a malformed reply. */
   readonly readValue: string;
   readonly isReadValue: (value: unknown) => boolean;
 }
 
-function defineTransactions({ write, readValue, isReadValue, ...words }: TxnWords): MessageWorkload {
-  const fillIn = ([f, key, value]: Step, given: unknown): Value | undefined => {
-    const [givenF, givenKey, shown] = Array.isArray(given) ? (given as readonly unknown[]) : [];
-    const fits = f === 'r' ? shown === null || isReadValue(shown) : shown === value;
-    return givenF === f && givenKey === numberKey(key) && fits ? [f, key, shown as Value] : undefined;
+function defineTransactions({ write, readValue, isReadValue, ...description }: TxnVariant): MessageWorkload {
+  // The step for the history, or undefined if the reply's step does not match that of the request.
+  const takeStep = ([f, key, value]: Step, replied: unknown): Value | undefined => {
+    const [repliedF, repliedKey, repliedValue] = Array.isArray(replied)
+      ? (replied as readonly unknown[])
+      : [];
+    const fits = f === 'r' ? repliedValue === null || isReadValue(repliedValue) : repliedValue === value;
+    return repliedF === f && repliedKey === numberKey(key) && fits
+      ? [f, key, repliedValue as Value]
+      : undefined;
   };
   const plan = (steps: readonly Step[]): PlannedMessage => ({
     f: 'txn',
@@ -40,29 +49,29 @@ function defineTransactions({ write, readValue, isReadValue, ...words }: TxnWord
       expected: `"txn" must have the steps of the request, and each read ${readValue} or null`,
       take({ txn }) {
         if (!Array.isArray(txn) || txn.length !== steps.length) return undefined;
-        const done = steps.map((step, i) => fillIn(step, txn[i]));
+        const done = steps.map((step, i) => takeStep(step, txn[i]));
         return done.includes(undefined) ? undefined : (done as readonly Value[]);
       },
     },
   });
   return {
-    ...words,
+    ...description,
     claims: ['strict-serializable', 'serializable', 'snapshot-isolation', 'read-committed'],
     reads: 0.5,
     converges: false,
     create({ firstKey, keys, clients, reads, rng }) {
       const number = createNumbers(clients, firstValue);
-      const own = forkClients(rng, clients);
+      const clientRngs = forkClients(rng, clients);
       const rotation = createRotation((i) => nameKey(firstKey + i), keys, writesPerKey);
       const planStep = (client: number): Step => {
-        const slot = own[client]!.below(keys);
-        return own[client]!.chance(reads)
+        const slot = clientRngs[client]!.below(keys);
+        return clientRngs[client]!.chance(reads)
           ? ['r', rotation.at(slot), null]
           : [write, rotation.put(slot), number(client)];
       };
       return {
         next: (client) =>
-          plan(Array.from({ length: 1 + own[client]!.below(maxSteps) }, () => planStep(client))),
+          plan(Array.from({ length: 1 + clientRngs[client]!.below(maxSteps) }, () => planStep(client))),
         keys: () => rotation.all(),
       };
     },
