@@ -14,9 +14,11 @@ type OnRepeat = (line: number) => void;
 /**
  * The part of EDN that Jepsen writes: nil, booleans, numbers, strings, characters, keywords, symbols, vectors, lists,
  * maps, sets, tags (skipped: `#jepsen.history.Op{…}` is its map), `#_` and comments. The reader is strict: a bracket
- * that is not closed, or closed twice, is a mistake with its line. No existing library reports these.
+ * that is not closed, or closed twice, is an error with its line. `edn-data`, the only maintained library, reports no
+ * error when it returns null for a partial file, drops all but the first form, or rounds large integers.
  *
- * Operations follow one another, or are in one vector or list. Comments may come before either.
+ * Operations follow one another, or are in one vector or list. Comments may come before either. Keywords become texts
+ * and sets become lists, because checkers only ask whether two values are equal.
  */
 export function readEdn(text: string, onRepeat: OnRepeat): readonly Form[] {
   const reader = new EdnReader(text, onRepeat);

@@ -1,3 +1,8 @@
+/**
+ * Converts one operation map of a history file into an event, with the same field names for all formats. For example,
+ * `{:type :ok, :process 3, :f :read, :value 7}` becomes the completion of a read by process 3. A `Form` is such a
+ * parsed map with its line number.
+ */
 import type { Form } from './edn.ts';
 import { HistoryMistake } from './mistake.ts';
 import type { HistoryEvent } from './operation.ts';
@@ -5,7 +10,7 @@ import { isList, printValue, type Value } from './value.ts';
 
 type Fields = { readonly [name: string]: Value };
 
-/** Splits the values of events if they are `[key value]` tuples of jepsen.independent (`keyed`). */
+/** jepsen.independent puts the key into the value: `[x 7]`. If all events have that form (`keyed`), this splits them. */
 export function splitKeys(events: readonly HistoryEvent[]): {
   readonly events: readonly HistoryEvent[];
   readonly keyed: boolean;
@@ -18,7 +23,7 @@ export function isFields(value: Value): value is Fields {
   return value !== null && typeof value === 'object' && !isList(value);
 }
 
-const types = ['invoke', 'ok', 'fail', 'info'] as const;
+const eventTypes = ['invoke', 'ok', 'fail', 'info'] as const;
 
 /** Converts an operation map. Throws HistoryMistake. */
 export function historyEventOf({ value: form, line }: Form): HistoryEvent {
@@ -30,7 +35,7 @@ export function historyEventOf({ value: form, line }: Form): HistoryEvent {
   }
   const { process, key, value = null, time, node, session, at, readAt, result } = form;
   const typeText = typeof form['type'] === 'string' ? form['type'].toLowerCase() : '';
-  const type = types.find((one) => one === typeText);
+  const type = eventTypes.find((known) => known === typeText);
   if (type === undefined) {
     throw new HistoryMistake(line, `type is ${shortText(form['type'])}; expected invoke, ok, fail or info`);
   }
@@ -44,12 +49,13 @@ export function historyEventOf({ value: form, line }: Form): HistoryEvent {
   return {
     type,
     process: isClient ? process : null,
-    f: isClient ? fOf(form, line) : '',
-    key: nameIn(key),
+    f: isClient ? readActionName(form, line) : '',
+    key: readName(key),
     value,
+    // Jepsen counts nanoseconds.
     atMs: typeof time === 'number' ? time / 1e6 : null,
-    node: nameIn(node),
-    session: nameIn(session),
+    node: readName(node),
+    session: readName(session),
     final: isClient && isFinal(form, line),
     at: typeof at === 'string' ? at : null,
     line,
@@ -58,7 +64,7 @@ export function historyEventOf({ value: form, line }: Form): HistoryEvent {
   };
 }
 
-function nameIn(value: Value | undefined): string | null {
+function readName(value: Value | undefined): string | null {
   return value === undefined || value === null ? null : keyText(value);
 }
 
@@ -69,7 +75,7 @@ function isFinal(form: Fields, line: number): boolean {
 }
 
 /** The histories of Elle may leave out the `f` of a transaction. */
-function fOf({ f, value }: Fields, line: number): string {
+function readActionName({ f, value }: Fields, line: number): string {
   if (typeof f === 'string' && f !== '') return canonicalName(f);
   if ((f === undefined || f === null) && value !== undefined && isTransaction(value)) return 'txn';
   throw new HistoryMistake(line, `f is ${shortText(f)}; expected what the operation does, such as "read"`);
@@ -91,19 +97,20 @@ function isTransaction(value: Value): boolean {
 }
 
 /**
- * Jepsen writes its tuples as plain vectors, so this has to be inferred. With keys, every client's value is a pair,
- * and a read is invoked with `[key nil]`; without keys, it is invoked with nil.
+ * Jepsen writes its tuples as plain vectors, so keys have to be inferred. With keys, every client's value is a pair. A
+ * pair alone could also be the `[old new]` of a cas, so one event must prove the keys: a read that is invoked with
+ * `[key nil]` instead of nil, or a transaction with a key in front.
  */
 function isKeyed(events: readonly HistoryEvent[]): boolean {
-  const pair = ({ f, key, value }: HistoryEvent): boolean => {
+  const hasPair = ({ f, key, value }: HistoryEvent): boolean => {
     if (key !== null || !isList(value) || value.length !== 2) return false;
     return f !== 'txn' || (!isList(value[0]!) && isTransaction(value[1]!));
   };
-  const tells = ({ type, f, value }: HistoryEvent): boolean =>
+  const provesKeys = ({ type, f, value }: HistoryEvent): boolean =>
     type === 'invoke' && (f === 'txn' || (isList(value) && value[1] === null));
   return (
-    events.every((one) => one.process === null || pair(one)) &&
-    events.some((one) => one.process !== null && tells(one))
+    events.every((event) => event.process === null || hasPair(event)) &&
+    events.some((event) => event.process !== null && provesKeys(event))
   );
 }
 

@@ -1,10 +1,17 @@
+/**
+ * Writes and reads the lines at the end of a history that describe each node's replication log. With them,
+ * `lost-writes` can tell whether a log still has an acknowledged write, even if later writes have overwritten its key.
+ *
+ * Example: `{"starts":["1@n1/1","2@n3/133"],"last":"2@n3/400"}` says that the entries 1 to 132 are of the epoch 1@n1,
+ * and 133 to 400 of 2@n3. So a write that was acknowledged at 1@n1/140 is not in this log.
+ */
 import type { Form } from './edn.ts';
 import { isFields, shortText } from './events.ts';
 import { HistoryMistake } from './mistake.ts';
 import type { LogRecord } from './operation.ts';
 import { isList, type Value } from './value.ts';
 
-/** The process in such a line. It is not a number, so other readers skip the line like one about faults. */
+/** The `process` of these lines. It is not a number, so other tools skip them as they skip lines about faults. */
 const recorder = 'log';
 
 /** The contents of a node's replication log, as a line of our format. */

@@ -49,7 +49,7 @@ export interface Operation {
   readonly end: number;
   readonly startMs: number | null;
   readonly endMs: number | null;
-  /** The node that answered, or else the node that was asked. */
+  /** The node that replied, or else the node that was asked. */
   readonly node: string | null;
   /** True for the reads of every node that are made at the end, when the cluster is quiet again. */
   readonly final: boolean;
@@ -84,11 +84,11 @@ export interface WriteOutcomes {
 /** The data about a history that its file may contain. */
 export interface Header {
   /**
-   * Identifies the data of the cluster. After a `reset` the data are new, and their logs say nothing about this
+   * The incarnation of the cluster's data. After a `reset` the data are new, and their logs say nothing about this
    * history.
    */
   readonly life?: string;
-  /** The value of a register before the first write; undefined: not recorded. */
+  /** The value of a register before the first write; undefined: not recorded, and null is assumed. */
   readonly initial?: Value;
   /** All nodes, so that checkers notice one that never answers. */
   readonly nodes?: readonly string[];
@@ -101,7 +101,10 @@ export interface Header {
   readonly siblings?: boolean;
   /** The cluster keeps one of several concurrent writes, so it can acknowledge a write that never takes effect. */
   readonly dropsWrites?: boolean;
-  /** Keys may have had values before the history began, which it does not record. */
+  /**
+   * Keys may have had values before the history began. If an operation may depend on one, a violation counts as
+   * `unknown`.
+   */
   readonly hadData?: boolean;
   /** The history was written while it happened, so its last line may be torn. */
   readonly appended?: boolean;
@@ -119,7 +122,7 @@ export interface History {
   readonly happened?: readonly Happening[];
   /** The last line was torn because the process that wrote it was killed. It is left out. */
   readonly torn?: boolean;
-  /** The torn line may have had the outcome of an operation, which could violate a claim. */
+  /** The torn line may have had the outcome of an operation, which could violate a claim. So no claim is `valid`. */
   readonly lacksOutcome?: boolean;
   readonly skipped?: readonly SkippedLines[];
 }

@@ -3,7 +3,7 @@ import type { HistoryEvent, Operation, OperationOutcome } from './operation.ts';
 
 /**
  * Matches invocations with their completions, in order of invocation. A process runs one operation at a time: a
- * second invocation before the first completion is a mistake, and so is a completion without an invocation. An
+ * second invocation before the first completion is an error, and so is a completion without an invocation. An
  * operation without a completion may have happened: `info`.
  */
 export function pair(events: readonly HistoryEvent[]): readonly Operation[] {

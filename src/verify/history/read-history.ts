@@ -1,3 +1,12 @@
+/**
+ * Reads a history file in any supported format. The text is parsed into forms (maps with their line numbers), each form
+ * becomes an event, and each invocation is paired with its completion. So these two lines give one operation:
+ *     {"type":"invoke","process":3,"f":"read","value":null}
+ *     {"type":"ok","process":3,"f":"read","value":7}
+ *
+ * Nothing is repaired: malformed input throws a `HistoryMistake` with its line, and `skipped` counts all that is left
+ * out.
+ */
 import { inputLimits } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { hasRepeatedField } from '../../lib/repeated-fields.ts';
@@ -36,43 +45,50 @@ export function readHistory(whole: string, format: HistoryFormat = guessFormat(w
   const skipped = new SkipCounter();
   const text = blankComments(whole.replace(/^\uFEFF/, ''), skipped);
   const torn = format === 'ndjson' ? findTornLine(text) : '';
-  const { header, all, others } = sortForms(
+  const { header, all, nonClientForms } = classifyForms(
     formsOf(text.slice(0, text.length - torn.length), format, skipped),
   );
+
   const { events, keyed } = splitKeys(all);
-  for (const { value, line } of others) {
+
+  // Lines that are no client's are about faults. Only replab's own format also has records of logs and of the cluster.
+  for (const { value, line } of nonClientForms) {
     const process = isFields(value) ? value['process'] : null;
     if (header === null || (process !== 'log' && process !== 'cluster')) skipped.add('fault', line);
   }
   const lastLine = events.findLast(({ process }) => process !== null)?.line ?? 0;
-  const logs = header === null ? [] : logsIn(others, lastLine);
-  const happened = header === null ? undefined : happenedIn(others);
+  const logs = header === null ? [] : logsIn(nonClientForms, lastLine);
+  const happened = header === null ? undefined : happenedIn(nonClientForms);
   return {
     header: header ?? {},
     operations: withLastReads(pair(events)),
     keyed,
     ...(logs.length === 0 ? {} : { logs }),
     ...(happened === undefined ? {} : { happened }),
-    ...(torn === '' ? {} : { torn: true, lacksOutcome: !/^\{"type":"(?:inv|info","process":\d)/.test(torn) }),
+    ...(torn === '' ? {} : { torn: true, lacksOutcome: !hasNoOutcome.test(torn) }),
     ...(skipped.all.length === 0 ? {} : { skipped: skipped.all }),
   };
 }
 
-interface SortedForms {
+/** The start of a line that cannot change an outcome: an invocation, or an `info`, which is the default anyway. */
+const hasNoOutcome = /^\{"type":"(?:inv|info","process":\d)/;
+
+interface ClassifiedForms {
   readonly header: Header | null;
   readonly all: readonly HistoryEvent[];
   /** The forms of processes that are no clients. */
-  readonly others: readonly Form[];
+  readonly nonClientForms: readonly Form[];
 }
 
-/** Keeps a form only if its process has a name, because all forms together need more memory than the check. */
-function sortForms(forms: Iterable<Form>): SortedForms {
+/** To save memory, it keeps a form only if its process has a name: whether that is a client shows only at the end. */
+function classifyForms(forms: Iterable<Form>): ClassifiedForms {
   let header: Header | null | undefined;
   const all: HistoryEvent[] = [];
   /** By the index of its event. */
   const named = new Map<number, Form>();
   const numbers = new Set<number>();
   for (const form of forms) {
+    // Only the first form can be the header.
     if (header === undefined) {
       header = headerOf(form);
       if (header !== null && isFields(form.value) && !('process' in form.value)) continue;
@@ -82,14 +98,15 @@ function sortForms(forms: Iterable<Form>): SortedForms {
     else numbers.add(event.process);
     all.push(event);
   }
+
   const asClient = numberProcesses(named.values(), numbers);
-  const others: Form[] = [];
+  const nonClientForms: Form[] = [];
   for (const [index, form] of named) {
     const client = asClient(form);
-    if (client === null) others.push(form);
+    if (client === null) nonClientForms.push(form);
     else all[index] = historyEventOf(client);
   }
-  return { header: header ?? null, all, others };
+  return { header: header ?? null, all, nonClientForms };
 }
 
 /** The start of a comment line. In EDN, `#` also begins a set, a discarded form, or the tag of a form. */
@@ -97,13 +114,15 @@ const comment = /^\s*(?:;|\/\/|--|#(?![_{]|[\w./-]+\s*[[({]))/;
 
 /** Empties the comment lines that a file begins with. Other lines keep their numbers. */
 function blankComments(text: string, skipped: SkipCounter): string {
-  let [at, line] = [0, 0];
+  let at = 0;
+  let line = 0;
   while (at < text.length) {
     const end = text.indexOf('\n', at) + 1 || text.length;
     const source = text.slice(at, end);
     if (comment.test(source)) skipped.add('comment', line + 1);
     else if (source.trim() !== '') break;
-    [at, line] = [end, line + 1];
+    at = end;
+    line += 1;
   }
   return '\n'.repeat(line) + text.slice(at);
 }
@@ -199,44 +218,52 @@ function* readNdjson(text: string, skipped: SkipCounter): Generator<Form> {
   }
 }
 
-/** Reads the elements of an array, each with the line on which it begins. */
+/** Reads the elements of an array, each with its line. `JSON.parse` gives no lines, so this counts brackets. */
 function readJsonArray(text: string, skipped: SkipCounter): readonly Form[] {
   const forms: Form[] = [];
-  const end = /[\s,]*/y;
+  // A string, a bracket, a run of blanks and commas, or any other word.
   const token = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]|[\s,]+|[^\s,"[\]{}]+/gsy;
   let line = 1;
+  // Depth 1 is inside the array, between its elements. `elementStart` is -1 there.
   let depth = 0;
-  let from = -1;
-  let fromLine = 1;
-  const take = (until: number): void => {
-    if (from >= 0) forms.push({ value: parse(text.slice(from, until), fromLine, skipped), line: fromLine });
-    from = -1;
-  };
+  let elementStart = -1;
+  let elementLine = 1;
+
   for (let at = 0; at < text.length; at = token.lastIndex) {
     token.lastIndex = at;
     const [word] = token.exec(text) ?? [];
     if (word === undefined) throw new HistoryMistake(line, 'a string is not closed; expected "');
+    if (/^[\s,]/.test(word)) {
+      for (const char of word) if (char === '\n') line += 1;
+      continue;
+    }
+
     const opens = word === '[' || word === '{';
     const closes = word === ']' || word === '}';
-    const blank = /^[\s,]/.test(word);
-    if (closes) depth -= 1;
-    if (depth === 1 && from < 0 && !blank && at > 0 && !closes) [from, fromLine] = [at, line];
+    if (depth === 1 && !closes) {
+      elementStart = at;
+      elementLine = line;
+    }
     if (opens) depth += 1;
+    if (closes) depth -= 1;
     if (depth > inputLimits.history.depth) throw nestedTooDeep(line);
-    const ended = at + word.length;
-    if (depth === 1 && from >= 0 && ((closes && ended > from) || (!opens && !blank))) take(ended);
-    for (const char of blank ? word : '') if (char === '\n') line += 1;
-    if (depth !== 0 || blank) continue;
-    end.lastIndex = ended;
-    end.exec(text);
-    if (end.lastIndex === text.length) return forms;
-    throw new HistoryMistake(line, 'something follows the history; expected its end');
+
+    const end = at + word.length;
+    if (depth === 1 && elementStart >= 0) {
+      forms.push({ value: parse(text.slice(elementStart, end), elementLine, skipped), line: elementLine });
+      elementStart = -1;
+    }
+    if (depth === 0) {
+      if (/^[\s,]*$/.test(text.slice(end))) return forms;
+      throw new HistoryMistake(line, 'something follows the history; expected its end');
+    }
   }
-  const last = forms.at(-1)?.line ?? 1;
-  const open = from >= 0 ? fromLine : last;
-  throw new HistoryMistake(open, 'the file ends within what begins here; expected "]"');
+
+  const openLine = elementStart >= 0 ? elementLine : (forms.at(-1)?.line ?? 1);
+  throw new HistoryMistake(openLine, 'the file ends within what begins here; expected "]"');
 }
 
+/** Finds a number of 16 or more digits, other than a `time`. Only such a line needs the slower `keepDigits`. */
 const longInteger = /(?<!"time")[:[,]\s*-?\d{16}/;
 
 /** An integer that JavaScript cannot represent stays a text, so that different values do not become equal. */
@@ -253,7 +280,10 @@ function parse(source: string, line: number, skipped: SkipCounter): Value {
     if (hasRepeatedField(source, value)) skipped.add('repeat', line);
     return value;
   } catch (error) {
-    const half = source.trim().length > 60 ? `${source.trim().slice(0, 60)}…` : source.trim();
-    throw new HistoryMistake(line, `${half} is no JSON (${(error as Error).message}); expected an operation`);
+    const excerpt = source.trim().length > 60 ? `${source.trim().slice(0, 60)}…` : source.trim();
+    throw new HistoryMistake(
+      line,
+      `${excerpt} is no JSON (${(error as Error).message}); expected an operation`,
+    );
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * Two facts about replicas that a load adds to the cluster's events (`Happening`) in its history: the replication lag
+ * of each replica, and that a repair ran before the final reads.
+ */
 import type { Happening } from './setup.ts';
 
 /** The time from the acknowledgement of a write until one replica had it, for a sample of the writes of a load. */
@@ -6,6 +10,7 @@ export interface ReplicaVisibility {
   readonly sampled: number;
   /** The sampled writes that the replica was not seen to have when the load ended. The times leave them out. */
   readonly unseen: number;
+  /** In ms, like the next two. */
   readonly p50: number | null;
   readonly p99: number | null;
   readonly max: number | null;

@@ -1,9 +1,14 @@
+/**
+ * Writes and reads what a history records about its cluster: the settings when the load began (`setup`, in the header),
+ * and the cluster's events during the load (one line after the operations). A checker needs both to know which
+ * guarantees the cluster gave, and whether they applied throughout.
+ */
 import type { Form } from './edn.ts';
 import { isFields, shortText } from './events.ts';
 import { HistoryMistake } from './mistake.ts';
 import { isList, type Value } from './value.ts';
 
-/** The settings of a cluster and its clients when a load began. The promises of the cluster depend on them. */
+/** The settings of a cluster and its clients when a load began. */
 export interface ClusterSetup {
   readonly mode: string;
   /** Absent for the built-in nodes. */
@@ -25,14 +30,17 @@ export interface ClusterSetup {
   readonly guarantees: readonly string[];
 }
 
-/** Something that happened to the cluster while the history was recorded. */
+/** An event of the cluster while the history was recorded. */
 export interface Happening {
   readonly name: string;
   readonly node: string | null;
   readonly fields: Readonly<Record<string, Value>>;
 }
 
-/** The process in such a line. It is not a number, so other readers skip the line like one about faults. */
+/**
+ * The `process` of the line with the events. It is not a number, so other tools skip it as they skip lines about
+ * faults.
+ */
 const recorder = 'cluster';
 
 /** The line that records what happened to the cluster. */
@@ -51,7 +59,7 @@ export function happenedIn(forms: readonly Form[]): readonly Happening[] | undef
   if (form === undefined || !isFields(form.value)) return undefined;
   const { value = null } = form.value;
   const happened = isList(value) ? value.map(happeningIn) : [null];
-  if (happened.every((one) => one !== null)) return happened;
+  if (happened.every((event) => event !== null)) return happened;
   throw new HistoryMistake(
     form.line,
     `value is ${shortText(value)}; expected a list of name, node and fields`,

@@ -1,12 +1,13 @@
+/**
+ * Splits an operation into steps on single keys, so that checkers need not know the names of each format. For example,
+ * a `get` and an `r` both become one `read`, and the `txn` `[[r x 1] [w y 2]]` becomes a read of x and a write of y.
+ */
 import { keyText, canonicalName, shortText } from './events.ts';
 import { HistoryMistake } from './mistake.ts';
 import type { Operation } from './operation.ts';
 import { isList, type Value } from './value.ts';
 
-/**
- * One step of an operation on one key, with the same names for all formats. An operation that is not `ok` has only
- * steps that may have changed something, because the values that it read are not known.
- */
+/** An operation that is not `ok` has only the steps that may have changed something, because its reads are not known. */
 export type KeyStep =
   | { readonly kind: 'read'; readonly key: string; readonly value: Value }
   | { readonly kind: 'write'; readonly key: string; readonly value: Value }
@@ -60,7 +61,7 @@ export function isLastRead({ f }: Operation): boolean {
 export function stepsOf(operation: Operation): readonly KeyStep[] {
   const { f, input, output, outcome, line } = operation;
   const key = operation.key ?? onlyKey;
-  if (f === 'txn') return transaction(operation);
+  if (f === 'txn') return stepsOfTransaction(operation);
   if (f === 'delete' || f === 'del') return [{ kind: 'write', key, value: null }];
   if (f === 'edit') return [{ kind: f, key, value: input }];
   const kind = Object.hasOwn(kinds, f) ? kinds[f]! : undefined;
@@ -85,7 +86,7 @@ export function stepsOf(operation: Operation): readonly KeyStep[] {
   }
 }
 
-function transaction({ input, output, outcome, line }: Operation): readonly KeyStep[] {
+function stepsOfTransaction({ input, output, outcome, line }: Operation): readonly KeyStep[] {
   const value = outcome === 'ok' ? output : input;
   if (!isList(value)) {
     throw new HistoryMistake(

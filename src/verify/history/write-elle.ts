@@ -8,8 +8,9 @@ import { isList, type Value } from './value.ts';
 export type ElleModel = 'list-append' | 'rw-register';
 
 /**
- * Writes a history for elle-cli: EDN with one map on each line, and every operation as a transaction. Throws
- * HistoryMistake for a step that the model does not have.
+ * Writes a history for elle-cli, with one map on each line and every operation as a transaction. It is EDN, because the
+ * JSON reader of elle-cli turns texts into keywords in some places. Throws HistoryMistake for a step that the model
+ * lacks.
  */
 export function writeElle(operations: readonly Operation[], model: ElleModel): string {
   return linesInOrder(operations)
