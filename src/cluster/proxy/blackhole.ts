@@ -1,7 +1,9 @@
 /**
  * Drops the packets of clients, as a machine that has vanished does, so that their TCP keepalive and user timeout fire.
+ * For example, with `--address blackhole`, the kernel no longer acknowledges anything that a client of the old leader sends.
+ *
  * The proxy then gets neither a request nor a FIN or RST. So it reads the client's end of each connection in the kernel's
- * socket table, and closes its own end when the client has given up.
+ * socket table. It closes its own end only on proof that the client has given up: an early close would cure the hang under test.
  */
 import type { Socket } from 'node:net';
 import { shareRuns } from '../../lib/serial-queue.ts';
@@ -19,6 +21,7 @@ export class Blackhole {
   /** The sockets that drop packets, each with the last state of its client. */
   readonly #clients = new Map<Socket, TcpRow | null>();
   #filter: Promise<PacketFilter> | undefined;
+  /** Resolves when all sockets that were added so far drop packets. */
   #added: Promise<unknown> = Promise.resolve();
 
   /** The caller has checked `whyNoPacketLoss`. */
@@ -54,13 +57,17 @@ export class Blackhole {
     if (this.#clients.size === 0) return;
     const filter = await this.#filter!;
     const missing = await this.#update(filter, [...this.#clients.keys()]);
-    for (const socket of missing.length === 0 ? [] : await this.#update(filter, missing)) {
+    if (missing.length === 0) return;
+
+    // The kernel can omit a row while other rows change, so a client has to be missing twice.
+    const stillMissing = await this.#update(filter, missing);
+    for (const socket of stillMissing) {
       // The client has aborted, or its socket is in another network namespace. Only the first answers a probe with RST.
       this.#release(filter, socket).setKeepAlive(true, 1000);
     }
   }
 
-  /** Returns the sockets whose clients the table lacks. */
+  /** Reads the socket table once, and closes the sockets whose clients have closed. Returns those whose clients it lacks. */
   async #update(filter: PacketFilter, sockets: readonly Socket[]): Promise<readonly Socket[]> {
     // A read can fail for lack of file descriptors. The next poll repeats it.
     const table = await readTcpRows().catch(() => null);

@@ -1,9 +1,17 @@
-/** Finds the requests in the bytes of a client without parsing its protocol: a request is what it sends first, or after a reply. */
+/**
+ * Finds the requests in the bytes of a database client, for the query gate of `drill`. It works with any protocol, also under
+ * TLS, because it parses none: a request is what the client sends first, or next after a reply.
+ *
+ *     the client sends   login   ⇠ reply   SELECT …   (more of it)   ⇠ reply   QUIT
+ *     `count`            1                 2          2                        2      (QUIT is no query)
+ *
+ * HTTP/2, as in gRPC, is the exception. Its clients ping and cancel on an open connection, so its frame headers are read.
+ */
 import { hash } from 'node:crypto';
 import type { RequestKind } from '../../model/query-gate.ts';
 
-/** The first bytes of the messages that are no query, and their sizes. A client may leave them without an answer or a timeout. */
-const courtesies = [
+/** The messages that are no query, by their first bytes and their size. A client may send them without a timeout. */
+const nonQueries = [
   ['\u0001\0\0\0\u0001', 5], // MariaDB's QUIT
   ['\u0001\0\0\0\u000E', 5], // MariaDB's PING
   ['\u0005\0\0\0\u0019', 9], // MariaDB's STMT_CLOSE
@@ -30,12 +38,12 @@ const values = /'[^']*'|\b[\da-f-]{8,}\b|[^ -/:-~]/gi;
 /** The requests on one connection. */
 export class ClientRequests {
   count = 0;
-  /** The reply that came before the newest request. */
-  #after = -1;
+  /** Identifies the reply that came before the newest request. */
+  #lastReplyNumber = -1;
   /** The calls of HTTP/2, as in gRPC, since that reply. Null for other protocols, whose clients give up only by closing. */
   #calls: number | null = null;
-  /** The sizes that only a courtesy has on this connection, as far as its requests show. */
-  #courtesySizes = new Set<number>();
+  /** The sizes that only a message of `nonQueries` has on this connection, as far as its requests show. */
+  #nonQuerySizes = new Set<number>();
   /** The size of each request after the login, while they look like heartbeats. Undefined before the first, and null after another kind. */
   #heartbeatBytes: number | null | undefined;
   #lastMs = 0;
@@ -45,12 +53,11 @@ export class ClientRequests {
     return this.#heartbeatBytes ?? null;
   }
 
-  /** `note` calls this. Call it too for a request whose packets were lost. */
+  /** Updates `heartbeatBytes` for a new request. `note` calls this. Call it too for a request whose packets were lost. */
   noteSize(bytes: number, nowMs = performance.now()): void {
-    const isSteady =
-      nowMs - this.#lastMs >= heartbeatPauseMs &&
-      (this.#heartbeatBytes === undefined || this.#heartbeatBytes === bytes);
-    if (this.count > 0) this.#heartbeatBytes = isSteady ? bytes : null;
+    const followsPause = nowMs - this.#lastMs >= heartbeatPauseMs;
+    const hasSameSize = this.#heartbeatBytes === undefined || this.#heartbeatBytes === bytes;
+    if (this.count > 0) this.#heartbeatBytes = followsPause && hasSameSize ? bytes : null;
     this.#lastMs = nowMs;
   }
 
@@ -59,31 +66,37 @@ export class ClientRequests {
     return this.#calls !== null && this.#calls <= 0;
   }
 
-  /** Judges bytes that the proxy cannot read. In HTTP/2, they may also be a ping, or a call with its cancellation. */
+  /** Guesses from their number whether lost bytes are a request. In HTTP/2, they may also be a ping, or a cancelled call. */
   mayBeRequest(bytes: number): boolean {
-    return bytes > 0 && this.#calls === null && !this.#courtesySizes.has(bytes);
+    return bytes > 0 && this.#calls === null && !this.#nonQuerySizes.has(bytes);
   }
 
-  /** Returns whether `chunk` begins a request. `heardAt` changes with each reply. */
-  note(chunk: Buffer, heardAt: number, nowMs = performance.now()): boolean {
+  /** Returns whether `chunk` begins a request. `replyNumber` changes with each reply. */
+  note(chunk: Buffer, replyNumber: number, nowMs = performance.now()): boolean {
     const hasPreface = this.count === 0 && chunk.toString('latin1', 0, http2Preface.length) === http2Preface;
-    const isAfterReply = heardAt !== this.#after;
+    const isAfterReply = replyNumber !== this.#lastReplyNumber;
+
+    // In HTTP/2, only a chunk that opens a call is a request.
     if (hasPreface || this.#calls !== null) {
       const calls = countCalls(chunk, hasPreface ? http2Preface.length : 0);
       this.#calls = calls + (isAfterReply ? 0 : this.#calls!);
       if (!hasPreface && calls <= 0) return false;
     }
-    if (!isAfterReply || isCourtesy(chunk)) return false;
-    if (this.count === 0) this.#courtesySizes = listCourtesySizes(chunk);
-    this.#courtesySizes.delete(chunk.length);
+    if (!isAfterReply || isNonQuery(chunk)) return false;
+
+    if (this.count === 0) this.#nonQuerySizes = listNonQuerySizes(chunk);
+    this.#nonQuerySizes.delete(chunk.length);
     this.noteSize(chunk.length, nowMs);
-    this.#after = heardAt;
+    this.#lastReplyNumber = replyNumber;
     this.count += 1;
     return true;
   }
 }
 
-/** Ciphertext never repeats, so only its size tells a query from a heartbeat. */
+/**
+ * A digest that is equal for requests which differ only in their values, such as `… where id = 1` and `… where id = 2`.
+ * Ciphertext never repeats, so the kind of a TLS record is its size.
+ */
 export function findRequestKind(chunk: Buffer): RequestKind {
   if (chunk.toString('latin1', 0, tlsDataHeader.length) === tlsDataHeader) return `tls ${chunk.length}`;
   return hash('sha1', chunk.toString('latin1', messageHeaderBytes).replace(values, ''));
@@ -94,14 +107,14 @@ export function isCancelRequest(chunk: Buffer): boolean {
   return chunk.length >= 8 && chunk.readUInt32BE(4) === pgCancelCode;
 }
 
-/** The QUIT of Redis is as long as a `SELECT 1` of PostgreSQL. */
-function listCourtesySizes(firstRequest: Buffer): Set<number> {
+/** The first request shows whether the client speaks RESP. That matters: its QUIT is as long as a `SELECT 1` of PostgreSQL. */
+function listNonQuerySizes(firstRequest: Buffer): Set<number> {
   const isResp = firstRequest.toString('latin1', 0, 1) === '*';
-  return new Set(courtesies.flatMap(([start, size]) => (start.startsWith('*') === isResp ? size : [])));
+  return new Set(nonQueries.flatMap(([start, size]) => (start.startsWith('*') === isResp ? size : [])));
 }
 
-function isCourtesy(chunk: Buffer): boolean {
-  return courtesies.some(
+function isNonQuery(chunk: Buffer): boolean {
+  return nonQueries.some(
     ([start, size]) => chunk.length === size && chunk.toString('latin1').toUpperCase().startsWith(start),
   );
 }
@@ -110,7 +123,13 @@ function isCourtesy(chunk: Buffer): boolean {
 function countCalls(chunk: Buffer, from: number): number {
   const { headerBytes, opensCall, cancelsCall } = http2Frames;
   let calls = 0;
-  for (let at = from; at + headerBytes <= chunk.length; at += headerBytes + chunk.readUIntBE(at, 3))
-    calls += Number(chunk[at + 3] === opensCall) - Number(chunk[at + 3] === cancelsCall);
+  let at = from;
+  while (at + headerBytes <= chunk.length) {
+    const frameType = chunk[at + 3];
+    if (frameType === opensCall) calls += 1;
+    if (frameType === cancelsCall) calls -= 1;
+    const payloadBytes = chunk.readUIntBE(at, 3);
+    at += headerBytes + payloadBytes;
+  }
   return calls;
 }

@@ -39,6 +39,7 @@ export class CommitDelay implements ActiveDelay {
     if (mayBeRetry && this.#retryPatterns.includes(pattern)) this.#end('retry');
   }
 
+  /** Called when the trap ends, or the trace of a sweep. */
   cancel(): void {
     this.#end('cancel');
   }

@@ -1,3 +1,12 @@
+/**
+ * One TCP connection through the proxy: two sockets, and a pipe in each direction that applies the network faults.
+ *
+ *     client or n1 ──> dialler ──── forward ────> dialled ──> n2
+ *                  <──         <───── back ──────         <──
+ *
+ * `dialler` is the socket that the proxy has accepted, and `dialled` is its own connection to the node. For example, while a
+ * fault holds the forward direction, the proxy accepts a connection but does not dial. It dials when the fault is healed.
+ */
 import { connect, type Socket } from 'node:net';
 import { senderOf } from '../../faults/flow.ts';
 import type { Guest } from '../../lib/crowd.ts';
@@ -10,10 +19,10 @@ import type { Scanner } from './scanner.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 import type { Tap } from './tap.ts';
 
-/** After a trap, a client has this long to read its last answers. Then its writes fail, even if it never reads the FIN. */
+/** After a trap's FIN, a client has this long to read its last replies. Then its writes fail, even if it never reads. */
 const lingerMs = 2000;
 
-/** The part of a link that its connections use. */
+/** The part of a link, the proxy's path to one node, that its connections use. */
 export interface ConnectionLink extends PipeLink {
   readonly forward: FlowState;
   readonly back: FlowState;
@@ -22,28 +31,19 @@ export interface ConnectionLink extends PipeLink {
   /** The port on which the dialled node listens now; null while it is down. */
   upstreamPort(service: string | null): number | null;
   upstreamHost(): string;
-  /** Null if the proxy does not read the connection. */
+  /** A tap parses a client's protocol, so that a trap can break the connection at a commit. Null: nothing is parsed. */
   tap(dialled: Socket, service: string | null): Tap | null;
-  /** Null if the gate does not watch the connection. */
+  /** The query gate of `drill` stops chosen requests. Null if it does not watch the connection. */
   gate(connection: GatedConnection, service: string | null): ChunkListener | null;
   /** Called when both sockets are closed. */
   forget(connection: ProxyConnection): void;
 }
 
-/**
- * Two sockets and a pipe in each direction:
- *
- *     sender ──> dialler ──── forward ────> dialled ──> receiver
- *            <──         <───── back ──────         <──
- *
- * `dialler` is the socket accepted from the node or client at the start of the link. `dialled` is the connection to the
- * node at its end. The proxy opens it as soon as the forward flow passes, which may be at the heal. On a link of
- * clients, a `Tap` may stand between the pipes and `dialled`.
- */
+/** As a `Guest`, a client's connection has one of a limited number of slots. A newcomer replaces the quietest one. */
 export class ProxyConnection implements Guest, GatedConnection {
   readonly #link: ConnectionLink;
   readonly #dialler: Socket;
-  /** The service of the hub that accepted the connection; null if it came to another listener. */
+  /** The service of the node that the caller wants, such as `sentinel`. Null unless it came through a hub (`hubs.ts`). */
   readonly #service: string | null;
   #dialled: Socket | null = null;
   #refused = false;
@@ -58,9 +58,11 @@ export class ProxyConnection implements Guest, GatedConnection {
     this.#forward = new Pipe(link.forward, scanners.forward, link, this);
     this.#back = new Pipe(link.back, scanners.back, link, this);
     this.#watch(dialler, this.#forward, this.#back);
+
     // The gate listens first, so that it can stop a request before the pipe writes it.
     const gate = link.gate(this, service);
     if (gate !== null) dialler.on('data', (chunk: Buffer) => gate(chunk, this.#back.heardAt));
+
     this.#forward.readFrom(dialler);
     this.#back.writeTo(dialler, () => resetSocket(dialler));
     if (this.#resetIfCut()) return;
@@ -76,6 +78,7 @@ export class ProxyConnection implements Guest, GatedConnection {
     return this.#dialled;
   }
 
+  /** The sequence number of its latest chunk, among the chunks of all connections. */
   get heardAt(): number {
     return Math.max(this.#forward.heardAt, this.#back.heardAt);
   }
@@ -90,10 +93,12 @@ export class ProxyConnection implements Guest, GatedConnection {
     return this.#dialler.readableEnded;
   }
 
+  /** A new client has taken the slot. */
   giveWay(): void {
     this.reset();
   }
 
+  /** The bytes that wait in each direction. */
   get waiting(): { readonly forward: number; readonly back: number } {
     return { forward: this.#forward.heldBytes, back: this.#back.heldBytes };
   }
@@ -108,9 +113,7 @@ export class ProxyConnection implements Guest, GatedConnection {
     this.#dial();
   }
 
-  /**
-   * Resets both sides now, even while a fault holds the flows. Returns what `node` had sent and the proxy still had.
-   */
+  /** Resets both sides now, even while a fault holds them. Returns what `node` had sent and the proxy still had. */
   discard(node: NodeId): LostInFlight {
     const lost = [this.#forward, this.#back]
       .filter((pipe) => senderOf(pipe.flow) === node)
@@ -162,7 +165,9 @@ export class ProxyConnection implements Guest, GatedConnection {
     if (port === null) return this.#refuse();
     const dialled = connect({ host: this.#link.upstreamHost(), port, ...socketOptions });
     this.#dialled = dialled;
-    // The tap listens first, so that its last bytes come before a reset.
+
+    // A tap stands behind the pipes. So faults act as without it, and its own queries meet no delay and count as no traffic.
+    // It listens first, so that its last bytes come before a reset.
     const tap = this.#link.tap(dialled, this.#service);
     tap?.on('broken', (ending) => (ending === 'close' ? this.#linger() : this.#back.passReset()));
     this.#watch(dialled, this.#back, this.#forward, tap);
@@ -189,6 +194,7 @@ export class ProxyConnection implements Guest, GatedConnection {
     // 'close' always follows, and handles the failure. Without a listener here, the error would end the proxy.
     socket.on('error', () => {});
     socket.on('close', (failed) => {
+      // A tap that has hung or broken the connection hides the end of the server from the client.
       if (tap?.isCutOff !== true) {
         if (failed || !fromSocket.ended) fromSocket.passReset();
         toSocket.stop();

@@ -1,3 +1,14 @@
+/**
+ * An entrance is the listener of a cluster address: one port that leads to the leader, as a load balancer or a DNS name
+ * does. (The address of the followers has one too.) The supervisor sets its route after each round of probes.
+ *
+ * For example, with the route `[n1]`, a new connection goes to the link from clients to n1, with that link's faults, limits
+ * and counts. After a failover the route is `[n2]`, and `--address` (`route.old`) decides about the connections at n1:
+ *
+ *     close                 they are reset
+ *     stale                 they stay, and new ones go to n1 too while the route is `pinned` there
+ *     silent, blackhole     they stay open, but get no more data
+ */
 import type { Socket } from 'node:net';
 import type { Crowd, Guest } from '../../lib/crowd.ts';
 import { formatDuration } from '../../lib/duration.ts';
@@ -15,12 +26,14 @@ export interface EntranceOptions {
   readonly waitMs: number;
   /** Clients of other protocols would misread an error in RESP. */
   readonly speaksResp: boolean;
+  /** The limited slots for connections of clients. `giveWay` resets a connection. */
   readonly clients: Crowd<Guest>;
   readonly blackhole: Blackhole;
   /** The link from the entrance's endpoint to a node; null while the node takes no new clients. */
   linkTo(node: NodeId): Link | null;
 }
 
+/** A new connection that waits, unread, until its route has a node that is up. */
 interface Waiting extends Guest {
   readonly socket: Socket;
   readonly timer: NodeJS.Timeout;
@@ -30,20 +43,17 @@ interface Waiting extends Guest {
 
 interface Routed {
   readonly node: NodeId;
-  /** The last count that includes it. */
+  /** The last field of `AddressConnections` in which it was counted, so that it counts only once in each. */
   counted: 'opened' | 'sentToOldLeader' | 'stayed' | 'stuck';
 }
 
-/**
- * The listener of a cluster address, or of an address of the followers. It gives each new connection to the clients'
- * link to a node of its route, so the faults of that link apply. It reads no bytes itself.
- */
 export class Entrance {
   readonly #options: EntranceOptions;
   readonly #port = new KeptPort((socket) => this.#accept(socket));
   readonly #routed = new Map<ProxyConnection, Routed>();
   /** Connections that no link has yet. A refused one stays here until it is closed. */
   readonly #waiting = new Set<Waiting>();
+  /** These have left their link, so neither a fault nor the death of their node resets them. */
   readonly #silenced = new Set<Guest>();
   readonly #counts = { ...noAddressConnections };
   #route: EntranceRoute = { nodes: [] };
@@ -61,10 +71,13 @@ export class Entrance {
     this.#route = route;
     this.#port.setRefusing(route.pinned?.isDown === true);
     if (!isSilencing(route.old)) for (const guest of this.#silenced) guest.giveWay();
+
     // Without a successor connections stay open, because their node may only have missed a probe.
-    if (this.#listLinks().length > 0)
-      for (const [connection, routed] of this.#routed)
+    if (this.#listLinks().length > 0) {
+      for (const [connection, routed] of this.#routed) {
         if (this.#isOld(routed.node)) this.#leaveBehind(connection, routed);
+      }
+    }
     this.#passWaiting();
   }
 
@@ -76,6 +89,7 @@ export class Entrance {
   }
 
   count(): Required<AddressConnections> {
+    // A connection counts as open only until its client's FIN, because a paused node never closes its side.
     const stale = [...this.#routed].filter(
       ([{ hasDiallerEnded }, { node }]) => !hasDiallerEnded && this.#isOld(node),
     );
@@ -103,6 +117,7 @@ export class Entrance {
     else this.#passSocket(socket, link);
   }
 
+  /** Whether the route has moved away from this node, as from a former leader. */
   #isOld(node: NodeId): boolean {
     const { nodes, spared = [] } = this.#route;
     return nodes.length > 0 && !nodes.includes(node) && !spared.includes(node);
@@ -119,6 +134,7 @@ export class Entrance {
     return links[this.#turn % links.length] ?? null;
   }
 
+  /** Applies `route.old` to a connection whose node the route has left. */
   #leaveBehind(connection: ProxyConnection, routed: Routed): void {
     // A reader falls silent only when its node goes down: a promoted follower has not vanished.
     if (isSilencing(this.#route.old) && this.#route.spreads !== true) return this.#silence(connection);
@@ -131,7 +147,10 @@ export class Entrance {
     connection.reset();
   }
 
-  /** While the address names the old leader, even a correct pool connects there again. That is no stay yet. */
+  /**
+   * Counts a connection that is open at an old leader as `stayed`, and also as `stuck` once the address has moved on. One
+   * that was opened while the address still named the old leader counts only then: even a correct pool connects there.
+   */
   #countStay(routed: Routed): void {
     const hasMoved = this.#route.pinned?.node !== routed.node;
     if (routed.counted === 'stuck' || (routed.counted === 'sentToOldLeader' && !hasMoved)) return;

@@ -1,3 +1,12 @@
+/**
+ * A flow is one direction of a link of the proxy, such as from n1 to n2. All connections of the link share its state:
+ *
+ *     no fault                      state `pass`,  shaping null
+ *     link n1:n2 --delay 50ms       state `pass`,  shaping with a delay of 50 ms
+ *     cut n1:n2                     state `hold`,  hits [the counter of that fault]
+ *
+ * A shape is the delay, bandwidth, loss and so on of a flow that passes. A `Hit` counts the traffic that one fault affects.
+ */
 import type { Flow } from '../../faults/fault.ts';
 import type { SharedFlow } from '../../faults/traffic-shaper.ts';
 import { BandwidthGate } from '../../faults/bandwidth.ts';
@@ -7,13 +16,10 @@ import type { MessageClass } from '../../replication/messages/message-class.ts';
 import type { Timed, TimerQueue } from './timer-queue.ts';
 import type { Hit } from './hit.ts';
 
-/**
- * The effect of all faults on one direction of a link. Its connections share this object, and `setJudgement` changes
- * it.
- */
+/** Pipes read this for each chunk, so open and new connections follow a change by `setJudgement` at once. */
 export interface FlowState {
   readonly flow: Flow;
-  /** The distance between the two endpoints, which applies without any fault. */
+  /** The latency between the regions of the two ends. No change of the faults removes it. */
   readonly base: FlowShape;
   state: 'pass' | 'hold' | 'reset';
   /** The faults that cause `state`. A change replaces the array, so that its identity shows the change. */
@@ -22,14 +28,10 @@ export interface FlowState {
   shaping: Shaping | null;
 }
 
-/**
- * A shape in force on one flow: its random numbers, its bandwidth, and the hits of its faults. Distance counts no hits.
- */
+/** A shape in force on one flow. The latency between regions (`distance`) is part of it, but counts no hits. */
 export class Shaping implements Timed, SharedFlow {
   readonly shape: FlowShape;
-  /**
-   * Its seed is made from the ids of the faults and the flow, so the same script gets the same random numbers again.
-   */
+  /** Its seed is made from the ids of the faults and the flow, so the same script gets the same random numbers again. */
   readonly rng: Rng;
   readonly gate: BandwidthGate;
   /** True when the stream must be cut into frames. */

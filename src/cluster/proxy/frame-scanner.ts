@@ -1,3 +1,10 @@
+/**
+ * Built-in nodes send each message as one or more frames: a header of 14 bytes with the length and the class, and a body.
+ * The scanner finds the frames in a stream that arrives in chunks of any size, without copying it.
+ *
+ * For example, a chunk has one whole frame and the first 5 bytes of the next. Both frames count for this chunk, the second
+ * one only when the next chunk completes its header. If the stream turns out not to consist of frames, counting ends.
+ */
 import { frameFault, frameHeaderBytes, readFrameHeader } from '../../node/process/frame.ts';
 import { classOfNumber, type MessageClass } from '../../replication/messages/message-class.ts';
 import type { TrafficCount } from './traffic.ts';
@@ -9,11 +16,6 @@ export interface LatestFrame {
   readonly parts: number;
 }
 
-/**
- * Finds the frames in a stream that arrives in chunks of any size, without copying it. A frame counts for the chunk
- * that brought its first byte, even if the rest of its header comes later. When the stream turns out not to consist of
- * frames, counting ends.
- */
 export class FrameScanner {
   /** How many bytes of the current frame are still to come. */
   #restBytes = 0;
@@ -43,9 +45,7 @@ export class FrameScanner {
     return this.#latest;
   }
 
-  /**
-   * A copy at the same position in the stream. If a header is incomplete now, only the original will count its frame.
-   */
+  /** A copy at the same position in the stream. If a header is incomplete now, only the original will count its frame. */
   fork(): FrameScanner {
     const other = new FrameScanner();
     other.#restBytes = this.#restBytes;

@@ -1,22 +1,17 @@
 /**
  * Runs the reader of one connection, the parser of its wire protocol (`wire/`), so that a bug in it cannot end the proxy.
  *
- * A reader sends bytes by adding them to the outbox. If it throws, what it has added in that call is taken back, and the
- * tap is told. For example, a reader that only listens throws in the middle of a chunk: the whole chunk then passes unchanged.
+ * A reader sends bytes by adding them to the outbox. If it throws, what it has added in that call is taken back, and its
+ * host, the tap, is told. For example, a reader that only listens throws in the middle of a chunk, which then passes unchanged.
  */
 import { assert } from '../../lib/assert.ts';
 import type { Conversation } from '../../wire/conversation.ts';
+import type { TapOutbox } from './tap-outbox.ts';
 
 export type Side = 'fromClient' | 'fromServer';
 
-/** The bytes that the tap has not written yet. */
-export interface Outbox {
-  readonly toServer: Uint8Array[];
-  readonly toClient: Uint8Array[];
-}
-
 interface ReaderHost {
-  readonly outbox: Outbox;
+  readonly outbox: TapOutbox;
   isCutOff(): boolean;
   onFailure(error: unknown): void;
 }

@@ -1,9 +1,15 @@
+/**
+ * Counts the traffic that one fault has affected since it began: its hits. A fault without hits has tested nothing.
+ *
+ * For example, a cut has held back 20 heartbeats and 3 frames with log entries on two connections. Then `byClass` has both
+ * numbers, `payload` is 3, and `connections` is 2. A delay or a limit of bandwidth counts all traffic that passes under it.
+ * Loss, duplicates and reordering count only the frames that they pick, and have their own numbers in `counts`.
+ */
 import type { HitView } from '../../model/snapshot.ts';
 import type { FlowCount } from '../../faults/fault.ts';
 import type { LinkRecorder } from './link-recorder.ts';
 import { isPayload, type TrafficClass, type TrafficCount } from './traffic.ts';
 
-/** Counts the traffic that one fault has hit since it began. */
 export class Hit implements TrafficCount {
   readonly id: string;
   /** Gets the frames that the fault loses. */

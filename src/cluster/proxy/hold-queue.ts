@@ -1,3 +1,10 @@
+/**
+ * The bytes of one direction of one connection that wait in the proxy: for a heal, for bandwidth, or for a slow receiver.
+ *
+ * The queue also counts them as hits, the traffic that a fault has affected. For example, a chunk with two frames arrives
+ * under the cut f1, and a second cut f2 begins while it waits. Both frames count for f1 and for f2. They count as traffic of
+ * the link (`Passed`) only when they leave.
+ */
 import type { Hit } from './hit.ts';
 import type { Scanner } from './scanner.ts';
 import { isFrame, type Passed, type TrafficClass, type TrafficCount } from './traffic.ts';
@@ -12,12 +19,13 @@ const blockBytes = 4096;
  * block.
  */
 class Block implements TrafficCount {
-  /** The scanner as it was before the first byte of this block. */
+  /** The scanner as it was before the first byte of this block. With it, a fault that begins later finds the frames. */
   readonly start: Scanner;
   readonly #bytes: Buffer;
   #used: number;
   readonly #hits: Hit[];
   readonly #counts = new Map<TrafficClass, number>();
+  /** The link's counter, once the block has left. */
   #passed: Passed | null = null;
 
   constructor(bytes: Buffer, used: number, hits: readonly Hit[], start: Scanner) {
@@ -67,7 +75,6 @@ class Block implements TrafficCount {
   }
 }
 
-/** The bytes of one direction of one connection that wait: for a heal, for bandwidth, or for room. */
 export class HoldQueue {
   #blocks: Block[] = [];
   #bytes = 0;

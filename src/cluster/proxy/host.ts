@@ -1,3 +1,11 @@
+/**
+ * Starts the proxy, which carries all traffic of a cluster and applies the network faults. It runs in a worker thread, so
+ * that the supervisor's probes and files do not delay it. Each method of `Proxy` is a request to that thread (`worker.ts`):
+ *
+ *     const ports = await proxy.open([{ from: 'n1', to: 'n2' }])    a link: the port at which n1 reaches n2
+ *     await proxy.upstream('n2', portsOfN2)                         the link now leads to the process of n2
+ *     await proxy.setFaults([cut])                                  its bytes now wait in the proxy
+ */
 import { Worker } from 'node:worker_threads';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
@@ -36,7 +44,7 @@ export interface Proxy {
     recording?: RecordingTarget,
   ): Promise<Readonly<Record<string, number>>>;
   /**
-   * Binds a listener for each of these entrances, which passes connections on to the links from there. Returns the ports.
+   * Binds the entrances, the listeners of the cluster's addresses, and returns their ports. Each follows a route to a node.
    * A connection waits at most `waitMs` for a route. Then it gets an error if clients speak RESP (default), or a reset.
    */
   openEntrances(
@@ -45,8 +53,8 @@ export interface Proxy {
     speaksResp?: boolean,
   ): Promise<readonly number[]>;
   /**
-   * Binds a hub for each service of a node, and returns the ports by service. A hub takes its `wanted` port if that is
-   * free. `closeLinks` closes them.
+   * Binds a hub, one address for all other nodes, for each service of a node. Returns the ports by service. A hub takes its
+   * `wanted` port if that is free. `closeLinks` closes them.
    */
   openHubs(
     node: NodeId,
@@ -66,14 +74,15 @@ export interface Proxy {
   /** Closes all links from and to a node that was removed, and frees their ports. */
   closeLinks(node: NodeId): Promise<void>;
   counters(): Promise<ProxyCounters>;
-  /** Null ends the work of the gate. */
+  /** The query gate stops chosen requests for `drill`. Null ends its work. */
   setGate(rule: GateRule | null): Promise<void>;
   viewGate(): Promise<GateView>;
+  /** The trace lists the statements and commits of all clients for `sweep`. */
   switchTrace(isOn: boolean): Promise<void>;
   readTrace(): Promise<TracePage>;
   viewTrace(): Promise<TraceProgress>;
   readonly reads: ProxyReads;
-  /** A notice comes before the answer to any request that shows its effect. */
+  /** A notice reports a fired trap or unparsed traffic. It comes before the reply to any request that shows its effect. */
   onNotice(listener: (notice: CommitNotice) => void): void;
   /** Resets all connections, frees the ports and ends the worker. A second call does nothing more. */
   close(): Promise<void>;
@@ -90,15 +99,15 @@ interface Pending {
 export async function startProxy({
   workerUrl = defaultWorkerUrl(),
 }: { readonly workerUrl?: URL } = {}): Promise<Proxy> {
-  // Empty `execArgv`: the worker needs no loader of its parent (tsx, vitest), since Node itself strips the types.
+  // Empty `execArgv`: Node itself strips the types. A loader of the parent (tsx, vitest) would slow the start from 60 to 500 ms.
   const worker = new Worker(workerUrl, { name: 'proxy', execArgv: [] });
   const pending = new Map<number, Pending>();
   const ready = Promise.withResolvers<null>();
   const ended = Promise.withResolvers<Error | null>();
   let cause: Error | null = null;
-  let over: Error | null = null;
+  let endError: Error | null = null;
   let closing: Promise<void> | null = null;
-  let requests = 0;
+  let lastId = 0;
 
   worker.on('message', (message: FromProxy) => settle(message, pending, ready.resolve));
   worker.on('error', (error) => {
@@ -106,48 +115,48 @@ export async function startProxy({
   });
   worker.on('exit', (code) => {
     const why = cause?.message ?? (closing === null ? `exit code ${code}` : 'it was closed');
-    over = new Error(`the proxy has ended: ${why}`, { cause });
-    for (const { reject } of pending.values()) reject(over);
-    ready.reject(over);
-    ended.resolve(closing !== null && cause === null ? null : over);
+    endError = new Error(`the proxy has ended: ${why}`, { cause });
+    for (const { reject } of pending.values()) reject(endError);
+    ready.reject(endError);
+    ended.resolve(closing !== null && cause === null ? null : endError);
   });
 
-  const ask = async <M extends ProxyMethod>(
+  const request = async <M extends ProxyMethod>(
     method: M,
     params: ProxyMethods[M]['params'],
   ): Promise<ProxyMethods[M]['result']> => {
-    if (over !== null) throw over;
+    if (endError !== null) throw endError;
     const { promise, resolve, reject } = Promise.withResolvers<ProxyMethods[M]['result']>();
-    requests += 1;
-    pending.set(requests, { resolve, reject });
-    worker.postMessage({ id: requests, method, params });
+    lastId += 1;
+    pending.set(lastId, { resolve, reject });
+    worker.postMessage({ id: lastId, method, params });
     return promise;
   };
 
   await ready.promise;
   return {
-    open: (links, maxClients = 10_000, recording) => ask('open', { links, maxClients, recording }),
+    open: (links, maxClients = 10_000, recording) => request('open', { links, maxClients, recording }),
     openEntrances: (entrances, waitMs, speaksResp = true) =>
-      ask('openEntrances', { entrances, waitMs, speaksResp }),
-    openHubs: (node, services, options) => ask('openHubs', { node, services, ...options }),
-    identify: async (node, pids) => void (await ask('identify', { node, pids: [pids ?? []].flat() })),
-    route: async (routes) => void (await ask('route', routes)),
-    upstream: async (node, ports) => void (await ask('upstream', { node, ports })),
-    setFaults: (faults) => ask('setFaults', faults),
-    discard: (node) => ask('discard', node),
-    closeLinks: async (node) => void (await ask('closeLinks', node)),
-    counters: () => ask('counters', null),
-    setGate: async (rule) => void (await ask('setGate', rule)),
-    viewGate: () => ask('viewGate', null),
-    switchTrace: async (isOn) => void (await ask('switchTrace', isOn)),
-    readTrace: () => ask('readTrace', null),
-    viewTrace: () => ask('viewTrace', null),
-    reads: createProxyReads(worker, ask),
+      request('openEntrances', { entrances, waitMs, speaksResp }),
+    openHubs: (node, services, options) => request('openHubs', { node, services, ...options }),
+    identify: async (node, pids) => void (await request('identify', { node, pids: [pids ?? []].flat() })),
+    route: async (routes) => void (await request('route', routes)),
+    upstream: async (node, ports) => void (await request('upstream', { node, ports })),
+    setFaults: (faults) => request('setFaults', faults),
+    discard: (node) => request('discard', node),
+    closeLinks: async (node) => void (await request('closeLinks', node)),
+    counters: () => request('counters', null),
+    setGate: async (rule) => void (await request('setGate', rule)),
+    viewGate: () => request('viewGate', null),
+    switchTrace: async (isOn) => void (await request('switchTrace', isOn)),
+    readTrace: () => request('readTrace', null),
+    viewTrace: () => request('viewTrace', null),
+    reads: createProxyReads(worker, request),
     onNotice(listener) {
       worker.on('message', (message: FromProxy) => message.type === 'notice' && listener(message.notice));
     },
     close() {
-      closing ??= end(() => ask('close', null), worker);
+      closing ??= end(() => request('close', null), worker);
       return closing;
     },
     ended: ended.promise,
@@ -163,13 +172,13 @@ async function end(close: () => Promise<null>, worker: Worker): Promise<void> {
 function settle(message: FromProxy, pending: Map<number, Pending>, ready: (value: null) => void): void {
   if (message.type === 'ready') return ready(null);
   if (message.type === 'notice' || message.type === 'suspect') return;
-  const request = pending.get(message.id);
+  const waiting = pending.get(message.id);
   pending.delete(message.id);
   switch (message.type) {
     case 'result':
-      return request?.resolve(message.result as never);
+      return waiting?.resolve(message.result as never);
     case 'error':
-      return request?.reject(message.error);
+      return waiting?.reject(message.error);
     default:
       return unreachable(message);
   }

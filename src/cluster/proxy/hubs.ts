@@ -1,3 +1,10 @@
+/**
+ * A hub is one port at which all nodes reach a service of one node. Some servers need that, because they tell each other
+ * their addresses, as Redis Sentinels do. But each pair of nodes has its own link in the proxy, with its own faults.
+ *
+ * So the hub finds out who calls. For example, n1 dials the hub of n2, and the hub hands the socket, unread, to the link
+ * from n1 to n2. A process that belongs to no node gets the link from clients.
+ */
 import type { Socket } from 'node:net';
 import { assert } from '../../lib/assert.ts';
 import { clientEndpoint, linkName } from '../../model/link-endpoint.ts';
@@ -19,10 +26,6 @@ interface HubOptions extends Pick<LinkDependencies, 'counts'> {
   linkFrom(caller: NodeId | null): Link | null;
 }
 
-/**
- * The one address at which all nodes reach a service of a node. It finds the node that calls, and gives the
- * connection to the link from that node. It reads no bytes itself.
- */
 class Hub {
   readonly #options: HubOptions;
   readonly #port: KeptPort;
@@ -51,7 +54,10 @@ class Hub {
     for (const socket of this.#sockets) resetSocket(socket);
   }
 
-  /** Null for a client. The search through the processes takes far longer than the connection itself. */
+  /**
+   * Null for a client. The source address names the node if its servers can choose one, as Redis can on Linux. Otherwise
+   * this searches for the process that has the socket, which takes tens of milliseconds.
+   */
   async #findCaller({ remoteAddress, remotePort = 0, localPort = 0 }: Socket): Promise<NodeId | null> {
     const { dialsFromOwnAddress, processes } = this.#options;
     if (remoteAddress === undefined) throw new Error('the caller has reset the connection');
@@ -59,7 +65,7 @@ class Hub {
     return await findSocketOwner({ localPort: remotePort, remotePort: localPort }, () => new Map(processes));
   }
 
-  /** An unknown caller is reset, because its bytes could pass a cut on the link of clients. */
+  /** An unknown caller, such as one that has closed its socket, is reset: on the link of clients its bytes could pass a cut. */
   async #pass(socket: Socket): Promise<void> {
     const { service, processes, counts, linkFrom } = this.#options;
     const link = await this.#findCaller(socket).then(
@@ -91,10 +97,12 @@ export class Hubs {
     const loop = createLink({ from: to, to, isStream: true }, shared);
     const linkFrom = (caller: NodeId | null): Link | null =>
       caller === to ? loop : (this.#links.get(linkName({ from: caller ?? clientEndpoint, to })) ?? null);
-    // All callers share the port. It listens while one of them must meet silence.
-    const refuses = (service: string): boolean =>
-      shared.upstreamOf(to)?.servicePorts?.[service] === undefined &&
-      ![...this.#links.values()].some((link) => link.id.to === to && isLinkHeld(link));
+
+    // The port of a service that is down refuses connections, unless a fault holds a link to it: that caller must meet silence.
+    const refuses = (service: string): boolean => {
+      const isDown = shared.upstreamOf(to)?.servicePorts?.[service] === undefined;
+      return isDown && ![...this.#links.values()].some((link) => link.id.to === to && isLinkHeld(link));
+    };
     const options = {
       processes: this.#processes,
       dialsFromOwnAddress,
@@ -105,6 +113,8 @@ export class Hubs {
     const hubs = services.map((service) => new Hub({ ...options, service }));
     this.#open.set(to, { loop, hubs });
     this.updatePorts();
+
+    // If the wanted port is taken, any port will do.
     const ports = await Promise.all(
       hubs.map((hub, at) => hub.listen(wanted[services[at]!] ?? 0).catch(() => hub.listen(0))),
     );
@@ -123,8 +133,11 @@ export class Hubs {
 
   /** Closes the hubs of one node, or of all nodes. */
   close(only?: NodeId): void {
-    const closing = [...this.#open].filter(([node]) => (only ?? node) === node);
+    const closing = [...this.#open].filter(([node]) => only === undefined || node === only);
     for (const [node] of closing) this.#open.delete(node);
-    for (const [, { loop, hubs }] of closing) for (const one of [loop, ...hubs]) one.close();
+    for (const [, { loop, hubs }] of closing) {
+      loop.close();
+      for (const hub of hubs) hub.close();
+    }
   }
 }

@@ -4,12 +4,13 @@ import { listenAt } from '../../node/process/local-port.ts';
 import { resetSocket, socketOptions } from './socket.ts';
 
 const host = '127.0.0.1';
-/** The time between two tries to listen again. A program may have bound the port by its number, or descriptors ran out. */
+/** The time between two tries to listen again. Descriptors may have run out, or a program has bound the port by its number. */
 const retryMs = 200;
 
 /**
  * A listener that can refuse connections, and keeps its port meanwhile. Only a port without a listener refuses. So it
- * holds an idle connection to itself, the anchor: the kernel chooses no port that a socket still uses.
+ * holds an idle connection to itself, the anchor. The kernel gives a port that a socket still uses to no `listen(0)`
+ * and to no outgoing connection.
  */
 export class KeptPort {
   readonly #accept: (socket: Socket) => void;

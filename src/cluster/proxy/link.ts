@@ -1,3 +1,10 @@
+/**
+ * A link is the proxy's path from one node, or from the clients, to one node. For example, n1 knows n2 only by the port of
+ * the link from n1 to n2, and the link passes each connection on to the real port of n2. So the link's port stays the same
+ * when n2 restarts on another one.
+ *
+ * A link has two flows: `forward` carries the bytes of n1, and `back` those of n2 on the same connections. Faults act on flows.
+ */
 import type { Socket } from 'node:net';
 import { isClientEndpoint, linkName, regionOfClient, type LinkId } from '../../model/link-endpoint.ts';
 import type { LinkView } from '../../model/snapshot.ts';
@@ -21,9 +28,6 @@ import { chunkScanner, frameScanner, type Scanner } from './scanner.ts';
 import { Tap } from './tap.ts';
 import { Passed } from './traffic.ts';
 
-/**
- * One directed link. Its port stays the same for the life of the cluster, while the node behind it may change ports.
- */
 export interface Link {
   readonly id: LinkId;
   readonly forward: FlowState;
@@ -31,7 +35,7 @@ export interface Link {
   readonly connections: ReadonlySet<ProxyConnection>;
   /** Binds the listener and returns its port, which the kernel chooses. */
   listen(): Promise<number>;
-  /** Takes a connection from another listener, as if it had come to the link's own port. A hub names its service. */
+  /** Takes a connection from another listener, as if it had come to the link's own port. `service`: such as `sentinel`. */
   accept(socket: Socket, service?: string): ProxyConnection;
   /** Lets the port of a link of clients refuse or listen, as its node and its faults now demand. */
   updatePort(): void;
@@ -43,11 +47,14 @@ export interface Link {
 /** Dependencies that all links share. */
 export interface LinkDependencies {
   readonly timers: TimerQueue;
+  /** The limited slots for connections of clients. */
   readonly clients: Crowd<Guest>;
+  /** Gets the commits of clients, for traps and traces. */
   readonly commits: CommitWatch;
   readonly gate: QueryGate;
-  /** `openedToNodes` counts the clients that came through no entrance. */
+  /** `openedToNodes` counts the clients that dialled a node, and not an address of the cluster. */
   readonly counts: { openedToNodes: number };
+  /** The real ports of a node; null while it is down. */
   upstreamOf(node: NodeId): UpstreamPorts | null;
 }
 
@@ -62,9 +69,11 @@ export function createLink(
     base: distanceShape(latencyMs[direction]),
     ...clear,
   });
-  const [forward, back] = [flow('forward'), flow('back')];
+  const forward = flow('forward');
+  const back = flow('back');
   const connections = new Set<ProxyConnection>();
   const passed = new Passed();
+
   const shared: ConnectionLink = {
     forward,
     back,
@@ -85,6 +94,7 @@ export function createLink(
       clients.leave(connection);
     },
   };
+
   const accept = (socket: Socket, service?: string): ProxyConnection => {
     const connection = new ProxyConnection(shared, socket, service ?? null);
     connections.add(connection);
@@ -95,6 +105,9 @@ export function createLink(
     if (isClientEndpoint(from)) counts.openedToNodes += 1;
     accept(socket.resume());
   });
+
+  // Only the port of a link of clients can refuse. A link between nodes accepts and resets the connection instead,
+  // because each of these n² ports would need two more file descriptors.
   return {
     id,
     forward,
@@ -125,7 +138,10 @@ function carriesData(service: string | null): boolean {
   return service === null || service === 'server';
 }
 
-/** A refusal is an answer too, so a node that is down stays silent behind a link that is held. */
+/**
+ * The port refuses connections under a fault that resets them, and while the node is down. But a refusal is a reply
+ * too, so the port listens while a fault holds the link of a node that is down.
+ */
 function updateClientPort(port: KeptPort, link: ConnectionLink): void {
   const resetting = [link.forward, link.back].filter(({ state }) => state === 'reset');
   for (const hit of resetting.flatMap(({ hits }) => hits)) hit.addClosedPort(port);
@@ -145,7 +161,7 @@ function choosePort({ from }: LinkId, ports: UpstreamPorts | null, service: stri
   return ports.listenerPorts?.[regionOfClient(from) ?? ''] ?? ports.clientPort;
 }
 
-/** Puts a judgement into the state of a flow, and returns whether it changed. Does not touch connections. */
+/** Puts the combined effect of all faults into the state of a flow. Returns whether it changed. Does not touch connections. */
 export function setJudgement(
   flow: FlowState,
   { state, by, shape }: Judgement,
@@ -174,7 +190,10 @@ function sameIds(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((id, at) => id === b[at]);
 }
 
-/** Only the forward flow between built-in nodes carries frames. On other links, the proxy counts chunks. */
+/**
+ * Only the forward flow between built-in nodes carries frames. It is always scanned, because a fault may begin at any
+ * time. On other links, the proxy counts chunks.
+ */
 function scannersOf({ from, isStream }: Flow): { readonly forward: Scanner; readonly back: Scanner } {
   if (isClientEndpoint(from)) return { forward: chunkScanner('request'), back: chunkScanner('reply') };
   if (isStream === true) return { forward: chunkScanner('chunk'), back: chunkScanner('chunk') };
@@ -186,6 +205,7 @@ export function delayMsOf({ shaping }: FlowState): number {
   return shaping === null ? 0 : longestDelayMs(shaping.shape);
 }
 
+/** `delayMs` includes the latency between regions. `held` has the bytes that wait or are in flight, but only under a fault. */
 function flowsView(
   forward: FlowState,
   back: FlowState,
@@ -214,6 +234,7 @@ function isTouched({ state, shaping }: FlowState): boolean {
 
 function worst(flows: readonly FlowState[]): LinkView['state'] {
   if (flows.some(({ state }) => state === 'reset')) return 'reset';
+  // A cut that drops frames shows as `held` too, because programs that read snapshots know no other word for a cut.
   if (flows.some(({ state, shaping }) => state === 'hold' || shaping?.shape.some(({ isCut }) => isCut)))
     return 'held';
   return flows.some(isTouched) ? 'slow' : 'ok';

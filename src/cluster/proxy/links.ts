@@ -1,3 +1,12 @@
+/**
+ * All listeners of the proxy, and the faults in force on them. `Proxy` in `host.ts` documents each method.
+ *
+ * - A link is the path from one node, or from the clients, to one node. Faults act on links.
+ * - An entrance is an address of the cluster, and a hub is one address of a node for all other nodes. Both hand their
+ *   connections to links.
+ *
+ * For example, `setFaults([cut])` finds the links that the cut names, holds their bytes, and counts these as the cut's hits.
+ */
 import { isClientEndpoint, linkName, type LinkId } from '../../model/link-endpoint.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
@@ -8,6 +17,7 @@ import { Crowd, type Guest } from '../../lib/crowd.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { CommitWatch } from '../../wire/commit-watch.ts';
 import { sumLosses } from './connection.ts';
+import type { FlowState } from './flow-state.ts';
 import { Hit } from './hit.ts';
 import { Hubs } from './hubs.ts';
 import { LinkRecorder } from './link-recorder.ts';
@@ -25,10 +35,7 @@ import type {
   UpstreamPorts,
 } from './message.ts';
 
-/**
- * All links of a cluster. Every function that opens or closes no port is synchronous, so no data passes halfway
- * through it.
- */
+/** Every method that opens or closes no port is synchronous, so no data passes halfway through it. */
 export interface Links {
   open(params: ProxyMethods['open']['params']): Promise<Readonly<Record<string, number>>>;
   openEntrances(params: ProxyMethods['openEntrances']['params']): Promise<readonly number[]>;
@@ -56,7 +63,7 @@ export function createLinks(commits: CommitWatch, gate: QueryGate, blackhole: Bl
   let faults: readonly ActiveFault[] = [];
   let hits: ReadonlyMap<string, Hit> = new Map();
 
-  const judgeLink = (link: Link): boolean => judgeFlows(link, faults, hits, timers);
+  const updateLink = (link: Link): boolean => updateFlows(link, faults, hits, timers);
 
   return {
     async open({ links: ids, maxClients, recording }) {
@@ -66,7 +73,7 @@ export function createLinks(commits: CommitWatch, gate: QueryGate, blackhole: Bl
       assertNew(ids, links);
       const opened = ids.map((id) => createLink(id, shared));
       for (const link of opened) {
-        judgeLink(link);
+        updateLink(link);
         link.updatePort();
         links.set(linkName(link.id), link);
       }
@@ -77,7 +84,7 @@ export function createLinks(commits: CommitWatch, gate: QueryGate, blackhole: Bl
       assert(clients !== null && entrances.length === 0, 'entrances are opened once, after the links');
       for (const { from } of requested) {
         const linkTo = (to: NodeId): Link | null =>
-          (upstreamOf(to)?.clientPort ?? null) !== null ? (links.get(linkName({ from, to })) ?? null) : null;
+          takesClients(upstreamOf(to)) ? (links.get(linkName({ from, to })) ?? null) : null;
         entrances.push(new Entrance({ ...options, clients, blackhole, linkTo }));
       }
       return Promise.all(entrances.map((entrance, i) => entrance.listen(requested[i]!)));
@@ -99,14 +106,15 @@ export function createLinks(commits: CommitWatch, gate: QueryGate, blackhole: Bl
       for (const entrance of entrances) entrance.noteUpstream(node);
     },
 
-    /** Atomic over all links: it judges every flow before it lets any byte go. */
+    /** Atomic over all links: every link gets its new state before `applyFaults` lets any byte go. */
     setFaults(next) {
       const before = hits;
       faults = next;
       recorder?.noteFaults(next);
       hits = continueHits(next, before, recorder);
       const traps = setTraps(commits, next);
-      const touched = [...links.values()].filter(judgeLink);
+
+      const touched = [...links.values()].filter(updateLink);
       updatePorts(touched, hubs);
       const reach = Object.fromEntries(next.map(({ id }) => [id, reachOf(id, [...links.values()])]));
       return { ...applyFaults(touched), reach, traps, hits: viewsOf(new Map([...before, ...hits])) };
@@ -126,6 +134,10 @@ export function createLinks(commits: CommitWatch, gate: QueryGate, blackhole: Bl
       links.clear();
     },
   };
+}
+
+function takesClients(ports: UpstreamPorts | null): boolean {
+  return (ports?.clientPort ?? null) !== null;
 }
 
 function linksAt(node: NodeId, links: ReadonlyMap<string, Link>): readonly Link[] {
@@ -191,8 +203,8 @@ function continueHits(
   );
 }
 
-/** Returns whether the faults on one of the link's flows have changed. */
-function judgeFlows(
+/** Gives both directions of a link the effect of these faults. Returns whether one has changed. */
+function updateFlows(
   link: Link,
   faults: readonly ActiveFault[],
   hits: ReadonlyMap<string, Hit>,
@@ -221,11 +233,9 @@ function applyFaults(links: readonly Link[]): Reach {
 }
 
 function reachOf(fault: string, links: readonly Link[]): Reach {
-  const reached = links.filter(({ forward, back }) =>
-    [forward, back].some(({ hits, shaping }) =>
-      [...hits, ...(shaping?.hits ?? [])].some(({ id }) => id === fault),
-    ),
-  );
+  const isReached = ({ hits, shaping }: FlowState): boolean =>
+    hits.some(({ id }) => id === fault) || shaping?.hit(fault) !== undefined;
+  const reached = links.filter(({ forward, back }) => isReached(forward) || isReached(back));
   return {
     links: reached.length,
     connections: reached.reduce((sum, link) => sum + link.connections.size, 0),

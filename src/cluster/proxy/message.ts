@@ -1,3 +1,11 @@
+/**
+ * The messages between the supervisor (`host.ts`) and the proxy's thread (`worker.ts`). For example, the request
+ * `{ id: 7, method: 'discard', params: 'n1' }` gets `{ type: 'result', id: 7, result: { frames: 2, bytes: 180 } }`.
+ *
+ * The proxy has three kinds of listeners. A link is the path from one node, or from the clients, to one node. An entrance is
+ * an address of the cluster, which follows a route to the leader or the followers. A hub is one address of a node for all
+ * other nodes. The hits of a fault are the counts of the traffic that it has affected.
+ */
 import type { ClientEndpoint, LinkId } from '../../model/link-endpoint.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
@@ -15,9 +23,9 @@ import type { Repeated, SuspectRead } from '../../wire/reads/read.ts';
 /** A link to open. `latencyMs` is the distance between its ends in each direction, for the link's life (default 0). */
 export interface OpenLink extends LinkId {
   readonly latencyMs?: { readonly forward: number; readonly back: number };
-  /** The nodes are those of a real engine: both flows carry bytes of a protocol that the proxy does not know. */
+  /** The nodes are those of a real engine: both directions carry bytes of a protocol that the proxy does not know. */
   readonly isStream?: boolean;
-  /** A cut drops the frames of this link, and does not hold them back. */
+  /** A cut drops the frames of this link, as a loss of 100% does. Those that a delay already has in flight arrive. */
   readonly cutsDrop?: boolean;
   /** On a link of clients: the protocol in which the proxy finds commits. Without it, the proxy reads nothing. */
   readonly wire?: WireProtocol | undefined;

@@ -1,3 +1,13 @@
+/**
+ * A pipe moves the bytes of one direction of one connection through the proxy, and applies the network faults to them.
+ *
+ *     source ──> hold queue ──> bandwidth ──> delay line ──> sink
+ *                HoldQueue      └───── ShapedStream ────┘
+ *
+ * Without a fault, a chunk goes straight to the sink. Under a cut, the flow (this direction of the link) is held: the chunk
+ * waits in the queue, and leaves after the heal. Under a shape (a delay, a limit of bandwidth, loss and so on), it passes the
+ * `ShapedStream`. `#receive` decides where a new chunk goes, and `release` moves on what has waited.
+ */
 import type { Flow } from '../../faults/fault.ts';
 import type { Timed, TimerQueue } from './timer-queue.ts';
 import type { FlowState } from './flow-state.ts';
@@ -33,19 +43,12 @@ export interface PipeLink {
 }
 
 /**
- * One direction of one connection: moves bytes from `source` to `sink`.
- *
- *     source ──> hold queue ──> bandwidth ──> delay line ──> sink
- *                HoldQueue      └───── ShapedStream ────┘
- *
- * A flow without a shape has no `ShapedStream`, and a chunk skips the queue when nothing is in it. `#receive` decides
- * where a new chunk goes. `release` moves on what waited.
- *
  * 1. Bytes leave in the order in which they came, and FIN leaves after them: while anything waits, new bytes wait
  *    behind it. Only faults that reorder or duplicate change this order, and only for whole frames.
- * 2. While the flow is held, nothing leaves: no byte, no FIN, no RST.
- * 3. While the flow is held, the pipe goes on reading up to `holdBytes`, so that it notices the end of its source.
- *    Otherwise it reads only while the sink takes everything (back-pressure), or while there is room in flight.
+ * 2. While the flow is held, nothing leaves: no byte, no FIN, no RST. Bytes that the sink already has still arrive.
+ * 3. While the flow is held, the pipe goes on reading up to `holdBytes`, so that it notices the end of its source. The
+ *    rest stays in the sender's kernel. Otherwise it reads only while the sink takes everything (back-pressure), or
+ *    while the delay line has room.
  * 4. When the source sends RST, its bytes that are still here are lost.
  */
 export class Pipe implements Timed, ShapedStreamHost {
@@ -60,7 +63,7 @@ export class Pipe implements Timed, ShapedStreamHost {
   readonly #queue = new HoldQueue();
   /** Exists from the first byte that meets a shape until the shape has ended and all bytes have left. */
   #shaped: ShapedStream | null = null;
-  /** The source's FIN or RST is in `#shaped` too. */
+  /** The source's FIN or RST has entered `#shaped`. */
   #endEntered = false;
   #source: PipeSource | null = null;
   #sink: PipeSink | null = null;
@@ -143,7 +146,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     this.release();
   }
 
-  /** Counts this connection for the faults that hold the flow, since an opening, FIN or RST waits and has no bytes. */
+  /** Counts this connection as hit by the faults that hold the flow. Call it when an opening, FIN or RST has to wait. */
   countHit(): void {
     for (const hit of this.#flow.hits) hit.addBytes(this.connection, 0);
   }
@@ -198,29 +201,32 @@ export class Pipe implements Timed, ShapedStreamHost {
     this.heardAt = arrivals;
     const sink = this.#sink;
     const { shaping } = this.#flow;
-    const direct = this.#mayPass && sink !== null && this.#queue.bytes === 0;
-    if (direct && shaping === null && this.#shaped === null && !isBlocked(sink)) {
+    const isShaped = shaping !== null || this.#shaped !== null;
+    const skipsQueue = this.#mayPass && sink !== null && this.#queue.bytes === 0;
+
+    if (skipsQueue && !isShaped && !isBlocked(sink)) {
       this.#scanner.scan(chunk, this.#link.passed);
       this.#link.passed.bytes += chunk.length;
       sink.write(chunk);
       if (isBlocked(sink)) this.#pauseOrResume();
       return;
     }
-    const isShaped = shaping !== null || this.#shaped !== null;
-    if (direct && isShaped && this.#ensureShaped().ready) {
+
+    if (skipsQueue && isShaped && this.#ensureShaped().ready) {
       const now = performance.now();
       this.#ensureShaped().take(chunk, this.#scanner, now);
       return this.#releaseShaped(sink, now);
     }
+
     const count = this.#queue.append(chunk, this.#flow.hits, this.connection, this.#scanner);
     this.#scanner.scan(chunk, count);
     this.#pauseOrResume();
   }
 
   #ensureShaped(): ShapedStream {
-    const at = this.#shapedScanner ?? this.#queue.first?.start ?? this.#scanner;
-    const between = at.frames?.betweenMessages ?? true;
-    this.#shaped ??= new ShapedStream(this, this.#flow.shaping, between);
+    const scannerAtNextByte = this.#shapedScanner ?? this.#queue.first?.start ?? this.#scanner;
+    const isBetweenMessages = scannerAtNextByte.frames?.betweenMessages ?? true;
+    this.#shaped ??= new ShapedStream(this, this.#flow.shaping, isBetweenMessages);
     return this.#shaped;
   }
 
@@ -231,6 +237,8 @@ export class Pipe implements Timed, ShapedStreamHost {
     if (!shaped.ready) shaping?.serve(now);
     this.#writeDue(shaped, sink, now);
     if (this.#end === 'dead' || this.#shaped === null) return;
+
+    // The bytes that have left make room for more.
     this.#fillShaped(shaped, now);
     const due = shaped.dueAt();
     if (due !== null && !isBlocked(sink)) this.#link.timers.set(this, due);
@@ -250,7 +258,9 @@ export class Pipe implements Timed, ShapedStreamHost {
     }
     if (this.#queue.bytes > 0) return;
     this.#shapedScanner = null;
-    if (this.#endEntered || !shaped.ready || (this.#end !== 'ended' && this.#end !== 'reset')) return;
+
+    const hasSourceEnded = this.#end === 'ended' || this.#end === 'reset';
+    if (!hasSourceEnded || this.#endEntered || !shaped.ready) return;
     this.#endEntered = true;
     shaped.finish(this.#end === 'ended' ? 'fin' : 'reset', now);
   }
@@ -295,16 +305,18 @@ export class Pipe implements Timed, ShapedStreamHost {
     else this.#source.pause();
   }
 
+  /** Whether the pipe may read one more chunk. */
   #hasRoom(): boolean {
     const shaped = this.#shaped;
-    const passing = this.#mayPass;
-    if (passing && shaped === null)
-      return this.#queue.bytes === 0 && (this.#sink === null || !isBlocked(this.#sink));
-    const unsent = this.#sink?.writableLength ?? 0;
+    const isHeld = !this.#mayPass;
+    const isSinkBlocked = this.#sink !== null && isBlocked(this.#sink);
+    if (!isHeld && shaped === null) return this.#queue.bytes === 0 && !isSinkBlocked;
+
+    const unsentBytes = this.#sink?.writableLength ?? 0;
     const room = this.#link.room();
-    if (!passing || shaped === null) return this.#queue.bytes + unsent + readBytes <= room.waiting;
-    if (this.#sink !== null && isBlocked(this.#sink))
-      return this.#waitingBytes + unsent + readBytes <= room.waiting;
+    if (isHeld || shaped === null) return this.#queue.bytes + unsentBytes + readBytes <= room.waiting;
+    // Behind a blocked sink, the delay line counts as waiting too. So the source pauses as early as without a shape.
+    if (isSinkBlocked) return this.#waitingBytes + unsentBytes + readBytes <= room.waiting;
     return this.#queue.bytes + readBytes <= room.waiting && shaped.bytes < room.inFlight;
   }
 }

@@ -1,3 +1,9 @@
+/**
+ * Finds out which processes have which TCP connections. The proxy needs that to tell which node has dialled a shared port.
+ *
+ * For example, a connection comes from port 50123. The kernel's socket table gives that socket's inode, and a file descriptor
+ * of a child of n1's process points to it. So the owner is n1. Systems without /proc get the same from `lsof`.
+ */
 import { shareRuns } from '../../lib/serial-queue.ts';
 import { hasProc, listOpenFiles, readProcFile } from '../os/proc.ts';
 import { listChildren, withProcesses } from '../os/process-view.ts';
@@ -31,8 +37,10 @@ export async function findSocketOwner(end: PortPair, readRoots: () => ProcessRoo
   };
   // The kernel's table can omit a row while other rows change.
   const key = await findKey().catch(findKey);
+
+  // The direct children are cheap to list, and are tried before the search through all processes.
   const owner =
-    (await findHolder(key, addChildren(readRoots()))) ??
+    (await findHolder(key, addDirectChildren(readRoots()))) ??
     (await findHolder(key, await addDescendants(readRoots())));
   // An owner that closed the socket during the search must not count as another process.
   if (owner === null) await findKey();
@@ -43,8 +51,8 @@ export async function findSocketOwner(end: PortPair, readRoots: () => ProcessRoo
 const shareSocketTable = shareRuns(readSocketTable);
 const shareChildren = shareRuns(() => withProcesses(listChildren));
 
-/** A short cut to companions, which spares the search through all processes. Some systems lack this file. */
-function addChildren(roots: ProcessRoots): ProcessRoots {
+/** Adds the children of each process, such as the Sentinel of a Redis server. Some systems lack this file. */
+function addDirectChildren(roots: ProcessRoots): ProcessRoots {
   const withChildren = (pid: number): readonly number[] => {
     const children = readProcFile(`${pid}/task/${pid}/children`)?.match(/\d+/g) ?? [];
     return [pid, ...children.map(Number)];

@@ -6,12 +6,13 @@ import { ScriptNames } from '../../wire/resp/script-names.ts';
 
 export type StartConversation = (host: ConversationHost) => Conversation;
 
-/** Most clusters see no script, and an import of `node:crypto` would slow the start of each. */
+/** The Redis scripts that any client has sent. `node:crypto` loads only for the first one, because most clusters see none. */
 const scripts = new ScriptNames((script) => process.getBuiltinModule('node:crypto').hash('sha1', script));
 
+/** Counts the changes of the schema on all MySQL connections, so that each knows when to read its catalog again. */
 const schemaClock = { changes: 0 };
 
-/** The reader of each protocol. */
+/** For each wire protocol, starts the parser (the conversation) that finds the commits on one client's connection. */
 export const protocols: Readonly<Record<WireProtocol, StartConversation>> = {
   postgres: (host) => new PgConversation(host),
   resp: (host) => new RespConversation(host, scripts),

@@ -1,4 +1,13 @@
-/** Stops a connection of a user's server at a chosen request, which a cut cannot do: that stops a new connection at its login. */
+/**
+ * The query gate makes a chosen request of a user's server hang, so that `drill` can test whether the server recovers from a
+ * frozen database. A cut cannot do that, because it stops a new connection at its login already.
+ *
+ * For example, the rule `holds: { kind, nth: 2 }` names a kind of request, such as `SELECT … WHERE id = ?`. The first such
+ * request passes. The second never reaches the node, and its client hears nothing more, not even a FIN.
+ *
+ * The gate corks the socket to the node, so it is no fault and counts no hits. It ignores the drill's own probes, which it
+ * knows by the process behind each connection.
+ */
 import type { Socket } from 'node:net';
 import type { GateRule, GateView, RequestKind, WaitingRequest } from '../../model/query-gate.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -7,10 +16,11 @@ import { ClientRequests, findRequestKind, isCancelRequest } from './client-reque
 import { findSocketOwner } from './process-sockets.ts';
 import { resetSocket } from './socket.ts';
 
-/** Takes each chunk of a client before it is written to the node. `heardAt` changes with each reply. */
-export type ChunkListener = (chunk: Buffer, heardAt: number) => void;
+/** Takes each chunk of a client before it is written to the node. `replyNumber` changes with each reply. */
+export type ChunkListener = (chunk: Buffer, replyNumber: number) => void;
 
 export interface GatedConnection {
+  /** The proxy's socket to the client, and its socket to the node. */
   readonly dialler: Socket;
   readonly dialled: Socket | null;
   /** The client gets nothing more from the node, not even its FIN or RST. */
@@ -24,7 +34,7 @@ interface GatedClient {
   readonly connection: GatedConnection;
   readonly requests: ClientRequests;
   /** The tally of the rule that was in force when the client connected. */
-  readonly cameAt: Tally;
+  readonly tallyAtConnect: Tally;
   isProbe?: Promise<boolean>;
   lastRequest?: SeenRequest;
   /** The gate drops the packets of the client, so only the socket table shows its next request. */
@@ -32,6 +42,7 @@ interface GatedClient {
   hasLostReply?: true;
   /** Undefined until the gate reads the replies. */
   isReadOnly?: boolean;
+  /** Present once a request of the client hangs. */
   wait?: { readonly sinceMs: number; readonly isLogin: boolean };
 }
 
@@ -43,6 +54,7 @@ interface SeenRequest {
   readonly isCancel: boolean;
 }
 
+/** The counts under one rule. `GateView` explains the fields that it shares. */
 interface Tally {
   readonly kinds: RequestKind[];
   readonly sizes: number[];
@@ -63,7 +75,10 @@ export class QueryGate {
   #rule: GateRule | null = null;
   #tally = startTally();
   #requests = 0;
-  /** The request that came before the last held target on its connection. It was the `nth` of those alike. */
+  /**
+   * The request that came before the last held one on its connection. It was the `nth` of those alike. The rule
+   * `unacknowledged` waits for it again, and then drops the packets, so that the same target is lost on its way.
+   */
   #beforeTarget: (SeenRequest & { readonly nth: number }) | undefined;
 
   constructor(blackhole: Blackhole) {
@@ -94,16 +109,19 @@ export class QueryGate {
 
   /** A request whose packets are lost counts from the first view that finds it, so callers have to poll. */
   async view(): Promise<GateView> {
-    const isExpected = this.#rule?.holds === 'all' || this.#rule?.holds === 'unacknowledged';
+    const countsAsHeld = this.#rule?.holds === 'all' || this.#rule?.holds === 'unacknowledged';
     const idle = [...this.#clients].filter(({ isDropped, wait }) => isDropped && wait === undefined);
-    if (isExpected && idle.length > 0) await this.#blackhole.refresh();
+    if (countsAsHeld && idle.length > 0) await this.#blackhole.refresh();
+
+    // A lost request shows as unacknowledged bytes at the client's socket.
     for (const client of idle) {
       const bytes = this.#blackhole.findClient(client.connection.dialler)?.unacknowledgedBytes ?? 0;
       if (client.wait !== undefined || !client.requests.mayBeRequest(bytes)) continue;
       client.requests.noteSize(bytes);
       client.wait = { sinceMs: performance.now(), isLogin: false };
-      if (isExpected) this.#tally.held += 1;
+      if (countsAsHeld) this.#tally.held += 1;
     }
+
     const { matches: _, seen: __, ...counts } = this.#tally;
     const readOnly = [...this.#clients].filter(({ isReadOnly }) => isReadOnly).length;
     const waiting = [...this.#clients].flatMap((client) => this.#viewWait(client));
@@ -111,16 +129,26 @@ export class QueryGate {
   }
 
   watch(node: NodeId, connection: GatedConnection): ChunkListener {
-    const client: GatedClient = { node, connection, requests: new ClientRequests(), cameAt: this.#tally };
+    const client: GatedClient = {
+      node,
+      connection,
+      requests: new ClientRequests(),
+      tallyAtConnect: this.#tally,
+    };
     this.#clients.add(client);
     for (const event of ['end', 'close']) connection.dialler.once(event, () => this.#forget(client));
-    return (chunk, heardAt) => {
-      const [rule, { dialled }] = [this.#rule, connection];
-      if (!client.requests.note(chunk, heardAt)) return;
+    return (chunk, replyNumber) => {
+      const rule = this.#rule;
+      const { dialled } = connection;
+      const beginsRequest = client.requests.note(chunk, replyNumber);
+      if (!beginsRequest) return;
       this.#requests += 1;
-      if (dialled === null || !rule?.nodes.includes(node)) return;
-      if (client.wait !== undefined || (rule.holds === 'old' && client.cameAt === this.#tally)) return;
+
+      if (dialled === null || !rule?.nodes.includes(node) || client.wait !== undefined) return;
+      const isNewerThanRule = client.tallyAtConnect === this.#tally;
+      if (rule.holds === 'old' && isNewerThanRule) return;
       if (client.isReadOnly === undefined) watchReplies(client, dialled);
+
       // The number has to be read now. The proxy declines TLS itself, so the next request can come while this one waits.
       const request = {
         kind: findRequestKind(chunk),
@@ -128,15 +156,15 @@ export class QueryGate {
         number: client.requests.count,
         isCancel: isCancelRequest(chunk),
       };
-      void this.#stop(client, request, dialled, rule);
+      void this.#inspect(client, request, dialled, rule);
     };
   }
 
-  /** Each request waits at least until the gate knows its sender. */
-  async #stop(client: GatedClient, request: SeenRequest, dialled: Socket, rule: GateRule): Promise<void> {
+  /** Holds a request or lets it pass. Each one waits at least until the gate knows its sender. */
+  async #inspect(client: GatedClient, request: SeenRequest, dialled: Socket, rule: GateRule): Promise<void> {
     dialled.cork();
     if (await isProbe(client, rule)) this.#tally.fromProbes += 1;
-    else if (client.connection.dialler.readable && client.wait === undefined && this.#matches(request)) {
+    else if (isOpenAndIdle(client) && this.#countAndMatch(request)) {
       if (this.#rule!.losesReply) this.#loseReply(client, request, dialled);
       // The reply to this request still leaves the proxy, and the next request is lost.
       else if (this.#rule!.holds === 'unacknowledged') await this.#dropPackets(client);
@@ -146,22 +174,32 @@ export class QueryGate {
     dialled.uncork();
   }
 
-  #matches(request: SeenRequest): boolean {
+  /** Counts a request under the present rule. Returns whether it is the rule's target. */
+  #countAndMatch(request: SeenRequest): boolean {
     if (this.#rule === null) return false;
-    const [{ holds }, tally, { kind }] = [this.#rule, this.#tally, request];
+    const { holds } = this.#rule;
+    const tally = this.#tally;
+
+    // This rule only lists the requests.
     if (holds === null) {
-      tally.kinds.push(kind);
+      tally.kinds.push(request.kind);
       tally.sizes.push(request.bytes);
       return false;
     }
     if (holds === 'old' || holds === 'all') return true;
+
     if (holds === 'unacknowledged') {
       const before = this.#beforeTarget;
-      return before !== undefined && isAlike(request, before) && (tally.matches += 1) === before.nth;
+      if (before === undefined || !isAlike(request, before)) return false;
+      tally.matches += 1;
+      return tally.matches === before.nth;
     }
+
     tally.seen.push(request);
-    const counts = 'kind' in holds ? kind === holds.kind : !holds.except.includes(kind);
-    return counts && (tally.matches += 1) === holds.nth;
+    const hasKind = 'kind' in holds ? request.kind === holds.kind : !holds.except.includes(request.kind);
+    if (!hasKind) return false;
+    tally.matches += 1;
+    return tally.matches === holds.nth;
   }
 
   async #hold(
@@ -169,7 +207,8 @@ export class QueryGate {
     { number, isCancel }: SeenRequest,
     { holds, dropsPackets }: GateRule,
   ): Promise<void> {
-    const [tally, { connection, lastRequest }] = [this.#tally, client];
+    const tally = this.#tally;
+    const { connection, lastRequest } = client;
     client.wait = { sinceMs: performance.now(), isLogin: number === 1 };
     if (typeof holds === 'object')
       this.#beforeTarget = lastRequest && { ...lastRequest, nth: countAlike(lastRequest, tally.seen) };
@@ -225,6 +264,11 @@ export class QueryGate {
   }
 }
 
+/** The client is still there, and no earlier request of it hangs. */
+function isOpenAndIdle({ connection, wait }: GatedClient): boolean {
+  return connection.dialler.readable && wait === undefined;
+}
+
 function watchReplies(client: GatedClient, dialled: Socket): void {
   client.isReadOnly = false;
   dialled.on('data', (reply: Buffer) => (client.isReadOnly ||= reply.includes("-READONLY You can't write")));
@@ -245,15 +289,14 @@ function startTally(): Tally {
   return { kinds: [], sizes: [], seen: [], matches: 0, held: 0, logins: 0, fromProbes: 0, keepaliveMs: null };
 }
 
-/** A client of unknown origin counts as the server, which may run in a container. */
+/** Whether a process of the drill has the connection. An unknown owner counts as the server, which may run in a container. */
 function isProbe(client: GatedClient, { pids }: GateRule): Promise<boolean> {
   const { localPort = 0, remotePort = 0 } = client.connection.dialler;
+  const clientEnd = { localPort: remotePort, remotePort: localPort };
   const roots = new Map(Object.entries({ server: [pids.server], drill: [pids.drill] }));
-  return (client.isProbe ??= findSocketOwner(
-    { localPort: remotePort, remotePort: localPort },
-    () => roots,
-  ).then(
+  client.isProbe ??= findSocketOwner(clientEnd, () => roots).then(
     (owner) => owner === 'drill',
     () => false,
-  ));
+  );
+  return client.isProbe;
 }

@@ -1,9 +1,12 @@
+/**
+ * The supervisor's handle on `run --check stale-reads`, which runs in the proxy's thread. The proxy reports a read at a
+ * replica that may have missed a write as a suspect. The supervisor repeats it at the leader, and sends back the comparison.
+ */
 import type { Worker } from 'node:worker_threads';
 import type { ReadReport } from '../../model/read-report.ts';
 import type { Repeated, SuspectRead } from '../../wire/reads/read.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods } from './message.ts';
 
-/** The supervisor's handle on the check for stale reads. */
 export interface ProxyReads {
   start(allow: readonly string[]): Promise<null>;
   /** Waits for the reads that the leader still repeats. */

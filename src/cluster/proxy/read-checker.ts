@@ -1,3 +1,8 @@
+/**
+ * The proxy's side of `run --check stale-reads`. For example, a program inserts an order at the leader, and then reads the
+ * orders at a replica that lacks that commit. The read is a suspect. Its reply waits until the supervisor, which knows the
+ * leader and its login, has repeated the read there and calls `settle` with the comparison.
+ */
 import { assert } from '../../lib/assert.ts';
 import type { ReadReport } from '../../model/read-report.ts';
 import type { CommitListener, CommitWatch } from '../../wire/commit-watch.ts';
@@ -6,11 +11,12 @@ import type { Repeated, SuspectRead } from '../../wire/reads/read.ts';
 import { UnreadTally } from '../../wire/unread-tally.ts';
 import type { FromProxy } from './message.ts';
 
-/** Runs the check for stale reads. The supervisor repeats the suspects, because it knows the leader and its login. */
 export class ReadChecker implements CommitListener {
   readonly #watch: CommitWatch;
   readonly #send: (message: FromProxy) => void;
+  /** The suspects that wait for the supervisor, by their number. */
   readonly #waiting = new Map<number, (repeated: Repeated) => void>();
+  /** The traffic that the proxy could not parse during the check. */
   unread = new UnreadTally();
   #suspects = 0;
 

@@ -1,10 +1,13 @@
 /**
- * `trap lose-reply --pipeline` takes all replies of a pipeline, also those before its commit. But no message marks a
- * pipeline, and some clients write its commands one by one. So the gate keeps replies back until the client is quiet:
- * only a client that pipelines goes on without them.
+ * `trap lose-reply --pipeline` drops all replies of a pipeline, also those before the commit at which it fires. But no message
+ * marks a pipeline, and some clients write its commands one by one. So while such a trap is armed, this gate keeps replies
+ * back until the client is quiet: only a client that pipelines goes on without them.
+ *
+ * For example, a client sends `SET a`, `SET b` and `SET c` without waiting, and the trap fires at `SET b`. The reply to `SET a`
+ * is still in the gate, and is dropped. The gate is then shut: `SET c` still runs, and then the connection breaks.
  */
 
-/** Each wait slows a client that does not pipeline, so the waits of a connection shrink, and then end. */
+/** Each wait slows a client that does not pipeline. So a connection waits 10 ms at first, then 1 ms, and then not at all. */
 const waits = [
   { count: 10, ms: 10 },
   { count: 200, ms: 1 },
@@ -18,20 +21,22 @@ const maxBytes = 16 * 2 ** 20;
 interface GatedConnection {
   /** The server has not finished all requests that the proxy has got. */
   isWorking(): boolean;
+  /** The client is in the middle of a batch of commands. */
   isInBatch(): boolean;
   pass(bytes: Buffer): void;
 }
 
 export class ReplyGate {
   readonly #connection: GatedConnection;
-  readonly #kept: Buffer[] = [];
-  #keptBytes = 0;
-  #keptCommits = 0;
+  readonly #heldReplies: Buffer[] = [];
+  #heldBytes = 0;
+  #heldCommits = 0;
   #sinceMs = 0;
-  #waited = 0;
+  #finishedWaits = 0;
   #timer: NodeJS.Timeout | undefined;
   #finish: (() => void) | null = null;
-  #hasMore = false;
+  /** The commit at which the trap fired has not travelled alone. */
+  #isPipeline = false;
 
   constructor(connection: GatedConnection) {
     this.#connection = connection;
@@ -42,34 +47,38 @@ export class ReplyGate {
     return this.#finish !== null;
   }
 
-  /** `isArmed`: such a trap is armed. */
+  /** Takes a reply on its way to the client. `isArmed`: a trap with `--pipeline` is armed. */
   take(bytes: Buffer, isArmed: boolean): void {
     if (this.isShut) return;
-    if (!isArmed && this.#kept.length === 0) {
-      this.#keptCommits = 0;
+    if (!isArmed && this.#heldReplies.length === 0) {
+      this.#heldCommits = 0;
       return this.#connection.pass(bytes);
     }
-    if (this.#kept.push(bytes) === 1) this.#sinceMs = performance.now();
-    this.#keptBytes += bytes.length;
-    if (isArmed && this.#keptBytes <= maxBytes) this.#wait();
+    if (this.#heldReplies.length === 0) this.#sinceMs = performance.now();
+    this.#heldReplies.push(bytes);
+    this.#heldBytes += bytes.length;
+    if (isArmed && this.#heldBytes <= maxBytes) this.#wait();
     else this.settle();
   }
 
   noteCommit(): void {
-    this.#keptCommits += 1;
-    this.#hasMore ||= this.isShut && this.#keptCommits > 1;
+    this.#heldCommits += 1;
+    this.#isPipeline ||= this.isShut && this.#heldCommits > 1;
   }
 
   noteRequest(): void {
-    this.#hasMore ||= this.isShut;
-    if (this.isShut || this.#kept.length > 0) this.#wait();
+    this.#isPipeline ||= this.isShut;
+    if (this.isShut || this.#heldReplies.length > 0) this.#wait();
   }
 
-  /** Drops all replies. `finish` gets null if the commit has travelled alone. */
+  /**
+   * Drops all replies, because the trap has fired. `hasMore`: further requests wait. `finish` is called when the client is
+   * quiet, with null if the commit has travelled alone. `isFirst`: no commit of the pipeline came before it.
+   */
   shut(hasMore: boolean, finish: (pipeline: { readonly isFirst: boolean } | null) => void): void {
-    const isFirst = this.#keptCommits === 0;
-    this.#hasMore = this.#kept.splice(0).length > 0 || hasMore;
-    this.#finish = () => finish(this.#hasMore ? { isFirst } : null);
+    const isFirst = this.#heldCommits === 0;
+    this.#isPipeline = this.#heldReplies.splice(0).length > 0 || hasMore;
+    this.#finish = () => finish(this.#isPipeline ? { isFirst } : null);
     this.#sinceMs = performance.now();
     this.#wait();
   }
@@ -79,24 +88,29 @@ export class ReplyGate {
     clearTimeout(this.#timer);
     const finish = this.#finish;
     this.#finish = null;
-    this.#keptBytes = this.#keptCommits = 0;
-    for (const bytes of this.#kept.splice(0)) this.#connection.pass(bytes);
+    this.#heldBytes = this.#heldCommits = 0;
+    for (const bytes of this.#heldReplies.splice(0)) this.#connection.pass(bytes);
     finish?.();
   }
 
+  /** Starts the time again for which the client has to be quiet. */
   #wait(): void {
     clearTimeout(this.#timer);
-    const waited = this.#connection.isInBatch() ? 0 : this.#waited;
-    const ms = this.isShut ? lastWaitMs : waits.find(({ count }) => waited < count)?.ms;
-    const isLate = performance.now() - this.#sinceMs > longestMs;
-    if (!this.isShut && (isLate || (ms === undefined && !this.#connection.isWorking()))) return this.settle();
-    this.#timer = setTimeout(
-      () => {
-        if (this.#connection.isWorking()) return this.#wait();
-        this.#waited += 1;
-        this.settle();
-      },
-      isLate && !this.#connection.isWorking() ? 0 : ms,
-    );
+    const finishedWaits = this.#connection.isInBatch() ? 0 : this.#finishedWaits;
+    const quietMs = this.isShut ? lastWaitMs : waits.find(({ count }) => finishedWaits < count)?.ms;
+    const isOverdue = performance.now() - this.#sinceMs > longestMs;
+    const isServerIdle = !this.#connection.isWorking();
+
+    if (!this.isShut) {
+      const hasNoWaitLeft = quietMs === undefined;
+      if (isOverdue || (hasNoWaitLeft && isServerIdle)) return this.settle();
+    }
+    this.#timer = setTimeout(() => this.#onQuiet(), isOverdue && isServerIdle ? 0 : quietMs);
+  }
+
+  #onQuiet(): void {
+    if (this.#connection.isWorking()) return this.#wait();
+    this.#finishedWaits += 1;
+    this.settle();
   }
 }

@@ -1,7 +1,10 @@
+/**
+ * Counts the traffic in one direction of a connection, so that a fault can report what it has affected. Built-in nodes send
+ * frames, which count by their class, such as heartbeats. In any other protocol, each chunk that a socket delivers counts once.
+ */
 import type { FrameScanner } from './frame-scanner.ts';
 import type { TrafficClass, TrafficCount } from './traffic.ts';
 
-/** Follows one direction of a connection, and counts its frames or chunks. */
 export interface Scanner {
   /** Knows where frames begin and end. Null: the stream does not use our protocol between nodes. */
   readonly frames: FrameScanner | null;
@@ -10,9 +13,7 @@ export interface Scanner {
   fork(): Scanner;
 }
 
-/**
- * A scanner for a stream that does not use our protocol. It counts chunks as `trafficClass`. Null: it counts nothing.
- */
+/** A scanner for a stream without frames. It counts chunks as `trafficClass`. Null: it counts nothing. */
 export function chunkScanner(trafficClass: TrafficClass | null): Scanner {
   const scanner: Scanner = {
     frames: null,

@@ -1,8 +1,12 @@
+/**
+ * The unit that a fault delays, loses, duplicates or reorders: one frame endsMessage built-in nodes, or a chunk of bytes.
+ * It remembers the frames that begin in it, so that they count for each fault that affects it (`hitBy`), and as traffic of
+ * its link when it leaves the proxy (`pass`).
+ */
 import { messageClasses } from '../../replication/messages/message-class.ts';
 import type { Hit } from './hit.ts';
 import { isFrame, type Passed, type TrafficClass, type TrafficCount } from './traffic.ts';
 
-/** A frame or a chunk in a shaped stream. */
 export class Segment implements TrafficCount {
   readonly bytes: Buffer;
   /** True when its last byte ends a message, so that a frame out of order may follow it. */
@@ -15,9 +19,9 @@ export class Segment implements TrafficCount {
   #hits: readonly Hit[] = [];
   #passed: Passed | null = null;
 
-  constructor(bytes: Buffer, between: boolean, end: 'fin' | 'reset' | null) {
+  constructor(bytes: Buffer, endsMessage: boolean, end: 'fin' | 'reset' | null) {
     this.bytes = bytes;
-    this.endsMessage = between;
+    this.endsMessage = endsMessage;
     this.end = end;
   }
 
@@ -28,7 +32,7 @@ export class Segment implements TrafficCount {
   /** True if it has frames of the control lane, such as heartbeats. Each lane has its own connection. */
   get isControl(): boolean {
     return this.#counts.some(
-      ([one]) => isFrame(one) && one !== 'hello' && messageClasses[one].lane === 'ctl',
+      ([kind]) => isFrame(kind) && kind !== 'hello' && messageClasses[kind].lane === 'ctl',
     );
   }
 

@@ -1,3 +1,11 @@
+/**
+ * Holds the bytes of one direction of one connection while a shape applies to them: a delay, a limit of bandwidth, loss and
+ * so on. `TrafficShaper`, which the simulator uses too, decides what leaves when. This class feeds it segments, and counts
+ * what the faults do to them.
+ *
+ * For example, a chunk has two and a half frames. Under a plain delay it is one segment. Loss, duplicates, reordering and
+ * filters pick single frames, so under them it gives two segments, and the half frame waits in `#partial` for its rest.
+ */
 import type { Flow, FlowCount } from '../../faults/fault.ts';
 import { TrafficShaper, type TrafficShaperHost, type Sent } from '../../faults/traffic-shaper.ts';
 import type { FrameOutcome } from '../../faults/shape.ts';
@@ -16,11 +24,6 @@ export interface ShapedStreamHost {
   onPaid(now: number): void;
 }
 
-/**
- * The bytes of one direction of one connection while a shape (delay, bandwidth, loss and so on) applies to them. It
- * cuts them into frames where a fault treats frames differently, and counts what faults do to them. `TrafficShaper`,
- * which the simulator uses too, decides what leaves when.
- */
 export class ShapedStream implements TrafficShaperHost<Segment> {
   readonly #host: ShapedStreamHost;
   readonly #shaper: TrafficShaper<Segment>;
@@ -35,11 +38,11 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
   /** True when the last byte that left was the last of a message, so that a frame out of order may follow it. */
   #betweenMessages: boolean;
 
-  constructor(host: ShapedStreamHost, shaping: Shaping | null, between: boolean) {
+  constructor(host: ShapedStreamHost, shaping: Shaping | null, isBetweenMessages: boolean) {
     this.#host = host;
     this.#shaper = new TrafficShaper(this, shaping);
     this.#shaping = shaping;
-    this.#betweenMessages = between;
+    this.#betweenMessages = isBetweenMessages;
   }
 
   get bytes(): number {
@@ -83,6 +86,7 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
     this.#shaper.thaw(now);
   }
 
+  /** `scanner` must stand before the first byte of `chunk`. */
   take(chunk: Buffer, scanner: Scanner, now: number): void {
     this.#bytes += chunk.length;
     const { frames } = scanner;
@@ -132,6 +136,7 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
     this.#host.onPaid(now);
   }
 
+  /** The shaper has decided about a segment. `line` is its copy in the usual order, and `strays` are those out of order. */
   onOutcome(segment: Segment, sent: Sent, outcome: FrameOutcome): void {
     const { lostBy, stalledBy, strays } = outcome;
     if (this.#shaping !== null) this.#count(this.#shaping, segment, sent, { lostBy, stalledBy, strays });
@@ -140,7 +145,10 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
     if (segment.copies === 0) this.#segments.delete(segment);
   }
 
-  /** True while the stream is cut into frames. A fault may end within a frame: that frame is completed first. */
+  /**
+   * True while the stream is cut into frames. After the end of a fault, that goes on until the current frame is complete,
+   * no frame is out of order, and no message is half lost.
+   */
   get #needsFrames(): boolean {
     return this.#shaping?.needsFrames === true || this.#partial.length > 0 || this.#shaper.needsFrames;
   }
@@ -164,26 +172,24 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
 
   #addChunk(chunk: Buffer, scanner: Scanner, now: number): void {
     const shaping = this.#shaping;
-    const open = shaping === null || shaping.gate.isOpen(null);
-    const sliceBytes = open ? chunk.length : shaping.gate.quantumBytes;
+    // Under a limit of bandwidth, the chunk leaves in slices.
+    const isUnlimited = shaping === null || shaping.gate.isOpen(null);
+    const sliceBytes = isUnlimited ? chunk.length : shaping.gate.quantumBytes;
     for (let at = 0; at < chunk.length; at += sliceBytes) {
       const bytes = chunk.subarray(at, at + sliceBytes);
       const segment = new Segment(bytes, false, null);
       scanner.scan(bytes, segment);
       segment.endsMessage = scanner.frames?.betweenMessages ?? true;
       // Loss may stall a stream that is not ours. Our own frames come here only while no fault can lose them.
-      const foreign = scanner.frames === null || scanner.frames.garbage;
-      this.#enter(
-        segment,
-        {
-          class: null,
-          bytes: foreign ? bytes.length : 0,
-          isWholeMessage: true,
-          isContinuation: false,
-          isContinued: false,
-        },
-        now,
-      );
+      const isForeign = scanner.frames === null || scanner.frames.garbage;
+      const sent = {
+        class: null,
+        bytes: isForeign ? bytes.length : 0,
+        isWholeMessage: true,
+        isContinuation: false,
+        isContinued: false,
+      };
+      this.#enter(segment, sent, now);
     }
   }
 
@@ -214,11 +220,13 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
     this.#enter(segment, null, now);
   }
 
+  /** `sent` describes the segment to the faults. Null: no fault may lose or move it. */
   #enter(segment: Segment, sent: Sent | null, now: number): void {
     this.#segments.add(segment);
     this.#shaper.enter(segment, sent, segment.bytes.length, now);
   }
 
+  /** Counts the segment for each fault that has slowed, lost, stalled, duplicated or reordered it. */
   #count(
     shaping: Shaping,
     segment: Segment,

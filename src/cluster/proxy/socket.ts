@@ -9,7 +9,8 @@ export const readBytes = 64 * 1024;
  * - `noDelay`: Nagle's algorithm would turn 1.5 ms into 44 ms.
  * - `allowHalfOpen`: each direction passes its FIN on by itself.
  * - `highWaterMark: 1`: a paused socket stops after one read, and `writableNeedDrain` means that the kernel did not
- *   take everything. With the default, a paused socket would read 64 KiB more.
+ *   take everything. With the default, a paused socket would read 64 KiB more. Throughput is the same, because
+ *   back-pressure depends on `writableLength`, and not on the result of `write`.
  */
 export const socketOptions = { noDelay: true, allowHalfOpen: true, highWaterMark: 1 } as const;
 
@@ -38,7 +39,8 @@ export function isBlocked(socket: PipeSink): boolean {
 
 /**
  * Sends RST at once: bytes that were written and have not left are lost. A socket that is still connecting is only
- * destroyed. If FIN is just leaving, RST follows it, because Node 24 would fail with EINVAL and never close the socket.
+ * destroyed, because `resetAndDestroy` would wait, and send what was written. If FIN is just leaving, RST follows it,
+ * because Node 24.21 would fail with EINVAL and never close the socket.
  */
 export function resetSocket(socket: Socket): void {
   if (socket.destroyed) return;

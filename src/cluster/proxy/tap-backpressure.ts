@@ -1,8 +1,10 @@
 /**
- * Decides when a tap stops reading from the server: while the pipe to the client has no room, with one exception.
+ * A tap parses a client's connection in the proxy, and holds requests back behind a commit (the backlog). This file decides
+ * when the tap stops reading replies from the server: while the pipe to the client has no room, with one exception.
  *
- * Some clients, such as redis-py, read only when they have written a whole pipeline. If the tap holds back too many of their
- * requests (the backlog), they block, and only replies can empty it. To avoid that deadlock, the tap then reads on, up to a limit.
+ * Some clients, such as redis-py, read only when they have written a whole pipeline. With a full backlog (256 KiB) they block,
+ * and only replies can empty it. To avoid that deadlock, the tap then reads on. After 32 MiB of such replies it is flooded, and
+ * lets requests pass unparsed until the client has caught up. At 64 MiB it stops reading.
  */
 import type { Socket } from 'node:net';
 import type { GuardedReader } from './guarded-reader.ts';
@@ -14,6 +16,7 @@ export class TapBackpressure {
   readonly #room: () => Room;
   /** The bytes that the pipe to the client has got since it asked for a pause; null while it has room. */
   #excessBytes: number | null = null;
+  #wasBlocked = false;
 
   constructor(server: Socket, reader: GuardedReader, room: () => Room) {
     this.#server = server;
@@ -43,6 +46,13 @@ export class TapBackpressure {
 
   noteReply(bytes: number): void {
     if (this.#excessBytes !== null) this.#excessBytes += bytes;
+  }
+
+  /** Notes whether the tap refuses more requests. Returns true if that has just ended, so that a `drain` event is due. */
+  noteBlocked(isBlocked: boolean): boolean {
+    const wasBlocked = this.#wasBlocked;
+    this.#wasBlocked = isBlocked;
+    return wasBlocked && !isBlocked;
   }
 
   /** Call it when the backlog or the waiting replies may have changed. */

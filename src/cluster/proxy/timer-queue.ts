@@ -4,9 +4,7 @@ export interface Timed {
   fire(now: number): void;
 }
 
-/**
- * Node's timers count whole milliseconds, so targets may fire half a millisecond early. The mean error is then zero.
- */
+/** Node's timers count whole milliseconds, so targets may fire half a millisecond early. The mean error is then zero. */
 const slackMs = 0.5;
 
 /** One heap and one Node timer for all pipes and flows of a proxy, however many there are. */

@@ -7,7 +7,7 @@ import { messageClasses, type MessageClass } from '../../replication/messages/me
  */
 export type TrafficClass = MessageClass | 'request' | 'reply' | 'chunk';
 
-/** A fault that hit no payload has tested nothing. Chunks always count as payload. */
+/** A fault that hit no payload has tested nothing. Chunks always count as payload, even the heartbeats of a real engine. */
 export function isPayload(trafficClass: TrafficClass): boolean {
   return isFrame(trafficClass) ? messageClasses[trafficClass].payload : true;
 }

@@ -1,3 +1,9 @@
+/**
+ * The entry of the proxy's worker thread. It carries out the requests that `Proxy` in `host.ts` sends and documents.
+ *
+ * An uncaught error ends the thread, also one from accepting a connection, and `host.ts` reports it. A proxy that went on
+ * could cause faults that the user did not ask for. Only taps catch errors: those of their protocol parsers.
+ */
 import { parentPort } from 'node:worker_threads';
 import { assert } from '../../lib/assert.ts';
 import { CommitWatch } from '../../wire/commit-watch.ts';
@@ -9,10 +15,6 @@ import { ReadChecker } from './read-checker.ts';
 import { QueryGate } from './query-gate.ts';
 import { Tracer } from './tracer.ts';
 
-/**
- * The entry of the proxy's worker thread, which has all the links. An uncaught error ends the thread, and `host.ts`
- * reports it.
- */
 assert(parentPort !== null, 'the proxy runs in a worker thread');
 const host = parentPort;
 const commits = new CommitWatch((notice) => send({ type: 'notice', notice }));
@@ -62,7 +64,7 @@ const handlers: Handlers = {
   },
   viewGate: () => gate.view(),
   async switchTrace(isOn) {
-    // After a trace, its reader looks at the data. So a delayed request has to commit before that, or never.
+    // After a trace, the sweep looks at the data. So a delayed request has to commit before that, or never.
     if (!isOn) {
       commits.cancelDelays();
       await pollUntil(() => !commits.hasLateRequest, { pauseMs: 5, withinMs: lateRequestMs });
