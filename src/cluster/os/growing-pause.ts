@@ -1,9 +1,9 @@
-/** A wait ends up to one pause late, and can miss a state that is shorter. */
+/** The longest pause. A wait ends up to one pause late, and can miss a state that lasts for less than a pause. */
 const maxMs = 100;
 
 /**
- * The pause between two questions to the nodes: a fifth of the time that a wait has taken. A fixed short pause would
- * take much processor time from the cluster that the caller waits for.
+ * The pause between two polls of the nodes: a fifth of the time that the wait has taken, such as 40 ms after 200 ms. A fixed
+ * short pause would take much processor time from the cluster that the caller waits for.
  */
 export function growingPause(minMs: number): (waitedMs: number) => number {
   return (waitedMs) => Math.max(minMs, Math.min(maxMs, waitedMs / 5));

@@ -9,7 +9,7 @@ const defaults = {
   maxBuffer: Number.POSITIVE_INFINITY,
 } as const;
 
-/** Loads execa, for a program whose result the caller waits for. Most commands run none, and should not pay for it. */
+/** Loads execa, for a program whose result the caller waits for. That takes about 30 ms, and most commands run no program. */
 export async function loadExeca(): Promise<ExecaMethod<typeof defaults>> {
   const { execa } = await import('execa');
   return execa(defaults);

@@ -57,8 +57,10 @@ const maxExecMs = 100;
 /** Both files are empty for a moment during `exec`. This waits for its end, or a search would miss the process. */
 export function readProcWords(pid: number, file: 'cmdline' | 'environ'): readonly string[] {
   let text = readProcFile(`${pid}/${file}`);
-  for (let ms = 0, isInExec = true; text === '' && isInExec && ms < maxExecMs; ms += 1) {
+  let isInExec = true;
+  for (let ms = 0; text === '' && isInExec && ms < maxExecMs; ms += 1) {
     isInExec = readProcFile(`${pid}/cmdline`) === '' && readProcStat(pid)?.hasMemory === true;
+    // This sleeps for 1 ms without leaving the call.
     if (isInExec) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
     text = readProcFile(`${pid}/${file}`);
   }

@@ -1,20 +1,24 @@
+/**
+ * Identifies a process by its pid and its start time, so that a signal never hits a stranger. The system reuses pids: for
+ * example, a record names pid 4711, that node has died, and the user's editor now has 4711. Its start time differs, so
+ * `isAlive` is false, and `killIdentity` sends nothing.
+ *
+ * Linux shows both in /proc at once. Elsewhere each look costs a run of `ps`, for which the supervisor must not block. So there,
+ * its own children get their start time later, and their state comes from the latest `ps` that has run anyway.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { pollUntil } from './poll.ts';
 import { hasProc, listPids, readProcWords } from './proc.ts';
 import { readProcessTable, type ProcessRow } from './process-table.ts';
 import { exists, listChildren, observe, recall, withProcesses } from './process-view.ts';
 
-/**
- * Identifies a process by its pid and its start time. The pid alone is not enough for a signal, because the system
- * reuses pids (there are only 32768 on many machines).
- */
 export interface ProcessIdentity {
   readonly pid: number;
   /** Opaque. No two processes with the same pid have the same start time, even after a restart of the machine. */
   readonly startTime: string;
 }
 
-/** Set in the environment of every process of a cluster, so that leftover processes can be found. */
+/** Every process of a cluster has the cluster's *mark* in this variable, so that leftover processes can be found. */
 export const markVariable = 'REPLAB_TOKEN';
 
 /** `unknown`: the process exists, but its state cannot be read, for example because we have no free file descriptor. */
@@ -28,8 +32,9 @@ export function identify(pid: number): ProcessIdentity | null {
 
 interface OwnChild {
   readonly child: ChildProcess;
+  /** Resolves when `ps` has given the start time. */
   readonly identified: Promise<void>;
-  /** The state to report in place of the one that `ps` has shown. */
+  /** After `stopBeforeKill`: the state from before, which is reported in place of `paused`. */
   heldState: ProcessState | null;
 }
 
@@ -59,8 +64,8 @@ export async function whenIdentified(identity: ProcessIdentity): Promise<boolean
 
 /** Stops a process that is about to be killed. The wait for `ps` in between must not look like a pause. */
 export function stopBeforeKill(identity: ProcessIdentity): void {
-  const own = ownChildren.get(identity);
-  if (own !== undefined) own.heldState = processStateOf(identity);
+  const ownChild = ownChildren.get(identity);
+  if (ownChild !== undefined) ownChild.heldState = processStateOf(identity);
   killIdentity(identity, 'SIGSTOP');
 }
 
@@ -70,11 +75,12 @@ export function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
 
 /** Null: the process has ended (or is a zombie), or its pid belongs to another process now. */
 export function processStateOf(identity: ProcessIdentity): ProcessState | null {
-  const own = ownChildren.get(identity);
-  if (own !== undefined && hasExited(own.child)) return null;
-  if (own?.heldState) return own.heldState;
-  if (own !== undefined && identity.startTime === pendingStart) return 'alive';
-  const observed = own === undefined ? observe(identity.pid) : recall(identity.pid);
+  const ownChild = ownChildren.get(identity);
+  if (ownChild !== undefined && hasExited(ownChild.child)) return null;
+  if (ownChild?.heldState) return ownChild.heldState;
+  if (ownChild !== undefined && identity.startTime === pendingStart) return 'alive';
+
+  const observed = ownChild === undefined ? observe(identity.pid) : recall(identity.pid);
   if (observed === undefined) return exists(identity.pid) ? 'unknown' : null;
   return observed.startTime === identity.startTime ? observed.state : null;
 }
@@ -86,7 +92,7 @@ export function isAlive(identity: ProcessIdentity): boolean {
 
 /** Sends a signal, unless the process has ended or its pid may belong to another one. Returns whether it did. */
 export function killIdentity(identity: ProcessIdentity, signal: NodeJS.Signals): boolean {
-  if (!isSeen(identity)) return false;
+  if (!isConfirmed(identity)) return false;
   try {
     return process.kill(identity.pid, signal);
   } catch (error) {
@@ -95,7 +101,8 @@ export function killIdentity(identity: ProcessIdentity, signal: NodeJS.Signals):
   }
 }
 
-function isSeen(identity: ProcessIdentity): boolean {
+/** Whether the pid certainly still belongs to this process. */
+function isConfirmed(identity: ProcessIdentity): boolean {
   const state = processStateOf(identity);
   return state !== null && (state !== 'unknown' || ownChildren.has(identity));
 }
@@ -133,7 +140,7 @@ export function descendantsOf(root: ProcessIdentity): readonly ProcessIdentity[]
 
 /** The children of a process, then its grandchildren, and so on. */
 export function descendantsByDepth(root: ProcessIdentity): readonly (readonly ProcessIdentity[])[] {
-  if (!isSeen(root)) return [];
+  if (!isConfirmed(root)) return [];
   const children = listChildren();
   const levels: ProcessIdentity[][] = [];
   for (let pids = [root.pid]; pids.length > 0;) {

@@ -1,3 +1,10 @@
+/**
+ * Lists all processes of the machine with their arguments and environment, for example to find those that a dead cluster has
+ * left. Linux has them in /proc. Elsewhere they are parsed from the lines of `ps`:
+ *
+ *     PID  PPID PGID STAT TTY LSTART                    COMMAND, and then the environment
+ *     4711 4700 4700 Ss   ??  Wed Jan  6 06:18:36 2027  /usr/bin/node /app/node.cjs LANG=C REPLAB_TOKEN=9f3c
+ */
 import { tryOr } from '../../lib/try-or.ts';
 import { hasProc, listPids, readProcStat, readProcWords } from './proc.ts';
 import { readTool, readToolSync } from './system-tools.ts';
@@ -51,6 +58,7 @@ export const psWithVariables: string = ['-E', 'e']
   .map((flag) => `ps ${flag} -A -ww -o pid=,ppid=,pgid=,stat=,tty=,lstart=,command=`)
   .join(' || ');
 
+/** The space before a word such as `HOME=`. */
 const beforeVariable = / (?=[^\s=/-][^\s=]*=)/;
 
 function parsePs(text: string): readonly ProcessRow[] {
@@ -70,11 +78,17 @@ function parsePs(text: string): readonly ProcessRow[] {
   );
   const ours = rows.find(({ pid }) => pid === process.pid);
   if (ours === undefined) return [];
-  // macOS shows no session, but a terminal has only one. Without it, a daemon's group has no leader, or one that leads a session.
-  const groups = new Set([ours.group, ...rows.filter((row) => !row.leadsSession).map(({ pid }) => pid)]);
-  return rows.map((row) => ({
-    ...row,
-    sharesOurSession:
-      row.terminal === ours.terminal && (!row.terminal.startsWith('?') || groups.has(row.group)),
-  }));
+
+  // macOS shows no session, but a terminal has only one. Without a terminal (`?`), a process has left our session if its
+  // group is that of a daemon: one with no leader, or with a leader that also leads a session.
+  const nonDaemonGroups = new Set([
+    ours.group,
+    ...rows.filter((row) => !row.leadsSession).map(({ pid }) => pid),
+  ]);
+  return rows.map((row) => {
+    const hasTerminal = !row.terminal.startsWith('?');
+    const sharesOurSession =
+      row.terminal === ours.terminal && (hasTerminal || nonDaemonGroups.has(row.group));
+    return { ...row, sharesOurSession };
+  });
 }

@@ -16,7 +16,8 @@ const stopMs = 10_000;
 /**
  * Sends SIGSTOP to a process and all its descendants, and resolves when the operating system shows them as stopped.
  * A child gets the signal only after its parent has stopped: a parent in `vfork` cannot stop until its child has called
- * `exec`. Each poll lists the tree again, to find the processes that were started meanwhile.
+ * `exec`. Each poll lists the tree again, to find the processes that were started meanwhile, until none runs. It does not
+ * find a process whose parent has ended.
  */
 export async function stopTree(root: ProcessIdentity): Promise<void> {
   const stopRunning = (): readonly ProcessIdentity[] => {

@@ -1,4 +1,11 @@
-/** The state and the parent of each process, from /proc or from `ps`. */
+/**
+ * The state, the start time and the parent of each process. Linux has them in /proc, where a read is cheap. Other systems need
+ * a run of `ps`, which is slow, so there are three ways to ask:
+ *
+ *     observe(pid)                          blocks for a `ps` of its own
+ *     withProcesses(() => observe(pid))     awaits one `ps`, which answers all questions inside the callback
+ *     recall(pid)                           runs nothing, and returns what the latest awaited `ps` has shown
+ */
 import { shareRuns } from '../../lib/serial-queue.ts';
 import { within } from './poll.ts';
 import { hasProc, listPids, readProcFile, readProcStat } from './proc.ts';
@@ -15,7 +22,7 @@ interface Observed {
 type View = ReadonlyMap<number, Observed>;
 
 const columns = ['-o', 'pid=,ppid=,stat=,lstart='];
-/** Rounds of probes that follow each other this closely share a `ps`, and none waits longer for it. */
+/** The supervisor's rounds of probes share a `ps` if they follow each other this closely, and none waits longer for it. */
 const roundMs = 200;
 
 let latest: { readonly view: View; readonly atMs: number } | undefined;
@@ -42,7 +49,7 @@ export async function withProcesses<T>(act: () => T): Promise<T> {
   }
 }
 
-/** Lets `recall` see the effect of signals that other programs have sent. */
+/** Call it before a round of probes, so that `recall` sees the effect of signals that other programs have sent. */
 export async function refreshForRound(): Promise<void> {
   if (!hasProc() && performance.now() - (latest?.atMs ?? -Infinity) > roundMs)
     await within(fetchView(), roundMs);

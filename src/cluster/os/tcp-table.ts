@@ -1,4 +1,11 @@
-/** The kernel's state of each TCP socket on Linux. See proc_net(5). */
+/**
+ * The kernel's state of each TCP socket on Linux, from /proc/net/tcp. See proc_net(5). All but the last fields are in hex:
+ *
+ *     sl  local_address rem_address   st tx_queue:rx_queue tr:tm->when retrnsmt uid  timeout inode
+ *     3:  0100007F:A029 0100007F:1538 01 00000005:00000000 01:00000014 00000000 1000 0       81234
+ *
+ * This socket goes from port 41001 to port 5432, is established, and has 5 unacknowledged bytes.
+ */
 import { readTcpTables } from './proc.ts';
 
 /** One end of a TCP connection. */
@@ -23,15 +30,14 @@ const rowPattern = /^ *\d+: \w+:(\w+) \w+:(\w+) (\w+) (\w+):\w+ (\w+):(\w+) \w+ 
 
 /** The kernel can omit a row while other rows change. */
 export async function readTcpRows(): Promise<readonly TcpRow[]> {
-  return [...(await readTcpTables()).join('\n').matchAll(rowPattern)].map((fields) => {
-    const readHex = (at: number): number => Number.parseInt(fields[at]!, 16);
-    return {
-      localPort: readHex(1),
-      remotePort: readHex(2),
-      isEstablished: readHex(3) === establishedState,
-      unacknowledgedBytes: readHex(4),
-      keepaliveMs: readHex(5) === keepaliveTimer ? readHex(6) * tickMs : null,
-      inode: Number(fields[7]),
-    };
-  });
+  const text = (await readTcpTables()).join('\n');
+  const parseHex = (digits: string | undefined): number => Number.parseInt(digits!, 16);
+  return [...text.matchAll(rowPattern)].map(([, local, remote, state, txQueue, timer, ticks, inode]) => ({
+    localPort: parseHex(local),
+    remotePort: parseHex(remote),
+    isEstablished: parseHex(state) === establishedState,
+    unacknowledgedBytes: parseHex(txQueue),
+    keepaliveMs: parseHex(timer) === keepaliveTimer ? parseHex(ticks) * tickMs : null,
+    inode: Number(inode),
+  }));
 }
