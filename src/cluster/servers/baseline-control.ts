@@ -1,4 +1,9 @@
-/** The part of a server in saving the baseline, and in a return to it. Without it, replab copies the frozen disk. */
+/**
+ * The baseline is the state of the data after `--init` and `--setup`, to which `replab reset` returns. By default replab
+ * freezes the servers, copies their disks, and puts the copies back at a reset. With these interfaces an engine adapts that,
+ * or offers a reset without a restart. For example, PostgreSQL restores its databases from templates (`InPlaceReset`).
+ */
+
 export interface BaselineControl {
   /**
    * Called before the disks are copied, when all nodes have the same data. `stop`: the recovery from a crash would

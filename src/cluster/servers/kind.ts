@@ -1,3 +1,9 @@
+/**
+ * Describes an engine, the program that runs on the nodes, by its abilities. General code asks for an ability, and never for a
+ * name. For example, `trap` works if `engine.wire` is present, as it is for PostgreSQL, and not for etcd.
+ *
+ * The *kind* of a cluster is its replication mode on its engine, such as single-leader on PostgreSQL.
+ */
 import type { ModeDescriptor } from '../../replication/mode.ts';
 import type { AnyModeName } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -11,8 +17,8 @@ import type { UrlForms } from './url-forms.ts';
 import type { SettingTable } from './setting-table.ts';
 
 /**
- * One mode on one engine. A process resolves it once, and hands it down. A client and a supervisor each add the code
- * that only they need: see `ClientKind` and `SupervisorKind`.
+ * A process resolves the kind once, and hands it down. A client and a supervisor each add the code that only they need: see
+ * `ClientKind` and `SupervisorKind`.
  */
 export interface ClusterKind extends EngineMode {
   readonly engine: Engine;
@@ -24,7 +30,7 @@ export interface EngineAndMode {
   readonly mode: string;
 }
 
-/** The program that runs on the nodes, and what it can do. Every command imports these facts about each engine. */
+/** Every command imports these facts about each engine. */
 export interface Engine {
   /** The word for `--engine`. */
   readonly name: string;
@@ -51,7 +57,7 @@ export interface Engine {
   readonly sendsFrames: boolean;
   /** A cut drops the messages between nodes. Otherwise it holds them back until the heal. */
   readonly cutsDrop?: true;
-  /** The faults that cannot act on these nodes. */
+  /** The faults that cannot act on these nodes, each with the reason. */
   readonly faultMisfits: FaultMisfits;
   /** The protocol of its clients, if the proxy can find commits in it. Traps and `sweep` need that. */
   readonly wire?: WireProtocol;
@@ -74,7 +80,7 @@ export interface Engine {
   readonly drops?: string;
   /** Matches each `name=value` of `--config` with which a follower can lack a write whose position it has. */
   readonly filters?: RegExp;
-  /** The nodes that say which other nodes they miss. */
+  /** The nodes that report which other nodes they suspect to be down. */
   readonly namesSuspects: 'all' | 'followers' | 'none';
   /** Two nodes have one connection for both directions, so a silence in one of them makes each suspect the other. */
   readonly suspectsBothWays?: true;

@@ -1,10 +1,13 @@
+/**
+ * Describes how `replab lag` makes a node of an engine lag. For example, PostgreSQL has a setting that delays the replay of
+ * its log (`by: 'apply'`). For an engine without such a setting, the proxy delays the link to the node (`by: 'link'`).
+ */
 import type { MessageClass } from '../../replication/messages/message-class.ts';
 
-/** The way in which an engine makes a node late. */
 export interface Lagging {
   /** `apply`: the server receives at once, and obeys `ServerPace.applyDelay`. `link`: the proxy delays what it receives. */
   readonly by: 'apply' | 'link';
-  /** The means of a delay and of a pause, as nouns for people. */
+  /** What produces a delay and a pause, for messages to the user: `MASTER_DELAY`, `a stopped SQL thread`. */
   readonly delay: string;
   readonly pause: string;
   /** A sentence about an effect that users would not expect. */
@@ -27,7 +30,7 @@ export function delaysHeartbeats({ by, only }: Lagging): boolean {
   return by === 'link' && only === undefined;
 }
 
-/** The demands of the faults in force on a server. */
+/** The settings that the faults in force require of a server. */
 export interface ServerPace {
   /** In ms. Absent: it applies each write at once. */
   readonly applyDelay?: number | 'paused';

@@ -1,9 +1,17 @@
+/**
+ * The supervisor's connection to one server of a real engine with a single leader. Engines fail over in one of two ways:
+ *
+ *     elect    the servers choose their leader, as etcd does, and the supervisor only asks for a change and watches
+ *     steps    the supervisor does it, as on PostgreSQL: it detaches the followers, promotes the furthest, and lets the
+ *              others follow that one
+ *
+ * A *branch* is the part of a log that one leader has written, such as a timeline of PostgreSQL.
+ */
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
 import type { ServerControl } from './server.ts';
 import type { DroppedTail } from '../../model/dropped-rows.ts';
 
-/** The steps from which the supervisor builds failovers on a real engine. */
 export interface LeaderControl extends ServerControl<ServerStatus> {
   /**
    * Present if the servers choose their leader themselves, as with Raft or Sentinel. The supervisor then only watches,

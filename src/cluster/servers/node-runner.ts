@@ -1,3 +1,13 @@
+/**
+ * The contract through which the supervisor runs nodes, whether they are built-in or the servers of a real engine:
+ *
+ *     const process = runner.start(…)    a process exists, but has no role yet
+ *     await process.boot(init)           it serves, and reports its ports
+ *     await process.probe(500)           its status, or null after 500 ms
+ *     await process.stop()
+ *
+ * *Conditions* are the effects of the faults on a node, such as a clock skew. Their *hits* count how often each had an effect.
+ */
 import type { ProcessIdentity, ProcessState } from '../os/process-identity.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
 import type { MemberAddresses, NodeInit, NodeReport } from '../../node/process/ipc.ts';
@@ -12,26 +22,23 @@ import type { ServerControl } from './server.ts';
 
 export { nothingSynced, type LostUnsynced, type Synced };
 
-/** The way in which the supervisor runs nodes: the built-in ones, or the servers of a real engine. */
 export interface NodeRunner {
   /** A node has this long from the start of its process until it serves. */
   readonly bootMs: number;
   readonly disk: EngineDisk;
-  /** The services of each node that need a hub. */
+  /** The services of each node that need a hub: one port of the proxy at which all other nodes reach the service. */
   readonly services?: readonly string[] | undefined;
   /** See `ServerRecipe.dialsFromOwnAddress`. */
   readonly dialsFromOwnAddress?: boolean | undefined;
   /** Called when the cluster serves, after `up` and after `reset`. */
   onServing?(): void;
-  /**
-   * Starts the process of a node. Where the system can do it, the process dies with its parent. Throws `node-failed`.
-   */
+  /** Starts the process of a node. Where the system can do it, the process dies with its parent. Throws `node-failed`. */
   start(options: NodeStart): NodeProcess;
 }
 
 /**
- * Operations on the files of a node's disk. No process may write to the disk meanwhile, except during `sync`: either
- * none has it open, or the process is stopped. A copy is durable when the call returns.
+ * Operations on the files of a node's disk, whose content only the engine knows. No process may write to the disk meanwhile,
+ * except during `sync`: either none has it open, or the process is stopped. A copy is durable when the call returns.
  */
 export interface EngineDisk {
   /**
@@ -75,9 +82,7 @@ export interface NodeProcess {
   readonly exited: Promise<NodeExit>;
   /** The connection to the server of a real engine; null while it does not serve. */
   readonly control?: ServerControl | null;
-  /**
-   * Gives the process its role as a node, and resolves when it serves. Rejects with the reason if it fails before that.
-   */
+  /** Gives the process its role as a node, and resolves when it serves. Rejects with the reason if it fails before that. */
   boot(init: NodeInit): Promise<NodeReady>;
   /** Null when the node has not answered within the deadline. */
   probe(deadlineMs: number): Promise<ProbeReport | null>;
@@ -100,7 +105,10 @@ export interface NodeProcess {
   changeMembers(addresses: MemberAddresses): void;
   /** The state that the operating system shows; null once the process has ended. */
   state(): ProcessState | null;
-  /** Asks the node to stop, then sends SIGTERM, then SIGKILL. Resolves when the process has ended. */
+  /**
+   * Asks the node to stop, then sends SIGTERM, then SIGKILL. Resolves when the process has ended. It first resumes a paused
+   * process, on which only SIGKILL has an effect.
+   */
   stop(): Promise<void>;
   /** Sends SIGKILL. */
   kill(): Promise<void> | void;

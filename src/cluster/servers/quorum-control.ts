@@ -1,3 +1,9 @@
+/**
+ * The supervisor's connection to one server of a real engine in the leaderless mode, such as CouchDB. With it, `replab repair`
+ * lists the versions of each key, finds the servers that lack some, and lets the others push them there.
+ *
+ * A *part* is a group of keys that are placed together. Only the servers that have a part must agree on its keys.
+ */
 import type { QuorumStatus } from '../../replication/leaderless/servers/status.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerControl } from './server.ts';
@@ -18,14 +24,13 @@ export interface HeldVersions {
 }
 
 /**
- * A server in a cluster without a leader. All servers start together, and `begin` must not wait for another one.
- * `configure` switches anti-entropy on or off. A server that starts later with an empty disk gets its data from
- * anti-entropy.
+ * All servers start together, and `begin` must not wait for another one. `configure` switches anti-entropy on or off. A
+ * server that starts later with an empty disk gets its data from anti-entropy.
  */
 export interface QuorumControl extends ServerControl<QuorumStatus> {
   /**
-   * Creates the empty place for replab's keys, and connects to the other servers. The place must not
-   * take late messages from before a reset, which gives `readSetting()` a new `incarnation`.
+   * Creates the empty database for replab's keys, and connects to the other servers. That database must not accept late
+   * messages from before a reset, which gives `readSetting()` a new `incarnation`.
    */
   createKeySpace(): Promise<void>;
   listVersions(): Promise<ByPart<HeldVersions>>;

@@ -7,8 +7,8 @@ import type { Endpoint } from '../state/attachment.ts';
 import type { Engine, Database, EngineMode } from './kind.ts';
 
 /**
- * A database that replab did not write. Every command imports the row of each engine, so a row loads the code that
- * needs a client library only on demand.
+ * The facts of a real engine: a database that replab did not write, such as PostgreSQL. `defineServerEngine` completes them
+ * to the engine's descriptor. Every command imports these facts, so code that needs a client library loads only on demand.
  */
 export interface ServerEngine
   extends

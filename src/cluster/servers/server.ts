@@ -1,3 +1,11 @@
+/**
+ * The contract with which an engine lets replab run its database servers. The engine implements two interfaces, and gets two:
+ *
+ *     ServerRecipe     how to start a server; for example, run `initdb` on an empty disk, and then `postgres -D …`
+ *     ServerControl    the supervisor's connection to a running server: its status and its settings
+ *     ServerNode       the facts that the recipe gets for a start: the directory, the ports, the node to follow
+ *     ServerView       the part of these facts that the control gets
+ */
 import type { Durability, ServerConfig } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions, ReplicaStatus } from '../../replication/protocol.ts';
@@ -8,11 +16,11 @@ import type { BaselineControl } from './baseline-control.ts';
 import type { ServerPace } from './lagging.ts';
 import type { Repeated, SuspectRead } from '../../wire/reads/read.ts';
 
-/** Says how to run the servers of a real engine in one mode. `server-process.ts` does the rest. */
+/** An engine has one recipe for each mode. `process/server-process.ts` carries it out. */
 export interface ServerRecipe<C extends ServerControl = ServerControl> {
   /**
-   * The listeners of a node that has one address for all other nodes, by name. Each gets a port in `ports`, and a hub
-   * of the proxy that finds out which node calls. An engine that takes one address for each peer uses `peers` instead.
+   * The listeners that all other nodes reach at one address, by name. Each gets a port in `ports`, and a *hub*: a port of the
+   * proxy that finds out which node calls. An engine that takes one address for each peer uses `peers` instead.
    */
   readonly services?: readonly string[];
   /** The name of a port in `ports` that only other nodes call. The links in `peers` then lead there. */
@@ -52,7 +60,7 @@ export interface ServerSetting extends ServerPace {
   readonly members: readonly NodeId[];
   /** The options in force. */
   readonly options: ModeOptions;
-  /** See `ClusterRecord.life`. Absent for an attached server. */
+  /** The id of the cluster's data, which each `reset` renews. Absent for an attached server. */
   readonly incarnation?: string;
   /** The user's settings of all servers. */
   readonly config?: ServerConfig | undefined;
@@ -65,7 +73,7 @@ export interface ServerSetting extends ServerPace {
 /** A server, as its probes see it. replab may not have started it: then `isAttached` is true, and probes only read. */
 export interface ServerView {
   readonly id: NodeId;
-  /** Leads past the proxy. */
+  /** The server's own address, which bypasses the proxy. */
   readonly endpoint: Endpoint;
   /** The port of each of `ServerRecipe.services`. The service `server` has the port of `endpoint`. */
   readonly ports: Readonly<Record<string, number>>;

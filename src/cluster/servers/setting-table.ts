@@ -1,3 +1,10 @@
+/**
+ * Each real engine lists the settings of its servers that replab changes, each with its reason. The table is the one source for
+ * the configuration that a server gets, for the output of `replab engines NAME`, and for the settings that `--config` refuses.
+ *
+ * For example, the entry `{ name: 'chttpd.port', ...sharedRows.port }` gives each node its own port, and is printed as
+ * "(a free port)". `--config` refuses that setting, and points to `--port`.
+ */
 import type { ServerConfig } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -10,14 +17,14 @@ export type ConfigValues = Readonly<Record<string, string>>;
 /** A setting of a server that replab does not leave at its default. */
 export interface SettingRow<N extends ServerView = ServerNode> {
   readonly name: string;
-  /** With `ofNode`, it is only for readers: the usual value, or a description in parentheses. */
+  /** With `ofNode`, this is only printed: the usual value, or a description in parentheses. */
   readonly value: string | number | ((options: ModeOptions) => string | number);
-  /** Undefined: the node keeps the default. */
+  /** The value at one node, if the nodes differ. Undefined: the node keeps the default. */
   readonly ofNode?: (node: N) => string | number | undefined;
   /** The value of a timeout while a fault delays replication: see `ServerPace.isPatient`. */
   readonly onSlowLink?: number;
   readonly why: string;
-  /** `--config` refuses the setting. A text says what to use instead. */
+  /** replab owns the setting, so `--config` refuses it. A text says what to use instead. */
   readonly owned?: true | string;
 }
 
@@ -28,12 +35,11 @@ export interface ReservedSettings {
   readonly instead?: string;
 }
 
-/** The recipes of an engine write these rows, `replab engines NAME` prints them, and `--config` obeys them. */
 export interface SettingTable {
   /** `when` names the clusters that have the rows; null: all. */
   readonly groups: readonly { readonly when: string | null; readonly rows: readonly SettingRow[] }[];
   readonly reserved: readonly ReservedSettings[];
-  /** Settings that run a program, load code or name a file. A lab or an answer cannot give them. */
+  /** Settings that run a program, load code or name a file. A lab or an answer file cannot give them. */
   readonly unsafeInLabs: readonly RegExp[];
   /** The sign between the words of a name, if users write both `-` and `_`. */
   readonly separator?: '-' | '_';
@@ -46,7 +52,7 @@ export interface SettingTable {
 export interface SettingTrial {
   readonly command: readonly string[];
   readonly input?: string;
-  /** The server's words about a wrong setting, if it has any. */
+  /** The server's error message about a wrong setting, if it has any. */
   findRefusal(output: Readonly<Record<'stdout' | 'stderr', string>>): string | undefined;
 }
 
@@ -84,7 +90,7 @@ export const sharedReserves = {
   log: { why: 'replab reads the log of the server', instead: '`replab logs`' },
 } as const;
 
-/** The values of `--config` for a node. Its own settings win over those for all nodes. */
+/** The values of `--config` for a node. Its own settings, such as `n2:work_mem`, win over those for all nodes. */
 export function pickNodeConfig(config: ServerConfig | undefined, node: NodeId): ConfigValues {
   const all = Object.entries(config ?? {});
   const own = all.filter(([key]) => key.startsWith(`${node}:`));
@@ -106,15 +112,13 @@ export function readRowValue({ value }: Pick<SettingRow, 'value'>, options: Mode
 export function resolveRows<N extends ServerView>(rows: readonly SettingRow<N>[], node: N): ConfigValues {
   const given = readNodeConfig(node);
   const { options, isPatient } = node.readSetting();
-  return Object.fromEntries(
-    rows.flatMap((row) => {
-      const value =
-        given[row.name] ??
-        (isPatient && row.onSlowLink) ??
-        (row.ofNode ? row.ofNode(node) : readRowValue(row, options));
-      return value === undefined ? [] : [[row.name, String(value)]];
-    }),
-  );
+  const entries = rows.flatMap((row) => {
+    const onSlowLink = isPatient ? row.onSlowLink : undefined;
+    const value =
+      given[row.name] ?? onSlowLink ?? (row.ofNode ? row.ofNode(node) : readRowValue(row, options));
+    return value === undefined ? [] : [[row.name, String(value)] as const];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** All settings of a node: those of `--config`, and those of the rows. */

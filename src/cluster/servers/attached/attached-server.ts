@@ -1,3 +1,7 @@
+/**
+ * Presents a server that runs elsewhere (`replab attach`) to the supervisor as a node. It has no process here, and replab
+ * only ever asks for its status. The node counts as running as long as it is attached; if the server is gone, it does not answer.
+ */
 import { InvariantError } from '../../../lib/assert.ts';
 import type { NodeInit } from '../../../node/process/ipc.ts';
 import type { DiskId } from '../../../replication/node-id.ts';
@@ -6,14 +10,10 @@ import { ServerProber } from '../process/server-prober.ts';
 import { reportServer } from '../process/server-process.ts';
 import type { ServerRecipe, ServerView } from '../server.ts';
 
-/**
- * A server that runs elsewhere, as a node. It has no process here, and only its `status` is ever called. The node runs
- * as long as it is attached; if the server is gone, it does not answer.
- */
 export class AttachedServer implements NodeProcess {
   readonly identity = null;
   readonly exited: Promise<NodeExit>;
-  /** With `elect`, the supervisor only watches who leads. It gets no method that could change the server. */
+  /** None of these may be called. `elect` tells the supervisor that the servers choose their leader, so it only watches. */
   readonly control = {
     status: refuseControl,
     configure: refuseControl,
@@ -31,7 +31,7 @@ export class AttachedServer implements NodeProcess {
   constructor(recipe: ServerRecipe, view: ServerView, admitClients?: NodeStart['admitClients']) {
     this.#admitClients = admitClients;
     this.#view = view;
-    // A digest reads all data, which may be many.
+    // A digest, a hash of all data, would read a database of any size.
     this.#prober = new ServerProber(recipe.control(view), {
       endpoint: view.endpoint,
       hasDigests: false,

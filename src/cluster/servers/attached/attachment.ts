@@ -1,3 +1,7 @@
+/**
+ * Helpers for an attached cluster, whose servers run elsewhere (`replab attach`). They keep the login out of error messages,
+ * and match the addresses by which the servers know each other with the URLs that the user gave.
+ */
 import { hidePasswords, mayBeOrdinary } from '../../../lib/url-password.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -39,16 +43,16 @@ export function viewAttachedServer(
 
 /**
  * The node that a server means by an address in its settings. The servers may know each other by private addresses, so
- * the port is enough if only one URL has it.
+ * the port is enough if only one URL has it: `10.0.0.5:5433` means the node with the URL `postgres://db:5433`.
  */
 function findAttachedNode(servers: Attachment['servers'], host: string, port: number): NodeId | null {
-  const all = Object.entries(servers);
-  const hasHost = all.filter(([, server]) => normalizeHost(server.host) === normalizeHost(host));
-  const hasPort = all.filter(([, server]) => server.port === port);
-  const exact = hasHost.filter((one) => hasPort.includes(one));
-  if (exact.length > 0) return exact[0]![0];
+  const ids = Object.keys(servers);
+  const withHost = ids.filter((id) => normalizeHost(servers[id]!.host) === normalizeHost(host));
+  const withPort = ids.filter((id) => servers[id]!.port === port);
+  const exact = withHost.find((id) => withPort.includes(id));
+  if (exact !== undefined) return exact;
   // A known host with another port may be a server that was not named.
-  return hasHost.length === 0 && hasPort.length === 1 ? hasPort[0]![0] : null;
+  return withHost.length === 0 && withPort.length === 1 ? withPort[0]! : null;
 }
 
 export function normalizeHost(host: string): string {

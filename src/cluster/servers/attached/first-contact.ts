@@ -1,3 +1,10 @@
+/**
+ * The first step of `replab attach URL…`, before a supervisor starts. It logs in to each server, probes it, and creates
+ * replab's table if the user allows writes.
+ *
+ * A server that is down is tolerated. For example, with three URLs of which one refuses the connection, the cluster is attached,
+ * and `absent` has a sentence about that one. A wrong password at any server, or no server that works, throws `attach-failed`.
+ */
 import { setTimeout as wait } from 'node:timers/promises';
 import { lookup } from 'node:dns/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -32,49 +39,48 @@ interface Visit {
   readonly failure: { readonly isAbsent: boolean; readonly text: string } | null;
 }
 
-/**
- * Logs in to each server, probes it, and creates replab's table if the user allows writes. `absent` has a sentence for
- * each server that is down. Throws if all are, or if one refuses.
- */
 export async function contactServers(
   servers: readonly UrlServer[],
   contact: Contact,
 ): Promise<{ readonly attached: Attachment; readonly absent: readonly string[] }> {
   const { spec, mayWrite, timeoutMs } = contact;
   // This ends before the command does, so that the error can name the server.
-  const late = AbortSignal.timeout(Math.ceil(Math.max(0.8 * timeoutMs, timeoutMs - 1000)));
+  const deadline = AbortSignal.timeout(Math.ceil(Math.max(0.8 * timeoutMs, timeoutMs - 1000)));
   // If one server works, a silent one must leave time for the start of the supervisor.
-  const [anyWorks, enough] = [Promise.withResolvers<void>(), new AbortController()];
-  void anyWorks.promise.then(() => wait(timeoutMs / 3, null, { ref: false })).then(() => enough.abort());
+  const anyWorks = Promise.withResolvers<void>();
+  const giveUpOnSilent = new AbortController();
+  void anyWorks.promise
+    .then(() => wait(timeoutMs / 3, null, { ref: false }))
+    .then(() => giveUpOnSilent.abort());
   await refuseDoubles(servers.map(({ endpoint }) => endpoint));
+
+  // Visit all servers at once, and note which of them take writes.
   const leaders = new Set<NodeId>();
   let needsTable = false;
   const visits = await Promise.all(
     spec.nodes.map(async (id, i) => {
-      const visit = await visitServer(
-        id,
-        servers[i]!,
-        contact,
-        AbortSignal.any([late, enough.signal]),
-        async (driver) => {
-          if ((await driver.locate()).leads) leaders.add(id);
-          needsTable = mayWrite && driver.createKeyTable !== undefined;
-        },
-      );
+      const noteRole = async (driver: Driver): Promise<void> => {
+        if ((await driver.locate()).leads) leaders.add(id);
+        needsTable = mayWrite && driver.createKeyTable !== undefined;
+      };
+      const signal = AbortSignal.any([deadline, giveUpOnSilent.signal]);
+      const visit = await visitServer(id, servers[i]!, contact, signal, noteRole);
       if (visit.failure === null) anyWorks.resolve();
       return visit;
     }),
   );
+
   const failures = visits.flatMap(({ failure }) => failure ?? []);
-  const fatal =
-    failures.find(({ isAbsent }) => !isAbsent) ??
-    (failures.length === visits.length ? failures[0] : undefined);
+  const refusal = failures.find(({ isAbsent }) => !isAbsent);
+  const haveAllFailed = failures.length === visits.length;
+  const fatal = refusal ?? (haveAllFailed ? failures[0] : undefined);
   if (fatal !== undefined) throw new ReplabError('attach-failed', { detail: fatal.text });
+
   if (needsTable) {
     const detail = `\`--write\` needs one server that takes writes, for replab's table, but ${leaders.size} do`;
     if (leaders.size !== 1) throw new ReplabError('attach-failed', { detail });
     const { id, endpoint } = visits.find((one) => leaders.has(one.id))!;
-    const { failure } = await visitServer(id, { endpoint, fallbacks: [] }, contact, late, (driver) =>
+    const { failure } = await visitServer(id, { endpoint, fallbacks: [] }, contact, deadline, (driver) =>
       driver.createKeyTable!(),
     );
     if (failure !== null) throw new ReplabError('attach-failed', { detail: failure.text });
@@ -85,7 +91,7 @@ export async function contactServers(
   };
 }
 
-/** A server that is down gets the reading of its URL that has worked for another one. */
+/** A URL can have several possible logins (`fallbacks`). A server that is down gets the one that has worked for another. */
 function chooseEndpoints(servers: readonly UrlServer[], visits: readonly Visit[]): Attachment['servers'] {
   const { user, password } = visits.find(({ failure }) => failure === null)!.endpoint;
   return Object.fromEntries(
@@ -121,14 +127,14 @@ async function visitServer(
   id: NodeId,
   server: UrlServer,
   { engine, spec, signal: interrupted }: Contact,
-  late: AbortSignal,
+  deadline: AbortSignal,
   use: (driver: Driver) => Promise<void>,
 ): Promise<Visit> {
   const [open, recipe] = await Promise.all([
     engine.loadDriver(),
     engine.modes[spec.mode as ModeName]!.loadRecipe(spec.options),
   ]);
-  const signal = AbortSignal.any([interrupted, late]);
+  const signal = AbortSignal.any([interrupted, deadline]);
   try {
     const endpoint = await logInAt(server, async (tried) => {
       await engine.attaching!.checkServer?.(tried, signal);
@@ -144,10 +150,10 @@ async function visitServer(
     interrupted.throwIfAborted();
     if (error instanceof ReplabError) throw error;
     const { endpoint } = server;
-    const reason = late.aborted
+    const reason = deadline.aborted
       ? `it does not answer in the time that \`--timeout\` leaves${endpoint.tls ? '; a server without TLS may stay silent' : ''}`
       : describeServerError(error, server);
     const text = `${id} (${formatServerAddress(endpoint)}) cannot be used: ${reason}`;
-    return { id, endpoint, failure: { isAbsent: late.aborted || absences.test(reason), text } };
+    return { id, endpoint, failure: { isAbsent: deadline.aborted || absences.test(reason), text } };
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * Protects the data of an attached cluster, whose servers run elsewhere and may have real data. Without `attach --write`,
+ * replab changes nothing there. With it, `put replab:x` passes on Redis, but `put x` and all SQL are refused.
+ */
 import { isWrite, namedKeys, type Op } from '../../../replication/requests/request.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { ownKeyPrefix } from './attachment.ts';

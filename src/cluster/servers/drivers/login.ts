@@ -4,8 +4,8 @@ import type { ServerEngine } from '../server-engine.ts';
 import type { Endpoint } from '../../state/attachment.ts';
 
 /**
- * The way to a server of a cluster at `address` (`127.0.0.1:41001`). Users copy the password into their programs, so it
- * must not reveal the token, which gives control of the cluster.
+ * The address and login of a server that replab has started, at `address` (`127.0.0.1:41001`). The password is a hash of
+ * the cluster's token: users copy it into their programs, so it must not reveal the token, which gives control of the cluster.
  */
 export function buildEndpoint(
   engine: ServerEngine,

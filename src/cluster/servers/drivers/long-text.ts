@@ -1,12 +1,12 @@
 import type { Writable } from 'node:stream';
 
-/** A part of a request that is too long for the memory, with one character for each byte. */
+/** A part of a request that is too long to hold in memory, so it comes in pieces. Each character stands for one byte (latin1). */
 export interface LongText {
   readonly bytes: number;
   readonly pieces: Iterable<string>;
 }
 
-/** Takes the next piece when the last one has left. It stops if the stream fails, which the stream's own listeners report. */
+/** Writes each piece when the one before has left. It stops if the stream fails, which the stream's own listeners report. */
 export async function writePieces(stream: Writable, ...lists: readonly Iterable<string>[]): Promise<void> {
   for (const pieces of lists)
     for (const piece of pieces) {

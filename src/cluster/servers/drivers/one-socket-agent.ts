@@ -2,7 +2,10 @@ import { Agent } from 'node:http';
 import type { Socket } from 'node:net';
 import { connectionEndings } from './unanswered.ts';
 
-/** A usual agent would connect again by itself, and the caller could not tell whether a request was sent. */
+/**
+ * An HTTP agent that sends all requests on one given socket, and fails once that has closed. A usual agent would connect
+ * again by itself, and the caller could not tell whether a request was sent.
+ */
 export class OneSocketAgent extends Agent {
   #unused: Socket | null;
 

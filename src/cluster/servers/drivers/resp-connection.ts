@@ -1,3 +1,11 @@
+/**
+ * A client for RESP, the protocol of Redis and of the built-in nodes. It never rejects and never reconnects, because its
+ * caller has to know whether a command may have run. For example, `ask(['GET', 'x'], 500)` gives one of these:
+ *
+ *     reply                  the node has answered
+ *     unreachable, late      the command was certainly not sent
+ *     silent, lost           it may have run: no reply came in time, or the connection has ended
+ */
 import { createConnection, type Socket } from 'node:net';
 import { RespReplyDecoder } from '../../../node/process/resp-reply.ts';
 import type { RespValue } from '../../../node/process/resp-value.ts';
@@ -8,7 +16,7 @@ import { type Unanswered, connectionEndings } from './unanswered.ts';
 
 export type RespExchange = { readonly type: 'reply'; readonly value: RespValue } | Unanswered;
 
-/** A connection to a node's client port. Commands are answered in order. */
+/** Commands are answered in order. */
 export interface RespConnection {
   /**
    * Never rejects. If no answer comes in `withinMs`, the connection ends with RST, so that a late answer reaches no
@@ -26,7 +34,8 @@ export interface RespConnection {
   close(): void;
 }
 
-interface Open {
+/** A command that waits for its reply. */
+interface PendingCommand {
   /** The number of answers that come before the answer to the command itself. */
   prefaces: number;
   readonly settle: (exchange: RespExchange) => void;
@@ -60,7 +69,7 @@ export function speakResp(
 ): RespConnection {
   const encoding = isBinary ? 'latin1' : 'utf8';
   const decoder = new RespReplyDecoder(encoding);
-  const open: Open[] = [];
+  const pending: PendingCommand[] = [];
   let connected = false;
   let needsMark = !asApp;
   let ended: string | null = null;
@@ -69,12 +78,13 @@ export function speakResp(
     ended ??= detail;
     destroy(socket);
     if (stream !== socket) stream.destroy();
-    for (const [i, { settle, timer }] of open.splice(0).entries()) {
+    for (const [i, { settle, timer }] of pending.splice(0).entries()) {
       clearTimeout(timer);
       if (!connected) settle({ type: 'unreachable', detail });
       else settle(how === 'silent' && i === 0 ? { type: 'silent' } : { type: 'lost', detail });
     }
   };
+
   socket.once('connect', () => (connected = true));
   // The error for a name with several addresses has only a code.
   const fail = (error: NodeJS.ErrnoException): void => end('lost', error.message || String(error.code));
@@ -86,20 +96,21 @@ export function speakResp(
     if (error === null) end('lost', connectionEndings.byNode);
     else fail(error);
   });
+
   stream.on('data', (chunk) => {
     decoder.push(chunk);
     for (let next = decoder.next(); next !== null; next = decoder.next()) {
       if (next.type === 'fault') return end('lost', `an answer that is no RESP: ${next.detail}`);
-      const [asked] = open;
-      if (asked === undefined) return end('lost', 'an answer to nothing');
-      if (asked.prefaces > 0) {
+      const [oldest] = pending;
+      if (oldest === undefined) return end('lost', 'an answer to nothing');
+      if (oldest.prefaces > 0) {
         if (next.value.kind === 'error') return end('lost', `it does not know who asks: ${next.value.text}`);
-        asked.prefaces -= 1;
+        oldest.prefaces -= 1;
         continue;
       }
-      open.shift();
-      clearTimeout(asked.timer);
-      asked.settle({ type: 'reply', value: next.value });
+      pending.shift();
+      clearTimeout(oldest.timer);
+      oldest.settle({ type: 'reply', value: next.value });
     }
   });
 
@@ -110,7 +121,9 @@ export function speakResp(
         if (ended !== null) return resolve({ type: 'unreachable', detail: ended });
         // Whichever timer fires, the node is silent about the oldest open command.
         const timer = setTimeout(() => end('silent', connectionEndings.lateReply), withinMs);
-        open.push({ prefaces: prefaces.length, settle: resolve, timer });
+        pending.push({ prefaces: prefaces.length, settle: resolve, timer });
+
+        // The case of the first command, as in `pInG`, tells the proxy that the connection is replab's own.
         const commands = [...prefaces, args];
         if (needsMark) commands[0] = commands[0]!.map((word, i) => (i === 0 ? markAsOwn(word) : word));
         needsMark = false;
@@ -119,7 +132,7 @@ export function speakResp(
     askInPieces: (pieces) =>
       new Promise((resolve) => {
         if (ended !== null) return resolve({ type: 'unreachable', detail: ended });
-        open.push({ prefaces: 0, settle: resolve });
+        pending.push({ prefaces: 0, settle: resolve });
         void writePieces(stream, pieces);
       }),
     close: () => end('lost', connectionEndings.byRespClient),

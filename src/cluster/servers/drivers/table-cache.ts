@@ -1,3 +1,10 @@
+/**
+ * A sweep reads all tables after each run, but a run changes few rows. This cache keeps the tables of the baseline, the data
+ * before the runs, so that a later read fetches only what has changed.
+ *
+ * Rows fall into buckets by the hash of their key, and the server sums the hashes of the rows in each bucket. For example, a
+ * table of 50,000 rows has 100 buckets. After one UPDATE, one sum differs, and only the 500 or so rows of that bucket are read.
+ */
 import { dropAt, joinPages, type Paged } from '../../../lib/paged.ts';
 import { PagePacker } from './page-packer.ts';
 import {
@@ -28,7 +35,6 @@ interface CachedTable extends HashedRows {
   readonly buckets: readonly BucketChecksum[];
 }
 
-/** Keeps the tables of a baseline, so that a later read fetches only the buckets whose checksums have changed. */
 export class TableCache {
   readonly #tables = new Map<string, CachedTable>();
 
@@ -96,18 +102,22 @@ function sumHashed({ rows, rowHashes, keyHashes }: HashedRows): readonly BucketC
 }
 
 async function refresh(table: TableScan, cached: CachedTable): Promise<Paged<ScannedRow>> {
-  const marks = markUnequal([cached.buckets, await sumBuckets(table, cached.buckets.length)]);
-  if (!marks.includes(true)) return cached.rows;
-  if (marks.filter(Boolean).length > marks.length / 2) return await readTableRows(table);
-  const fetched = await readHashed(table, filterBuckets(table.sql, marks));
+  const isChanged = markUnequal([cached.buckets, await sumBuckets(table, cached.buckets.length)]);
+  const changedBuckets = isChanged.filter(Boolean).length;
+  if (changedBuckets === 0) return cached.rows;
+  if (changedBuckets > isChanged.length / 2) return await readTableRows(table);
+  const fetched = await readHashed(table, filterBuckets(table.sql, isChanged));
+
   // Most rows of a changed bucket are as before. They stay in the pages of the cache, which a comparison need not open.
-  const unmatched = Map.groupBy(fetched.rowHashes.keys(), (at) => fetched.rowHashes[at]!);
-  const [gone, known] = [new Set<number>(), new Set<number>()];
+  // So each cached row of these buckets is paired with a fetched row that has the same hash. The sets hold indexes.
+  const unpaired = Map.groupBy(fetched.rowHashes.keys(), (at) => fetched.rowHashes[at]!);
+  const goneFromCache = new Set<number>();
+  const fetchedAgain = new Set<number>();
   cached.keyHashes.forEach((keyHash, at) => {
-    if (!marks[keyHash % marks.length]) return;
-    const twin = unmatched.get(cached.rowHashes[at]!)?.pop();
-    if (twin === undefined) gone.add(at);
-    else known.add(twin);
+    if (!isChanged[keyHash % isChanged.length]) return;
+    const twin = unpaired.get(cached.rowHashes[at]!)?.pop();
+    if (twin === undefined) goneFromCache.add(at);
+    else fetchedAgain.add(twin);
   });
-  return joinPages([...dropAt(cached.rows, gone), ...dropAt(fetched.rows, known)]);
+  return joinPages([...dropAt(cached.rows, goneFromCache), ...dropAt(fetched.rows, fetchedAgain)]);
 }

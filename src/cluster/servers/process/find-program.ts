@@ -1,3 +1,6 @@
+/**
+ * Finds the programs of an engine on this machine, such as `postgres` and its `initdb`, and reads their versions.
+ */
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve as resolvePath } from 'node:path';
 import { isProgram } from '../../os/is-program.ts';

@@ -1,3 +1,12 @@
+/**
+ * Finds out from the end of its log why a process has ended, so that an error message can quote one line. For example, from
+ *
+ *     FATAL:  could not create shared memory segment
+ *     DETAIL:  Failed system call was shmget
+ *     LOG:  database system is shut down
+ *
+ * `lastWords` returns the first line, followed by the detail.
+ */
 import { tryOr } from '../../../lib/try-or.ts';
 import { findFirstSourceLine } from '../../os/source-lines.ts';
 import { readFileEnd, readFilePart } from '../../os/file-part.ts';
@@ -5,13 +14,13 @@ import { readFileEnd, readFilePart } from '../../os/file-part.ts';
 const tailBytes = 4096;
 
 /** A line of a JavaScript stack. Node.js shortens the stack of an error that has a cause. */
-const frame = /^ +(?:at |\.{3} \d+ lines)/;
+const stackLine = /^ +(?:at |\.{3} \d+ lines)/;
 /** Lines of the native stack trace that Node.js prints after the reason for an abort. */
 const nativeStack = /^\s*(\d+: 0x|-+ \w+ stack trace -+$)/;
 
 /** The lines with which PostgreSQL, MariaDB and etcd give up. Lines about their shutdown, or a stack, follow. */
 const fatal = /\b(?:FATAL|PANIC): |\[ERROR\] |^panic: /;
-/** These end only one connection, or name no reason. */
+/** Such lines do not count if they are about only one connection, or name no reason. */
 const notTheReason =
   /the database system is|terminating|\bconnection\b|authentication|pg_hba|primary server:|WAL stream|Slave |\] Aborting/;
 
@@ -32,8 +41,11 @@ export function findCrash(path: string): string | null {
   return describeCrash(readLastLines(path, 0));
 }
 
+/** The line above the last stack, which has the error message, and the first line of replab's source in that stack. */
 function describeCrash(lines: readonly string[]): string | null {
-  const top = lines.findLastIndex((line, i) => frame.test(line) && !frame.test(lines[i - 1] ?? line));
+  const beginsStack = (line: string, i: number): boolean =>
+    i > 0 && stackLine.test(line) && !stackLine.test(lines[i - 1]!);
+  const top = lines.findLastIndex(beginsStack);
   const location = top === -1 ? null : findFirstSourceLine(lines.slice(top).join('\n'));
   return location === null ? null : `${lines[top - 1]!.trim()}, at ${location}`;
 }
@@ -54,9 +66,11 @@ function findFatal(lines: readonly string[]): string | null {
 export function followLogFile(path: string, start: number, maxBytes: number): () => readonly string[] {
   let offset = start;
   return () => {
-    const { bytes, start: from } = readFilePart(path, maxBytes, (size) =>
-      Math.max(size < offset ? 0 : offset, size - maxBytes),
-    );
+    const findStart = (size: number): number => {
+      const isTruncated = size < offset;
+      return Math.max(isTruncated ? 0 : offset, size - maxBytes);
+    };
+    const { bytes, start: from } = readFilePart(path, maxBytes, findStart);
     const whole = bytes.lastIndexOf('\n') + 1;
     offset = from + whole;
     return bytes.toString('utf8', 0, whole).split('\n');

@@ -1,6 +1,9 @@
 /**
- * Ports for a server that cannot report its own choice. Seconds pass before it binds them, because its data come first.
- * A port that the kernel has chosen could go to any other program in that time.
+ * Reserves TCP ports for a server that has to be told its port. Seconds pass before it binds the port, because its data come
+ * first, and a port that the kernel has chosen could go to any other program in that time.
+ *
+ * So the ports come from a range that the kernel does not hand out. To keep other replab processes from taking TCP port 20123,
+ * for example, this process binds UDP port 20123.
  */
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
@@ -17,7 +20,7 @@ export interface PortRange {
 /** Below the ports that Linux and macOS hand out by themselves, and beside the usual ones of databases. */
 const serverPorts: PortRange = { first: 20_000, count: 5000 };
 
-/** For hubs, whose ports the data of a kept cluster may contain. */
+/** For hubs, the proxy's listeners at which all nodes reach one node. The data of a kept cluster may contain their ports. */
 const hubPorts: PortRange = { first: 28_100, count: 4600 };
 
 const host = '127.0.0.1';
@@ -46,7 +49,7 @@ export async function reservePorts(
  */
 export async function reserveHubPort(former: number | undefined): Promise<number> {
   if (former !== undefined) {
-    // Releases let the kernel choose the port.
+    // Earlier releases let the kernel choose the port, so it may be outside the range, where no lock is taken.
     const needsNoLock = former >= hubPorts.first + hubPorts.count || former < hubPorts.first;
     if ((needsNoLock || (await reserve(former, undefined))) && (await findListener(former)) === null)
       return former;

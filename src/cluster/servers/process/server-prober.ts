@@ -1,3 +1,12 @@
+/**
+ * Probes one database server for the supervisor: it reads the status within a deadline, and retries settings that have failed.
+ *
+ * It also adds a *digest*, a hash of all data, by which replicas are compared. A digest is expensive, and belongs to one state
+ * of the server, such as a log position. So it is computed only when two probes in a row show the same state:
+ *
+ *     state in each probe    7    9    9              9             12
+ *     digest                 -    -    computed       the same      -
+ */
 import type { ReplicaStatus } from '../../../replication/protocol.ts';
 import type { Endpoint } from '../../state/attachment.ts';
 import { quoteServerError } from '../drivers/server-error.ts';
@@ -11,7 +20,6 @@ const digestShare = 0.05;
 /** A probe waits this long for a digest. After that, a later probe gets it. */
 const digestWaitMs = 150;
 
-/** The supervisor's use of a `ServerControl`: probes with deadlines, digests, and settings that are retried. */
 export class ServerProber {
   readonly control: ServerControl;
   /** While this is true, probes begin no digest. */
@@ -19,16 +27,16 @@ export class ServerProber {
   readonly #endpoint: Endpoint;
   readonly #hasDigests: boolean;
   readonly #onFailure: (reason: string) => void;
-  #asked: Promise<ReplicaStatus | null> | null = null;
+  #pendingStatus: Promise<ReplicaStatus | null> | null = null;
   #silentSince: number | null = null;
   #probeError: string | null = null;
   #isRefused = false;
   #lastState = '';
   #digest: (ServerDigest & { readonly state: string }) | null = null;
-  #hashing: Promise<void> | null = null;
+  #pendingDigest: Promise<void> | null = null;
   #digestDueMs = 0;
   readonly #configuring = new SerialQueue();
-  #failure: string | null = null;
+  #configureFailure: string | null = null;
 
   constructor(
     control: ServerControl,
@@ -40,6 +48,7 @@ export class ServerProber {
     this.#onFailure = options.onFailure;
   }
 
+  /** When the oldest probe without a reply began. */
   get silentSince(): number | null {
     return this.#silentSince;
   }
@@ -58,28 +67,31 @@ export class ServerProber {
     const endMs = performance.now() + deadlineMs;
     const left = (): number => endMs - performance.now();
     this.#silentSince ??= performance.now();
-    if (this.#asked !== null) await within(this.#asked, left());
-    if (this.#asked !== null) return null;
-    const answer = this.#readStatus().finally(() => (this.#asked = null));
-    this.#asked = answer;
-    const status = await within(answer, left());
+
+    // Only one request for the status runs at a time.
+    if (this.#pendingStatus !== null) await within(this.#pendingStatus, left());
+    if (this.#pendingStatus !== null) return null;
+    const reply = this.#readStatus().finally(() => (this.#pendingStatus = null));
+    this.#pendingStatus = reply;
+    const status = await within(reply, left());
     if (status === null) return null;
+
     this.#silentSince = null;
-    if (this.#failure !== null) void this.configure();
+    if (this.#configureFailure !== null) void this.configure();
     return this.#hasDigests ? await this.#addDigest(status, Math.min(digestWaitMs, left())) : status;
   }
 
   /** Puts the newest settings into force, after earlier ones. False: that has failed, and the next probe tries again. */
   configure(): Promise<boolean> {
-    const before = this.#failure;
-    this.#failure = null;
+    const before = this.#configureFailure;
+    this.#configureFailure = null;
     return this.#configuring.run(async () => {
       try {
         await this.control.configure();
         return true;
       } catch (error) {
-        this.#failure = messageOf(error);
-        if (this.#failure !== before) this.#onFailure(this.#failure);
+        this.#configureFailure = messageOf(error);
+        if (this.#configureFailure !== before) this.#onFailure(this.#configureFailure);
         return false;
       }
     });
@@ -108,32 +120,39 @@ export class ServerProber {
     const state = stateOf(status);
     const isQuiet = state === this.#lastState && status.pending === 0 && !('isAheadOfLog' in status);
     this.#lastState = state;
-    if (isQuiet && !this.holdsDigests && this.#hashing === null && this.#isDigestDue(state)) {
-      this.#hashing = this.#hash(state).finally(() => (this.#hashing = null));
-      await within(this.#hashing, waitMs);
+    if (isQuiet && !this.holdsDigests && this.#pendingDigest === null && this.#isDigestDue(state)) {
+      this.#pendingDigest = this.#computeDigest(state).finally(() => (this.#pendingDigest = null));
+      await within(this.#pendingDigest, waitMs);
     }
+
     const known = this.#digest;
     const digest = isQuiet && known?.state === state ? known.value : null;
-    const withDigest = { ...status, keys: Math.max(status.keys, 0) || (known?.keys ?? 0), digest };
+    // A status without a number of keys gets the one from the last digest.
+    const keys = status.keys > 0 ? status.keys : (known?.keys ?? 0);
+    const withDigest = { ...status, keys, digest };
     return withDigest;
   }
 
   /** Data can change without a new position, as by a write that is not logged. So an old digest is computed again too. */
   #isDigestDue(state: string): boolean {
-    const graceMs = this.#digest?.state === state ? 0 : 1000;
-    return performance.now() + graceMs >= this.#digestDueMs;
+    // A state without a digest gets one up to a second early.
+    const earlyMs = this.#digest?.state === state ? 0 : 1000;
+    return performance.now() + earlyMs >= this.#digestDueMs;
   }
 
-  async #hash(state: string): Promise<void> {
+  async #computeDigest(state: string): Promise<void> {
     const fromMs = performance.now();
     const digest = await this.control.digest!().catch(() => null);
     const after = await this.#readStatus();
     this.#digestDueMs = fromMs + (performance.now() - fromMs) / digestShare;
-    this.#digest =
-      digest !== null && after !== null && stateOf(after) === state ? { ...digest, state } : null;
+
+    // The digest counts only if the state has not changed while it was computed.
+    const isValid = digest !== null && after !== null && stateOf(after) === state;
+    this.#digest = isValid ? { ...digest, state } : null;
   }
 }
 
+/** A text that changes when the server takes or applies a write. */
 function stateOf(status: ReplicaStatus): string {
   if ('dataVersion' in status) return JSON.stringify(status.dataVersion);
   return JSON.stringify({ ...status, keys: 0, digest: null });

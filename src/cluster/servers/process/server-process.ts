@@ -1,3 +1,11 @@
+/**
+ * Runs the server of a real engine, such as PostgreSQL, as a node. The engine's recipe says how to prepare the data, and which
+ * command to run.
+ *
+ * The cluster's record has to name the node's pid from the start, but preparing the data can take minutes. So the process
+ * begins as `/bin/sh -s`, which waits on its standard input. When the data are ready, it gets a line such as
+ * `exec postgres -D …`, and becomes the server under the same pid.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, fstatSync, openSync, readdirSync } from 'node:fs';
 import type { NodeInit } from '../../../node/process/ipc.ts';
@@ -56,10 +64,6 @@ const stopMs = 10_000;
 /** A server has this long from its start until it answers. The time for a copy of the data comes before that. */
 const answerMs = 120_000;
 
-/**
- * The server of a real engine as a node. The process begins as a shell that waits while the data are prepared, and then
- * replaces itself with the server. So the node has one pid from the start, which the record names.
- */
 export class ServerProcess implements NodeProcess {
   readonly identity: ProcessIdentity;
   readonly exited: Promise<NodeExit>;
@@ -67,6 +71,7 @@ export class ServerProcess implements NodeProcess {
   readonly #world: ServerWorld;
   readonly #child: ChildProcess;
   readonly #ended = new AbortController();
+  /** Null until the shell has become the server. */
   #running: { readonly dir: string; readonly disk: DiskId } | null = null;
   #prober: ServerProber | null = null;
   #serves = false;
@@ -74,13 +79,16 @@ export class ServerProcess implements NodeProcess {
   readonly #dying: ProcessIdentity[] = [];
 
   constructor(start: NodeStart, world: ServerWorld) {
-    [this.#start, this.#world] = [start, world];
+    this.#start = start;
+    this.#world = world;
+
     const log = openSync(start.logFile, 'a', 0o600);
     const logStart = fstatSync(log).size;
     const [program, ...args] = [...world.user.prefix, '/bin/sh', '-s'];
     const env = buildServerEnv(start.mark);
     this.#child = spawn(program, args, { cwd: '/', env, stdio: ['pipe', log, log] });
     closeSync(log);
+
     // The event `exit`, or the missing pid below, reports every failure.
     this.#child.on('error', () => {}).stdin?.on('error', () => {});
     const identity = identifyChild(this.#child);
@@ -114,15 +122,20 @@ export class ServerProcess implements NodeProcess {
     const { recipe, user } = this.#world;
     const node = await this.#describeNode(init);
     const prober = this.#prober!;
+
+    // Prepare the data. The files have to belong to the user as which the programs run, before and after.
     if (node.source !== null) await this.#world.beforeFollowing?.(node.id);
     if (readdirSync(init.dir).length > 0) await recipe.cleanUp?.(init.dir);
     await user.adopt(init.dir);
     const commands = await recipe.prepare(node);
     await user.adopt(init.dir);
     node.signal.throwIfAborted();
+
+    // Turn the shell into the server.
     this.#running = init;
     this.#child.stdin!.end(scriptOf(commands));
     if (recipe.awaitServices !== undefined) await within(recipe.awaitServices(node), answerMs);
+
     // Servers that elect their leader may answer only after they have talked to each other.
     const { server: _, ...ofPeers } = node.ports;
     this.#start.onServices?.(ofPeers);
@@ -130,6 +143,7 @@ export class ServerProcess implements NodeProcess {
     await prober.control.begin?.(node);
     await prober.control.configure();
     this.#serves = true;
+
     const { port } = node.endpoint;
     const replicationPort = node.ports[recipe.peerService ?? 'server']!;
     return { boot: 1, replicationPort, clientPort: port, listenerPorts: {}, servicePorts: node.ports };
@@ -226,6 +240,8 @@ export class ServerProcess implements NodeProcess {
   async stop(): Promise<void> {
     await this.resume();
     this.#serves = false;
+
+    // A server that has not started yet, or cannot prepare its stop, is killed instead.
     const preparing = this.#prober?.control.prepareStop?.().then(
       () => true,
       () => false,
@@ -233,6 +249,7 @@ export class ServerProcess implements NodeProcess {
     const isReady =
       this.#running !== null && (preparing === undefined || (await within(preparing, stopMs)) === true);
     this.#prober?.control.close();
+
     await withProcesses(() => this.#dying.push(...descendantsOf(this.identity)));
     killIdentity(this.identity, isReady ? this.#world.recipe.stopSignal : 'SIGKILL');
     if ((await within(this.exited, stopMs)) === null) await this.kill();
@@ -286,10 +303,11 @@ async function awaitAnswer(control: ServerControl, recipe: ServerRecipe, node: S
     throw new BootError('the server did not answer in time', null);
 }
 
-/** Companions become children of the server, so that they pause and die with it. */
+/** The line for the waiting shell. Companions, such as a Sentinel, become children of the server, and pause and die with it. */
 function scriptOf({ server, companions = [] }: ServerCommands): string {
-  const line = (words: readonly string[]): string =>
-    `exec ${words.map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`).join(' ')} </dev/null`;
-  const mortal = parentDeathCommand() ?? [];
-  return `${[...companions.map((words) => `${line([...mortal, ...words])} &`), line(server)].join(' ')}\n`;
+  const quote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  const exec = (words: readonly string[]): string => `exec ${words.map(quote).join(' ')} </dev/null`;
+  const diesWithParent = parentDeathCommand() ?? [];
+  const inBackground = companions.map((words) => `${exec([...diesWithParent, ...words])} &`);
+  return `${[...inBackground, exec(server)].join(' ')}\n`;
 }

@@ -1,3 +1,7 @@
+/**
+ * Some servers, such as PostgreSQL, refuse to run as root, but replab often runs as root in a container. This file finds a
+ * prefix for their commands that changes the user. It tries `unshare --user …` first, and then `setpriv --reuid=65534 …`.
+ */
 import { ReplabError } from '../../control/errors/errors.ts';
 import { parentDeathCommand } from '../../os/parent-death.ts';
 import type { ServerRecipe } from '../server.ts';
@@ -12,16 +16,16 @@ export interface ServerUser {
 }
 
 /** The id of `nobody`. PostgreSQL looks its user up, and every system has this one. */
-const id = 65534;
+const nobodyId = 65534;
 
 /** Root appears as another user in a namespace, and still owns its files. */
-const inNamespace = ['unshare', '--user', `--map-user=${id}`, `--map-group=${id}`];
+const inNamespace = ['unshare', '--user', `--map-user=${nobodyId}`, `--map-group=${nobodyId}`];
 
 /** Containers often forbid namespaces. The capability lets the user through the state directory, which is root's alone. */
 const asNobody = [
   'setpriv',
-  `--reuid=${id}`,
-  `--regid=${id}`,
+  `--reuid=${nobodyId}`,
+  `--regid=${nobodyId}`,
   '--clear-groups',
   '--inh-caps=+dac_override',
   '--ambient-caps=+dac_override',
@@ -34,14 +38,16 @@ export async function chooseServerUser({
   refusesRoot,
 }: Pick<ServerRecipe, 'refusesRoot'>): Promise<ServerUser> {
   // A change of the user clears the signal for the parent's death, so that comes last.
-  const mortal = parentDeathCommand() ?? [];
-  if (refusesRoot !== true || process.getuid?.() !== 0) return { prefix: mortal, adopt: async () => {} };
-  if (await runs(inNamespace)) return { prefix: [...inNamespace, ...mortal], adopt: async () => {} };
+  const diesWithParent = parentDeathCommand() ?? [];
+  if (refusesRoot !== true || process.getuid?.() !== 0)
+    return { prefix: diesWithParent, adopt: async () => {} };
+  if (await runs(inNamespace)) return { prefix: [...inNamespace, ...diesWithParent], adopt: async () => {} };
+
   const adopt = async (dir: string): Promise<void> =>
-    void (await runProgram(['chown', '-R', `${id}:${id}`, dir]));
-  // A container may forbid the bit, and still run a server of the system.
+    void (await runProgram(['chown', '-R', `${nobodyId}:${nobodyId}`, dir]));
+  // A container may forbid the secure bit. A server that is installed for all users runs without it.
   for (const words of [keepingAccess, asNobody])
-    if (await runs(words)) return { prefix: [...words, ...mortal], adopt };
+    if (await runs(words)) return { prefix: [...words, ...diesWithParent], adopt };
   throw new ReplabError('unsupported', {
     detail:
       'This engine refuses to run as root, and neither `unshare` nor `setpriv` can change the user here',

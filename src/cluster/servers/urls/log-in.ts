@@ -1,10 +1,14 @@
+/**
+ * Logs in to a server that the user has named by a URL, and explains a failure. For example, a server hangs up on a connection
+ * without TLS. The error message then gets the addition "(the server may need TLS, or another scheme in the URL)".
+ */
 import type { Endpoint } from '../../state/attachment.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { hideLogin } from '../attached/attachment.ts';
 import type { UrlServer } from './url-parts.ts';
 import { connectionEndings } from '../drivers/unanswered.ts';
 
-/** Tries the readings of a URL in order. If none works, it throws the error of the first one. */
+/** A URL can allow several logins. If the first fails, this tries each fallback for its error, and else throws that error. */
 export async function logInAt<T>(server: UrlServer, open: (endpoint: Endpoint) => Promise<T>): Promise<T> {
   try {
     return await open(server.endpoint);
@@ -21,22 +25,22 @@ export async function logInAt<T>(server: UrlServer, open: (endpoint: Endpoint) =
   }
 }
 
-/** The words of the server or the system, without the login, and with what replab knows about the cause. */
+/** The error message of the server or the system, without the login, and with what replab knows about the cause. */
 export function describeServerError(error: unknown, { endpoint, hint }: UrlServer): string {
   // The message of OpenSSL has its source file too. That of a name with several addresses is empty.
   const { code, message } = error as NodeJS.ErrnoException;
   const reason = /:SSL routines:\w*:([^:]+)/.exec(message)?.[1] ?? (message || String(code));
-  const words = hideLogin(reason, endpoint).replace(/[.:\s]+$/, '');
-  if (/self.signed certificate|unable to (?:verify the first|get local issuer)/.test(words))
-    return `${words.split(';')[0]} (name the certificate of its authority with sslrootcert=FILE in the URL)`;
-  const cause = /password|auth|user name/i.test(words) ? hint : guessCause(words, endpoint);
-  return cause === undefined ? words : `${words} (${cause})`;
+  const text = hideLogin(reason, endpoint).replace(/[.:\s]+$/, '');
+  if (/self.signed certificate|unable to (?:verify the first|get local issuer)/.test(text))
+    return `${text.split(';')[0]} (name the certificate of its authority with sslrootcert=FILE in the URL)`;
+  const cause = /password|auth|user name/i.test(text) ? hint : guessCause(text, endpoint);
+  return cause === undefined ? text : `${text} (${cause})`;
 }
 
-function guessCause(words: string, { tls }: Endpoint): string | undefined {
-  if (words.endsWith('no encryption') && tls === undefined) return 'sslmode=disable forbids TLS';
-  const hasHungUp = [connectionEndings.byServer, connectionEndings.byNode].some((one) => words.includes(one));
-  if (!hasHungUp && !/ECONNRESET|hang up|Parse Error|alert.*certificate/.test(words)) return undefined;
+function guessCause(text: string, { tls }: Endpoint): string | undefined {
+  if (text.endsWith('no encryption') && tls === undefined) return 'sslmode=disable forbids TLS';
+  const hasHungUp = [connectionEndings.byServer, connectionEndings.byNode].some((one) => text.includes(one));
+  if (!hasHungUp && !/ECONNRESET|hang up|Parse Error|alert.*certificate/.test(text)) return undefined;
   if (tls === undefined) return 'the server may need TLS, or another scheme in the URL';
   return tls.cert === undefined
     ? 'the server may need a client certificate: see sslcert and sslkey'

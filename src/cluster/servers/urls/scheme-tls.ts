@@ -1,3 +1,10 @@
+/**
+ * Reads the TLS settings of a URL whose scheme asks for TLS, as `rediss://` does. The parameter `sslmode` overrides the default:
+ *
+ *     redis://host                       no TLS
+ *     rediss://host                      TLS; the certificate and its host name are verified
+ *     rediss://host?sslmode=require      TLS; the certificate is verified only if the URL has `sslrootcert`
+ */
 import type { Endpoint } from '../../state/attachment.ts';
 import { chooseValue, findSetting, type Setting } from './setting.ts';
 import { readTlsFiles } from './tls-files.ts';
@@ -12,7 +19,7 @@ export const tlsParameters: readonly string[] = [
   'sslpassword',
 ];
 
-/** TLS for an engine whose URLs ask for it by their scheme. `defaults`: for parameters that the URL lacks. */
+/** Returns a function that gives the settings for one host. `defaults`: for parameters that the URL lacks. */
 export function readSchemeTls(
   { scheme, parameters }: UrlParts,
   isSecure: boolean,
@@ -23,14 +30,19 @@ export function readSchemeTls(
   const mode = chooseValue(find('sslmode'), modes) ?? (isSecure ? 'verify-full' : 'disable');
   if (mode === 'disable') {
     if (isSecure) throw new UrlError(`asks for TLS with ${scheme}://, and for none with sslmode=disable`);
-    const idle = tlsParameters.slice(1).find((name) => parameters.has(name));
-    if (idle !== undefined) throw new UrlError(`has ${idle}, but ${scheme}:// has no TLS. Use ${scheme}s://`);
+    const unused = tlsParameters.slice(1).find((name) => parameters.has(name));
+    if (unused !== undefined)
+      throw new UrlError(`has ${unused}, but ${scheme}:// has no TLS. Use ${scheme}s://`);
     return () => ({});
   }
-  const [ca, cert, key] = [find('sslrootcert'), find('sslcert'), find('sslkey')];
+
+  const ca = find('sslrootcert');
+  const cert = find('sslcert');
+  const key = find('sslkey');
   if (mode === 'verify-ca' && !ca) throw new UrlError('has sslmode=verify-ca, which needs sslrootcert=FILE');
   if (key && !cert) throw new UrlError(`has a key (${key.from}), but no certificate for it`);
   const files = readTlsFiles({ ca, cert, key, passphrase: find('sslpassword') });
+
   const verifies = mode !== 'require' || parameters.has('sslrootcert');
   const check = { verifies, ...(verifies && mode !== 'verify-full' && { takesAnyName: true }) };
   return (name) => ({ tls: { name, ...check, ...files } });

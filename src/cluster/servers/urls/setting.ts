@@ -3,6 +3,7 @@ import { ReplabError } from '../../control/errors/errors.ts';
 import { readUserFile } from '../../user-files/read.ts';
 import { UrlError } from './url-parts.ts';
 
+/** A setting of a connection, from a URL or the environment, such as `{ value: 'require', from: 'sslmode' }`. */
 export interface Setting {
   readonly value: string;
   /** The name of the parameter or the variable, for errors. */
@@ -15,6 +16,7 @@ export function findSetting(source: Readonly<Record<string, unknown>>, from: str
   return typeof value === 'string' && value !== '' ? { value, from } : undefined;
 }
 
+/** The choice that the setting names, in any case. Throws if it names none. */
 export function chooseValue<const T extends string>(
   setting: Setting | undefined,
   choices: readonly T[],
@@ -27,6 +29,7 @@ export function chooseValue<const T extends string>(
   );
 }
 
+/** The text of the file that a setting such as `sslrootcert` names. */
 export function readSettingFile({ value, from }: Setting): string {
   try {
     return readUserFile(value, inputLimits.certificate);

@@ -1,6 +1,11 @@
+/**
+ * Splits the URL of a database into its parts, for each engine's reader of URLs. For example,
+ * `postgres://ann:p#1@db1:5432,db2/shop?sslmode=require` has the user `ann`, the password `p#1`, two hosts, the path `shop` and
+ * one parameter. The class `URL` cannot do that: it takes only one host, drops the ports 80 and 443, and ends a password at a #.
+ */
 import type { Endpoint } from '../../state/attachment.ts';
 
-/** Its message goes on after the name of the URL. It quotes no value of the URL, because any may be a password. */
+/** Its message continues a sentence that begins with the URL's name. It quotes no value of the URL: any may be a password. */
 export class UrlError extends Error {}
 
 /** A URL of a database, decoded. An empty text stands for a part that is absent. */
@@ -23,7 +28,7 @@ export interface UrlContext {
 /** One host of a URL. */
 export interface UrlServer {
   readonly endpoint: Endpoint;
-  /** Other readings of the URL. Each is tried if the code and message of the first login's error match `after`. */
+  /** Other logins that the URL allows. Each is tried if the code and message of the first login's error match `after`. */
   readonly fallbacks: readonly { readonly after: RegExp; readonly endpoint: Endpoint }[];
   /** A fact that may explain a refused login. */
   readonly hint?: string;
@@ -35,7 +40,6 @@ export type UrlReader = (url: UrlParts, context: UrlContext) => readonly UrlServ
 
 const hostAndPort = /^(?:\[([\da-f:.]+(?:%\w+)?)\]|([\w.%~-]*))(?::(\d*))?$/i;
 
-/** The class `URL` takes only one host, drops the ports 80 and 443, and ends a password at a #. */
 export function splitUrl(text: string): UrlParts {
   const [, scheme = '', rest = text] = /^([a-z][a-z\d+.-]*):\/\/(.*)$/is.exec(text) ?? [];
   const at = findLoginEnd(rest, /^postgres/i.test(scheme));
@@ -71,14 +75,24 @@ export function refuseOtherParameters(names: Iterable<string>, known: readonly s
     );
 }
 
-/** People forget to encode a /, a ? or an @ in a password, but the name of a database or a parameter may have an @ too. */
+/**
+ * The index of the @ that ends the login; -1 if there is none. People forget to encode a /, a ? or an @ in a password, as
+ * in `ann:a/b@host`. But the name of a database or a parameter may have an @ too, as in `ann@host/shop@2`.
+ */
 function findLoginEnd(rest: string, hasNameInPath: boolean): number {
   const [authority] = /^[^/?]*/.exec(rest)!;
   const beforeQuery = rest.split(/\?\w+=/, 1)[0]!;
-  const [first, last] = [authority.lastIndexOf('@'), beforeQuery.lastIndexOf('@')];
-  const hosts = authority.slice(first + 1).split(',');
-  if (!hosts.every((host) => hostAndPort.test(host))) return last < 0 ? rest.lastIndexOf('@') : last;
-  return hasNameInPath && !/[:/]/.test(beforeQuery.slice(last + 1)) ? first : last;
+  const inAuthority = authority.lastIndexOf('@');
+  const lastBeforeQuery = beforeQuery.lastIndexOf('@');
+
+  // If the text before the first / or ? does not end in hosts, that sign is a part of the password.
+  const hosts = authority.slice(inAuthority + 1).split(',');
+  if (!hosts.every((host) => hostAndPort.test(host)))
+    return lastBeforeQuery < 0 ? rest.lastIndexOf('@') : lastBeforeQuery;
+
+  // A later @ belongs to the name of the database, unless a port or a path follows it.
+  const isInName = hasNameInPath && !/[:/]/.test(beforeQuery.slice(lastBeforeQuery + 1));
+  return isInName ? inAuthority : lastBeforeQuery;
 }
 
 function readHost(text: string): UrlParts['hosts'][number] {
