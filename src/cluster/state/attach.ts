@@ -1,3 +1,10 @@
+/**
+ * Connects a command to its cluster. For example, `attach(root, 'demo')` reads `demo/cluster.json`, checks that the recorded
+ * supervisor (the cluster's background process) is alive, and greets it on its control socket with the cluster's token.
+ * The lists of `ls` and `doctor` are here too.
+ *
+ * This is not `replab attach`, which watches servers that run elsewhere. The fields `attached` and `isAttached` are about that.
+ */
 import type { ClusterSpec } from '../../model/spec.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { waitable } from '../../lib/duration.ts';
@@ -22,21 +29,21 @@ export interface Attached {
   readonly attached: ClusterRecord['attached'];
   readonly client: ControlClient;
   readonly spec: ClusterSpec;
-  /** The id of its data (see `ClusterRecord`) at the time of attaching. */
+  /** The id of its data at the time of attaching. Each `reset` draws a new one. */
   readonly incarnation: string;
   readonly unnamedIncarnation: ClusterRecord['unnamedLife'];
   readonly dir: string;
-  /** The supervisor is one of the release f0f1354, whose snapshots have another form. */
+  /** The supervisor is one of the first release, whose snapshots have another form. */
   readonly isOutdated: boolean;
 }
 
-/** A supervisor that needs longer than this to listen, or to answer `hello`, does not work. */
+/** A supervisor that needs longer to listen, or to answer `hello`, is `unresponsive`. It is not dead, so nothing is changed. */
 export const helloMs = 5000;
 
 /**
  * Connects to a cluster by name. If its supervisor has died, this ends the processes that are left, and throws
- * `supervisor-gone`. There are other errors for a cluster that does not exist, was kept, is damaged, or does not
- * answer.
+ * `supervisor-gone` with their number. The data stay until `up` uses them again, or `down`. There are other errors for a
+ * cluster that does not exist, was kept, is damaged, or does not answer.
  */
 export async function attach(
   root: string,
@@ -152,27 +159,29 @@ export async function greetClusters(
   return all.filter((one) => one !== null);
 }
 
-/**
- * Tries again until the supervisor answers or the cluster has another state. Null when the cluster no longer exists.
- */
+/** Tries again until the supervisor answers or the cluster has another state. Null when the cluster no longer exists. */
 async function greetUntilSettled(first: ClusterEntry, withinMs: number): Promise<ClusterSummary | null> {
   const { name, dir } = first;
   const end = performance.now() + withinMs;
   let entry = first;
   const poll = async (): Promise<ClusterSummary | null | 'unsettled'> => {
     const { read } = entry;
-    const summary = summarize(entry);
-    if (read.type !== 'record' || summary.pid === null) return read.type === 'missing' ? null : summary;
-    const answer = await greet(name, read.record, end - performance.now());
-    if (answer === 'answered') return summary;
+    const before = summarize(entry);
+    if (read.type === 'missing') return null;
+    if (read.type !== 'record' || before.pid === null) return before;
+    const outcome = await greet(name, read.record, end - performance.now());
+    if (outcome === 'answered') return before;
+
+    // A new look at the record may explain why there was no reply.
     entry = { name, dir, read: readRecord(dir) };
-    const now = summarize(entry);
-    // The supervisor has ended meanwhile, or it does not listen because it is starting or stopping.
-    if (now.pid === null || (answer === 'not-listening' && now.state !== 'up'))
-      return entry.read.type === 'missing' ? null : now;
-    return answer === 'silent' ? { ...now, state: 'unresponsive' } : 'unsettled';
+    const after = summarize(entry);
+    if (entry.read.type === 'missing') return null;
+    const hasEnded = after.pid === null;
+    const isStartingOrStopping = outcome === 'not-listening' && after.state !== 'up';
+    if (hasEnded || isStartingOrStopping) return after;
+    return outcome === 'silent' ? { ...after, state: 'unresponsive' } : 'unsettled';
   };
-  const last = await pollUntil(poll, { pauseMs: 20, withinMs, isDone: (seen) => seen !== 'unsettled' });
+  const last = await pollUntil(poll, { pauseMs: 20, withinMs, isDone: (result) => result !== 'unsettled' });
   return last === 'unsettled' ? { ...summarize(entry), state: 'unresponsive' } : last;
 }
 

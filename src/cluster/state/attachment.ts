@@ -1,6 +1,9 @@
+/**
+ * The address and the login of a database server. The record of an attached cluster, whose servers run elsewhere, stores one
+ * `Endpoint` for each node. Records of earlier releases must stay readable, so a new field must be optional.
+ */
 import type { NodeId } from '../../replication/node-id.ts';
 
-/** The way to one server. */
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
@@ -11,7 +14,7 @@ export interface Endpoint {
   /** Only servers that replab did not start have these two. */
   readonly tls?: TlsSettings | undefined;
   readonly postgres?: PgClientSettings;
-  /** The connection lacks the mark of replab's own connections, so traps count its commits. */
+  /** The connection poses as a user's program, so traps count its commits. They ignore replab's own connections. */
   readonly asApp?: boolean;
 }
 

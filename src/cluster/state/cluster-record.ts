@@ -1,3 +1,10 @@
+/**
+ * The record of a cluster is the file `cluster.json` in its directory. It tells every command what the cluster is and how to
+ * reach it: the specification, the supervisor's process and socket, the nodes with their disks, and the faults in force.
+ *
+ * A command kills the processes that a record names, so `readRecord` checks it first. For example, a truncated record, or one
+ * copied from another cluster, is `corrupt`. Another program's `cluster.json` is `foreign`, and a later release's is `newer`.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -31,8 +38,8 @@ export const lineFormats: readonly string[] = [
 ];
 
 /**
- * The content of `cluster.json` in a cluster's directory. Only the holder of the directory's lock writes it, through a
- * temporary file and a rename. It does so before it acts, so that the record always names everything that may exist.
+ * Only the holder of the directory's lock writes it, through a temporary file and a rename. It does so before it acts, so
+ * that the record always names everything that may exist.
  */
 export interface ClusterRecord {
   readonly schema: typeof recordSchema;
@@ -41,13 +48,11 @@ export interface ClusterRecord {
   readonly spec: ClusterSpec;
   /** Secret of the cluster, checked on the control socket and between nodes. It stays the same as long as the data. */
   readonly token: string;
-  /** Each start of kept data draws a mark, so that a copy of the directory never ends the processes of the original. */
+  /** See `markOf`. Each start of kept data draws a new one, so a copy of the directory never ends the original's processes. */
   readonly mark?: string;
-  /**
-   * Identifies the data. `up` and `reset` begin new data, and positions in the log of older data are then meaningless.
-   */
+  /** The incarnation: an id of the data. `up` and `reset` begin new data, for which older log positions mean nothing. */
   readonly life: string;
-  /** The `life` of data that the release f0f1354 has made. Its sessions and tokens do not name one. */
+  /** The `life` of data that the first release (f0f1354) has made. Its sessions and tokens do not name one. */
   readonly unnamedLife?: string;
   /** `kept`: the cluster was taken down with `--keep`. It has data, but no processes. */
   readonly phase: 'starting' | 'ready' | 'stopping' | 'kept';
@@ -61,7 +66,7 @@ export interface ClusterRecord {
   /** The highest epoch that was ever seen or used. A new leader gets a higher one. */
   readonly highestEpoch: number;
   readonly nodes: readonly NodeRecord[];
-  /** The first ports of the hubs, by node and service. Kept data may contain them, so each `up` asks for them again. */
+  /** The proxy's ports at which nodes reach a node's services. Kept data may contain them, so each `up` asks for them again. */
   readonly hubs?: Readonly<Record<NodeId, Readonly<Record<string, number>>>>;
   readonly address?: AddressChoice;
   /** The nodes that `node rm` has removed. Their names, and so the ids of their disks, are never used again. */
@@ -71,6 +76,7 @@ export interface ClusterRecord {
   /** The `life` in which the nodes have served. While it differs, the servers of a real engine start for the first time. */
   readonly servedLife?: string | undefined;
   readonly baseline?: BaselineRecord;
+  /** The leader of a real engine. */
   readonly writers?: LeaderRecord;
   /** The process that cleans up after the servers of a real engine if the supervisor dies. */
   readonly reaper?: ProcessIdentity;
@@ -134,7 +140,10 @@ export function newIncarnation(): string {
   return randomBytes(incarnationBytes).toString('hex');
 }
 
-/** The mark in the environment of a cluster's processes. It identifies them, but gives no access to the cluster. */
+/**
+ * The mark identifies the processes of a cluster: each has `REPLAB_TOKEN=<mark>` in its environment. It is not the token,
+ * and gives no access, because other tools can read environments, and these end up in bug reports.
+ */
 export function markOf({ token, mark }: Pick<ClusterRecord, 'token' | 'mark'>): string {
   return mark ?? hashToken(token);
 }
@@ -213,7 +222,8 @@ function parseRecord(value: unknown): ReadRecord {
   const newer = schema === recordSchema ? findNewerFormat(record.formats) : schema;
   if (newer !== undefined)
     return { type: 'newer', schema: newer, version: record.recording?.version ?? null };
-  // The release f0f1354 has another name for this field. It may have gone on after a migration that failed.
+
+  // The first release calls the epoch `highestBallot`. It may have run the cluster again after a migration that failed.
   if (
     'highestBallot' in record &&
     v.is(jsonCount, record.highestBallot) &&

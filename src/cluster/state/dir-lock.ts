@@ -9,7 +9,7 @@ import { tryOr } from '../../lib/try-or.ts';
 export interface DirLock {
   /**
    * False once the locked directory has been removed, replaced or renamed. Another process may then use the same path,
-   * so do not change anything there.
+   * so do not change or remove anything there, not even the socket's file.
    */
   isOurs(): boolean;
   release(): void;
@@ -17,7 +17,8 @@ export interface DirLock {
 
 /**
  * Locks a cluster's directory for writing. It is a lock of the kernel: it ends with the process that holds it, so it is
- * never stale. Node has no flock(2), so SQLite takes the lock on an empty file. Null: another process holds the lock.
+ * never stale. A lock file with a pid can go stale, and replacing it is a race. Node has no flock(2), so SQLite takes the
+ * lock on an empty file. Null: another process holds the lock.
  */
 export function lockDir(dir: string): DirLock | null {
   return lockFile(paths.lock(dir));

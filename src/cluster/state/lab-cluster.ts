@@ -1,3 +1,9 @@
+/**
+ * Each run of a lab has a state directory of its own, so that its cluster stays apart from the user's clusters:
+ *
+ *     ROOT/.labs/RUN/                          the folder of the run
+ *     ROOT/.labs/RUN/replab/lab-NAME-ID/       the directory of its cluster
+ */
 import { tryOr } from '../../lib/try-or.ts';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -9,6 +9,7 @@ import { tryOr } from '../../lib/try-or.ts';
 /** The file in which a run records its process. */
 export const labRunRecord = 'run.json';
 
+/** The folder of one run of a lab. It contains the cluster of that run. */
 export interface LabDir {
   readonly dir: string;
   /** `kept`: the run is over, and its files were kept on request. `left`: its process died without cleaning up. */

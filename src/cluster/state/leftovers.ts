@@ -1,3 +1,13 @@
+/**
+ * Cleans up after a cluster whose supervisor, its background process, has died. For example, after `kill -9` of the
+ * supervisor, `replab down` finds a node that still runs, kills it, and removes the cluster's directory.
+ *
+ * Leftover processes are found in two ways: by the pids and start times in the cluster's record, and by the cluster's *mark*,
+ * a value that each of its processes inherits in the environment variable `REPLAB_TOKEN`.
+ *
+ * The *reaper* is a helper process that outlives the supervisor. It kills the servers of a real engine, and frees their shared
+ * memory. This file waits for it, and runs a new one, because the first may have died too.
+ */
 import { existsSync } from 'node:fs';
 import { markOf, readRecord, writeRecord, type ClusterRecord } from './cluster-record.ts';
 import { lockDir, type DirLock } from './dir-lock.ts';
@@ -16,34 +26,34 @@ export interface EndedProcesses {
   readonly ended: number;
 }
 
-/**
- * Kills all processes that a cluster left running, except the caller's own. It finds them by the mark in
- * their environment and by their recorded identity, and looks again after each round. Throws `leftovers` with the pids
- * when a process does not end.
- */
+/** How long killed processes have to end. */
+const endMs = 3000;
+/** How long a reaper has for its work. */
+const cleanUpMs = 10_000;
+
+/** Kills all processes of a cluster, except the caller's own. Throws `leftovers` with the pids of those that do not end. */
 export async function endProcesses(
   name: string,
   record: Pick<ClusterRecord, 'token' | 'mark' | 'nodes' | 'loads' | 'reaper'>,
 ): Promise<EndedProcesses> {
   // The reaper needs the files of the servers to find their shared memory, so it must finish before they are removed.
   if (record.reaper !== undefined) await waitGone([record.reaper], cleanUpMs);
-  const seen = new Map<number, ProcessIdentity>();
+
+  // A process may start another before it dies, so the search repeats until it finds none.
+  const found = new Map<number, ProcessIdentity>();
   const end = performance.now() + endMs;
   for (;;) {
     const table = hasProc() ? undefined : await fetchProcessTable();
     const left = await withProcesses(() => processesOf(record, table));
-    if (left.length === 0) return { ended: seen.size };
+    if (left.length === 0) return { ended: found.size };
     if (performance.now() > end) {
       throw new ReplabError('leftovers', { cluster: name, pids: left.map(({ pid }) => pid).join(', ') });
     }
-    for (const identity of left) seen.set(identity.pid, identity);
+    for (const identity of left) found.set(identity.pid, identity);
     await withProcesses(() => left.map((identity) => killIdentity(identity, 'SIGKILL')));
     await waitGone(left, 500);
   }
 }
-
-const endMs = 3000;
-const cleanUpMs = 10_000;
 
 /** The running processes of a cluster, without the caller's own. */
 export function processesOf(
@@ -129,13 +139,15 @@ const endingMs = 2000;
  * supervisor holds the lock.
  */
 export async function lockCluster(dir: string): Promise<DirLock | null> {
-  const isHeld = (): boolean => {
+  const hasLiveSupervisor = (): boolean => {
     const read = readRecord(dir);
     return read.type === 'record' && read.record.phase !== 'kept' && isAlive(read.record.supervisor);
   };
   let lock: DirLock | null = null;
-  const isDecided = async (): Promise<boolean> =>
-    (lock = lockDir(dir)) !== null || (await withProcesses(isHeld));
+  const isDecided = async (): Promise<boolean> => {
+    lock = lockDir(dir);
+    return lock !== null || (await withProcesses(hasLiveSupervisor));
+  };
   await pollUntil(isDecided, { pauseMs: 10, withinMs: endingMs });
   return lock;
 }

@@ -1,3 +1,10 @@
+/**
+ * Searches the process table for processes of clusters that no command can reach any more. It needs no record of them: a
+ * supervisor has its cluster's directory as an argument, and nodes and loads have `REPLAB_TOKEN` in their environment.
+ *
+ * For example, a node whose supervisor has died is stray. So is a supervisor whose directory was removed, or now belongs to
+ * another supervisor.
+ */
 import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -16,11 +23,7 @@ export interface StrayProcess {
 /** A process must look stray for this long, because clusters that start or stop show such processes for a moment. */
 const settleMs = 300;
 
-/**
- * Finds processes of clusters in this state directory that no command can reach: nodes and loads whose supervisor has
- * ended, and supervisors whose directory was removed or now belongs to another supervisor. Null if the
- * system does not show them.
- */
+/** The stray processes of the clusters in this state directory. Null if the system does not show them. */
 export async function strayProcesses(root: string): Promise<readonly StrayProcess[] | null> {
   // `ps` garbles characters beyond ASCII, and does not show where an argument or a variable ends.
   if (!hasProc() && (/[^ -~]|[=\\]| \//.test(root) || readProcessTable().length === 0)) return null;
@@ -41,20 +44,26 @@ export function supervisedDirs(root: string): readonly string[] {
 
 function findStrays(root: string): readonly StrayProcess[] {
   const all = listClusterProcesses();
+
+  // The supervisors and all their descendants. The loop also visits the pids that it adds.
   const supervised = new Set(all.filter(({ supervises }) => supervises !== null).map(({ pid }) => pid));
-  // The children of a node inherit its mark.
-  for (const pid of supervised) for (const child of all) if (child.parent === pid) supervised.add(child.pid);
-  return all.flatMap((one): readonly StrayProcess[] => {
-    const { pid, supervises, rootOfNode, isLoad } = one;
-    const isStray =
-      supervises === null
-        ? rootOfNode === root && !supervised.has(pid)
-        : dirname(supervises) === root && (!existsSync(supervises) || isReplaced(one, supervises, all));
-    const identity = isStray ? identify(pid) : null;
-    return identity === null
-      ? []
-      : [{ identity, what: supervises !== null ? 'supervisor' : isLoad ? 'load' : 'node' }];
-  });
+  for (const pid of supervised) {
+    for (const child of all) if (child.parent === pid) supervised.add(child.pid);
+  }
+
+  const isStray = (candidate: ClusterProcess): boolean => {
+    const { pid, supervises: dir, rootOfNode } = candidate;
+    if (dir === null) return rootOfNode === root && !supervised.has(pid);
+    return dirname(dir) === root && (!existsSync(dir) || isReplaced(candidate, dir, all));
+  };
+  const strays: StrayProcess[] = [];
+  for (const candidate of all) {
+    const identity = isStray(candidate) ? identify(candidate.pid) : null;
+    if (identity === null) continue;
+    const childKind = candidate.isLoad ? 'load' : 'node';
+    strays.push({ identity, what: candidate.supervises === null ? childKind : 'supervisor' });
+  }
+  return strays;
 }
 
 /**

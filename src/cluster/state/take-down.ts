@@ -1,3 +1,11 @@
+/**
+ * `replab down`: takes a cluster down, whatever its state. Normally it asks the cluster's supervisor to do that, and then checks
+ * the process table itself. If a process is left, it throws `leftovers` with the pids (exit code 6).
+ *
+ * Without a working supervisor, it does the work itself. For example, the time limit is 30 s, and the supervisor is paused.
+ * After a sixth of the limit without a reply, or two thirds without a result, it kills the supervisor and all nodes. That
+ * loses no data.
+ */
 import { existsSync } from 'node:fs';
 import { attach, helloMs, recordOrThrow } from './attach.ts';
 import { readRecord, type ClusterRecord } from './cluster-record.ts';
@@ -29,11 +37,6 @@ const defaultMs = 30_000;
 /** The time for a supervisor to end after its answer. */
 const endMs = 5000;
 
-/**
- * Takes a cluster down, whatever its state. Then it checks the process table itself, and throws `leftovers` if a
- * process is left. If the supervisor does not answer or does not finish, it kills the supervisor and all nodes. That
- * loses no data.
- */
 export async function takeDownCluster(
   root: string,
   name: string,
@@ -43,16 +46,19 @@ export async function takeDownCluster(
   try {
     return { was: 'up', ...(await askSupervisor(root, name, options)) };
   } catch (error) {
+    // The error says in which state the cluster is, unless it is a real failure.
     const was = error instanceof ReplabError ? stateFromError(error) : null;
     const dir = clusterDir(root, name);
     // An earlier removal was killed halfway.
     if (!existsSync(dir) && finishRemoval(dir)) return { was: was ?? 'gone', ended: 0, event: null };
     if (was === null) throw withEndingAdvice(error);
+
     if (hasErrorCode(error, 'supervisor-gone')) ended += error.facts.reaped ?? 0;
     if (was === 'silent') {
       options.onProgress?.('its supervisor does not answer: ending everything by identity');
       ended += await killSupervisor(root, name);
     }
+
     if (options.keep && was === 'unreadable') return { was, ended, event: null };
     const settled = options.keep ? await keepCluster(root, name) : await removeCluster(root, name);
     return { was, ended: ended + settled.ended, event: null };
@@ -78,9 +84,7 @@ function withEndingAdvice(error: unknown): unknown {
   return new ReplabError(error.code, { ...error.given, ending: true }, { cause: error });
 }
 
-/**
- * Asks the supervisor to take the cluster down, and checks the result. Throws `unresponsive` when it takes too long.
- */
+/** Asks the supervisor to take the cluster down, and checks the result. Throws `unresponsive` when it takes too long. */
 async function askSupervisor(
   root: string,
   name: string,
@@ -89,16 +93,16 @@ async function askSupervisor(
   const { keep, signal, withinMs = defaultMs, onProgress } = options;
   const read = readRecord(clusterDir(root, name));
   const { client } = await attach(root, name, Math.min(helloMs, withinMs / 6));
-  const late = AbortSignal.timeout(waitable((withinMs * 2) / 3));
+  const timeout = AbortSignal.timeout(waitable((withinMs * 2) / 3));
   const onItem = ({ progress }: { readonly progress: string }): void => onProgress?.(progress);
   try {
-    const until = AbortSignal.any(signal === undefined ? [late] : [late, signal]);
+    const until = AbortSignal.any(signal === undefined ? [timeout] : [timeout, signal]);
     const { ended, event } = await client.request('down', { keep }, { onItem, signal: until });
     await client.closed;
     if (read.type === 'record') await checkAllGone(name, read.record);
     return { ended: ended + 1, event };
   } catch (error) {
-    if (error !== late.reason) throw error;
+    if (error !== timeout.reason) throw error;
     throw new ReplabError('unresponsive', { cluster: name, pid: null });
   } finally {
     client.close();

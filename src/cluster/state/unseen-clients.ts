@@ -1,17 +1,20 @@
 /**
- * Whether the histories have all writes to a real engine. An empty file stands for each fact, and whatever ends the
- * fact removes the file. So a full disk, or a cluster of an older release, leads to doubt and never to a wrong answer.
+ * A check of a history is only valid if the history has all writes. On a real engine, other clients can write past it. For
+ * example, once `replab url` has printed the password, any program may have written.
+ *
+ * An empty file stands for each fact that rules this out, and whatever ends the fact removes the file. So a full disk, or a
+ * cluster of an older release, leads to an inconclusive result, and never to a wrong one.
  */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makePrivateDir, paths } from './state-dir.ts';
 
-const doubts = {
+const reasonsIfEnded = {
   'password-is-secret': 'other clients may have the password from `replab url`',
   'writes-are-recorded': '`sql` or the library may have written',
 } as const;
 
-type ClientFact = keyof typeof doubts;
+type ClientFact = keyof typeof reasonsIfEnded;
 
 export function beginClientFact(dir: string, fact: ClientFact): void {
   makePrivateDir(paths.histories(dir));
@@ -24,8 +27,10 @@ export function endClientFact(dir: string, fact: ClientFact): void {
 
 /** Why servers that ask for a password may have taken writes that no history has; null if they cannot have. */
 export function explainUnseenClients(dir: string): string | null {
-  const ended = (Object.keys(doubts) as ClientFact[]).find((fact) => !existsSync(locateFact(dir, fact)));
-  return ended === undefined ? null : doubts[ended];
+  const ended = (Object.keys(reasonsIfEnded) as ClientFact[]).find(
+    (fact) => !existsSync(locateFact(dir, fact)),
+  );
+  return ended === undefined ? null : reasonsIfEnded[ended];
 }
 
 function locateFact(dir: string, fact: ClientFact): string {
