@@ -1,3 +1,12 @@
+/**
+ * The files of clusters on disk. Each cluster has one directory below the state root, such as `~/.local/state/replab/demo/`:
+ *
+ *     cluster.json   lock   control.sock     its record, and the lock and the socket of its supervisor
+ *     nodes/n1/disk-1/                       the data directory of n1
+ *     logs/   history/   recording/          what has happened; `paths` has all names
+ *
+ * This file finds, creates and removes these directories. It never changes the files of another program there.
+ */
 import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -67,7 +76,8 @@ export const paths = {
   /** The disks to which `reset` returns. They are inside `nodes`, so that `down` of every release removes them. */
   baseline: (dir: string): string => join(dir, 'nodes', 'baseline'),
   baselineDisk: (dir: string, node: NodeId): string => join(paths.baseline(dir), node),
-  nodeHome: (dir: string, node: NodeId): string => join(dir, 'nodes', node),
+  /** Contains the disks of a node, and its saved copies. */
+  nodeDir: (dir: string, node: NodeId): string => join(dir, 'nodes', node),
   savedDisks: (dir: string, node: NodeId): string => join(dir, 'nodes', node, 'saved'),
   /** A copy from `disk NODE save NAME`. */
   savedDisk: (dir: string, node: NodeId, name: string): string =>
@@ -96,9 +106,7 @@ function makeDirs(path: string): void {
   }
 }
 
-/**
- * Throws `directory-unsafe` for the first cluster that `listClusters` skips because other users may have written there.
- */
+/** Throws `directory-unsafe` for the first cluster that `listClusters` skips because other users may have written there. */
 export function refuseUnsafeClusters(root: string): void {
   if (!existsSync(root)) return;
   for (const name of readdirSync(root)) if (clusterNamePattern.test(name)) clusterDir(root, name);
@@ -153,7 +161,7 @@ export function socketFitsIn(dir: string): boolean {
   return Buffer.byteLength(paths.socket(dir)) <= maxSocketPathBytes;
 }
 
-/** The directories for sockets whose normal path would be too long. */
+/** For sockets whose normal path would be too long: `$XDG_RUNTIME_DIR/replab`, or `replab-<uid>` in a folder like /tmp. */
 export function shortSocketDirs(env: Env = process.env): readonly string[] {
   const runtime = env.XDG_RUNTIME_DIR;
   const own = `replab-${process.getuid?.() ?? 0}`;
@@ -220,7 +228,10 @@ export function foreignFilesIn(dir: string): readonly string[] {
   return readdirSync(dir).filter((name) => !ownNames.includes(name));
 }
 
-/** Throws `state-foreign` if the directory contains files that are not from replab. It need not exist. */
+/**
+ * Throws `state-foreign` if the directory, which need not exist, has another program's `cluster.json`, or other files and no
+ * record. A truncated record, or data of nodes without a record, come from a damaged cluster, which `down` may remove.
+ */
 export function refuseForeignDirectory(dir: string): void {
   if (statSync(dir, { throwIfNoEntry: false })?.isDirectory() !== true) return;
   const read = readRecord(dir);

@@ -1,3 +1,8 @@
+/**
+ * Builds the parts of the supervisor, the background process of a cluster, and connects them. For example, for
+ * `replab up --nodes 3` it opens the proxy's links between n1, n2, n3 and the clients, and creates a `ManagedNode` for each
+ * node. `lifecycle.ts` then starts the nodes.
+ */
 import { regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { AddressChoice } from '../../model/address.ts';
@@ -38,20 +43,28 @@ import { Pacer } from './lag/pacer.ts';
 /** The parts of a running cluster. */
 export interface RunningCluster {
   readonly spec: ClusterSpec;
+  /** The code for the cluster's mode and engine. */
   readonly kind: SupervisorKind;
+  /** Starts the processes of nodes. */
   readonly runner: NodeRunner;
   readonly dir: string;
+  /** The file `cluster.json`. */
   readonly record: RecordFile;
   readonly events: EventLog;
   readonly proxy: Proxy;
+  /** Ends the nodes if the supervisor dies. */
   readonly reaper: Reaper;
   /** The port of every link, by the name of the link. */
   readonly ports: Readonly<Record<string, number>>;
   readonly nodes: readonly ManagedNode[];
+  /** Adds and removes nodes. It changes `spec`, `nodes` and `ports` in place, so do not copy their contents. */
   readonly roster: Roster;
+  /** Probes the nodes. */
   readonly sampler: Sampler;
   readonly faults: FaultControl;
+  /** Derives leaders, lag and losses from the probes. */
   readonly observer: Observer;
+  /** Carries out the commands that depend on the mode, such as `promote`. */
   readonly operator: ClusterOperator;
   readonly addresses: ClusterAddresses;
   readonly loads: Loads;
@@ -80,11 +93,15 @@ export async function createCluster(
   const runner = await hosting.loadRunner(record, installation, () => cluster);
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
+
+  // The links, and the files that record what happens.
   const maxClients = clientsFor(record.now.nodes.length);
   const recorder = new ClusterRecorder(dir, record, isRecorded, engine);
   const opened = await proxy.open(listLinks(record.now, engine), maxClients, recorder.targetOf('proxy'));
-  const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
+  const events = openEventLog(paths.events(dir), nowMs, recorder.recordingMs);
   proxy.onNotice((notice) => logCommitNotice(events, notice));
+
+  // The nodes, without processes.
   const reaper = await startClusterReaper(dir, record, hosting);
   const hits = new NodeHits();
   const world = {
@@ -107,10 +124,14 @@ export async function createCluster(
   const roster: Roster = new Roster({ record, proxy, ports: opened, engine, runner, createNode });
   const { spec, nodes, ports } = roster;
   await Promise.all(spec.nodes.map((id) => roster.openHubs(id)));
+
+  // The parts that observe the nodes.
   const observer = observeCluster(kind, record, replacedDisks(events.after(0).map(readEvent), nodes));
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: descriptor, observer });
   const saveObserved = keepObserverMemory({ dir, record, observer, sampler, events });
+
+  // The parts that carry out commands.
   const pacer = new Pacer({ ...world, kind, nodes, sampler, observer });
   const regions = regionNames(spec.regions);
   const faults = new FaultControl({ ...world, pacer, kind, engine, regions, nodes, nowMs });

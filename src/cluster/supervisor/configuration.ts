@@ -1,3 +1,10 @@
+/**
+ * The configuration of a cluster is its settings and its layout, the nodes that keep keys. Where no replicated log
+ * carries it, as in the leaderless mode, the supervisor keeps it in `cluster.json` and tells every node.
+ *
+ * For example, `replab set sloppy=on` checks the value, writes it to that record, and sends it to all running nodes. A node that
+ * is down gets it at its next start.
+ */
 import { firstLayout, type Configuration } from '../../replication/layout.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { OperatorCommand } from '../../replication/protocol.ts';
@@ -35,7 +42,7 @@ export async function orderReplica(
   id: NodeId,
   command: OperatorCommand,
 ): Promise<boolean> {
-  const node = nodes.find((one) => one.id === id && one.state === 'running');
+  const node = nodes.find((other) => other.id === id && other.state === 'running');
   return (await node?.process?.operate(command, 0, answerMs))?.type === 'ok';
 }
 
@@ -53,6 +60,7 @@ export function keepConfiguration(
     layout: { ...firstLayout(spec.nodes, spec.regions?.of), number },
   });
   if (record.now.configuration === undefined) record.change({ configuration: asAfterUp(1) });
+
   return {
     async setUp(kept) {
       const isReset = !kept && record.now.phase === 'ready';
@@ -73,15 +81,17 @@ export function keepConfiguration(
         at: null,
         positions: [],
       };
+      // With `expected`, this is a compare-and-set.
       if (Object.entries(expected).some(([name, value]) => before[name] !== value)) return unchanged;
       refuseSettings(dependencies.kind.descriptor, spec, settings, before);
+
       const options = { ...before, ...settings };
-      const told = announceConfiguration(dependencies, {
+      const announced = announceConfiguration(dependencies, {
         options,
         layout: numbersSettings ? { ...layout, number: layout.number + 1 } : layout,
       });
       const event = events.append(null, 'set', settings);
-      await told;
+      await announced;
       return { ...unchanged, changed: true, event, settings: options };
     },
   };

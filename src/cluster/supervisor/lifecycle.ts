@@ -1,3 +1,6 @@
+/**
+ * The work of the supervisor for `replab up` and `replab down`. "Kept" data are those that `down --keep` leaves for the next `up`.
+ */
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { endProcesses } from '../state/leftovers.ts';
@@ -12,7 +15,7 @@ import { verifyLinks } from './start/verify-links.ts';
 
 type Progress = (line: string) => void;
 
-/** After the start of all nodes, the followers have this long to catch up. */
+/** After the start of all nodes, the followers have this long to catch up. Kept data stay up even if they do not. */
 const catchUpMs = 30_000;
 /** If its data are kept, a node has this long to finish by itself. */
 const graceMs = 1500;
@@ -26,7 +29,8 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
   const { nodes, events, record, sampler } = cluster;
   progress(`starting ${count(nodes.length, 'node')}`);
   const started = await Promise.allSettled(nodes.map((node) => node.start()));
-  for (const one of started) if (one.status === 'rejected') throw one.reason;
+  for (const start of started) if (start.status === 'rejected') throw start.reason;
+
   await cluster.operator.setUp(kept);
   cluster.runner.onServing?.();
   if (record.now.attached === undefined) {
@@ -34,6 +38,7 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
     // A kept node may refuse to follow, for example after a split brain.
     await verifyLinks(cluster, kept ? [] : cluster.spec.nodes);
   } else await awaitAnswers(cluster);
+
   record.change({ phase: 'ready' });
   events.append(null, 'ready', {});
   sampler.start();
@@ -47,17 +52,21 @@ async function awaitAnswers({ nodes, sampler }: RunningCluster): Promise<void> {
   }
 }
 
+/** Waits until every shard is ready and its followers have caught up. `kept`: the data are from before `down --keep`. */
 export async function catchUp(cluster: RunningCluster, kept: boolean, progress: Progress): Promise<void> {
   const { nodes, sampler, events, spec, roster } = cluster;
   // Kept data that differ stay up, so that the user can examine them. So does a user's program that has ended.
   const staysUp = kept || spec.program !== undefined;
-  let said = '';
+  let lastLine = '';
   const findMissing = async (): Promise<string | null> => {
     const round = await sampler.fresh();
     roster.changes.refuseIfClosed();
     if (kept) await cluster.operator.finishEarlier?.(round);
     const missing = whatIsMissing(judgeRound(cluster, round));
-    if (missing !== null && missing !== said) progress((said = missing));
+    if (missing !== null && missing !== lastLine) {
+      lastLine = missing;
+      progress(missing);
+    }
     return missing;
   };
   const missing = await pollUntil(findMissing, {
@@ -96,21 +105,27 @@ export async function takeDown(
   const { nodes, spec, dir, record, events, sampler, proxy, reaper } = cluster;
   // A node that finishes by itself writes into the directory. So it may do that only in a directory that is kept.
   const orderlyMs = keep && record.lost() === null ? graceMs : 0;
+
+  // New actions are refused, and the running ones are awaited below. So none writes into a directory that is gone.
   sampler.stop();
   cluster.recorder.close();
   const changesEnded = cluster.roster.changes.close();
   const faultsEnded = cluster.faults.stop();
   const event = events.append(null, 'down', { keep });
+
+  // Loads end before their nodes. With `keep`, they get time for their reports.
   progress(`ending ${count(nodes.length, 'node')}`);
   const loads = await cluster.loads.close(orderlyMs);
   const ended = await Promise.all(nodes.map((node) => node.end(orderlyMs)));
   for (const { id, state } of nodes) if (state === 'stopped') cluster.observer.noteOrderlyEnd?.(id);
   cluster.saveObserved();
   await Promise.all([faultsEnded, changesEnded]);
+
   await proxy.close();
   await reaper.close();
   const strays = await endProcesses(spec.name, record.now);
   events.close();
+
   // If the disk is full, the record keeps the phase `stopping`. Without a supervisor that means the same as `kept`.
   const isOurs = record.lost() === null;
   if (keep && isOurs) record.tryChange({ phase: 'kept', faults: [] });

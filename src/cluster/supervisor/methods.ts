@@ -1,3 +1,10 @@
+/**
+ * The handlers of the requests that commands send to the supervisor over its control socket. For example, `replab kill n1`
+ * sends `node` with `{ action: 'kill', nodes: ['n1'] }`, and gets back `{ changed: true, event: 12, … }`.
+ *
+ * `event` is the number of the event that the request has caused, or of the newest event if nothing has changed.
+ * A handler can send items before its result, such as lines of progress.
+ */
 import { once, setMaxListeners } from 'node:events';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
@@ -25,18 +32,13 @@ export interface Lifecycle {
   down(keep: boolean, progress: (line: string) => void): Promise<Methods['down']['result']>;
 }
 
-/**
- * All methods of the control socket. The socket has checked only the types of the parameters, so their values are
- * checked here.
- */
+/** The socket has checked only the types of the parameters, so their values are checked here. */
 export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): Handlers {
   const { loads } = cluster;
   const world = { ...cluster, phase: () => lifecycle.phase() };
   const snapshot = (fresh: boolean): Promise<Snapshot> => snapshotOf(world, fresh);
 
-  /**
-   * Commands that change something call it first. It waits for the end of `up`, and refuses them once `down` has begun.
-   */
+  /** Handlers that change something call this first. It waits for the end of `up`, and throws once `down` has begun. */
   const whileUp = async (): Promise<void> => {
     await lifecycle.ready(() => {});
     if (lifecycle.phase() === 'stopping') throw new ReplabError('stopping', { cluster: cluster.spec.name });
@@ -54,6 +56,7 @@ export function createHandlers(cluster: RunningCluster, lifecycle: Lifecycle): H
     },
     snapshot: ({ fresh, skipsDigests }) =>
       skipsDigests === true ? cluster.sampler.withoutDigests(() => snapshot(fresh)) : snapshot(fresh),
+    // No later probe makes a server compute a digest of its data.
     'end-digests'() {
       cluster.sampler.holdDigests(1);
       return Promise.resolve({});
@@ -224,9 +227,9 @@ async function actOn(
   const chosen = [...new Set(params.nodes)].map((id) => cluster.roster.requireNode(id));
   progress(`${action} ${chosen.map(({ id }) => id).join(', ')}`);
   const done = await Promise.allSettled(chosen.map((node) => actions[action](node, params)));
-  const acted = done.map((one) => {
-    if (one.status === 'rejected') throw one.reason;
-    return one.value;
+  const acted = done.map((result) => {
+    if (result.status === 'rejected') throw result.reason;
+    return result.value;
   });
   const caused = acted.flatMap(({ event }) => event ?? []);
   return {

@@ -1,3 +1,10 @@
+/**
+ * The contract between the supervisor, which knows no replication mode, and the mode's *operator*: the code that does what a
+ * human operator would do. For example, the supervisor hands `replab failover` to `promote`, and the operator of the
+ * single-leader mode chooses a follower and promotes it. The operators are in `modes/`.
+ *
+ * "Kept" data are those from before `down --keep`. The baseline is the saved data to which `reset` returns.
+ */
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods, MovedKeys } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
@@ -7,7 +14,6 @@ import type { RunningCluster } from './cluster.ts';
 import type { NextDisk } from './nodes/node-disk.ts';
 import type { FailoverDrop } from '../../model/dropped-rows.ts';
 
-/** The operations on a cluster that depend on its mode. */
 export interface ClusterOperator {
   /**
    * Makes the replicas of a new cluster serve. With `kept` data, it does so only in shards that have never served.
@@ -29,6 +35,7 @@ export interface ClusterOperator {
     what: Methods['promote']['params'],
     call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>,
   ): Promise<Methods['promote']['result']>;
+  /** Changes settings of the running cluster. With `expected`, only if the settings have these values now. */
   set(settings: SettingTexts, expected?: SettingTexts): Promise<Methods['set']['result']>;
   /** For modes whose replicas do not catch up by themselves. */
   repair?(nodes: readonly NodeId[], call: ChangeCall): Promise<Methods['repair']['result']>;
@@ -42,8 +49,8 @@ export interface ClusterOperator {
   /** Called while a node is down, after it has got a saved disk. */
   afterRestore?(): Promise<void>;
   /**
-   * For real engines: saves what failovers have dropped, and returns what the disk has refused. `rejoining`: a node that
-   * is about to give up its log.
+   * For real engines: saves the commits that failovers have dropped, and returns those that it could not write to disk.
+   * `rejoining`: a node that is about to give up its log.
    */
   settleDrops?(rejoining?: NodeId): Promise<readonly FailoverDrop[]>;
   readonly members: MemberOperator;

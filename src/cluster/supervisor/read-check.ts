@@ -1,3 +1,7 @@
+/**
+ * The supervisor's part of `run --check stale-reads`. The proxy reports a read at a replica that may have missed a write as a
+ * suspect. This file repeats that read at the leader, which compares the rows, and returns the result to the proxy.
+ */
 import { messageOf } from '../../lib/text.ts';
 import type { ReadReport } from '../../model/read-report.ts';
 import type { Repeated, SuspectRead } from '../../wire/reads/read.ts';
@@ -8,12 +12,12 @@ import type { RunningCluster } from './cluster.ts';
 import type { Round } from './status/sampler.ts';
 import { judgeRound } from './status/status.ts';
 
-/** The methods of `run --check stale-reads`. */
 export function createReadCheckHandlers(
   cluster: RunningCluster,
   whileUp: () => Promise<void>,
 ): Pick<Handlers, 'reads-start' | 'reads-stop'> {
   const { proxy, events, spec } = cluster;
+  /** Ends the running check; null while none runs. */
   let stop: (() => Promise<ReadReport>) | null = null;
   proxy.reads.onSuspect((read) => repeatAtLeader(cluster, read));
   return {

@@ -5,7 +5,10 @@ import { ReplabError } from '../control/errors/errors.ts';
 import type { ProcessIdentity } from '../os/process-identity.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 
-/** The record of the cluster, in memory and on disk. When `change` returns, the change is on disk. */
+/**
+ * The record of the cluster (`cluster.json`), in memory and on disk. When `change` returns, the change is on disk. On a
+ * full disk it throws `disk-full`, so the command is refused and the cluster goes on.
+ */
 export interface RecordFile {
   /** The directory of the cluster. */
   readonly dir: string;

@@ -5,7 +5,7 @@ import type { RunningCluster } from './cluster.ts';
 import type { ClusterOperator, OperatorDependencies } from './operator.ts';
 import type { RecordFile } from './record-file.ts';
 
-/** One mode on one engine, as a supervisor needs it. */
+/** All that a supervisor knows of its cluster's mode and engine, such as single-leader on PostgreSQL. */
 export interface SupervisorKind extends ClusterKind {
   readonly hosting: EngineHosting;
   /** The table of engines, so that an error can name those that have an ability. */

@@ -1,3 +1,13 @@
+/**
+ * The supervisor is the background process of one cluster. It starts the nodes, applies the faults, and serves the requests
+ * of commands on a control socket. This file leads it from its start to its end:
+ *
+ *     startSupervisor    locks the cluster's directory (the claim), builds the parts, listens, and starts the nodes
+ *     ready              resolves when the followers have caught up; after a failed start, the cluster is down again
+ *     down               ends all processes, and removes or keeps the data
+ *
+ * It also takes the cluster down by itself, and keeps the data, if the proxy ends or the directory is lost.
+ */
 import { rmSync, statfsSync } from 'node:fs';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
@@ -42,6 +52,7 @@ export async function startSupervisor({
 }: SupervisorOptions): Promise<Supervisor> {
   const claim = await claimCluster(dir, name, spec, claiming);
   try {
+    // The starts overlap: the processes of built-in nodes begin now, and open their disks only when the record names them.
     claim.kind.hosting.startAhead?.(claim.record);
     const cluster = await createCluster(dir, claim, await proxy, { isRecorded, installation, address });
     const supervisor = new Supervisor(cluster, claim);
@@ -67,7 +78,6 @@ const pollMs = 1000;
 /** After a failed start, the launcher has this long to ask for the error. */
 const askMs = 5000;
 
-/** One cluster, from its claim to its end. */
 export class Supervisor implements Lifecycle {
   readonly claim: Claim;
   /** The number of the event `up`; 0 before that event. */
@@ -75,11 +85,12 @@ export class Supervisor implements Lifecycle {
   readonly #cluster: RunningCluster;
   readonly #listeners = new Set<Progress>();
   /** The last line of progress. Commands that ask later get it first. */
-  #said: string | null = null;
+  #lastProgress: string | null = null;
   readonly #isDown = Promise.withResolvers<void>();
   #server: ControlServer | null = null;
   #pollTimer: NodeJS.Timeout | null = null;
   #up: Promise<void> | null = null;
+  /** Resolves when a command has called `ready`. */
   readonly #isAsked = Promise.withResolvers<void>();
   #lost: ReplabError | null = null;
   #goingDown: Promise<Methods['down']['result']> | null = null;
@@ -96,6 +107,7 @@ export class Supervisor implements Lifecycle {
     const all = steerLagAround(createHandlers(this.#cluster, this), this.#cluster);
     const handlers = attached === undefined ? all : limitToAttached(all, spec.name, attached);
     this.#server = await serveControl({ socketPath: socket, token, handlers });
+
     const { kept } = this.claim;
     const unrecorded = recorder.isOn ? {} : { recorded: false };
     this.event = events.append(null, 'up', {
@@ -105,6 +117,7 @@ export class Supervisor implements Lifecycle {
       ...unrecorded,
     });
     recorder.follow({ ...this.#cluster, phase: () => this.phase() });
+
     this.#pollTimer = setInterval(() => this.#endIfLost(), pollMs);
     this.#up = this.#bringUp();
     // Commands that call `ready` get the error. There may be none.
@@ -120,14 +133,14 @@ export class Supervisor implements Lifecycle {
   /** Resolves when the cluster is ready. Rejects when it could not get ready, or has lost its directory since. */
   async ready(progress: Progress): Promise<void> {
     this.#isAsked.resolve();
-    await this.#listening(progress, this.#up ?? Promise.resolve());
+    await this.#withProgress(progress, this.#up ?? Promise.resolve());
     if (this.#lost !== null) throw this.#lost;
   }
 
   /** Takes the cluster down. Later calls get the result of the first. */
   down(keep: boolean, progress: Progress): Promise<Methods['down']['result']> {
     this.#goingDown ??= this.#takeDown(keep).finally(() => this.#isDown.resolve());
-    return this.#listening(progress, this.#goingDown);
+    return this.#withProgress(progress, this.#goingDown);
   }
 
   /** Settles when the cluster is down and all connections to the control socket are closed. */
@@ -141,19 +154,21 @@ export class Supervisor implements Lifecycle {
 
   async #bringUp(): Promise<void> {
     try {
-      await bringUp(this.#cluster, this.claim.kept, (line) => this.#say(line));
+      await bringUp(this.#cluster, this.claim.kept, (line) => this.#reportProgress(line));
     } catch (error) {
       const lost = this.#endIfLost();
       // A node that `down` ends during its start has not failed.
       const isEnded =
         this.#goingDown !== null && error instanceof ReplabError && failedStarts.includes(error.code);
       const cause = isEnded ? new ReplabError('stopping', { cluster: this.#cluster.spec.name }) : error;
-      const why = this.claim.kept ? cause : whyNotMade(cause, this.#cluster);
+      const why = this.claim.kept ? cause : explainFailedStart(cause, this.#cluster);
+
       // A value with which a server does not start must not stay with kept data.
       const { record, kept, keptConfig: config } = this.claim;
       if (kept && config !== record.now.spec.config)
         record.tryChange({ spec: { ...record.now.spec, config: config ?? {} } });
-      // A program can fail before the launcher has connected, and the end of the cluster removes the socket.
+
+      // The start can fail before `up` has connected to get the error, and the end of the cluster removes the socket.
       await within(this.#isAsked.promise, askMs);
       await this.down(kept, () => {});
       throw lost ?? why;
@@ -163,12 +178,12 @@ export class Supervisor implements Lifecycle {
   async #takeDown(keep: boolean): Promise<Methods['down']['result']> {
     if (this.#pollTimer !== null) clearInterval(this.#pollTimer);
     this.#cluster.record.tryChange({ phase: 'stopping' });
-    return await takeDown(this.#cluster, keep, (line) => this.#say(line));
+    return await takeDown(this.#cluster, keep, (line) => this.#reportProgress(line));
   }
 
   /**
-   * Takes the cluster down if its directory is gone: another cluster may already use the name. Returns the error, or
-   * null.
+   * Takes the cluster down at once if its directory was removed, replaced, emptied or renamed. Another cluster may already
+   * use that path, so nothing there is touched. Returns the error, or null.
    */
   #endIfLost(): ReplabError | null {
     if (this.#goingDown !== null) return this.#lost;
@@ -193,21 +208,26 @@ export class Supervisor implements Lifecycle {
     await this.down(true, () => {});
   }
 
-  #say(line: string): void {
-    this.#said = line;
+  #reportProgress(line: string): void {
+    this.#lastProgress = line;
     for (const listener of this.#listeners) listener(line);
   }
 
-  #listening<T>(progress: Progress, done: Promise<T>): Promise<T> {
-    if (this.#said !== null) progress(this.#said);
+  #withProgress<T>(progress: Progress, done: Promise<T>): Promise<T> {
+    if (this.#lastProgress !== null) progress(this.#lastProgress);
     this.#listeners.add(progress);
     return done.finally(() => this.#listeners.delete(progress));
   }
 }
 
 const failedStarts: readonly ErrorCode[] = ['node-failed', 'server-failed'];
-/** The advice of these errors is only for a cluster that exists. After a failed start it does not. */
-const ofNodes: readonly ErrorCode[] = [...failedStarts, 'not-ready', 'not-taken-over', 'store-unusable'];
+/** The advice of these errors assumes that the cluster exists, but a new one is removed after a failed start. */
+const errorsWithAdvice: readonly ErrorCode[] = [
+  ...failedStarts,
+  'not-ready',
+  'not-taken-over',
+  'store-unusable',
+];
 
 /** A new cluster does not get ready with less free space than this for each node. */
 const neededKiB = 256;
@@ -216,17 +236,22 @@ const neededKiB = 256;
  * The reason why a new cluster did not start. Call it before the files are removed, because that frees space on the
  * disk.
  */
-function whyNotMade(error: unknown, { dir, spec }: Pick<RunningCluster, 'dir' | 'spec'>): unknown {
+function explainFailedStart(error: unknown, { dir, spec }: Pick<RunningCluster, 'dir' | 'spec'>): unknown {
   if (!(error instanceof ReplabError)) return error;
   // A node that cannot use its store or get a port also leaves a stack, but that is no bug.
   const isExplained =
     error.code === 'no-free-port' || (error.cause instanceof BootError && error.cause.store !== null);
   const crash = isExplained ? null : describeFirstCrash(dir, spec);
-  if (crash === null && !ofNodes.includes(error.code)) return error;
+  if (crash === null && !errorsWithAdvice.includes(error.code)) return error;
+
   const detail = crash ?? (error.code === 'not-ready' ? describeError(error).why : summarizeError(error));
-  const room = roomIn(dirname(dir), neededKiB * spec.nodes.length);
+  const lowSpace = findLowSpace(dirname(dir), neededKiB * spec.nodes.length);
   const failed = failedStarts.includes(error.code) && { failedNode: String(error.facts.node) };
-  return new ReplabError('not-ready', { cluster: spec.name, detail, ...failed, ...room }, { cause: error });
+  return new ReplabError(
+    'not-ready',
+    { cluster: spec.name, detail, ...failed, ...lowSpace },
+    { cause: error },
+  );
 }
 
 function describeFirstCrash(dir: string, { nodes }: ClusterSpec): string | null {
@@ -238,7 +263,10 @@ function describeFirstCrash(dir: string, { nodes }: ClusterSpec): string | null 
 }
 
 /** The free space at `path`, if it is less than `enoughKiB`. Empty if there is enough, or if that is not known. */
-function roomIn(path: string, enoughKiB: number): { readonly path?: string; readonly freeKiB?: number } {
+function findLowSpace(
+  path: string,
+  enoughKiB: number,
+): { readonly path?: string; readonly freeKiB?: number } {
   try {
     const { bavail, bsize } = statfsSync(path);
     const freeKiB = Math.floor((bavail * bsize) / 1024);

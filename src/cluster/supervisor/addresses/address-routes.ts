@@ -1,3 +1,12 @@
+/**
+ * Decides where the two addresses of a shard lead: the cluster address to the leader, and the other one to the followers.
+ * The proxy follows the resulting routes. Each region of clients has its own instance, because the nearest node comes first.
+ *
+ * With `--address stale:10s`, the cluster address behaves like a cached DNS name. After a failover from n1 to n2:
+ *
+ *     for 10 s     { nodes: ['n2'], pinned: { node: 'n1' } }     new connections still go to n1
+ *     then         { nodes: ['n2'], pinned: { node: 'n2' } }
+ */
 import type { AddressBehaviour } from '../../../model/address.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { NodeState, ShardReport } from '../../../replication/status/observer.ts';
@@ -9,9 +18,9 @@ export interface RouteFacts extends Pick<ShardReport, 'writers' | 'roles'> {
   readonly states: ReadonlyMap<NodeId, NodeState>;
 }
 
+/** A follower in one of these states has no data to read yet. */
 const withoutData: readonly string[] = ['joining', 'copying'];
 
-/** Decides where the two addresses of a shard lead, for the clients at one endpoint. */
 export class AddressRoutes {
   readonly #distanceTo: (node: NodeId) => number;
   /** The node that the cluster address names. */
@@ -26,34 +35,43 @@ export class AddressRoutes {
 
   routeToLeader({ writers, states }: RouteFacts, behaviour: AddressBehaviour, nowMs: number): EntranceRoute {
     const nodes = this.#sortByDistance(writers);
-    const node = this.#named;
-    if (behaviour.kind === 'stale' && node !== undefined && states.has(node) && !nodes.includes(node)) {
-      if (nodes.length > 0) this.movesAtMs ??= nowMs + behaviour.forMs;
-      if (nodes.length === 0 || nowMs < this.movesAtMs!) {
-        const isDown = states.get(node) === 'killed' || states.get(node) === 'stopped';
-        return { nodes, old: 'stale', pinned: { node, isDown } };
+    const named = this.#named;
+    const namesFormerLeader = named !== undefined && states.has(named) && !nodes.includes(named);
+
+    // A stale address keeps naming the former leader. Its time begins only when there is a successor.
+    if (behaviour.kind === 'stale' && namesFormerLeader) {
+      const hasSuccessor = nodes.length > 0;
+      if (hasSuccessor) this.movesAtMs ??= nowMs + behaviour.forMs;
+      if (!hasSuccessor || nowMs < this.movesAtMs!) {
+        const isDown = states.get(named) === 'killed' || states.get(named) === 'stopped';
+        return { nodes, old: 'stale', pinned: { node: named, isDown } };
       }
     }
+
     this.movesAtMs = null;
-    this.#named = nodes[0] ?? node;
+    this.#named = nodes[0] ?? named;
     const isPinned = behaviour.kind === 'stale' && behaviour.forMs > 0 && nodes.length > 0;
     return { nodes, old: behaviour.kind, ...(isPinned && { pinned: { node: nodes[0]!, isDown: false } }) };
   }
 
   /** Where all nodes take writes, the "followers" are those to which the cluster address does not lead. */
   routeToFollowers({ writers, roles, replicas, states }: RouteFacts): EntranceRoute {
-    const [leader, ...peers] = this.#sortByDistance(writers);
+    const [leader, ...otherWriters] = this.#sortByDistance(writers);
     const ready = (roles['followers'] ?? []).filter(
       (id) => !replicas[id]?.troubles.some((word) => withoutData.includes(word)),
     );
     // A missed probe must not send reads to the leader, where they would never be stale.
     const busy = this.#followers.filter((id) => states.get(id) === 'running' && replicas[id] === undefined);
-    this.#followers = [ready, peers, busy].find((some) => some.length > 0) ?? [];
+    if (ready.length > 0) this.#followers = ready;
+    else if (otherWriters.length > 0) this.#followers = otherWriters;
+    else this.#followers = busy;
+
     const minDistance = Math.min(...this.#followers.map(this.#distanceTo));
     const nearest = this.#followers.filter((id) => this.#distanceTo(id) === minDistance);
     return {
       nodes: nearest.length > 0 ? nearest : writers,
       spreads: true,
+      // Readers keep their connections to every node but the leader.
       spared: [...states.keys()].filter((id) => id !== leader),
     };
   }

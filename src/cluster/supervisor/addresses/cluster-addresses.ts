@@ -1,3 +1,10 @@
+/**
+ * The two fixed addresses that programs use: the cluster address, which leads to the leader, and the address of the
+ * followers. The proxy listens there. This file binds the ports, and sends the proxy new routes after every round of probes.
+ *
+ * For example, the first round after a failover shows n2 as the leader, so new connections go to n2. The behaviour
+ * (`--address close|stale|silent|blackhole`) decides what happens to the connections at the old leader.
+ */
 import { messageOf } from '../../../lib/text.ts';
 import {
   addressSettings,
@@ -27,6 +34,7 @@ type Dependencies = Pick<
   'spec' | 'kind' | 'nodes' | 'sampler' | 'observer' | 'events' | 'record'
 >;
 
+/** The two addresses of one shard, for the clients of one region. */
 interface AddressPair {
   readonly from: ClientEndpoint;
   readonly shard: number;
@@ -41,10 +49,6 @@ const waitMs = 10_000;
 /** After these events writes go elsewhere, and clients should not wait for the next regular round. */
 const urgentEvents: readonly EventName[] = ['promoted', 'stepped-down', 'paused'];
 
-/**
- * A cluster address and an address of the followers, for each shard and each client endpoint. They get new routes
- * after every round of probes.
- */
 export class ClusterAddresses {
   readonly #proxy: Proxy;
   readonly #world: Dependencies;
@@ -53,6 +57,7 @@ export class ClusterAddresses {
   readonly #writers: readonly RoutableWriters[];
   /** The cluster addresses, then those of the followers. */
   #views: readonly AddressView[] = [];
+  /** The settings to which `reset` returns. */
   #choiceOfUp: AddressChoice = {};
   #isResetting = false;
   #timer: NodeJS.Timeout | undefined;
@@ -71,16 +76,17 @@ export class ClusterAddresses {
     );
   }
 
-  /** Kept data decide what `asked` leaves open. */
-  async open(asked: AddressChoice = {}): Promise<this> {
+  /** Binds all addresses. A setting that `given` lacks keeps its value from before `down --keep`. */
+  async open(given: AddressChoice = {}): Promise<this> {
     const { record, sampler, events } = this.#world;
     const kept = record.now.address;
     const {
       port = kept?.port,
       behaviour = kept?.behaviour,
       replicaBehaviour = kept?.replicaBehaviour,
-    } = asked;
+    } = given;
     await requireSupport(behaviour, replicaBehaviour);
+
     const ports = await this.#bind(port ?? 0);
     this.#choiceOfUp = { port, behaviour, replicaBehaviour };
     if ((port ?? behaviour ?? replicaBehaviour) !== undefined) record.change({ address: this.#choiceOfUp });
@@ -89,6 +95,7 @@ export class ClusterAddresses {
       region: regionOfClient(from),
       address: `127.0.0.1:${ports[i]}`,
     }));
+
     sampler.onRound((round) => void this.#route(round));
     events.subscribe(({ name }) => {
       if ((name === 'killed' && !this.#isDefault) || urgentEvents.includes(name)) void sampler.fresh();
@@ -182,6 +189,7 @@ export class ClusterAddresses {
     throw new ReplabError('port-taken', { cluster: this.#world.spec.name, port, detail });
   }
 
+  /** Sends the proxy the routes for this round: first those of the cluster addresses, then those of the followers. */
   async #route(round: Round): Promise<void> {
     const { spec, nodes, record, sampler } = this.#world;
     const states = new Map(nodes.map(({ id, state }) => [id, state]));
@@ -195,11 +203,14 @@ export class ClusterAddresses {
       const reported = { ...report, states, silentWriters: findSilentWriters(report, placed) };
       return { ...reported, writers: this.#writers[shard]!.update(reported, nowMs) };
     });
+
+    // During a start or a reset, both addresses behave as with `close`.
     const isServing = record.now.phase === 'ready' && !this.#isResetting;
     const parse = (name: AddressSettingName): AddressBehaviour =>
       (isServing ? parseAddressBehaviour(this.#readSetting(name)) : null) ?? { kind: 'close' };
-    const [behaviour, { kind: old }] = [parse('address'), parse('replica-address')];
-    const all = [
+    const behaviour = parse('address');
+    const old = parse('replica-address').kind;
+    const allRoutes = [
       ...this.#pairs.map(({ routes, shard }) => ({
         ...routes.routeToLeader(facts[shard]!, behaviour, nowMs),
         // New clients may go elsewhere, but those of a busy node keep their connections.
@@ -207,12 +218,15 @@ export class ClusterAddresses {
       })),
       ...this.#pairs.map(({ routes, shard }) => ({ ...routes.routeToFollowers(facts[shard]!), old })),
     ];
+
+    // A stale address has to move on at its time, even between two rounds.
     const waits = this.#pairs.map(({ routes }) => (routes.movesAtMs ?? 0) - nowMs).filter((ms) => ms > 0);
     clearTimeout(this.#timer);
     if (waits.length > 0)
       this.#timer = setTimeout(() => void this.#route(sampler.latest), Math.min(...waits)).unref();
+
     // This fails only if the proxy has ended, which `proxy.ended` reports.
-    await this.#proxy.route(all).catch(() => {});
+    await this.#proxy.route(allRoutes).catch(() => {});
   }
 }
 

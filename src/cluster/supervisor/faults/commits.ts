@@ -1,3 +1,7 @@
+/**
+ * The supervisor's part of traps. A trap is a fault that breaks a client's connection at a chosen commit, so the proxy has to
+ * find the commits in the engine's wire protocol. It reports a fired trap, or traffic that it cannot parse, as a notice.
+ */
 import type { CommitNotice } from '../../../wire/commit-watch.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { findsCommits, nameEngines } from '../../servers/engine-lists.ts';
@@ -14,6 +18,7 @@ export function requireWire({ engine, allEngines }: SupervisorKind, cluster: str
   });
 }
 
+/** Turns a notice of the proxy into an event of the cluster. */
 export function logCommitNotice(events: EventLog, notice: CommitNotice): void {
   if (notice.name === 'unread-traffic')
     events.append(notice.node, 'unread-traffic', {

@@ -11,8 +11,8 @@ export interface ExpiryTimers {
 }
 
 /**
- * Calls `end` when an id is due. If changes wait in a queue, call `takeDue` when it is the turn of this one, because a
- * command before it can still set a later time.
+ * Calls `end` when an id is due, as 10 s after `cut --for 10s`. If the caller queues its changes, it should call `takeDue` only
+ * when this change runs, because a command before it in the queue can still set a later time.
  */
 export function createExpiryTimers(nowMs: () => number, end: () => void): ExpiryTimers {
   const due = new Map<string, number>();
@@ -23,26 +23,26 @@ export function createExpiryTimers(nowMs: () => number, end: () => void): Expiry
     return [...due].filter(([, at]) => at <= now).map(([id]) => id);
   };
 
-  const wind = (): void => {
+  const setTimer = (): void => {
     if (timer !== null) clearTimeout(timer);
     timer = null;
     if (due.size === 0 || stopped) return;
     const waitMs = Math.max(0, Math.min(...due.values()) - nowMs());
-    timer = setTimeout(ring, Math.min(longestTimerMs, Math.ceil(waitMs)));
+    timer = setTimeout(onTimer, Math.min(longestTimerMs, Math.ceil(waitMs)));
   };
 
-  const ring = (): void => {
+  const onTimer = (): void => {
     timer = null;
     // The timer calls `end` once for these ids. `takeDue` and `set` start it again.
     if (dueNow().length > 0) end();
-    else wind();
+    else setTimer();
   };
 
   return {
     set(id, at) {
       if (at === null) due.delete(id);
       else due.set(id, at);
-      wind();
+      setTimer();
     },
     of(id) {
       const at = due.get(id);
@@ -51,12 +51,12 @@ export function createExpiryTimers(nowMs: () => number, end: () => void): Expiry
     takeDue() {
       const taken = dueNow();
       for (const id of taken) due.delete(id);
-      wind();
+      setTimer();
       return taken;
     },
     stop() {
       stopped = true;
-      wind();
+      setTimer();
     },
   };
 }

@@ -59,16 +59,16 @@ export class FaultControl {
   readonly #since = new Map<string, number>();
   readonly #endings: ExpiryTimers;
   /** Runs one change after the other, so that the faults in force stay the same while a command changes them. */
-  readonly #turns: SerialQueue;
+  readonly #queue: SerialQueue;
   /** The lag of `up --lag`, which begins again after each `reset`. */
   #standing: FaultParams | null = null;
 
   constructor(world: FaultDependencies) {
     this.#world = world;
-    this.#turns = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
+    this.#queue = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
     this.#endings = createExpiryTimers(world.nowMs, () => {
       // If the record cannot be written, the fault stays in force, as with `heal`.
-      void this.#turns
+      void this.#queue
         .run(() => this.#end(this.#endings.takeDue(), 'expired'))
         .catch((error: unknown) => console.error(error));
     });
@@ -80,7 +80,7 @@ export class FaultControl {
 
   async inject(request: Methods['fault']['params']): Promise<Methods['fault']['result']> {
     const { fault, isStanding } = request;
-    const answer = await this.#turns.run(() => this.#inject(request));
+    const answer = await this.#queue.run(() => this.#inject(request));
     if (isStanding === true) this.#standing = fault;
 
     // A delay or a lag may need time to build up, and the answer waits for that. A pause (`delayMs: null`) gets no extra time.
@@ -96,12 +96,12 @@ export class FaultControl {
 
   /** Ends the faults with these ids, or all faults if `ids` is null. */
   heal(ids: readonly string[] | null): Promise<Methods['heal']['result']> {
-    return this.#turns.run(() => this.#heal(ids));
+    return this.#queue.run(() => this.#heal(ids));
   }
 
-  /** Adapts the faults to added or removed nodes, and returns those that end. In a partition, a new node joins `beside`. */
+  /** Adapts the faults to added or removed nodes, and returns those that end. A new node joins the partition of `beside`. */
   fitToNodes(beside: NodeId | null): Promise<readonly EndedFault[]> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       const { record, regions } = this.#world;
       const fit = ({ params }: Pick<ActiveFault, 'params'>) =>
         fitFaultToNodes(params, { nodes: this.#ids, regions }, beside);
@@ -118,7 +118,7 @@ export class FaultControl {
   /** Refuses all further changes, because the cluster goes down. Settles when the current change is complete. */
   stop(): Promise<void> {
     this.#endings.stop();
-    return this.#turns.close();
+    return this.#queue.close();
   }
 
   views(counted: Counted): readonly FaultView[] {

@@ -1,3 +1,9 @@
+/**
+ * Lets a long delay begin gradually, for servers whose timeouts cannot change while they run, such as etcd. A sudden delay
+ * of 10 s would be 10 s of silence on the link, and the servers would drop their connection.
+ *
+ * So the delay grows by 60 ms every 100 ms. A goal of 10 s is reached after about 17 s, and heartbeats keep arriving meanwhile.
+ */
 import type { ActiveFault } from '../../../faults/fault.ts';
 import { isClientEndpoint } from '../../../model/link-endpoint.ts';
 
@@ -16,10 +22,10 @@ export function hasGrownEnough(delayMs: number, goalMs: number): boolean {
   return delayMs >= goalMs / 2;
 }
 
-/** etcd ends a stream after 5 s of silence, and has a heartbeat every 1.7 s on it. */
+/** A delay up to this may begin at once: etcd ends a stream after 5 s of silence, and has a heartbeat every 1.7 s on it. */
 const longestJumpMs = 3000;
 
-/** The long delays of `link` between nodes, for servers with fixed timeouts. */
+/** Grows the long delays that `replab link` puts between nodes. */
 export class GrowingLinks {
   #delays = new Map<string, { readonly delayMs: number; readonly goalMs: number }>();
   #atMs = 0;
@@ -35,7 +41,8 @@ export class GrowingLinks {
 
   /** Returns the faults with the delays that they have reached. */
   step(faults: readonly ActiveFault[], nowMs: number): readonly ActiveFault[] {
-    const [before, passedMs] = [this.#delays, nowMs - this.#atMs];
+    const before = this.#delays;
+    const passedMs = nowMs - this.#atMs;
     this.#delays = new Map();
     this.#atMs = nowMs;
     return faults.map((fault) => {

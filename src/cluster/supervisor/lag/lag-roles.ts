@@ -1,7 +1,12 @@
+/**
+ * Reads from the latest probes what `replab lag` has to know about a node: whom it replicates from, and whether it is ready
+ * to be delayed. For example, n2 follows the leader n1 and has all its writes:
+ *
+ *     { follows: true, sources: ['n1'], isConnected: true, isBehind: false }
+ */
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ReplicaReport, ShardReport } from '../../../replication/status/observer.ts';
 
-/** The facts about a node that decide whether it lags now. */
 export interface LagRole {
   readonly follows: boolean;
   /** The nodes from which it gets writes; none for the only leader. */
@@ -19,7 +24,7 @@ interface LogReplica extends ReplicaReport {
   readonly established?: boolean;
 }
 
-/** `knowsLeaders`: false if a leader is only the word of a node, so that writes may come from any node. */
+/** `knowsLeaders` is false in modes in which no node follows another, even if a node calls itself the leader. */
 export function readLagRole(
   id: NodeId,
   members: readonly NodeId[],
@@ -28,6 +33,8 @@ export function readLagRole(
 ): LagRole {
   const isBehind = shards.some(({ replicas }) => (replicas[id]?.behind ?? 0) > 0);
   const { roles, replicas } = shards[0]!;
+
+  // Without a single leader, writes may come from any other node.
   if (!knowsLeaders || !('leader' in roles))
     return {
       follows: roles['followers']?.includes(id) ?? false,
@@ -35,6 +42,7 @@ export function readLagRole(
       isConnected: id in replicas ? true : null,
       isBehind,
     };
+
   const followed = shards.filter((shard) => findLeader(shard) !== id);
   const contacts = followed.map((shard) => hearsLeaderOf(shard, id));
   return {
@@ -47,11 +55,14 @@ export function readLagRole(
 
 /** True while a new leader or a new member waits until the followers have an entry of the log. */
 export function awaitsFollowers(shards: readonly ShardReport[]): boolean {
-  return shards.some(({ replicas, writers }) =>
-    Object.entries<LogReplica>(replicas).some(([id, { established, member = 'full', behind }]) =>
-      id === writers[0] ? established === false : member !== 'full' && behind === 0,
-    ),
-  );
+  for (const { replicas, writers } of shards) {
+    for (const [id, { established, member = 'full', behind }] of Object.entries<LogReplica>(replicas)) {
+      const isLeader = id === writers[0];
+      if (isLeader && established === false) return true;
+      if (!isLeader && member !== 'full' && behind === 0) return true;
+    }
+  }
+  return false;
 }
 
 function findLeader({ writers, lastWriter }: ShardReport): NodeId | null {
@@ -59,7 +70,7 @@ function findLeader({ writers, lastWriter }: ShardReport): NodeId | null {
 }
 
 function hearsLeaderOf({ replicas, writers: [leader] }: ShardReport, id: NodeId): boolean | null {
-  const own: LogReplica | undefined = replicas[id];
-  if (own === undefined || leader === undefined) return null;
-  return own.leader === leader && own.copy === null && own.member === 'full';
+  const replica: LogReplica | undefined = replicas[id];
+  if (replica === undefined || leader === undefined) return null;
+  return replica.leader === leader && replica.copy === null && replica.member === 'full';
 }

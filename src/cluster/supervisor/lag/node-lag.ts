@@ -1,3 +1,11 @@
+/**
+ * Decides the delay that `replab lag` gives one node right now. A node that has to connect again catches up first: a handshake
+ * on a delayed link takes many times the delay, and PostgreSQL calls its source only after it has applied all that it has.
+ *
+ *     replab lag n2 5s              delayMs 5000
+ *     n2 restarts                   delayMs 0
+ *     n2 has caught up              delayMs 5000
+ */
 import type { ActiveLag } from '../../../faults/lag.ts';
 import { delaysHeartbeats, endlessMs, type Lagging } from '../../servers/lagging.ts';
 import type { LagRole } from './lag-roles.ts';
@@ -5,7 +13,7 @@ import { growDelay, hasGrownEnough } from './growing-delay.ts';
 
 export interface LagSituation extends LagRole {
   readonly fault: ActiveLag | null;
-  /** Names the processes at the ends of its replication. With other ones, the node has to connect again. */
+  /** Names the processes at both ends of its replication. If this text changes, the node has to connect again. */
   readonly ends: string;
   /** One of its sources runs, and no fault cuts it off. */
   readonly reachesSource: boolean;
@@ -20,13 +28,10 @@ const catchUpMs = 2000;
 /** A node that could hear its source, and has not for this long, has lost its connection. */
 const lostMs = 1000;
 
-/**
- * Decides how late one node is. A node that has to connect again catches up first: a handshake on a delayed link takes
- * many times the delay, and PostgreSQL calls its source only after it has applied all that it has.
- */
 export class NodeLag {
   /** 0 while it catches up, or has no lag; `endlessMs` for a pause. */
   delayMs = 0;
+  /** The situation at the last update. */
   seen: LagSituation;
   readonly #lagging: Lagging;
   #seenAtMs: number;
@@ -54,8 +59,10 @@ export class NodeLag {
     if (hasNewEnds || now.isConnected !== seen.isConnected || now.reachesSource !== seen.reachesSource)
       this.#steadySinceMs = nowMs;
     const passedMs = nowMs - this.#seenAtMs;
-    [this.seen, this.#seenAtMs] = [now, nowMs];
-    if (hasNewEnds || !this.#lags(nowMs - this.#steadySinceMs)) this.delayMs = 0;
+    this.seen = now;
+    this.#seenAtMs = nowMs;
+
+    if (hasNewEnds || !this.#shouldLag(nowMs - this.#steadySinceMs)) this.delayMs = 0;
     else if (this.#lagging.growsSlowly !== true || this.#goalMs === endlessMs) this.delayMs = this.#goalMs;
     else this.delayMs = growDelay(this.delayMs, this.#goalMs, passedMs);
   }
@@ -65,17 +72,24 @@ export class NodeLag {
     return fault === null ? 0 : (fault.params.delayMs ?? endlessMs);
   }
 
-  #lags(steadyMs: number): boolean {
+  #shouldLag(steadyMs: number): boolean {
     const { isExempt, isAsked, isConnected, isBehind, reachesSource } = this.seen;
-    const { only } = this.#lagging;
+    const delaysOnlyData = this.#lagging.only !== undefined;
     const delaysAll = delaysHeartbeats(this.#lagging);
+    if (isExempt) return false;
     // Heartbeats in flight would hide the loss of the leader.
-    if (isExempt || (delaysAll && !reachesSource)) return false;
-    if (this.delayMs === 0)
-      return isAsked
-        ? isConnected !== false || only !== undefined
-        : isConnected === true && (!isBehind || steadyMs >= catchUpMs);
-    if (only !== undefined || (delaysAll && this.delayMs === endlessMs)) return true;
-    return !(isConnected === false && reachesSource && steadyMs >= lostMs);
+    if (delaysAll && !reachesSource) return false;
+
+    // A lag begins at once if the user has just asked for it. Otherwise the node has to catch up first.
+    if (this.delayMs === 0) {
+      if (isAsked) return isConnected !== false || delaysOnlyData;
+      return isConnected === true && (!isBehind || steadyMs >= catchUpMs);
+    }
+
+    // A lag is lifted so that a node can connect again, unless it delays no handshake, or the user has paused the link.
+    const isLinkPaused = delaysAll && this.delayMs === endlessMs;
+    if (delaysOnlyData || isLinkPaused) return true;
+    const hasLostConnection = isConnected === false && reachesSource && steadyMs >= lostMs;
+    return !hasLostConnection;
   }
 }

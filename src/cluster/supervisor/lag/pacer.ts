@@ -1,3 +1,12 @@
+/**
+ * Gives all faults on links to the proxy, and produces replication lag. A lag depends on who leads and who runs, so the pacer
+ * decides again after each round of probes and each event of a node. The engine's `Lagging` says how to carry out `lag n2 5s`:
+ *
+ *     by: 'link'     the proxy delays the link from the leader to n2
+ *     by: 'apply'    the server n2 gets an apply delay, such as PostgreSQL's `recovery_min_apply_delay`
+ *
+ * A server's *pace* is its apply delay, and whether it is *patient*: its timeouts are off, because a slow link would trip them.
+ */
 import { connectivityUnder, type Connectivity } from '../../../faults/connectivity.ts';
 import type { ActiveFault } from '../../../faults/fault.ts';
 import { findLag, isLag } from '../../../faults/lag.ts';
@@ -22,7 +31,7 @@ interface PacerWorld extends Pick<
   readonly hits: NodeHits;
 }
 
-/** The usual timeouts of the servers bear a shorter round trip. */
+/** From this round trip on, a link could trip the usual timeouts of the servers. */
 const slowRoundTripMs = 500;
 /** A server has this long to confirm its pace. After that, its probes try again. */
 const confirmMs = 10_000;
@@ -30,24 +39,21 @@ const confirmMs = 10_000;
 const returnMs = 4000;
 const growEveryMs = 100;
 
-/**
- * Gives the faults on links to the proxy, and keeps up the effects that depend on who leads and who runs: the lag of each
- * node, and the timeouts of servers behind a slow link.
- */
 export class Pacer {
   readonly lagging: Lagging;
   readonly #world: PacerWorld;
-  readonly #turns = new SerialQueue();
+  readonly #queue = new SerialQueue();
   readonly #lags = new Map<NodeId, NodeLag>();
-  readonly #told = new Map<NodeId, { pace: ServerPace; process: unknown; done: Promise<unknown> }>();
-  readonly #links = new GrowingLinks();
+  readonly #sentPaces = new Map<NodeId, { pace: ServerPace; process: unknown; done: Promise<unknown> }>();
+  readonly #growingLinks = new GrowingLinks();
   readonly #pids = new Map<NodeId, number>();
   #faults: readonly ActiveFault[] = [];
   /** The faults that the proxy has, as JSON. */
-  #placed = '[]';
+  #faultsAtProxy = '[]';
+  /** The number of running calls of `withoutLag`. */
   #exemptions = 0;
   #roundAtMs = 0;
-  #growing: NodeJS.Timeout | undefined;
+  #growthTimer: NodeJS.Timeout | undefined;
 
   constructor(world: PacerWorld) {
     this.#world = world;
@@ -64,7 +70,7 @@ export class Pacer {
     const added = faults.filter(({ id }) => !this.#faults.some((old) => old.id === id));
     const endsLag = this.#faults.some((fault) => isLag(fault) && !faults.includes(fault));
     if (added.some(isLag)) await this.#world.sampler.fresh();
-    const set = await this.#turns.run(() => {
+    const set = await this.#queue.run(() => {
       this.#faults = faults;
       return this.#carryOut(added);
     });
@@ -74,13 +80,13 @@ export class Pacer {
 
   /** A server that starts has to catch up, so it does not get the delay of the process before it. */
   paceOf(id: NodeId): ServerPace {
-    const { pace = {}, process } = this.#told.get(id) ?? {};
+    const { pace = {}, process } = this.#sentPaces.get(id) ?? {};
     const { applyDelay: _, ...atStart } = pace;
     return process === this.#findNode(id)?.process ? pace : atStart;
   }
 
   viewLag(fault: string): NonNullable<FaultView['lag']> {
-    return { by: this.lagging.by, nodes: this.#listLate(fault).map(([id]) => id) };
+    return { by: this.lagging.by, nodes: this.#listLagging(fault).map(([id]) => id) };
   }
 
   /** Runs a change that needs followers without a lag. */
@@ -117,7 +123,7 @@ export class Pacer {
 
   /** Waits until the next message gets the whole delay of a fault on links. */
   async awaitDelay(fault: string): Promise<void> {
-    await pollUntil(() => !this.#isActive || this.#links.isInForce(fault), { pauseMs: growEveryMs });
+    await pollUntil(() => !this.#isActive || this.#growingLinks.isInForce(fault), { pauseMs: growEveryMs });
   }
 
   get #isActive(): boolean {
@@ -128,52 +134,63 @@ export class Pacer {
   }
 
   async #refresh(): Promise<void> {
-    if (this.#isActive) await this.#turns.run(() => this.#carryOut(null)).catch(console.error);
+    if (this.#isActive) await this.#queue.run(() => this.#carryOut(null)).catch(console.error);
   }
 
   async #awaitServers(): Promise<void> {
-    await Promise.all([...this.#told.values()].map(({ done }) => done));
+    await Promise.all([...this.#sentPaces.values()].map(({ done }) => done));
   }
 
-  /** Timeouts rise before a delay begins, and fall after it has ended. `added` is null if the faults are the same. */
+  /** Brings the proxy and the servers up to date. `added` is null if the faults are the same as at the last call. */
   async #carryOut(added: readonly ActiveFault[] | null): Promise<FaultsSet | null> {
     const { nodes, kind, proxy } = this.#world;
     const ids = nodes.map(({ id }) => id);
-    const wires = connectivityUnder(ids, this.#isActive ? this.#faults : [], kind.engine.name);
+    const connectivity = connectivityUnder(ids, this.#isActive ? this.#faults : [], kind.engine.name);
     for (const id of this.#lags.keys()) if (!this.#isActive || !ids.includes(id)) this.#lags.delete(id);
-    if (this.#isActive) this.#updateLags(wires, added ?? []);
-    const paces = nodes.map((node) => [node, this.#choosePace(node.id, wires)] as const);
-    await Promise.all(paces.flatMap(([node, pace]) => (pace.isPatient ? [this.#tell(node, pace)] : [])));
-    const grown = this.lagging.growsSlowly ? this.#links.step(this.#faults, performance.now()) : this.#faults;
-    const placed = grown.flatMap((fault) => this.#place(fault));
-    const text = JSON.stringify(placed);
-    const set = added === null && text === this.#placed ? null : await proxy.setFaults(placed);
-    this.#placed = text;
-    for (const [node, pace] of paces) void this.#tell(node, pace);
-    clearTimeout(this.#growing);
-    if ([this.#links, ...this.#lags.values()].some(({ isGrowing }) => isGrowing))
-      this.#growing = setTimeout(() => void this.#refresh(), growEveryMs).unref();
+    if (this.#isActive) this.#updateLags(connectivity, added ?? []);
+
+    // Timeouts have to be off before a delay begins.
+    const paces = nodes.map((node) => ({ node, pace: this.#choosePace(node.id, connectivity) }));
+    const patient = paces.filter(({ pace }) => pace.isPatient);
+    await Promise.all(patient.map(({ node, pace }) => this.#sendPace(node, pace)));
+
+    const grown = this.lagging.growsSlowly
+      ? this.#growingLinks.step(this.#faults, performance.now())
+      : this.#faults;
+    const proxyFaults = grown.flatMap((fault) => this.#toProxyFaults(fault));
+    const text = JSON.stringify(proxyFaults);
+    const isUnchanged = added === null && text === this.#faultsAtProxy;
+    const set = isUnchanged ? null : await proxy.setFaults(proxyFaults);
+    this.#faultsAtProxy = text;
+
+    // Timeouts may return only after the delay has ended.
+    for (const { node, pace } of paces) void this.#sendPace(node, pace);
+
+    clearTimeout(this.#growthTimer);
+    if ([this.#growingLinks, ...this.#lags.values()].some(({ isGrowing }) => isGrowing))
+      this.#growthTimer = setTimeout(() => void this.#refresh(), growEveryMs).unref();
     return set;
   }
 
-  #updateLags(wires: Connectivity, added: readonly ActiveFault[]): void {
+  #updateLags(connectivity: Connectivity, added: readonly ActiveFault[]): void {
     const { nodes, sampler, kind } = this.#world;
     const { shards } = judgeRound(this.#world, sampler.latest);
     const ids = nodes.map(({ id }) => id);
     const isChanging = this.#exemptions > 0 || awaitsFollowers(shards);
+    // Whether a node has to connect again without a lag when the process of a source changes.
     const rejoinsSources = 'leader' in kind.descriptor.roles || delaysHeartbeats(this.lagging);
     for (const { id, state } of nodes) {
       const before = this.#lags.get(id);
-      const read = readLagRole(id, ids, shards, kind.descriptor.leaderPer !== null);
+      const role = readLagRole(id, ids, shards, kind.descriptor.leaderPer !== null);
       // A node that misses a probe keeps its role.
-      const follows = read.follows || (read.isConnected === null && before?.seen.follows === true);
-      const fault = read.sources.length === 0 ? null : findLag(this.#faults, id, follows);
+      const follows = role.follows || (role.isConnected === null && before?.seen.follows === true);
+      const fault = role.sources.length === 0 ? null : findLag(this.#faults, id, follows);
       const situation = {
-        ...read,
+        ...role,
         follows,
         fault,
-        ends: [id, ...(rejoinsSources ? read.sources : [])].map((one) => this.#nameProcess(one)).join(),
-        reachesSource: read.sources.some((source) => this.#reaches(id, source, wires)),
+        ends: [id, ...(rejoinsSources ? role.sources : [])].map((end) => this.#nameProcess(end)).join(),
+        reachesSource: role.sources.some((source) => this.#reaches(id, source, connectivity)),
         isExempt: isChanging || (state !== 'running' && state !== 'paused'),
         isAsked: fault !== null && added.includes(fault),
       };
@@ -190,18 +207,19 @@ export class Pacer {
     return `${id} ${this.#pids.get(id)}`;
   }
 
-  #choosePace(id: NodeId, wires: Connectivity): ServerPace {
+  #choosePace(id: NodeId, connectivity: Connectivity): ServerPace {
     const { delayMs = 0 } = this.#lags.get(id) ?? {};
     const isByLink = this.lagging.by === 'link';
     const isSlow = (from: NodeId, to: NodeId): boolean => {
       const lag = this.#lags.get(to);
       if (lag === undefined || !lag.seen.sources.includes(from)) return false;
-      const parts = [...wires.shapeOf(from, to), ...wires.shapeOf(to, from)];
+      const parts = [...connectivity.shapeOf(from, to), ...connectivity.shapeOf(to, from)];
       const roundTripMs = parts.reduce((sum, part) => sum + part.delayMs + part.jitterMs, 0);
       return roundTripMs >= slowRoundTripMs || (isByLink && lag.delayMs > 0);
     };
+    // Timeouts return when the link is cut or the peer stops, so that the server notices that.
     const isPatient = [...this.#lags.keys()].some(
-      (peer) => (isSlow(peer, id) || isSlow(id, peer)) && this.#reaches(id, peer, wires),
+      (peer) => (isSlow(peer, id) || isSlow(id, peer)) && this.#reaches(id, peer, connectivity),
     );
     return {
       ...(!isByLink && delayMs > 0 && { applyDelay: delayMs === endlessMs ? 'paused' : delayMs }),
@@ -209,20 +227,21 @@ export class Pacer {
     };
   }
 
-  async #tell(node: ManagedNode, pace: ServerPace): Promise<void> {
+  async #sendPace(node: ManagedNode, pace: ServerPace): Promise<void> {
     const { id, process } = node;
     if (JSON.stringify(pace) === JSON.stringify(this.paceOf(id))) return;
-    const told = { pace, process, done: Promise.resolve() };
-    this.#told.set(id, told);
+    const sent = { pace, process, done: Promise.resolve() };
+    this.#sentPaces.set(id, sent);
     // A paused server takes the pace when it runs again.
-    told.done = process?.changePace?.(node.state === 'paused' ? 0 : confirmMs) ?? told.done;
-    await told.done;
+    sent.done = process?.changePace?.(node.state === 'paused' ? 0 : confirmMs) ?? sent.done;
+    await sent.done;
   }
 
-  #place(fault: ActiveFault): readonly ActiveFault[] {
+  /** A lag by link gets the links that it delays now. A lag by apply delay does not concern the proxy. */
+  #toProxyFaults(fault: ActiveFault): readonly ActiveFault[] {
     if (!isLag(fault)) return [fault];
     const { by, only = null } = this.lagging;
-    const links = this.#listLate(fault.id).map(([to, { seen, delayMs }]) => ({
+    const links = this.#listLagging(fault.id).map(([to, { seen, delayMs }]) => ({
       from: seen.sources,
       to,
       delayMs,
@@ -236,15 +255,16 @@ export class Pacer {
     const { hits, sampler } = this.#world;
     const passedMs = performance.now() - this.#roundAtMs;
     this.#roundAtMs += passedMs;
-    for (const { id } of this.lagging.by === 'apply' ? this.#faults.filter(isLag) : []) {
+    if (this.lagging.by !== 'apply') return;
+    for (const { id } of this.#faults.filter(isLag)) {
       const { replicas } = judgeRound(this.#world, sampler.latest).shards[0]!;
-      const behind = this.#listLate(id).filter(([node]) => (replicas[node]?.behind ?? 0) > 0);
+      const behind = this.#listLagging(id).filter(([node]) => (replicas[node]?.behind ?? 0) > 0);
       const wasBehind = behind.some(([, { seen }]) => seen.isBehind);
       if (behind.length > 0) hits.count(id, { behindMs: wasBehind ? Math.round(passedMs) : 1 });
     }
   }
 
-  #listLate(fault: string): readonly (readonly [NodeId, NodeLag])[] {
+  #listLagging(fault: string): readonly (readonly [NodeId, NodeLag])[] {
     return [...this.#lags].filter(([, { seen, delayMs }]) => seen.fault?.id === fault && delayMs > 0);
   }
 

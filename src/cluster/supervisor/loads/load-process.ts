@@ -1,3 +1,7 @@
+/**
+ * Starts the child process of a load, a workload of many clients, that runs in the background. The process gets its plan over
+ * IPC, and reports its first acknowledged write. So the command that starts it returns only when the load really writes.
+ */
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -10,7 +14,6 @@ import { entryFile } from '../../os/entries.ts';
 import { lastWords } from '../../servers/process/log-tail.ts';
 import { parentDeathCommand } from '../../os/parent-death.ts';
 
-/** The process of a load in the background. */
 export interface LoadProcess {
   readonly identity: ProcessIdentity;
   /** Resolves when a write of the load is acknowledged. Rejects if the process gives up or ends before that. */
@@ -22,15 +25,14 @@ export interface LoadProcess {
 export interface LoadProcessOptions {
   readonly dir: string;
   readonly cluster: string;
+  /** Goes into the environment, so that a later command can find a leftover process. */
   readonly mark: string;
   readonly plan: LoadPlan;
   /** If no write is acknowledged within most of this time, the process gives up. */
   readonly withinMs: number;
 }
 
-/**
- * The process gives up after this share of the time, so that the command gets the reason before its own time is over.
- */
+/** The process gives up after this share of the time, so that the command gets the reason before its own time is over. */
 const shareOfTime = 0.8;
 /** A process that has given up has this long to end. Then it is killed. */
 const graceMs = 10_000;
@@ -58,13 +60,14 @@ export function startLoadProcess({ dir, cluster, mark, plan, withinMs }: LoadPro
       child.kill('SIGKILL');
       throw new ReplabError('load-failed', { ...facts, detail: `${command} could not be started` });
     }
+
     const acknowledged = Promise.withResolvers<{ readonly id: string; readonly event: number }>();
     acknowledged.promise.catch(() => {});
     const exited = Promise.withResolvers<void>();
     child.on('message', (message) => {
-      const told = message as FromLoad;
-      if (told.type === 'acknowledged') acknowledged.resolve(told);
-      else acknowledged.reject(errorFromWire(told.code, told.facts));
+      const report = message as FromLoad;
+      if (report.type === 'acknowledged') acknowledged.resolve(report);
+      else acknowledged.reject(errorFromWire(report.code, report.facts));
     });
     child.once('exit', () => {
       const detail = lastWords(logFile, logStart);
@@ -73,18 +76,22 @@ export function startLoadProcess({ dir, cluster, mark, plan, withinMs }: LoadPro
       );
       exited.resolve();
     });
+
     const kill = (): void => void child.kill('SIGKILL');
     const send = (message: ToLoad): void => void (child.connected && child.send(message, () => {}));
     send({ type: 'start', root: dirname(dir), cluster, plan });
-    const impatient = setTimeout(() => send({ type: 'give-up', withinMs }), withinMs * shareOfTime);
-    const hangs = setTimeout(kill, withinMs + graceMs);
+
+    // Without an acknowledged write, the process is first asked to give up, and later killed.
+    const giveUpTimer = setTimeout(() => send({ type: 'give-up', withinMs }), withinMs * shareOfTime);
+    const killTimer = setTimeout(kill, withinMs + graceMs);
+    // After a failure the kill is still due, until the process has exited.
     void acknowledged.promise.then(
-      () => clearTimeout(hangs),
+      () => clearTimeout(killTimer),
       () => {},
     );
-    void exited.promise.then(() => clearTimeout(hangs));
+    void exited.promise.then(() => clearTimeout(killTimer));
     void Promise.race([acknowledged.promise.catch(() => {}), exited.promise]).then(() =>
-      clearTimeout(impatient),
+      clearTimeout(giveUpTimer),
     );
     return { identity, acknowledged: acknowledged.promise, exited: exited.promise, kill };
   } finally {

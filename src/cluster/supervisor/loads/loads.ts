@@ -1,3 +1,11 @@
+/**
+ * Keeps track of the cluster's loads, the workloads of `replab load`. A load runs in the process of its command, or in a
+ * child process of the supervisor. Either process registers with a request that stays open while the load runs:
+ *
+ *     attend()      the load gets an id such as l1, and the event `load-started`
+ *     stop('l1')    the open request carries `{ stop: true }` to the process
+ *     end('l1')     the process reports its figures, which go into the event `load-stopped`
+ */
 import { setMaxListeners } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { ReplabError } from '../../control/errors/errors.ts';
@@ -18,6 +26,7 @@ interface LoadsDependencies extends Pick<RunningCluster, 'dir' | 'events' | 'rec
 interface Attended {
   readonly plan: LoadPlan;
   readonly pid: number;
+  /** Sends a message to that process, on its open request. */
   item(item: Methods['load']['item']): void;
 }
 
@@ -28,15 +37,11 @@ interface Running extends Attended {
   figures?: Facts;
 }
 
-/**
- * The loads of a cluster: their ids, the events of their start and end, and the processes of those in the background.
- * The process that runs a load announces it here, also for a load in the background.
- */
 export class Loads {
   readonly #world: LoadsDependencies;
   readonly #running = new Map<string, Running>();
   readonly #processes = new Set<LoadProcess>();
-  #last: number | null = null;
+  #lastNumber: number | null = null;
   #closed = false;
 
   constructor(world: LoadsDependencies) {
@@ -72,8 +77,8 @@ export class Loads {
     const load = this.#running.get(id);
     if (load === undefined) return { changed: false, event: events.last };
     load.figures ??= figures;
-    if ([...this.#processes].some(({ identity }) => identity.pid === load.pid))
-      return { changed: false, event: events.last };
+    const hasProcess = [...this.#processes].some(({ identity }) => identity.pid === load.pid);
+    if (hasProcess) return { changed: false, event: events.last };
     this.#running.delete(id);
     const event = events.append(null, 'load-stopped', { id, ...load.figures });
     load.ended.resolve(event);
@@ -85,15 +90,15 @@ export class Loads {
     const process = startLoadProcess({ dir, cluster, mark, plan, withinMs });
     this.#processes.add(process);
     reaper.watch(process.identity);
-    void process.exited.then(() => this.#gone(process));
+    void process.exited.then(() => this.#onExit(process));
     await whenIdentified(process.identity);
-    this.#note();
+    this.#recordProcesses();
     const { id, event } = await process.acknowledged;
     return { changed: true, event, id, pid: process.identity.pid };
   }
 
-  async stop(asked: string | null): Promise<Methods['load-stop']['result']> {
-    const id = asked ?? this.#onlyOne();
+  async stop(givenId: string | null): Promise<Methods['load-stop']['result']> {
+    const id = givenId ?? this.#findOnlyLoad();
     const load = this.#running.get(id);
     if (load === undefined) return { id, changed: false, event: this.#world.events.last };
     load.item({ stop: true });
@@ -116,7 +121,7 @@ export class Loads {
     return processes.length;
   }
 
-  #onlyOne(): string {
+  #findOnlyLoad(): string {
     const { cluster } = this.#world;
     const [first, second] = this.#running.keys();
     const names = [...this.#running.keys()].join(', ');
@@ -125,15 +130,15 @@ export class Loads {
     return first;
   }
 
-  #gone(process: LoadProcess): void {
+  #onExit(process: LoadProcess): void {
     this.#processes.delete(process);
     this.#world.reaper.ended(process.identity);
-    this.#note();
+    this.#recordProcesses();
     for (const [id, { pid }] of this.#running) if (pid === process.identity.pid) this.end(id, { lost: true });
   }
 
   /** Writes the processes to the record, so that a later supervisor can end those that this one leaves. */
-  #note(): void {
+  #recordProcesses(): void {
     if (this.#closed) return;
     this.#world.record.tryChange({ loads: [...this.#processes].map(({ identity }) => identity) });
   }
@@ -145,9 +150,9 @@ export class Loads {
   #nextId(): string {
     const histories = paths.histories(this.#world.dir);
     makePrivateDir(histories);
-    this.#last ??= readdirSync(histories).reduce((max, name) => Math.max(max, numberIn(name)), 0);
-    this.#last += 1;
-    return `l${this.#last}`;
+    this.#lastNumber ??= readdirSync(histories).reduce((max, name) => Math.max(max, numberIn(name)), 0);
+    this.#lastNumber += 1;
+    return `l${this.#lastNumber}`;
   }
 }
 

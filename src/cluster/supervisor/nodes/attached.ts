@@ -1,3 +1,8 @@
+/**
+ * The supervisor of an attached cluster, whose servers run elsewhere (`replab attach`). replab only probes these servers, and
+ * passes the traffic of its own clients through the proxy. So `replab cut client:n1` works, but `replab kill n1` and
+ * `replab cut n1:n2` are refused.
+ */
 import type { FaultParams } from '../../../faults/fault.ts';
 import { isClientEndpoint, type LinkEndpoint } from '../../../model/link-endpoint.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
@@ -11,7 +16,7 @@ import type { Attachment } from '../../state/attachment.ts';
 import type { ServerRecipe, ServerView } from '../../servers/server.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
 
-/** The nodes of a cluster that runs elsewhere. The engine need not be installed here. */
+/** Its nodes have no processes, so the engine need not be installed here. */
 export function createAttachedRunner(
   recipe: ServerRecipe,
   spec: ClusterSpec,
@@ -36,9 +41,11 @@ export function createAttachedRunner(
  * it has only one value, or if replab's clients apply it.
  */
 export function keepKnownOptions(descriptor: ModeDescriptor, spec: ClusterSpec): ClusterSpec {
-  const known = descriptor.options.filter(
-    ({ name, placeholder, fallback }) => placeholder === fallback || name === 'read-level',
-  );
+  const known = descriptor.options.filter(({ name, placeholder, fallback }) => {
+    // The placeholder lists the possible values, such as `a|b`.
+    const hasOneValue = placeholder === fallback;
+    return hasOneValue || name === 'read-level';
+  });
   return { ...spec, options: Object.fromEntries(known.map(({ name, fallback }) => [name, fallback])) };
 }
 

@@ -1,3 +1,9 @@
+/**
+ * The steps of `replab node add` and `replab node rm` that all modes share. The supervisor changes the list of nodes and their
+ * processes. The mode's operator (`members`) changes the membership among the replicas.
+ *
+ * For example, `node add` on n1, n2 and n3 records n4, opens its links, and starts it with an empty disk.
+ */
 import type { FaultParams } from '../../../faults/fault.ts';
 import { parseFault } from '../../../faults/faults.ts';
 import { regionNames, regionOf } from '../../../model/regions.ts';
@@ -10,32 +16,33 @@ import type { MethodCall } from '../../control/server.ts';
 import { makePrivateDir, paths } from '../../state/state-dir.ts';
 import type { RunningCluster } from '../cluster.ts';
 import { refuseTooLowLimits } from '../start/machine-limits.ts';
-import { removeNodeHome } from './node-disk.ts';
+import { removeNodeDir } from './node-disk.ts';
 import type { ManagedNode } from './node.ts';
 import type { ChangeCall } from '../operator.ts';
 import { verifyLinks } from '../start/verify-links.ts';
 
-/** Adds a node with an empty disk and starts it. The replicas do the rest. A node that cannot start is removed again. */
+/** A node that cannot start is removed again. */
 export async function addNode(
   cluster: RunningCluster,
-  asked: Methods['node-add']['params'],
+  request: Methods['node-add']['params'],
   { item, signal }: MethodCall<'node-add'>,
 ): Promise<Methods['node-add']['result']> {
   const { spec, roster, faults, events, dir } = cluster;
   const { members } = cluster.operator;
   const id = chooseName(cluster);
   const regions = regionNames(spec.regions);
-  if (asked.region !== null && !regions.includes(asked.region))
+  if (request.region !== null && !regions.includes(request.region))
     throw new ReplabError('no-such-region', {
       cluster: spec.name,
-      region: asked.region,
+      region: request.region,
       regions: regions.join(', '),
     });
   refuseTooLowLimits(spec.nodes.length + 1);
-  const limit = asked.bandwidth === null ? null : parseCopyLimit(cluster, id, asked.bandwidth);
+  const limit = request.bandwidth === null ? null : parseCopyLimit(cluster, id, request.bandwidth);
   const source = await members.findSource();
-  const region = asked.region ?? regionOf(spec.regions, source);
+  const region = request.region ?? regionOf(spec.regions, source);
   refuseIfEnded(cluster, signal);
+
   item({ progress: `starting ${id}` });
   const node = await roster.add(id, region);
   const event = events.append(id, 'node-added', {
@@ -49,6 +56,7 @@ export async function addNode(
     await members.admit?.(id);
     await node.start();
     roster.announce(null);
+
     await verifyLinks(cluster, isUndisturbed(cluster) ? [id] : []);
     await members.settle?.({ item });
     await cluster.sampler.fresh();
@@ -61,7 +69,7 @@ export async function addNode(
   }
 }
 
-/** Otherwise a new node may have a good reason to connect to no other one. */
+/** Only without faults, and with all nodes running, can a new node be required to connect to another one. */
 function isUndisturbed({ record, nodes }: RunningCluster): boolean {
   return record.now.faults.length === 0 && nodes.every(({ state }) => state === 'running');
 }
@@ -108,7 +116,7 @@ async function deleteNode(
     ...(forced && { forced }),
   });
   const healed = await faults.fitToNodes(null);
-  await removeNodeHome(dir, node.id);
+  await removeNodeDir(dir, node.id);
   await sampler.fresh();
   return { event, healed };
 }
@@ -120,6 +128,7 @@ export function changeCallOf(
   return { item, signal, refuseIfEnded: () => refuseIfEnded(cluster, signal) };
 }
 
+/** A name is never used twice, so the id of a disk is not either. After n3 was removed, the next node is n4. */
 function chooseName({ spec, record }: RunningCluster): NodeId {
   const refusal = (detail: string) => new ReplabError('too-many-nodes', { cluster: spec.name, detail });
   if (spec.nodes.length >= maxNodes) throw refusal(`A cluster has at most ${maxNodes} nodes`);
@@ -129,9 +138,10 @@ function chooseName({ spec, record }: RunningCluster): NodeId {
   return name;
 }
 
+/** The fault for `node add --bandwidth`, which slows the new node's copy of the data. */
 function parseCopyLimit({ spec, kind }: RunningCluster, node: NodeId, rate: string): FaultParams {
   const others = spec.nodes;
-  // A stream has no lanes, so there the limit also slows the log down.
+  // Only built-in nodes send copies on a lane of their own. On a real engine, the limit also slows the log down.
   const lane = kind.engine.sendsFrames ? ['--lane', 'bulk'] : [];
   const words = [`${others.join()}:${node}`, '--bandwidth', rate, ...lane];
   const fault = parseFault('link', words, [...others, node]);

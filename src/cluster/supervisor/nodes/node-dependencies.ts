@@ -14,10 +14,11 @@ import type { RunningCluster } from '../cluster.ts';
 /** The parts of the cluster that a node needs. */
 export interface NodeDependencies extends DiskDependencies, Pick<RunningCluster, 'events' | 'reaper'> {
   readonly proxy: Pick<Proxy, 'upstream' | 'identify' | 'discard'>;
+  /** Goes into the environment of each process, so that a later command can find leftovers. */
   readonly mark: string;
   logFile(node: NodeId): string;
   init(node: NodeId, disk: DiskId): NodeInit;
-  /** Passes the order of the node `by` to the node that it names. */
+  /** The node `by` demands the end of a node. This passes the order to the node that it names. */
   shutDown(order: ShutDownOrder, by: NodeId): void;
 }
 
@@ -49,13 +50,16 @@ export interface DiskActed {
   readonly frozenMs: number;
 }
 
-/** `isServer`: the node is a database server, whose failure is no bug in replab. */
+/** The error for a node that did not start. `isServer`: it is a database server, whose failure is no bug in replab. */
 export function whyNotBooted(error: unknown, isServer: boolean, facts: ErrorFacts<'starting'>): ReplabError {
   if (error instanceof ReplabError) return error;
-  const store = error instanceof BootError ? error.store : null;
+  const code = chooseBootErrorCode(error, isServer);
+  return new ReplabError(code, { ...facts, detail: messageOf(error) }, { cause: error });
+}
+
+function chooseBootErrorCode(error: unknown, isServer: boolean) {
+  if (error instanceof BootError && error.store !== null) return codeOfStoreError(error.store);
+  if (isPortShortage(error)) return 'no-free-port';
   const isBug = !isServer || [TypeError, RangeError, InvariantError].some((type) => error instanceof type);
-  const failure = isPortShortage(error) ? 'no-free-port' : isBug ? 'node-failed' : 'server-failed';
-  const code = store === null ? failure : codeOfStoreError(store);
-  const detail = messageOf(error);
-  return new ReplabError(code, { ...facts, detail }, { cause: error });
+  return isBug ? 'node-failed' : 'server-failed';
 }

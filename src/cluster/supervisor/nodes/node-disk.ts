@@ -1,3 +1,13 @@
+/**
+ * The disks of a node. A disk is a data directory, and the supervisor replaces it, but never changes it. For `kill n1 --wipe`:
+ *
+ *     1. It fills `nodes/n1/disk-2`.
+ *     2. `switchDisks` writes to the cluster's record that n1 has the disk n1.2.
+ *     3. The process ends, and `disk-1` is removed.
+ *
+ * So a crash leaves the node with the old disk or the new one, and the next `up` removes the other. If the first two steps
+ * fail, as on a full file system, nothing has changed. `disk restore`, `reset` and a kill that loses unsynced data work alike.
+ */
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Durability } from '../../../model/spec.ts';
@@ -38,19 +48,16 @@ export interface Death {
 }
 
 /** The suffix of a copy that is not complete. The name of a copy cannot end with it. */
-const aside = '.new';
+const draftSuffix = '.new';
 
 const noCommits: LostUnsynced = { commits: 0, bytes: 0 };
 
-/**
- * The disks of one node, one after the other. Each has a directory of its own, and is complete before the record names
- * it. So a crash leaves the node with the old disk or the new one. Ids are never used twice. If an operation fails, for
- * example on a full disk, nothing has changed.
- */
+/** The disks of one node, one after the other. Their ids are never used twice. */
 export class NodeDisk {
   readonly node: NodeId;
   readonly #world: DiskDependencies;
-  #forgets = false;
+  /** The fault `disk lose-unsynced` is in force. */
+  #hasLossFault = false;
   /** The data of a disk that were fsynced when it began to lose unsynced data. */
   #synced: { readonly disk: DiskId; readonly upTo: Synced } | null = null;
 
@@ -69,8 +76,8 @@ export class NodeDisk {
   }
 
   /** True if the disk loses unsynced data when its machine dies. */
-  get forgets(): boolean {
-    return this.#forgets && this.#world.durability !== 'full';
+  get losesUnsynced(): boolean {
+    return this.#hasLossFault && this.#world.durability !== 'full';
   }
 
   prepareEmpty(): Promise<NextDisk> {
@@ -97,7 +104,7 @@ export class NodeDisk {
 
   /** Prepares the disk that remains if the machine dies now. The process that writes to the disk must be frozen. */
   async prepareDeath(): Promise<Death> {
-    if (!this.forgets) return { lost: this.#forgets ? noCommits : null, next: null };
+    if (!this.losesUnsynced) return { lost: this.#hasLossFault ? noCommits : null, next: null };
     const synced = this.#synced?.disk === this.id ? this.#synced.upTo : nothingSynced;
     let lost = noCommits;
     const next = await this.#prepare(async ({ id, dir }) => {
@@ -120,32 +127,30 @@ export class NodeDisk {
    */
   async copyAs(name: string): Promise<{ readonly bytes: number; keep(): Promise<void> }> {
     const to = paths.savedDisk(this.#world.dir, this.node, name);
-    const half = `${to}${aside}`;
-    const bytes = await this.#filling(half, () => this.#world.runner.disk.copy(this.dir, half, null));
+    const draft = `${to}${draftSuffix}`;
+    const bytes = await this.#filling(draft, () => this.#world.runner.disk.copy(this.dir, draft, null));
     return {
       bytes,
       async keep() {
         await removeTree(to);
-        await rename(half, to);
+        await rename(draft, to);
       },
     };
   }
 
   /**
-   * Sets whether the disk loses unsynced data when its machine dies. When that begins, all data on the disk are
-   * fsynced, and not again at later changes.
+   * Sets whether the disk loses unsynced data when its machine dies. All data are fsynced when that begins and when a
+   * process starts, and at no other change. So a loss is exactly what was written since then, or since a checkpoint.
    */
-  async setForgets(forgets: boolean): Promise<void> {
-    if (forgets && !this.#forgets) await this.#sync();
-    this.#forgets = forgets;
+  async setLosesUnsynced(loses: boolean): Promise<void> {
+    if (loses && !this.#hasLossFault) await this.#sync();
+    this.#hasLossFault = loses;
   }
 
-  /**
-   * Call it when a new process is ready. If the disk loses unsynced data, it fsyncs all data that it has at this time.
-   */
+  /** Call it when a new process is ready. If the disk loses unsynced data, this fsyncs all that it has now. */
   async served(): Promise<void> {
-    this.#forgets = false;
-    await this.setForgets(conditionsOf(this.#world.record.now.faults, this.node).diskLosesUnsynced);
+    this.#hasLossFault = false;
+    await this.setLosesUnsynced(conditionsOf(this.#world.record.now.faults, this.node).diskLosesUnsynced);
   }
 
   async #sync(): Promise<void> {
@@ -185,15 +190,15 @@ export class NodeDisk {
  * Gives the nodes their new disks, all of them or none. The record has them when this settles. Returns a function that
  * removes the former disks; call it when no process has them open any more.
  */
-export async function turnTo(
+export async function switchDisks(
   nexts: readonly NextDisk[],
   { dir, record }: Pick<DiskDependencies, 'dir' | 'record'>,
 ): Promise<() => Promise<void>> {
   if (nexts.length === 0) return async () => {};
   const { nodes } = record.now;
-  const isTurning = new Set(nexts.map(({ node }) => node));
+  const switching = new Set(nexts.map(({ node }) => node));
   const formers = nodes
-    .filter(({ id }) => isTurning.has(id))
+    .filter(({ id }) => switching.has(id))
     .map(({ id, disk }) => paths.nodeData(dir, id, disk));
   try {
     record.tookDisks(new Map(nexts.map(({ node, id }) => [node, id])));
@@ -214,18 +219,18 @@ export async function freeze(process: NodeProcess | null): Promise<() => Promise
 
 /** Removes what a dead supervisor has left: disks that do not belong to the node, and incomplete copies. */
 export async function removeOtherDisks(dir: string, node: NodeId, disk: DiskId): Promise<void> {
-  const [home, saved] = [paths.nodeHome(dir, node), paths.savedDisks(dir, node)];
-  const copies = await readdir(saved).catch(() => []);
-  const others = [
-    ...(await readdir(home)).filter((name) => /^disk-[1-9]\d*$/.test(name)).map((name) => join(home, name)),
-    ...copies.filter((name) => name.endsWith(aside)).map((name) => join(saved, name)),
-  ].filter((path) => path !== paths.nodeData(dir, node, disk));
+  const nodeDir = paths.nodeDir(dir, node);
+  const savedDir = paths.savedDisks(dir, node);
+  const drafts = (await readdir(savedDir).catch(() => [])).filter((name) => name.endsWith(draftSuffix));
+  const disks = (await readdir(nodeDir)).filter((name) => /^disk-[1-9]\d*$/.test(name));
+  const found = [...disks.map((name) => join(nodeDir, name)), ...drafts.map((name) => join(savedDir, name))];
+  const others = found.filter((path) => path !== paths.nodeData(dir, node, disk));
   await Promise.all(others.map(removeTree));
 }
 
 /** Removes all disks and saved copies of a node that the record no longer names. */
-export function removeNodeHome(dir: string, node: NodeId): Promise<void> {
-  return removeTree(paths.nodeHome(dir, node));
+export function removeNodeDir(dir: string, node: NodeId): Promise<void> {
+  return removeTree(paths.nodeDir(dir, node));
 }
 
 async function removeTree(path: string): Promise<void> {

@@ -1,3 +1,9 @@
+/**
+ * Starts and ends the processes of one node, one after the other, and isProcessOnly the proxy and the event log up to date.
+ * For example, `start` spawns a process, records its pid, waits until it serves, gives the proxy its ports, and logs `started`.
+ *
+ * `ManagedNode` calls these methods from its queue, one action at a time. Only `abortStart` and `end` may interrupt an action.
+ */
 import { isSilencing } from '../../../model/address.ts';
 import type { NodeState } from '../../../replication/status/observer.ts';
 import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../../servers/node-runner.ts';
@@ -9,32 +15,27 @@ import type { SerialQueue } from '../../../lib/serial-queue.ts';
 import { within } from '../../os/poll.ts';
 import { whenIdentified } from '../../os/process-identity.ts';
 
-/** A node has this long to finish its turn and close its store. */
+/** A node that halts has this long to finish its current work and close its store. */
 const haltMs = 5000;
 
-/**
- * The processes of one node, one after the other. `ManagedNode` runs one action at a time; only `end` may be called
- * during another action.
- */
 export class NodeLifecycle {
   readonly #id: NodeId;
   readonly #storage: NodeDisk;
   readonly #world: NodeDependencies;
-  readonly #turns: SerialQueue;
+  readonly #queue: SerialQueue;
   #process: NodeProcess | null = null;
   #ready: NodeReady | null = null;
-  /** The state of the node while it has no process. */
-  #rest: 'stopped' | 'killed' = 'stopped';
+  #stateWhileDown: 'stopped' | 'killed' = 'stopped';
   /** The supervisor has asked for the end of the process, so there is no event `exited`. */
   #expectsEnd = false;
-  /** The reason of the order that ended the last process; null if there was no order, or a new process runs. */
+  /** The reason with which a node has ordered the end of the last process; null without such an order, or if a new one runs. */
   endedBy: string | null = null;
 
-  constructor(storage: NodeDisk, world: NodeDependencies, turns: SerialQueue) {
+  constructor(storage: NodeDisk, world: NodeDependencies, queue: SerialQueue) {
     this.#id = storage.node;
     this.#storage = storage;
     this.#world = world;
-    this.#turns = turns;
+    this.#queue = queue;
   }
 
   /** Null while the node has no process. */
@@ -57,12 +58,12 @@ export class NodeLifecycle {
       case 'unknown':
         return 'unknown';
       case null:
-        return this.#rest;
+        return this.#stateWhileDown;
     }
   }
 
   async start(): Promise<Acted> {
-    this.#turns.refuseIfClosed();
+    this.#queue.refuseIfClosed();
     const { runner, events, mark, reaper } = this.#world;
     const process = runner.start({
       node: this.#id,
@@ -103,7 +104,7 @@ export class NodeLifecycle {
 
   /**
    * Kills a real server that is starting, and returns null if there is none. Its start may wait for a copy through a cut
-   * link, so a kill cannot wait for its turn.
+   * link, so a kill cannot wait in the queue.
    */
   abortStart(): Acted | null {
     const process = this.#process;
@@ -117,7 +118,8 @@ export class NodeLifecycle {
     };
   }
 
-  async die(process: NodeProcess, keeps: boolean, lostUnsynced: LostUnsynced | null): Promise<Acted> {
+  /** Simulates the death of the node's machine. With `isProcessOnly`, its frames in flight still arrive. */
+  async die(process: NodeProcess, isProcessOnly: boolean, lostUnsynced: LostUnsynced | null): Promise<Acted> {
     this.#expectsEnd = true;
     const { proxy } = this.#world;
     // The order matters: the proxy refuses new connections to the node, then the process dies, and then the proxy drops
@@ -126,30 +128,32 @@ export class NodeLifecycle {
     const { address } = this.#world.record.now;
     // Otherwise the kernel's FIN could pass the proxy before it has silenced the connection.
     if (isSilencing(address?.behaviour) || isSilencing(address?.replicaBehaviour)) await unreachable;
+
     // A snapshot can fall between the death of the process and the report of its signal.
-    this.#rest = 'killed';
+    this.#stateWhileDown = 'killed';
     await process.kill();
-    const lost = keeps ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
+    const lost = isProcessOnly ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
     await Promise.all([unreachable, process.exited]);
+
     if (lostUnsynced !== null) this.#storage.countDeath(lostUnsynced);
     const event = this.emit('killed', {
       pid: process.identity?.pid ?? null,
-      ...(keeps ? { process: true } : { lostFrames: lost.frames, lostBytes: lost.bytes }),
+      ...(isProcessOnly ? { process: true } : { lostFrames: lost.frames, lostBytes: lost.bytes }),
       ...(lostUnsynced && { unsyncedCommits: lostUnsynced.commits, unsyncedBytes: lostUnsynced.bytes }),
     });
     return { changed: true, lostInFlight: lost.frames, lostUnsynced, event };
   }
 
   /**
-   * Halts the node and returns its process. Returns null if the process has ended, or was killed because it did not
-   * halt.
+   * Stops the node but keeps its process, and returns that. Returns null if the process has ended, or was killed because
+   * it did not halt in time.
    */
   async halt(process: NodeProcess): Promise<NodeProcess | null> {
     await process.resume();
     if (await process.halt(haltMs)) return process;
     if (process.state() === null) await process.exited;
     else await this.die(process, true, null);
-    this.#turns.refuseIfClosed();
+    this.#queue.refuseIfClosed();
     return null;
   }
 
@@ -202,7 +206,7 @@ export class NodeLifecycle {
   #onExit(process: NodeProcess, { code, signal, reason }: NodeExit): void {
     this.#process = null;
     this.#ready = null;
-    this.#rest = signal === 'SIGKILL' ? 'killed' : 'stopped';
+    this.#stateWhileDown = signal === 'SIGKILL' ? 'killed' : 'stopped';
     if (process.identity !== null) this.#world.reaper.ended(process.identity);
     if (!this.#expectsEnd) this.emit('exited', { code, signal, reason });
     // Rejects only when the proxy has ended, which ends the supervisor.

@@ -1,3 +1,10 @@
+/**
+ * One node as the supervisor controls it: its disk, and at most one process at a time. Each method is the action behind a
+ * command, such as `kill`, `pause` or `disk save`, and returns the number of the event that it has logged.
+ *
+ * The actions of one node run one after the other. Other nodes, faults and promotions do not wait for them, so a slow
+ * `disk n1 save` delays `kill n1`, but not `kill n2`.
+ */
 import type { NodeState } from '../../../replication/status/observer.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { LostUnsynced, NodeProcess, NodeReady } from '../../servers/node-runner.ts';
@@ -7,7 +14,7 @@ import type { ConditionHits } from '../../../faults/machine.ts';
 import { diskName, type DiskId, type NodeId } from '../../../replication/node-id.ts';
 import type { ShutDownOrder } from '../../../replication/protocol.ts';
 import { createExpiryTimers, type ExpiryTimers } from '../faults/expiry-timers.ts';
-import { freeze, NodeDisk, turnTo } from './node-disk.ts';
+import { freeze, NodeDisk, switchDisks } from './node-disk.ts';
 import type { Barrier } from '../reset/barrier.ts';
 import { NodeLifecycle } from './node-lifecycle.ts';
 import {
@@ -20,15 +27,14 @@ import {
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { withProcesses } from '../../os/process-view.ts';
 
-/** A node with its disk and at most one process at a time. Its actions run one after the other. */
 export class ManagedNode {
   readonly id: NodeId;
   readonly storage: NodeDisk;
   readonly #world: NodeDependencies;
-  /** Otherwise `wait caught-up` would skip a follower that restarts for a copy, as if it were down. */
-  #comesBack = false;
+  /** The supervisor restarts the node for a copy. It must not look down meanwhile, or `wait caught-up` would skip it. */
+  #isRejoining = false;
   readonly #lifecycle: NodeLifecycle;
-  readonly #turns: SerialQueue;
+  readonly #queue: SerialQueue;
   /** The times at which pauses end, by process. */
   readonly #pauseEnds: ExpiryTimers;
 
@@ -36,13 +42,13 @@ export class ManagedNode {
     this.id = id;
     this.storage = new NodeDisk(id, world);
     this.#world = world;
-    this.#turns = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
-    this.#lifecycle = new NodeLifecycle(this.storage, world, this.#turns);
+    this.#queue = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
+    this.#lifecycle = new NodeLifecycle(this.storage, world, this.#queue);
     this.#pauseEnds = createExpiryTimers(
       () => performance.now(),
       () => {
         // This fails only when the cluster goes down, and that ends all processes.
-        this.#turns.run(() => this.#resumeOneOf(this.#pauseEnds.takeDue())).catch(() => {});
+        this.#queue.run(() => this.#resumeOneOf(this.#pauseEnds.takeDue())).catch(() => {});
       },
     );
   }
@@ -64,7 +70,7 @@ export class ManagedNode {
   /** The state that the operating system shows now. Between two processes of the supervisor's own restart, `starting`. */
   get state(): NodeState {
     const { state } = this.#lifecycle;
-    return this.#comesBack && (state === 'stopped' || state === 'killed') ? 'starting' : state;
+    return this.#isRejoining && (state === 'stopped' || state === 'killed') ? 'starting' : state;
   }
 
   get endedBy(): string | null {
@@ -72,7 +78,7 @@ export class ManagedNode {
   }
 
   start(): Promise<Acted> {
-    return this.#turns.run(async () => (this.process === null ? await this.#lifecycle.start() : unchanged));
+    return this.#queue.run(async () => (this.process === null ? await this.#lifecycle.start() : unchanged));
   }
 
   /**
@@ -81,7 +87,7 @@ export class ManagedNode {
    */
   kill(options: KillOptions): Promise<Acted> {
     const aborted = this.#lifecycle.abortStart() ?? unchanged;
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       const process = this.process;
       if (process === null && !options.wipe) return aborted;
       const { lost, removeFormer } = await this.#prepareDeath(process, options);
@@ -94,8 +100,8 @@ export class ManagedNode {
   }
 
   /**
-   * Carries out the order of the node `by`. The order means the process that runs now, with its present disk. So it ends
-   * nothing if the node was restarted or reset meanwhile.
+   * Kills this node after `afterMs`, because the node `by` has ordered that (the safety catch). The order means the process
+   * that runs now, with its present disk. So it ends nothing if the node was restarted or reset meanwhile.
    */
   shutDown({ afterMs, why }: ShutDownOrder, by: NodeId): void {
     const { process, disk } = this;
@@ -106,24 +112,25 @@ export class ManagedNode {
       await this.#lifecycle.die(process, false, null);
     };
     // This fails only when the cluster goes down, and that ends all processes.
-    setTimeout(() => void this.#turns.run(carryOut).catch(() => {}), afterMs).unref();
+    setTimeout(() => void this.#queue.run(carryOut).catch(() => {}), afterMs).unref();
   }
 
   stop(): Promise<Acted> {
     const aborted = this.#lifecycle.abortStart() ?? unchanged;
-    return this.#turns.run(async () =>
+    return this.#queue.run(async () =>
       this.process === null ? aborted : await this.#lifecycle.stop(this.process),
     );
   }
 
   /** `only`: do nothing unless this process still runs. A user may have killed or paused it meanwhile. */
   restart(only?: NodeProcess): Promise<Acted> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       if (only !== undefined && (this.process !== only || this.state !== 'running')) return unchanged;
-      this.#comesBack = only !== undefined;
+
+      this.#isRejoining = only !== undefined;
       const stopping =
-        this.process === null ? Promise.resolve(null) : this.#lifecycle.stop(this.process, this.#comesBack);
-      const first = await stopping.finally(() => (this.#comesBack = false));
+        this.process === null ? Promise.resolve(null) : this.#lifecycle.stop(this.process, this.#isRejoining);
+      const first = await stopping.finally(() => (this.#isRejoining = false));
       const { event } = await this.#lifecycle.start();
       return { ...unchanged, changed: true, event: first?.event ?? event };
     });
@@ -131,7 +138,7 @@ export class ManagedNode {
 
   /** `forMs`: the process resumes after this time, unless this pause has already ended. */
   pause(forMs: number | null): Promise<Acted> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       const process = this.#running();
       if ((await withProcesses(() => process.state())) === 'paused') return unchanged;
       await process.pause();
@@ -145,19 +152,19 @@ export class ManagedNode {
   }
 
   resume(): Promise<Acted> {
-    return this.#turns.run(() => this.#resume(this.#running()));
+    return this.#queue.run(() => this.#resume(this.#running()));
   }
 
   /** Saves a copy of the disk. If the process runs, it is frozen meanwhile. */
   save(name: string): Promise<DiskActed> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       const from = performance.now();
       const process = this.process?.state() === 'paused' ? null : this.process;
       const thaw = await freeze(process);
       const copy = await this.storage.copyAs(name).finally((): unknown => thaw());
       const frozenMs = process === null ? 0 : Math.round(performance.now() - from);
       // When the cluster goes down, frozen processes resume, so the copy may be inconsistent.
-      this.#turns.refuseIfClosed();
+      this.#queue.refuseIfClosed();
       await copy.keep();
       const saved = { bytes: copy.bytes, frozenMs };
       return { event: this.#lifecycle.emit('disk-saved', { name, ...saved }), ...saved };
@@ -166,10 +173,10 @@ export class ManagedNode {
 
   /** Gives the node a disk from a saved copy. If its process runs, the node stops and starts again. */
   restore(name: string, whileDown?: () => Promise<void> | undefined): Promise<DiskActed> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       const process = this.process;
       const { next, bytes } = await this.storage.prepareCopy(name);
-      const removeFormer = await turnTo([next], this.#world);
+      const removeFormer = await switchDisks([next], this.#world);
       if (process !== null) await this.#lifecycle.stop(process);
       await removeFormer();
       const event = this.#lifecycle.emit('disk-restored', { name, disk: diskName(this.disk), bytes });
@@ -180,39 +187,39 @@ export class ManagedNode {
   }
 
   /**
-   * Restarts the node with an empty disk, together with all other nodes. At `turned` the record gets the new disks of
-   * all nodes, and at `emptied` all nodes have halted. The node keeps its process, unless that has ended or does not
-   * halt.
+   * This node's part of a `reset`, which all nodes run together. At the first barrier the record gets the new disks of all
+   * nodes, and at the second all have halted. The node keeps its process, unless that has ended or does not halt.
    */
-  renew(turned: Barrier<unknown>, emptied: Barrier<unknown>): Promise<Acted> {
-    const renewed = this.#turns.run(async () => {
-      await turned.arrive();
+  renew(disksSwitched: Barrier<unknown>, allHalted: Barrier<unknown>): Promise<Acted> {
+    const renewed = this.#queue.run(async () => {
+      await disksSwitched.arrive();
       const process = this.process === null ? null : await this.#lifecycle.halt(this.process);
-      await emptied.arrive();
+      await allHalted.arrive();
       return await this.#lifecycle.goOn(process);
     });
     renewed.catch((error: unknown) => {
-      turned.fail(error);
-      emptied.fail(error);
+      disksSwitched.fail(error);
+      allHalted.fail(error);
     });
     return renewed;
   }
 
   /**
-   * Applies these conditions, and returns the hits under the previous ones. Null if the node has no process, is paused
-   * or does not answer in time. The next process gets the conditions at its start, and a paused one when it resumes.
+   * Applies conditions, the effects of the faults on this node, such as a clock skew. Returns how often the previous ones
+   * had an effect; null if the node has no process, is paused or does not answer in time. The next process gets the
+   * conditions at its start, and a paused one when it resumes.
    */
   async condition(
     conditions: NodeConditions,
     deadlineMs: number,
   ): Promise<{ readonly process: ProcessIdentity; readonly hits: ConditionHits } | null> {
     const { diskLosesUnsynced } = conditions;
-    if (diskLosesUnsynced) await this.#turns.run(() => this.storage.setForgets(true));
-    else await this.storage.setForgets(false);
+    if (diskLosesUnsynced) await this.#queue.run(() => this.storage.setLosesUnsynced(true));
+    else await this.storage.setLosesUnsynced(false);
     const process = this.process;
     if (process === null) return null;
-    const answer = process.condition(conditions, deadlineMs);
-    const hits = process.state() === 'paused' ? null : await answer;
+    const reply = process.condition(conditions, deadlineMs);
+    const hits = process.state() === 'paused' ? null : await reply;
     return hits === null || process.identity === null ? null : { process: process.identity, hits };
   }
 
@@ -222,7 +229,7 @@ export class ManagedNode {
    * more.
    */
   async end(graceMs: number): Promise<boolean> {
-    const idle = this.#turns.close();
+    const idle = this.#queue.close();
     this.#pauseEnds.stop();
     const ended = await this.#lifecycle.end(graceMs);
     await idle;
@@ -235,15 +242,15 @@ export class ManagedNode {
    */
   async #prepareDeath(
     process: NodeProcess | null,
-    { process: keeps, wipe }: KillOptions,
+    { process: isProcessOnly, wipe }: KillOptions,
   ): Promise<{ readonly lost: LostUnsynced | null; removeFormer(): Promise<void> }> {
-    if (keeps && !wipe) return { lost: null, removeFormer: async () => {} };
-    const thaw = await freeze(!wipe && this.storage.forgets ? process : null);
+    if (isProcessOnly && !wipe) return { lost: null, removeFormer: async () => {} };
+    const thaw = await freeze(!wipe && this.storage.losesUnsynced ? process : null);
     try {
       const { lost, next } = wipe
         ? { lost: null, next: await this.storage.prepareEmpty() }
         : await this.storage.prepareDeath();
-      return { lost, removeFormer: await turnTo(next === null ? [] : [next], this.#world) };
+      return { lost, removeFormer: await switchDisks(next === null ? [] : [next], this.#world) };
     } catch (error) {
       await thaw();
       throw error;
@@ -257,9 +264,7 @@ export class ManagedNode {
     return { ...unchanged, changed: true, event: this.#lifecycle.emit('resumed', {}) };
   }
 
-  /**
-   * Resumes the process if its own pause is due. That pause has ended if the process was resumed or killed meanwhile.
-   */
+  /** Resumes the process if its own pause is due. That pause has ended if the process was resumed or killed meanwhile. */
   #resumeOneOf(paused: readonly string[]): Promise<Acted> {
     const process = this.process;
     const isMeant = process !== null && paused.includes(nameOf(process));

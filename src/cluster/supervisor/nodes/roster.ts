@@ -1,3 +1,9 @@
+/**
+ * The list of a cluster's nodes, and the ports of the proxy through which they reach each other. A link is the port at which
+ * one node, or the clients, reach one node. A hub is one port of a node for all other nodes, which some engines need.
+ *
+ * For example, `add('n4')` opens all links from and to n4, writes n4 to the cluster's record, and appends it to `nodes`.
+ */
 import {
   clientAt,
   clientEndpoint,
@@ -28,8 +34,8 @@ export interface RosterDependencies extends Pick<RunningCluster, 'record' | 'run
 }
 
 /**
- * The nodes of a cluster and their links. All parts of the supervisor share `spec`, `nodes` and `ports`. Only this class
- * changes them, in place and in the same step as the record, so they always agree.
+ * All parts of the supervisor share `spec`, `nodes` and `ports`. Only this class changes them, in place and in the same
+ * step as the record, so they always agree.
  */
 export class Roster {
   readonly spec: ClusterSpec;
@@ -37,7 +43,7 @@ export class Roster {
   readonly ports: Record<string, number>;
   /** The ports of the hubs, by node and service. */
   readonly hubs: Record<NodeId, Readonly<Record<string, number>>> = {};
-  /** Runs `node add`, `node rm` and `reset` one after the other. */
+  /** Runs `node add`, `node rm` and `reset` one after the other. Copies may overlap: a joining node counts for nothing. */
   readonly changes: SerialQueue;
   readonly #world: RosterDependencies;
   #leaving: NodeId | null = null;
@@ -67,21 +73,22 @@ export class Roster {
     };
   }
 
+  /** Asks for the ports that the hubs had at the firstPorts start, because the data of the servers may contain them. */
   async openHubs(node: NodeId): Promise<void> {
     const { proxy, runner, record } = this.#world;
     const { services = [], dialsFromOwnAddress } = runner;
-    const first = record.now.hubs?.[node];
+    const firstPorts = record.now.hubs?.[node];
     const wanted: Record<string, number> = {};
-    for (const service of services) wanted[service] = await reserveHubPort(first?.[service]);
+    for (const service of services) wanted[service] = await reserveHubPort(firstPorts?.[service]);
     const ports =
       services.length === 0 ? {} : await proxy.openHubs(node, services, { wanted, dialsFromOwnAddress });
     this.hubs[node] = ports;
-    if (first === undefined && services.length > 0)
+    if (firstPorts === undefined && services.length > 0)
       record.change({ hubs: { ...record.now.hubs, [node]: ports } });
   }
 
   requireNode(id: NodeId): ManagedNode {
-    const node = this.nodes.find((one) => one.id === id);
+    const node = this.nodes.find((other) => other.id === id);
     if (node !== undefined) return node;
     const { name: cluster, nodes } = this.spec;
     throw new ReplabError('no-such-node', { cluster, node: id, nodes: nodes.join(', ') });
@@ -144,7 +151,7 @@ export class Roster {
   }
 }
 
-/** All links, with the latency between their two ends. Faults come on top of this latency and do not change it. */
+/** All links, with the latency between their regions. It holds before any node starts, and no fault or `reset` removes it. */
 export function listLinks({ spec, attached }: ClusterRecord, engine: Engine): readonly OpenLink[] {
   const { nodes, regions } = spec;
   return linksOf(nodes, clientEndpoints(regions)).map(({ from, to }) => ({

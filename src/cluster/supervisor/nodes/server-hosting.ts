@@ -1,3 +1,10 @@
+/**
+ * Connects the supervisor to the servers of a real engine, such as PostgreSQL. It builds the runner that starts them, and
+ * answers their questions about the cluster. For example, a server that starts asks `planStart` whom to follow.
+ *
+ * `life` in the cluster's record is the incarnation of the data, which each `reset` renews. `servedLife` is the last one in
+ * which the nodes have served. While the two differ, the servers start for the first time on these data.
+ */
 import { assert } from '../../../lib/assert.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { NodeRunner } from '../../servers/node-runner.ts';
@@ -56,7 +63,8 @@ async function loadRunner(
   if (attached !== undefined) return createAttachedRunner(recipe, spec, attached);
   assert(installation !== undefined, 'the launcher has found the programs of a real engine');
   requireFit(engine, mode, installation, spec);
-  // Kept data get their entry when they serve, because a wrong version that fails to open them must not become theirs.
+
+  // Kept data record the server's version only when they serve, because a wrong version may fail to open them.
   if (record.now.serverProgram === undefined && record.now.servedLife === undefined)
     record.tryChange(describeServer(engine, installation));
   return createServerRunner({
@@ -98,10 +106,10 @@ const spawnMs = 2000;
 
 async function awaitNode({ nodes }: RunningCluster, id: NodeId): Promise<void> {
   const readState = () => nodes.find((node) => node.id === id)?.state ?? 'removed';
-  let seenMs = performance.now();
+  let lastStartingMs = performance.now();
   const isDone = (state: string): boolean => {
-    if (state === 'starting') seenMs = performance.now();
-    return state === 'running' || performance.now() - seenMs > spawnMs;
+    if (state === 'starting') lastStartingMs = performance.now();
+    return state === 'running' || performance.now() - lastStartingMs > spawnMs;
   };
   const state = await pollUntil(readState, { pauseMs: 10, isDone });
   if (state !== 'running') throw new Error(`it needs the data of ${id}, which is ${state}`);

@@ -27,10 +27,11 @@ const maxHeld = 20_000;
 /**
  * The event log of a cluster: a file with one event as JSON on each line. The numbers continue after the last event in
  * the file, so they never repeat. An incomplete last line, which a crash can leave, is ignored. Each event is written
- * to the file before the listeners get it. `nowMs` is the time since `up`. Only the file also has the time on the axis
- * of the recording.
+ * to the file synchronously, before the listeners get it: events are few, and after a crash the log is complete.
+ *
+ * `nowMs` is the time since `up`. Only the file also has the recording time, which continues over restarts, as `axisMs`.
  */
-export function openEventLog(path: string, nowMs: () => number, axisMs = nowMs): EventLog {
+export function openEventLog(path: string, nowMs: () => number, recordingMs = nowMs): EventLog {
   let held = readEvents(path);
   let last = held.at(-1)?.seq ?? 0;
   const file = openSync(path, 'a', 0o600);
@@ -46,7 +47,7 @@ export function openEventLog(path: string, nowMs: () => number, axisMs = nowMs):
       last += 1;
       const event = { seq: last, tMs: Math.round(nowMs()), node, name, fields } as ClusterEvent;
       try {
-        writeSync(file, `${JSON.stringify({ ...event, axisMs: roundRecordingTime(axisMs()) })}\n`);
+        writeSync(file, `${JSON.stringify({ ...event, axisMs: roundRecordingTime(recordingMs()) })}\n`);
       } catch {
         // A full disk must not end the cluster: the event is in memory, and the next line may fit again.
       }
@@ -69,8 +70,8 @@ export function openEventLog(path: string, nowMs: () => number, axisMs = nowMs):
   };
 }
 
-/** The time of the last event on the axis of the recording; 0 if there is none. */
-export function readLastAxisMs(path: string): number {
+/** The recording time of the last event; 0 if there is none. */
+export function readLastRecordingMs(path: string): number {
   return readLines(path).at(-1)?.axisMs ?? 0;
 }
 

@@ -1,3 +1,11 @@
+/**
+ * Records the snapshots of a cluster, so that a report can show later what happened. It also tells the nodes and the proxy
+ * where they record their messages.
+ *
+ * Every snapshot that the supervisor builds is offered here, and is written if its *gist* has changed: the parts that stay the
+ * same in an idle cluster. For example, a new leader or a fault gives a line, and more heartbeats do not. A line has only
+ * the difference from the line before.
+ */
 import type { LinkView, Snapshot } from '../../../model/snapshot.ts';
 import { snapshotJournal, type SnapshotLine } from '../../state/recording-facts.ts';
 import { makePrivateDir, paths } from '../../state/state-dir.ts';
@@ -19,11 +27,11 @@ const settleMs = 10;
 const fewLinks = 100;
 const trafficMsPerLink = 4;
 
-/** The recording in the supervisor: it records snapshots, and tells the other writers where they record. */
 export class ClusterRecorder {
   /** False after `up --recording off`. */
   readonly isOn: boolean;
-  readonly axisMs: () => number;
+  /** The recording clock: ms since the recording's origin. */
+  readonly recordingMs: () => number;
   readonly #recordsMessages: boolean;
   readonly #record: RecordFile;
   readonly #target: RecordingTarget;
@@ -31,11 +39,13 @@ export class ClusterRecorder {
   #isClosed: boolean;
   #last: Snapshot | null = null;
   /** The round and the event of the last snapshot that was offered. */
-  #offered = '';
+  #offeredMoment = '';
   #gist = '';
+  /** Null unless the cluster has many links. */
   #gistWithoutLinks: string | null = null;
   #trafficAtMs = -Infinity;
-  #upAtMs: number | null = null;
+  #upAtRecordingMs: number | null = null;
+  /** The last write has failed, so the next snapshot is written even without a change. */
   #hasFailed = false;
   #timer: NodeJS.Timeout | null = null;
 
@@ -43,7 +53,7 @@ export class ClusterRecorder {
     const { zeroMs } = record.now.recording!;
     this.isOn = isOn;
     this.#recordsMessages = isOn && engine.sendsFrames;
-    this.axisMs = createRecordingClock(zeroMs);
+    this.recordingMs = createRecordingClock(zeroMs);
     this.#isClosed = !isOn;
     this.#record = record;
     this.#target = { dir: paths.recording(dir), zeroMs, mostBytes: maxBytes.snapshots };
@@ -70,11 +80,9 @@ export class ClusterRecorder {
       if (this.#isClosed || isLargeStart) return;
       this.#timer ??= setTimeout(() => {
         this.#timer = null;
-        if (
-          this.#offered !== describeMoment(world.sampler.latest.seq, world.events.last) &&
-          this.#mayHaveChanged(world)
-        )
-          takeSnapshot(world, false).catch(() => {});
+        const isOffered = this.#offeredMoment === describeMoment(world.sampler.latest.seq, world.events.last);
+        // `takeSnapshot` calls `offer`.
+        if (!isOffered && this.#mayHaveChanged(world)) takeSnapshot(world, false).catch(() => {});
       }, settleMs);
     };
     world.sampler.onRound(schedule);
@@ -84,14 +92,16 @@ export class ClusterRecorder {
   /** Records a snapshot that was just built, if it shows a change. `upMs` is the time since `up`. */
   offer(snapshot: Snapshot, upMs: number): void {
     if (this.#isClosed) return;
-    const nowMs = this.axisMs();
-    this.#offered = describeMoment(snapshot.seq, snapshot.events);
+    const nowMs = this.recordingMs();
+    this.#offeredMoment = describeMoment(snapshot.seq, snapshot.events);
     const gist = gistOf(snapshot);
     if ((gist === this.#gist && !this.#hasFailed) || this.#record.lost() !== null) return;
     this.#gist = gist;
     this.#gistWithoutLinks = snapshot.links.length > fewLinks ? gistOf({ ...snapshot, links: [] }) : null;
-    // The shift has whole ms, so that the times of a fault stay the same from one snapshot to the next.
-    const shiftMs = (this.#upAtMs ??= Math.round(nowMs - upMs));
+
+    // The times of faults count from `up`, and become recording times. A fixed shift keeps them the same in each snapshot.
+    this.#upAtRecordingMs ??= Math.round(nowMs - upMs);
+    const shiftMs = this.#upAtRecordingMs;
     const faults = snapshot.faults.map((fault) => ({
       ...fault,
       sinceMs: fault.sinceMs + shiftMs,
@@ -120,6 +130,7 @@ export class ClusterRecorder {
     return gistOf(snapshot) !== this.#gistWithoutLinks;
   }
 
+  /** With many links, this repeats their last recorded traffic counters until new ones are due. */
   #thinTraffic(links: readonly LinkView[], nowMs: number): readonly LinkView[] {
     const before = this.#last?.links;
     const isDue = links.length <= fewLinks || nowMs - this.#trafficAtMs >= trafficMsPerLink * links.length;

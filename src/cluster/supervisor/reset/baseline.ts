@@ -1,3 +1,10 @@
+/**
+ * The baseline is the state of the data after `--init` and `--setup`, to which `replab reset` returns. This file saves it, and
+ * makes new disks from it. It is a copy of all disks, made while all nodes are frozen, or an export of the first node.
+ *
+ * It also saves a *fingerprint* of each server: a hash of all that the server cannot restore while it runs, such as its role.
+ * While the fingerprints are unchanged, a reset can be *in place*, without new disks and without a restart.
+ */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Methods } from '../../control/message.ts';
@@ -28,12 +35,14 @@ export async function saveBaseline(
   const { nodes, record, dir, events } = cluster;
   const first = nodes[0]!;
   const control = findBaselineControl(first);
+
   progress('saving the baseline');
   removeTree(paths.baseline(dir));
   await cluster.keptRows.begin(keepsRows);
   if (control?.exportTo === undefined) await copyDisks(cluster, progress);
   else await fillSaved(cluster, first.id, (to) => control.exportTo!(to));
   const saved = control?.exportTo === undefined ? nodes : [first];
+
   const fingerprints = await readFingerprints(cluster);
   await cluster.keptRows.keep();
   markManualHistory(dir);
@@ -48,7 +57,10 @@ export async function saveBaseline(
   return { changed: true, event: events.append(null, 'baseline-saved', {}) };
 }
 
-/** A `put` in `--setup` has begun this history, which lacks the writes of `--init` and of other clients. */
+/**
+ * Marks the history of single commands as result that began with data. A `put` in `--setup` has created it, but it lacks the
+ * writes of `--init` and of other clients.
+ */
 function markManualHistory(dir: string): void {
   const path = paths.history(dir, manualHistory);
   if (!existsSync(path)) return;
@@ -62,8 +74,9 @@ async function copyDisks(cluster: RunningCluster, progress: Progress): Promise<v
   const leader = nodes.find(({ id }) => id === record.now.writers?.node);
   await (leader && findBaselineControl(leader))?.inPlace?.keep();
   await catchUp(cluster, false, progress);
+
   const ways = await Promise.all(nodes.map(async (node) => await findBaselineControl(node)?.prepareCopy?.()));
-  // While the nodes do not count as serving, the silence of the leader causes no failover.
+  // Without `servedLife` the nodes do not count as serving, so the silence of the leader causes no failover.
   record.change({ servedLife: undefined });
   if (ways.includes('stop')) for (const node of nodes) await node.stop();
   const thaws = await Promise.all(nodes.map(({ process }) => freeze(process)));
@@ -72,6 +85,7 @@ async function copyDisks(cluster: RunningCluster, progress: Progress): Promise<v
   );
   await Promise.all(thaws.map((thaw) => thaw()));
   for (const copy of copies) if (copy.status === 'rejected') throw copy.reason;
+
   await Promise.all(nodes.map((node) => node.start()));
   await catchUp(cluster, false, progress);
   runner.onServing?.();
@@ -113,14 +127,16 @@ export async function prepareBaselineDisks(
 ): Promise<readonly NextDisk[]> {
   const prepared = await Promise.allSettled(
     nodes.map(({ id, storage }, i) => {
-      const usual = saved.includes(id) ? id : i === 0 ? saved[0]! : null;
+      // A node without a saved disk starts empty, except the first node, which takes that of another.
+      const substitute = i === 0 ? saved[0]! : null;
+      const usual = saved.includes(id) ? id : substitute;
       const from = operator.chooseSavedDisk?.(id, saved) ?? usual;
       return from === null ? storage.prepareEmpty() : storage.prepareFrom(paths.baselineDisk(dir, from));
     }),
   );
-  const nexts = prepared.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+  const nexts = prepared.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   try {
-    for (const one of prepared) if (one.status === 'rejected') throw one.reason;
+    for (const result of prepared) if (result.status === 'rejected') throw result.reason;
     operator.fitSavedDisks?.(nexts, saved);
     return nexts;
   } catch (error) {

@@ -1,3 +1,11 @@
+/**
+ * `replab reset` returns the cluster to its baseline, the data after `--init` and `--setup`, or empties it if it has none.
+ * Leaders and settings are again those of `up`. The numbers of epochs, faults and events continue. There are three ways:
+ *
+ *     resetInPlace    with a baseline: the running servers restore it, as PostgreSQL does from template databases
+ *     emptyInPlace    without one: the running servers delete their data, as CouchDB does
+ *     replaceDisks    every node gets a new disk; this follows if a way in place is not exact, or has failed
+ */
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -9,11 +17,11 @@ import { diskName } from '../../../replication/node-id.ts';
 import type { RunningCluster } from '../cluster.ts';
 import { catchUp } from '../lifecycle.ts';
 import { Barrier } from './barrier.ts';
-import { turnTo, type NextDisk } from '../nodes/node-disk.ts';
+import { switchDisks, type NextDisk } from '../nodes/node-disk.ts';
 import { findBaselineControl, prepareBaselineDisks, readFingerprints } from './baseline.ts';
 import type { Led } from '../operator.ts';
 
-interface Turned {
+interface Switched {
   /** The number of the event of the reset. */
   readonly event: number;
   removeFormers(): Promise<void>;
@@ -21,10 +29,7 @@ interface Turned {
 
 type Progress = (line: string) => void;
 
-/**
- * Returns the cluster to its baseline, or empties it if it has none. Leaders and settings are again those of `up`. The
- * numbers of epochs, faults and events continue.
- */
+/** `usesRows`: a sweep also allows that each server restores its own rows (`kept-rows.ts`). */
 export async function resetCluster(
   cluster: RunningCluster,
   { empty = false, usesRows = false }: Methods['reset']['params'],
@@ -34,6 +39,7 @@ export async function resetCluster(
   const from = performance.now();
   const baseline = empty ? undefined : record.now.baseline;
   await faults.heal(null);
+
   const inPlace =
     baseline === undefined
       ? await emptyInPlace(cluster, progress)
@@ -41,6 +47,7 @@ export async function resetCluster(
   const { event, led } =
     inPlace ??
     (await replaceDisks(cluster, baseline, progress).finally((): unknown => keptRows.admitClients()));
+
   const { obstacle } = keptRows;
   if (usesRows && baseline !== undefined && inPlace === null) await keptRows.keep();
   return {
@@ -58,6 +65,7 @@ export async function resetCluster(
 
 interface Renewed {
   readonly event: number;
+  /** The leader of each shard. */
   readonly led: readonly Led[];
 }
 
@@ -76,6 +84,8 @@ async function resetInPlace(
       await cluster.keptRows.admitClients();
       return await resumeService(cluster, event, baseline, progress);
     }
+
+    // A fingerprint covers all that a running server cannot restore, so each must be as at the baseline.
     if (fingerprints === null) return null;
     if (!isDeepStrictEqual(await readFingerprints(cluster), fingerprints)) return null;
     const event = beginIncarnation(cluster, baseline, true);
@@ -117,15 +127,15 @@ async function replaceDisks(
   progress: Progress,
 ): Promise<Renewed> {
   const { nodes, spec, proxy, record } = cluster;
-  const turned = new Barrier(nodes.length, () => turnToNew(cluster, baseline));
-  const emptied = new Barrier(nodes.length, async () => {
+  const disksSwitched = new Barrier(nodes.length, () => switchToNewDisks(cluster, baseline));
+  const allHalted = new Barrier(nodes.length, async () => {
     await Promise.all(nodes.map(({ id }) => proxy.discard(id)));
-    await (await turned.done).removeFormers();
+    await (await disksSwitched.done).removeFormers();
   });
-  const started = await Promise.allSettled(nodes.map((node) => node.renew(turned, emptied)));
-  const { event } = await turned.done;
+  const started = await Promise.allSettled(nodes.map((node) => node.renew(disksSwitched, allHalted)));
+  const { event } = await disksSwitched.done;
   try {
-    for (const one of started) if (one.status === 'rejected') throw one.reason;
+    for (const start of started) if (start.status === 'rejected') throw start.reason;
     const renewed = await resumeService(cluster, event, baseline, progress);
     // After `node add` or `node rm`, this lets the next reset be in place again.
     if (baseline !== undefined && !isDeepStrictEqual(Object.keys(baseline.fingerprints ?? {}), spec.nodes))
@@ -138,18 +148,21 @@ async function replaceDisks(
   }
 }
 
-async function turnToNew(cluster: RunningCluster, baseline: BaselineRecord | undefined): Promise<Turned> {
+async function switchToNewDisks(
+  cluster: RunningCluster,
+  baseline: BaselineRecord | undefined,
+): Promise<Switched> {
   const nexts: NextDisk[] = [];
   if (baseline === undefined)
     for (const { storage } of cluster.nodes) nexts.push(await storage.prepareEmpty());
   else nexts.push(...(await prepareBaselineDisks(cluster, baseline.nodes)));
-  const removeFormers = await turnTo(nexts, cluster);
+  const removeFormers = await switchDisks(nexts, cluster);
   return { event: beginIncarnation(cluster, baseline), removeFormers };
 }
 
 /**
- * With the new id, tokens from before the reset are refused. If the record cannot be written, nodes answer that the
- * writes behind these tokens are lost. Returns the number of the event.
+ * Gives the data a new id (`life` in the record), so that session tokens from before the reset are refused. If the record
+ * cannot be written, nodes reply that the writes behind these tokens are lost. Returns the number of the event.
  */
 function beginIncarnation(
   { record, events }: RunningCluster,

@@ -1,3 +1,10 @@
+/**
+ * The first step of a supervisor: it locks the cluster's directory, and writes the record, `cluster.json`. Only the holder
+ * of the lock writes a record, so two `up` with the same name need no protocol between them: one gets `cluster-exists`.
+ *
+ * The directory may be new, or have data from `down --keep` or from a supervisor that has died. Such data stay, after their
+ * leftover processes have been ended and their files have been migrated to this release.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { formatLatency } from '../../../model/latency.ts';
@@ -31,9 +38,9 @@ import { assert } from '../../../lib/assert.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { renewKeptOptions } from '../../../replication/options/check-options.ts';
 import { diskOf } from '../../../replication/node-id.ts';
-import { removeNodeHome, removeOtherDisks } from '../nodes/node-disk.ts';
+import { removeNodeDir, removeOtherDisks } from '../nodes/node-disk.ts';
 import { openRecordFile, type RecordFile } from '../record-file.ts';
-import { continueAxis } from '../recording/recording-origin.ts';
+import { continueRecordingClock } from '../recording/recording-origin.ts';
 import { cleanUpServers } from './clean-up-servers.ts';
 import { completeSpec } from './spec.ts';
 import type { Attachment } from '../../state/attachment.ts';
@@ -61,13 +68,12 @@ export interface ClaimOptions extends MigrationWatch {
   readonly attached?: Attachment | undefined;
   /** The options that the user gives now. Kept data take those with `actsWithoutRequest` here, and the others by `set`. */
   readonly settings?: ModeOptions | undefined;
-  /** Kept data decide the kind, so it is known only under the lock. */
+  /** Loads the code for a mode and an engine. Kept data decide these, so they are known only under the lock. */
   loadKind(spec: ClusterSpec): Promise<SupervisorKind>;
 }
 
 /**
- * Locks the directory of a cluster for this process, and creates it if it is missing. Ends the processes that a dead
- * supervisor has left. Existing data stay, and must match `spec`. Null accepts any data, but refuses a directory
+ * Creates the directory if it is missing. Existing data must match `spec`. Null accepts any data, but refuses a directory
  * without data.
  */
 export async function claimCluster(
@@ -77,7 +83,7 @@ export async function claimCluster(
   { attached, settings = {}, loadKind, ...watch }: ClaimOptions,
 ): Promise<Claim> {
   refuseForeignDirectory(dir);
-  const lock = await lockMade(dir);
+  const lock = await createAndLock(dir);
   if (lock === null) throw new ReplabError('cluster-exists', { cluster: name });
   try {
     finishRemoval(dir);
@@ -87,12 +93,15 @@ export async function claimCluster(
     if (existing === null && spec === null) throw noSuchCluster(dirname(dir), name);
     if (existing !== null && attached !== undefined)
       throw new ReplabError('cluster-exists', { cluster: name });
-    // Kept data have no processes. Any with their mark belong to a copy, which an earlier release runs.
+
+    // End what a dead supervisor has left. Kept data have no processes: any that seem theirs belong to a copy of the
+    // directory, which an earlier release runs.
     const reaped =
       existing === null || existing.phase === 'kept' ? 0 : (await endProcesses(name, existing)).ended;
     const kind = await loadKind(existing?.spec ?? spec!);
-    // The reaper may have died with the supervisor.
+    // The reaper, the process that cleans up after a dead supervisor, may have died with it.
     if (existing?.reaper !== undefined) await cleanUpServers(dir, existing, kind.hosting);
+
     const next = await withProcesses(() =>
       existing === null
         ? freshRecord(dir, kind, spec!, attached)
@@ -101,12 +110,13 @@ export async function claimCluster(
     // This comes before the first write, so that data which it refuses stay as they are.
     const migrated = existing !== null && (await migrateCluster(dir, existing, next, kind.hosting, watch));
     const record = openRecordFile(dir, next, lock);
+
     for (const node of record.now.nodes) {
-      const hadHome = existsSync(paths.nodeHome(dir, node.id));
+      const hadDir = existsSync(paths.nodeDir(dir, node.id));
       makePrivateDir(paths.nodeData(dir, node.id, node.disk));
-      if (hadHome) await removeOtherDisks(dir, node.id, node.disk);
+      if (hadDir) await removeOtherDisks(dir, node.id, node.disk);
     }
-    for (const node of record.now.removed ?? []) await removeNodeHome(dir, node);
+    for (const node of record.now.removed ?? []) await removeNodeDir(dir, node);
     return {
       lock,
       record,
@@ -125,7 +135,7 @@ export async function claimCluster(
 }
 
 /** Creates the directory if it is missing, and locks it. Tries again if a `down` removes the directory in between. */
-async function lockMade(dir: string): Promise<DirLock | null> {
+async function createAndLock(dir: string): Promise<DirLock | null> {
   for (let tries = 1; ; tries += 1) {
     makePrivateDir(dir);
     try {
@@ -161,15 +171,13 @@ function freshRecord(
     socket: chooseSocketPath(dir),
     faults: [],
     nextFault: 1,
-    recording: continueAxis(dir, undefined),
+    recording: continueRecordingClock(dir, undefined),
     highestEpoch: 0,
     nodes: complete.nodes.map((id) => ({ id, disk: diskOf(id), process: null })),
   };
 }
 
-/**
- * The record for a cluster with existing data. It has no faults, because they ended with the proxy that applied them.
- */
+/** The record for a cluster with existing data. It has no faults, because they ended with the proxy that applied them. */
 function takenOver(
   dir: string,
   kind: SupervisorKind,
@@ -205,7 +213,7 @@ function takenOver(
     faults: [],
     nodes: record.nodes.map((node) => ({ ...node, process: null })),
     loads: [],
-    recording: continueAxis(dir, record.recording),
+    recording: continueRecordingClock(dir, record.recording),
   };
 }
 
@@ -223,10 +231,16 @@ function refuseIfDifferent(kept: ClusterSpec, asked: ClusterSpec): void {
     regions: spec.regions === undefined ? 'none' : formatRegions(spec.regions),
     latency: formatLatency(spec.regions?.latencyMs ?? {}).join(','),
   });
-  const [before, now] = [texts(kept), texts(asked)];
+  const before = texts(kept);
+  const now = texts(asked);
   for (const field of Object.keys(before) as (keyof typeof before)[]) {
-    const [a, b] = [before[field], now[field]];
-    if (a !== b) throw new ReplabError('kept-differs', { cluster: kept.name, field, kept: a, asked: b });
+    if (before[field] === now[field]) continue;
+    throw new ReplabError('kept-differs', {
+      cluster: kept.name,
+      field,
+      kept: before[field],
+      asked: now[field],
+    });
   }
 }
 

@@ -14,7 +14,7 @@ export interface ToSupervisor extends ClusterStart {
   readonly spec: ClusterSpec | null;
   readonly attached?: Attachment | undefined;
   readonly settings?: ModeOptions | undefined;
-  /** The cluster also ends when the channel closes later. */
+  /** The cluster is bound to the process of `up`: it also ends when the channel closes later. */
   readonly bound: boolean;
 }
 
@@ -25,8 +25,10 @@ export type FromSupervisor =
       readonly spec: ClusterSpec;
       readonly socket: string;
       readonly token: string;
+      /** The cluster had data before this start, and this start has migrated them. */
       readonly kept: boolean;
       readonly migrated: boolean;
+      /** The number of leftover processes of a dead supervisor that this start has ended. */
       readonly reaped: number;
       /** The number of the event `up`. */
       readonly event: number;

@@ -1,3 +1,13 @@
+/**
+ * Runs in the process of `replab up`, and starts the supervisor, the cluster's background process:
+ *
+ *     1. It spawns the supervisor, and sends it the specification over IPC.
+ *     2. The supervisor replies when it listens on its control socket.
+ *     3. The request `ready` on that socket returns when every follower has caught up. Then the IPC channel closes.
+ *
+ * `up` starts everything or nothing. If the channel closes earlier, as after Ctrl-C or SIGKILL, the supervisor takes down
+ * what it has started, and keeps the data from before. A timeout in its place would be a guess.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
@@ -32,7 +42,7 @@ export interface LaunchOptions {
   readonly installation?: Installation | undefined;
   /** The servers of a cluster that runs elsewhere. */
   readonly attached?: Attachment;
-  /** The cluster ends with this process, even if the process is killed. Data from before the start stay. */
+  /** As for `up --foreground`: the cluster ends with this process, even if that is killed. Data from before the start stay. */
   readonly bound?: boolean;
   /** False: the cluster records no messages and no snapshots. */
   readonly isRecorded?: boolean;
@@ -55,21 +65,20 @@ export interface Launched extends Pick<Claim, 'kept' | 'migrated' | 'reaped'> {
   release(): Promise<boolean>;
 }
 
-/**
- * Starts the supervisor of a cluster as a daemon. Returns when every node is ready and every follower has caught up. If
- * this process ends before that, the cluster ends too. If it throws a `ReplabError`, no process of the cluster is left.
- */
+/** If this throws a `ReplabError`, no process of the cluster is left. */
 export async function launchCluster(options: LaunchOptions): Promise<Launched> {
   const dir = clusterDir(options.root, options.name);
   const before = readRecord(dir);
   refuseTooLowLimits(nodesOf(before, options));
   options.signal?.throwIfAborted();
+
   const child = spawnSupervisor(dir);
   const exited = once(child, 'exit').catch(() => {});
   const abort = Promise.withResolvers<never>();
   abort.promise.catch(() => {});
   const onAbort = (): void => abort.reject(options.signal?.reason);
   options.signal?.addEventListener('abort', onAbort, { once: true });
+
   let client: ControlClient | null = null;
   try {
     const listening = await Promise.race([greet(child, dir, options), abort.promise]);
@@ -81,6 +90,7 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
     });
     const onItem = ({ progress }: { readonly progress: string }): void => options.onProgress?.(progress);
     const snapshot = await Promise.race([client.request('ready', {}, { onItem }), abort.promise]);
+
     if (options.bound !== true) child.disconnect();
     child.channel?.unref();
     child.unref();
@@ -108,9 +118,7 @@ async function release(child: ChildProcess): Promise<boolean> {
   return error === null;
 }
 
-/**
- * Ends the processes that a killed supervisor had started, and removes its cluster. Data from before the start stay.
- */
+/** Ends the processes that a killed supervisor had started, and removes its cluster. Data from before the start stay. */
 async function endAbandoned({ root, name }: LaunchOptions, pid: number | undefined, hadData: boolean) {
   const read = readRecord(clusterDir(root, name));
   // The killed supervisor had not written a record yet, so this one belongs to another supervisor.
@@ -165,10 +173,10 @@ function greet(child: ChildProcess, dir: string, options: LaunchOptions): Promis
     child.once('error', failed);
     child.once('exit', failed);
     child.on('message', (message) => {
-      const answer = message as FromSupervisor;
-      if (answer.type === 'progress') onProgress?.(answer.line);
-      else if (answer.type === 'listening') resolve(answer);
-      else reject(errorFromWire(answer.code, answer.facts));
+      const reply = message as FromSupervisor;
+      if (reply.type === 'progress') onProgress?.(reply.line);
+      else if (reply.type === 'listening') resolve(reply);
+      else reject(errorFromWire(reply.code, reply.facts));
     });
     const start: ToSupervisor = {
       type: 'start',

@@ -17,7 +17,7 @@ export interface MachineLimits {
 const filesFor = (nodes: number): number => nodes * nodes + Math.max(14 * nodes + 100, 15 * nodes + 69);
 const processesFor = (nodes: number): number => 7 * nodes + 2 * 8;
 
-/** Throws `limit-too-low` if a cluster of that many nodes would exceed the limits. */
+/** Throws `limit-too-low`, with the number that it needs, if a cluster of that many nodes would exceed the limits. */
 export function refuseTooLowLimits(nodes: number, limits: MachineLimits = readLimits()): void {
   const check = (what: string, flag: string, allowed: number | null, needed: number): void => {
     if (allowed === null || allowed >= needed) return;

@@ -91,7 +91,7 @@ function listOlderFiles(
         ...saved.flatMap(findOlderFiles).map((path) => ({ node, path, isSaved: true })),
       ];
     } catch (error) {
-      throw toDiskError(error, { ...factsOf(record), node, path: paths.nodeHome(dir, node) });
+      throw toDiskError(error, { ...factsOf(record), node, path: paths.nodeDir(dir, node) });
     }
   });
 }

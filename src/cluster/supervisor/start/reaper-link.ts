@@ -1,3 +1,8 @@
+/**
+ * The supervisor's side of the *reaper*, a small process that kills the nodes if the supervisor dies. The supervisor writes
+ * `+ {identity}` to its standard input when a process starts, and `- {identity}` when one ends. When that pipe closes, the reaper
+ * kills the rest. After the servers of a real engine it also cleans up, for example their shared memory.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { hasExited, identify, whenIdentified, type ProcessIdentity } from '../../os/process-identity.ts';
@@ -20,7 +25,6 @@ export async function startClusterReaper(
   return reaper;
 }
 
-/** Ends the nodes if this supervisor dies. */
 export interface Reaper {
   /** The id of the reaper process; null if the kernel ends the nodes. */
   readonly pid: number | null;

@@ -1,3 +1,7 @@
+/**
+ * Validates the specification of a new cluster, and the settings for a running candidate, against the mode and the engine. For
+ * example, `--shards 4` in a mode without shards throws `usage`, and `replab set` of a fixed option throws `setting-fixed`.
+ */
 import { formatRegions, parseRegions, regionNames } from '../../../model/regions.ts';
 import { clusterNamePattern, maxNodes, type ClusterSpec } from '../../../model/spec.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
@@ -11,13 +15,10 @@ import type { ModeDescriptor } from '../../../replication/mode.ts';
 import { isNodeName } from '../../../replication/node-id.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import type { ClusterKind } from '../../servers/kind.ts';
+import type { ClusterKind, Engine } from '../../servers/kind.ts';
 import { formatPairs } from '../../../lib/text.ts';
 
-/**
- * Checks a specification, and adds the default values of missing options. Throws `usage` or `bad-setting` if it is not
- * valid.
- */
+/** Also adds the default values of missing options. Throws `usage` or `bad-setting` if the specification is not valid. */
 export function completeSpec(
   spec: ClusterSpec,
   { engine, descriptor: mode, whyNotDurable }: ClusterKind,
@@ -33,29 +34,28 @@ export function completeSpec(
   if (!nodes.every(isNodeName) || new Set(nodes).size !== nodes.length)
     throw usage('Nodes are named n1, n2, …, each once.');
 
-  const misplaced = regionsFault(spec);
-  if (misplaced !== null) throw usage(`Regions: ${misplaced}.`);
+  const regionsError = findRegionsError(spec);
+  if (regionsError !== null) throw usage(`Regions: ${regionsError}.`);
 
-  if (shards > 1 && !mode.hasShards)
-    throw usage(
-      engine.productTitle === undefined
-        ? `The mode ${mode.name} has no shards.`
-        : `The engine ${engine.name} has no shards${engine.shardedProduct === undefined ? '' : `: replab does not support ${engine.shardedProduct}`}. Leave out --shards, or use --engine replab with a single leader.`,
-    );
+  if (shards > 1 && !mode.hasShards) throw usage(explainNoShards(engine, mode));
+
   const fallbacks = Object.fromEntries(mode.options.map((option) => [option.name, defaultOf(option, nodes)]));
   const options = { ...fallbacks, ...spec.options };
   throwMistake(checkOptions(mode, options, nodes), mode);
-  const misfit = mode.findOptionsMistake(options, nodes, spec.regions?.of ?? {});
-  if (misfit !== null) throw usage(misfit);
+  const optionsError = mode.findOptionsMistake(options, nodes, spec.regions?.of ?? {});
+  if (optionsError !== null) throw usage(optionsError);
   const notDurable = spec.durability === 'full' ? whyNotDurable?.(options) : null;
   if (typeof notDurable === 'string') throw usage(notDurable);
   return { ...spec, options };
 }
 
-/**
- * Throws `bad-setting` or `setting-fixed` if a running cluster cannot take these settings. `inForce`: its current
- * settings.
- */
+function explainNoShards(engine: Engine, mode: ModeDescriptor): string {
+  if (engine.productTitle === undefined) return `The mode ${mode.name} has no shards.`;
+  const why = engine.shardedProduct === undefined ? '' : `: replab does not support ${engine.shardedProduct}`;
+  return `The engine ${engine.name} has no shards${why}. Leave out --shards, or use --engine replab with a single leader.`;
+}
+
+/** Throws `bad-setting` or `setting-fixed` if a running cluster cannot take these settings. `inForce`: its current ones. */
 export function refuseSettings(
   mode: ModeDescriptor,
   spec: ClusterSpec,
@@ -65,9 +65,10 @@ export function refuseSettings(
   const current = { ...spec.options, ...inForce };
   const mistake = checkOptions(mode, settings, spec.nodes, current);
   if (mistake?.kind === 'together') {
+    // The settings conflict with others. The error suggests further settings that would fit, or smaller numbers.
     const fitting = formatPairs(completeOptions(mode, settings, spec.nodes, current) ?? {});
     const smaller = listSmaller(settings, spec.nodes.length).find(
-      (one) => checkOptions(mode, one, spec.nodes, current) === null,
+      (candidate) => checkOptions(mode, candidate, spec.nodes, current) === null,
     );
     throw new ReplabError('settings-conflict', {
       cluster: spec.name,
@@ -109,13 +110,11 @@ function throwMistake(
   }
 }
 
-/**
- * The reason why the regions are not valid; null if they are. They come from a channel, so their types prove nothing.
- */
-function regionsFault({ nodes, regions }: ClusterSpec): string | null {
+/** The reason why the regions are not valid; null if they are. They come over IPC, so their types prove nothing. */
+function findRegionsError({ nodes, regions }: ClusterSpec): string | null {
   if (regions === undefined) return null;
-  const dealt = parseRegions(formatRegions(regions), nodes, 0);
-  if (typeof dealt === 'string') return dealt;
+  const parsed = parseRegions(formatRegions(regions), nodes, 0);
+  if (typeof parsed === 'string') return parsed;
   const known = regionNames(regions);
   const isTime = (ms: unknown): boolean => typeof ms === 'number' && ms >= 0;
   const complete = known.every((a) => known.every((b) => isTime(regions.latencyMs[a]?.[b])));

@@ -1,3 +1,9 @@
+/**
+ * Saves the memory of the mode's observer, the code that derives lag and lost writes from the probes, in `observed.json`.
+ *
+ * For example, a failover has dropped three writes, and no disk has them any more. Only the observer remembers them. Without
+ * this file, `down --keep` and `up` would hide that loss. The file is saved each second and at `down`. Only `reset` voids it.
+ */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { paths } from '../../state/state-dir.ts';
 import { isNewerFormat } from '../../../lib/format-version.ts';
@@ -11,6 +17,7 @@ const schema = 'replab.observed/1';
 
 interface Saved {
   readonly schema?: string;
+  /** The incarnation of the cluster's data. Each `reset` begins a new one. */
   readonly life: string;
   readonly facts: unknown;
 }
@@ -18,17 +25,17 @@ interface Saved {
 /** A supervisor that is killed loses the observations of about this time. */
 const saveEveryMs = 1000;
 
-/**
- * Gives the observer the memory that it had under the previous supervisor, and saves it from now on. Without that,
- * `down --keep` would hide every loss whose entries are on no disk any more. Returns a function that saves it at once.
- */
+/** Loads the memory of the previous supervisor, and saves it from now on. Returns a function that saves it at once. */
 export function keepObserverMemory({ dir, record, observer, sampler, events }: Dependencies): () => void {
   const { memory } = observer;
   if (memory === undefined) return () => {};
   const path = paths.observed(dir);
   const earlier = readSaved(path);
   if (earlier !== null && earlier.life === record.now.life) memory.load(earlier.facts);
-  let [saved, dueMs] = ['', 0];
+
+  let saved = '';
+  let dueMs = 0;
+  /** After `pauseMs`, the next round of probes saves again. */
   const save = (pauseMs: number): void => {
     dueMs = performance.now() + pauseMs;
     const text = JSON.stringify({ schema, life: record.now.life, facts: memory.dump() });

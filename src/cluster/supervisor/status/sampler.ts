@@ -1,3 +1,11 @@
+/**
+ * Probes the nodes in *rounds*, regularly and on request, and gives their replies to the mode's observer, which derives the
+ * status from them. Probes do not use the proxy, so a node that is cut off still reports its position.
+ *
+ * The order within a round matters. For example, the follower n2 reports position 100, and a moment later the leader
+ * reports 120: that looks like a lag of 20, although n2 may have kept up. So the *reference* of each shard, usually its
+ * leader, is probed first, and the others after it.
+ */
 import { pollUntil } from '../../os/poll.ts';
 import type { NodeProcess, ProbeReport } from '../../servers/node-runner.ts';
 import type { ModeDescriptor } from '../../../replication/mode.ts';
@@ -10,11 +18,10 @@ import type { NodeHits } from '../nodes/node-hits.ts';
 import type { RunningCluster } from '../cluster.ts';
 import { refreshForRound } from '../../os/process-view.ts';
 
-/** The answers of all nodes to one probe. Probes do not use the links, so no fault affects them. */
 export interface Round {
   /** The number of the round, from 1. */
   readonly seq: number;
-  /** The reports by node. A node that did not answer is missing. */
+  /** The reports by node. A node that did not answer is missing, so its values in a snapshot are null. */
   readonly reports: ReadonlyMap<NodeId, ProbeReport>;
   /** The process that each node had when its turn came. The round says nothing about a later one. */
   readonly processes: ReadonlyMap<NodeId, NodeProcess>;
@@ -27,7 +34,8 @@ const probeMs = 500;
 /** `freshFrom` gives up on a running node that has been silent for this long. */
 const maxSilenceMs = 3000;
 /**
- * The time between two rounds, while replicas change or lag, and while they do not. The lag in ms is not more exact.
+ * The time between two rounds, while replicas change or lag, and while they do not. The lag in ms counts from the round
+ * that saw an entry at the leader, so it may be too short by this time.
  */
 const busyEveryMs = 200;
 const quietEveryMs = 1000;
@@ -40,7 +48,6 @@ export interface SamplerOptions extends Pick<RunningCluster, 'nodes' | 'observer
   readonly mode: ModeDescriptor;
 }
 
-/** Probes the nodes, on request and regularly, and gives their answers to the observer of the mode. */
 export class Sampler {
   readonly #options: SamplerOptions;
   readonly #shards: readonly number[];
@@ -50,7 +57,8 @@ export class Sampler {
   #references: readonly (NodeId | null)[];
   /** When the latest round ended (`performance.now`). */
   #latestAtMs = -Infinity;
-  #beginnings = 0;
+  #resets = 0;
+  /** The number of reasons why probes should not make a server compute a digest, a hash of all its data. */
   #digestHolds = 0;
   #running: Promise<Round> | null = null;
   #next: Promise<Round> | null = null;
@@ -111,7 +119,7 @@ export class Sampler {
 
   /** Forgets all earlier answers, because the nodes have new data. Call it after a reset. */
   forget(): void {
-    this.#beginnings += 1;
+    this.#resets += 1;
     this.#options.observer.forget();
   }
 
@@ -160,36 +168,35 @@ export class Sampler {
     return this.#running;
   }
 
-  /**
-   * Asks the reference replica of each shard first, and then the others, so that their lag is not too large. If a shard
-   * has a new reference since the last round, the others are asked again.
-   */
   async #run(): Promise<Round> {
     await refreshForRound();
     const { nodes, observer } = this.#options;
-    const beginnings = this.#beginnings;
-    const before = this.#references;
-    const isReference: Takes = (id, shard) => before[shard] === id;
+    const resetsBefore = this.#resets;
+    const oldReferences = this.#references;
     const answers: Answers = new Map();
     const probes: Probes = { answers, processes: new Map(), timedOut: new Set() };
-    await this.#probe(
-      nodes.filter(({ id }) => this.#shards.some((shard) => isReference(id, shard))),
-      probes,
-      () => true,
-    );
-    await this.#probe(
-      nodes.filter(({ id }) => !this.#shards.every((shard) => isReference(id, shard))),
-      probes,
-      (id, shard) => !isReference(id, shard),
-    );
-    const now = this.#findReferences(answers);
-    const isLate: Takes = (id, shard) =>
-      now[shard] !== null && now[shard] !== before[shard] && now[shard] !== id;
-    await this.#probe(
-      nodes.filter(({ id }) => answers.has(id) && this.#shards.some((shard) => isLate(id, shard))),
-      probes,
-      isLate,
-    );
+    const inSomeShard = (id: NodeId, filter: ShardFilter): boolean =>
+      this.#shards.some((shard) => filter(id, shard));
+
+    // First the references.
+    const isReference: ShardFilter = (id, shard) => oldReferences[shard] === id;
+    const references = nodes.filter(({ id }) => inSomeShard(id, isReference));
+    await this.#probe(references, probes, () => true);
+
+    // Then the others. A node that leads some shards and follows in others is probed a second time, for the latter.
+    const isOther: ShardFilter = (id, shard) => !isReference(id, shard);
+    const others = nodes.filter(({ id }) => inSomeShard(id, isOther));
+    await this.#probe(others, probes, isOther);
+
+    // If a shard turns out to have a new reference, its other replicas were probed too early.
+    const newReferences = this.#findReferences(answers);
+    const wasEarly: ShardFilter = (id, shard) => {
+      const reference = newReferences[shard];
+      return reference !== null && reference !== oldReferences[shard] && reference !== id;
+    };
+    const early = nodes.filter(({ id }) => answers.has(id) && inSomeShard(id, wasEarly));
+    await this.#probe(early, probes, wasEarly);
+
     this.#references = this.#findReferences(answers);
     const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
     this.#latest = {
@@ -199,7 +206,9 @@ export class Sampler {
       timedOut: probes.timedOut,
     };
     this.#latestAtMs = performance.now();
-    if (beginnings === this.#beginnings) {
+
+    // A round that overlaps a reset may describe the old data.
+    if (resetsBefore === this.#resets) {
       observer.note([...answers].map(answerOf));
       for (const listener of this.#listeners) listener(this.#latest);
     }
@@ -212,13 +221,13 @@ export class Sampler {
   }
 
   /**
-   * Adds the answers of these nodes. If a node has already answered, `takes` says for which shards the new answer
+   * Adds the answers of these nodes. If a node has already answered, `counts` says for which shards the new answer
    * counts.
    */
   async #probe(
     nodes: readonly ManagedNode[],
     { answers, processes, timedOut }: Probes,
-    takes: Takes,
+    counts: ShardFilter,
   ): Promise<void> {
     const ask = async (node: ManagedNode): Promise<void> => {
       const { process, state } = node;
@@ -228,6 +237,7 @@ export class Sampler {
       processes.set(node.id, process);
       // A paused process cannot answer.
       if (state === 'paused') return;
+
       // The process may have started after the hold.
       process.holdDigests?.(this.#digestHolds > 0);
       const askedAtMs = performance.now();
@@ -238,13 +248,14 @@ export class Sampler {
         if (state === 'running' && atMs - askedAtMs > probeMs / 2) timedOut.add(node.id);
         return;
       }
+
       if (process.identity !== null) this.#options.hits.note(process.identity, report.hits);
       this.#seenAt.set(node.id, atMs);
       const answer = { report, atMs: report.replicas.map(() => atMs) };
       const earlier = answers.get(node.id);
       answers.set(
         node.id,
-        earlier === undefined ? answer : mergeAnswers(earlier, answer, (shard) => takes(node.id, shard)),
+        earlier === undefined ? answer : mergeAnswers(earlier, answer, (shard) => counts(node.id, shard)),
       );
     };
     await Promise.all(nodes.map(ask));
@@ -256,7 +267,7 @@ function mayAnswerSoon({ state, process }: ManagedNode): boolean {
   return state === 'running' && nowMs - (process?.silentSince() ?? nowMs) < maxSilenceMs;
 }
 
-type Takes = (node: NodeId, shard: number) => boolean;
+type ShardFilter = (node: NodeId, shard: number) => boolean;
 
 interface TimedReport {
   readonly report: ProbeReport;
@@ -280,15 +291,15 @@ function answerOf([id, { report, atMs }]: readonly [NodeId, TimedReport]): Probe
 function mergeAnswers(
   earlier: TimedReport,
   now: TimedReport,
-  takes: (shard: number) => boolean,
+  counts: (shard: number) => boolean,
 ): TimedReport {
   const { report } = now;
   return {
     report: {
       ...report,
-      replicas: report.replicas.map((replica, i) => (takes(i) ? replica : earlier.report.replicas[i]!)),
+      replicas: report.replicas.map((replica, i) => (counts(i) ? replica : earlier.report.replicas[i]!)),
     },
-    atMs: now.atMs.map((atMs, i) => (takes(i) ? atMs : earlier.atMs[i]!)),
+    atMs: now.atMs.map((atMs, i) => (counts(i) ? atMs : earlier.atMs[i]!)),
   };
 }
 

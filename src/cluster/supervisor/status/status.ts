@@ -1,3 +1,8 @@
+/**
+ * Builds the snapshot of a cluster, which `replab status` shows. It joins the replies of the nodes in the latest round of
+ * probes, the states of their processes, and the counters of the proxy. From these the mode's observer derives the leaders,
+ * the lag and the health. For example, n2 has answered the round and was killed since: the snapshot shows it without values.
+ */
 import { clientAt, clientEndpoint, linkName } from '../../../model/link-endpoint.ts';
 import { regionNames, regionOf } from '../../../model/regions.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -13,17 +18,14 @@ export interface StatusDependencies extends RunningCluster {
   phase(): Snapshot['phase'];
 }
 
-/**
- * Combines the answers of the nodes, the counters of the proxy and the states of the processes. `fresh`: asks the nodes
- * again first.
- */
+/** `fresh`: the snapshot shows a round of probes that began after this call. */
 export async function takeSnapshot(world: StatusDependencies, fresh: boolean): Promise<Snapshot> {
   const { sampler } = world;
   if (fresh) await sampler.fresh();
   const counters = await world.proxy.counters();
-  // A round may have ended meanwhile. The observer knows it, and would take what an older round lacks for lost.
+  // Use the round that is the latest now. The observer knows that one, and would count writes that an older one lacks as lost.
   const snapshot = buildWithCounters(world, sampler.latest, counters);
-  // So every state that a command has seen is in the recording.
+  // The recording gets every state that a command has seen.
   world.recorder.offer(snapshot, world.nowMs());
   return snapshot;
 }
@@ -55,7 +57,7 @@ export function buildWithCounters(
   });
 }
 
-/** The judgement of the mode, from the answers in a round and the current states of the processes. */
+/** The observer's report, such as who leads, from the replies in a round and the current states of the processes. */
 export function judgeRound(
   { nodes, observer }: Pick<StatusDependencies, 'nodes' | 'observer'>,
   round: Round,

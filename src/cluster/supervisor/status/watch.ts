@@ -16,22 +16,22 @@ const maxIntervalMs = 60_000;
 export async function watchCluster(
   world: StatusDependencies,
   everyMs: number,
-  { item, lagging, signal }: MethodCall<'watch'>,
+  { item, lagging: hasUnreadSnapshot, signal }: MethodCall<'watch'>,
 ): Promise<Record<string, never>> {
   const paceMs = Math.min(maxIntervalMs, Math.max(minIntervalMs, everyMs));
   let due = Promise.withResolvers<void>();
   const wake = (): void => due.resolve();
-  const ends = [world.sampler.watch(wake), world.events.subscribe(wake)];
+  const unsubscribes = [world.sampler.watch(wake), world.events.subscribe(wake)];
   signal.addEventListener('abort', wake, { once: true });
-  let sent: string | null = null;
+  let sentGist: string | null = null;
   try {
     while (!signal.aborted) {
-      if (!lagging()) {
-        const snapshot = await takeSnapshot(world, sent === null);
+      if (!hasUnreadSnapshot()) {
+        const snapshot = await takeSnapshot(world, sentGist === null);
         if (signal.aborted) break;
-        const now = gistOf(snapshot);
-        if (now !== sent) item(snapshot);
-        sent = now;
+        const gist = gistOf(snapshot);
+        if (gist !== sentGist) item(snapshot);
+        sentGist = gist;
       }
       // If the signal aborts, the wait rejects, and the loop ends.
       await wait(paceMs, undefined, { signal }).catch(() => {});
@@ -42,18 +42,18 @@ export async function watchCluster(
     // When the cluster goes down, the proxy ends before the control connections do.
     if (world.phase() !== 'stopping') throw error;
   } finally {
-    for (const end of ends) end();
+    for (const unsubscribe of unsubscribes) unsubscribe();
   }
   return {};
 }
 
 /**
- * The parts of a snapshot that count as a change. Left out are values that change in an idle cluster too (traffic of
- * heartbeats, memory, the age of an answer or a comparison) and links without a fault. A new field counts,
- * because the function names only the exceptions.
+ * The gist of a snapshot: a text that differs between two snapshots only if something has changed that matters. It leaves
+ * out values that change in an idle cluster too (traffic of heartbeats, memory, the age of a reply or a comparison), and
+ * links without a fault. A new field counts as a change, because this function names only the exceptions.
  */
 export function gistOf(snapshot: Snapshot): string {
-  const odd = snapshot.links.filter(
+  const disturbedLinks = snapshot.links.filter(
     ({ state, faults, held }) => state !== 'ok' || faults.length > 0 || held.forward + held.back > 0,
   );
   return JSON.stringify({
@@ -63,13 +63,13 @@ export function gistOf(snapshot: Snapshot): string {
     addressConnections: noAddressConnections,
     nodes: snapshot.nodes.map(gistOfNode),
     health: { ...snapshot.health, shards: snapshot.health.shards.map(gistOfShard) },
-    links: odd.map((link) => ({ ...link, connections: 0, bytes: 0, frames: 0 })),
+    links: disturbedLinks.map((link) => ({ ...link, connections: 0, bytes: 0, frames: 0 })),
   } satisfies Snapshot);
 }
 
 function gistOfShard(shard: ShardHealth): ShardHealth {
   const ageless = Object.entries(shard.compared ?? {}).map(
-    ([id, one]) => [id, { ...one, ageMs: 0 }] as const,
+    ([id, comparison]) => [id, { ...comparison, ageMs: 0 }] as const,
   );
   return { ...shard, compared: Object.fromEntries(ageless) };
 }
@@ -77,5 +77,6 @@ function gistOfShard(shard: ShardHealth): ShardHealth {
 function gistOfNode(node: NodeView): NodeView {
   // While a running node does not answer, each second of silence counts as a change.
   const silentS = node.state === 'running' ? Math.floor(node.busyMs / 1000) : 0;
+  // The fields of the first replica are also fields of the node itself.
   return { ...node, seenMs: 0, memory: 0, busyMs: silentS, replicas: node.replicas.slice(1) };
 }
