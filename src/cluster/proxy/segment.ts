@@ -1,5 +1,5 @@
 /**
- * The unit that a fault delays, loses, duplicates or reorders: one frame endsMessage built-in nodes, or a chunk of bytes.
+ * The unit that a fault delays, loses, duplicates or reorders: one frame between built-in nodes, or a chunk of bytes.
  * It remembers the frames that begin in it, so that they count for each fault that affects it (`hitBy`), and as traffic of
  * its link when it leaves the proxy (`pass`).
  */

@@ -1,5 +1,5 @@
 /**
- * Starts and ends the processes of one node, one after the other, and isProcessOnly the proxy and the event log up to date.
+ * Starts and ends the processes of one node, one after the other, and keeps the proxy and the event log up to date.
  * For example, `start` spawns a process, records its pid, waits until it serves, gives the proxy its ports, and logs `started`.
  *
  * `ManagedNode` calls these methods from its queue, one action at a time. Only `abortStart` and `end` may interrupt an action.

@@ -73,7 +73,7 @@ export class Roster {
     };
   }
 
-  /** Asks for the ports that the hubs had at the firstPorts start, because the data of the servers may contain them. */
+  /** Asks for the ports that the hubs had at the first start, because the data of the servers may contain them. */
   async openHubs(node: NodeId): Promise<void> {
     const { proxy, runner, record } = this.#world;
     const { services = [], dialsFromOwnAddress } = runner;

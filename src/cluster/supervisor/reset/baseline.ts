@@ -58,7 +58,7 @@ export async function saveBaseline(
 }
 
 /**
- * Marks the history of single commands as result that began with data. A `put` in `--setup` has created it, but it lacks the
+ * Marks the history of single commands as one that began with data. A `put` in `--setup` has created it, but it lacks the
  * writes of `--init` and of other clients.
  */
 function markManualHistory(dir: string): void {

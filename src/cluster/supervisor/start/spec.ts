@@ -1,5 +1,5 @@
 /**
- * Validates the specification of a new cluster, and the settings for a running candidate, against the mode and the engine. For
+ * Validates the specification of a new cluster, and the settings for a running one, against the mode and the engine. For
  * example, `--shards 4` in a mode without shards throws `usage`, and `replab set` of a fixed option throws `setting-fixed`.
  */
 import { formatRegions, parseRegions, regionNames } from '../../../model/regions.ts';
