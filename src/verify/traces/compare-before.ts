@@ -1,4 +1,13 @@
-import type { TrapEffect } from '../../model/commit.ts';
+/**
+ * Compares the data of a sweep's runs just before an *erasure*, such as the TRUNCATE of a test fixture. After it, the
+ * data would be equal in spite of a bug:
+ *
+ *     clean runs     INSERT order;                            snapshot: 1 row;  TRUNCATE orders
+ *     trapped run    INSERT order (reply lost); INSERT order; snapshot: 2 rows; TRUNCATE orders
+ *
+ * The result here is `twice`. A `site` is one commit, and a `pair` one erasure, each located in all three runs.
+ */
+import type { CommitList, TrapEffect } from '../../model/commit.ts';
 import { addOwners, type Dataset } from '../../model/dataset.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
 import { CleanRuns, type Comparison } from '../datasets/clean-runs.ts';
@@ -8,6 +17,7 @@ import { listErasures, type Erasure, type ErasureSite } from './erasures.ts';
 import { listRepeatedSteps, onlyOverwrites } from './repeats.ts';
 import { listPositions, nameCommitGroup, type TrapSite } from './traced-run.ts';
 
+/** What the rules know about a trapped run, besides its trace. */
 export interface RunFacts {
   readonly effect: TrapEffect;
   readonly hasSucceeded: boolean;
@@ -15,58 +25,50 @@ export interface RunFacts {
   readonly cache?: readonly string[];
   /** The program also uses another store, whose writes this trace lacks. */
   readonly hasOtherStore?: boolean;
-  /** The trap has fired in another store: see `other-store.ts`. */
+  /** The trap has fired in another store, and the first commit that differs in this trace stands in for it. */
   readonly isStandIn?: boolean;
-  /** Both are absent if replab reads no data. */
+  /** The data before and after the run. Both are absent if replab reads no data. */
   readonly start?: Dataset | undefined;
   readonly end?: Dataset | undefined;
-  /** Those of the data that the clean runs leave. */
+  /** The fields whose values differ between the clean runs at their end. */
   readonly randomFields?: readonly RandomField[] | undefined;
 }
 
-/** So many tests show nearly each column that a factory fills at random. */
+/** So many tests of a suite show nearly each column that its factories fill at random. */
 const testsToLearnFrom = 12;
 
-/** Compares the tables of a statement just before an erasure. Null if a run has no snapshot of them. */
+/**
+ * Compares only the tables or keys of the site's statement, because another worker may be in the middle of its test.
+ * Null if a run has no snapshot of them. `isBlind`: the comparison sees nothing that the clean runs have changed.
+ */
 export function compareBefore(
   site: TrapSite,
   pair: ErasureSite,
   { start, ignore, cache, effect }: RunFacts,
 ): (Comparison & { readonly isBlind: boolean }) | null {
   const erasures = [pair.trapped, ...pair.clean];
-  const [found, first, second] = erasures.map((one) => start && completeSnapshot(one, start));
+  const [found, first, second] = erasures.map((erasure) => start && completeSnapshot(erasure, start));
   if (!start || !found || !first || !second) return null;
+
+  // Later uses of the statement may write other keys.
   const written = new WrittenTables();
-  const [own, ...commits] = [site.trapped, ...site.clean].map(({ run, at, commit }, index) => {
-    const { at: end, uses } = erasures[index]!;
+  for (const [index, { run, at, commit }] of [site.trapped, ...site.clean].entries()) {
     written.add(commit);
-    for (const one of listPositions(run, 'commit'))
-      if (one.at > at && one.at < end && nameCommitGroup(one.commit) === nameCommitGroup(commit))
-        written.add(one.commit);
-    // The comparison needs only the counts, and sees no other tables than those of the statement.
-    return {
-      commits: Array.from({ length: uses }, () => ({
-        statement: '',
-        pattern: '',
-        statements: [],
-        tables: [],
-      })),
-      unlisted: 0,
-      unread: [],
-    };
-  });
+    for (const later of listPositions(run, 'commit')) {
+      const isBetween = later.at > at && later.at < erasures[index]!.at;
+      if (isBetween && nameCommitGroup(later.commit) === nameCommitGroup(commit)) written.add(later.commit);
+    }
+  }
+
   // A commit may name only a partition, and then no snapshot has read its rows.
-  if (
-    site.trapped.commit.tables.length > 0 &&
-    ![found, first].some(({ tables, unread }) =>
-      [...tables, ...unread].some(({ name }) => written.mayHave(name)),
-    )
-  )
-    return null;
+  const hasWrittenTable = ({ tables, unread }: Dataset): boolean =>
+    [...tables, ...unread].some(({ name }) => written.mayHave(name));
+  if (site.trapped.commit.tables.length > 0 && ![found, first].some(hasWrittenTable)) return null;
+
   const clean = new CleanRuns({
     start,
     ends: [first, second],
-    commits,
+    commits: pair.clean.map(listBlankCommits),
     ignore,
     cache,
     only: (name) => written.mayHave(name),
@@ -75,7 +77,7 @@ export function compareBefore(
     return { verdict: 'unknown', differences: clean.doubts, count: clean.doubts.length, isBlind: true };
   return {
     ...clean.compare(found, effect, {
-      ...own!,
+      ...listBlankCommits(pair.trapped),
       onlyOverwrites: onlyOverwrites(site),
       repeatedSteps: listRepeatedSteps(site),
     }),
@@ -83,14 +85,23 @@ export function compareBefore(
   };
 }
 
-/** A fixture removes a split value too. Another worker may be in the middle of its test, so one end must be in the commit's tables. */
+/** One blank commit for each use of the statement before an erasure. The comparison needs only their number. */
+function listBlankCommits({ uses }: Erasure): CommitList {
+  const blank = { statement: '', pattern: '', statements: [], tables: [] };
+  return { commits: Array.from({ length: uses }, () => ({ ...blank })), unlisted: 0, unread: [] };
+}
+
+/**
+ * Looks for a random value that two columns share in the clean runs, but not in this run. One of the columns must be in
+ * the tables of the trapped commit, because another worker may be in the middle of its test.
+ */
 export function findSplitBefore(
   { trapped }: TrapSite,
   pair: ErasureSite,
   { start, ignore, cache }: RunFacts,
 ): SplitValue | undefined {
   const [found, first, second] = [pair.trapped, ...pair.clean].map(
-    (one) => start && completeSnapshot(one, start),
+    (erasure) => start && completeSnapshot(erasure, start),
   );
   if (!start || !found || !first || !second) return undefined;
   const written = new WrittenTables([trapped.commit]);
@@ -103,6 +114,8 @@ export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: R
   const compared = compareBefore(site, pair, facts);
   // On Redis, a name such as `user:*` would also hide other keys with that start.
   if (compared?.places === undefined || site.trapped.commit.tables.length === 0) return compared;
+
+  // Learn from the first erasures of the whole run, and not only from those after the trap.
   const fromStart = {
     ...site,
     clean: [
@@ -110,16 +123,15 @@ export function compareWithoutRandom(site: TrapSite, pair: ErasureSite, facts: R
       { ...site.clean[1], at: -1 },
     ],
   } as const;
-  // The comparison has masked a field with long draws itself, if the field is random in this test.
-  const random = learnBeforeErasures(fromStart, facts, testsToLearnFrom).flatMap(
-    ({ leftOut, randomValues }) =>
-      leftOut.flatMap(({ name, reason }) =>
-        reason === 'varies' && !randomValues.hasUniqueDraws(name) ? name : [],
-      ),
-  );
-  return random.length === 0
-    ? compared
-    : compareBefore(site, pair, { ...facts, ignore: [...facts.ignore, ...random] });
+  const randomColumns: string[] = [];
+  for (const { leftOut, randomValues } of learnBeforeErasures(fromStart, facts, testsToLearnFrom)) {
+    for (const { name, reason } of leftOut) {
+      // The comparison has already masked a field with long random values, if the field is random in this test.
+      if (reason === 'varies' && !randomValues.hasUniqueDraws(name)) randomColumns.push(name);
+    }
+  }
+  if (randomColumns.length === 0) return compared;
+  return compareBefore(site, pair, { ...facts, ignore: [...facts.ignore, ...randomColumns] });
 }
 
 /** Compares the two clean runs before each of the next `max` erasures of a statement's tables. */
@@ -144,12 +156,12 @@ export function learnBeforeErasures(
   });
 }
 
-/** A snapshot reads only what its run has written, but another run may have written more. The rest is as at the start. */
+/** A snapshot reads only what its run has written, but another run may have written more. This adds the rest from the start. */
 function completeSnapshot({ run, at, before }: Erasure, start: Dataset): Dataset | undefined {
   if (before === undefined) return undefined;
   const written = new WrittenTables(
-    listPositions(run, 'commit').flatMap((one) => (one.at < at ? one.commit : [])),
+    listPositions(run, 'commit').flatMap((position) => (position.at < at ? position.commit : [])),
   );
-  const seen = new Set([...before.tables, ...before.keys].map(({ name }) => name));
-  return addOwners(before, start, (name) => !seen.has(name) && !written.mayHave(name));
+  const inSnapshot = new Set([...before.tables, ...before.keys].map(({ name }) => name));
+  return addOwners(before, start, (name) => !inSnapshot.has(name) && !written.mayHave(name));
 }

@@ -1,6 +1,11 @@
 /**
- * Concurrent requests that delete their own rows are at another point in each run. The data before such a delete then differ
- * without a bug, and may be equal in spite of one. Only the commits themselves can speak for such a run.
+ * Detects, for a sweep, that concurrent requests delete their own rows in another order in each run:
+ *
+ *     clean run      INSERT a; DELETE a; INSERT b; DELETE b
+ *     trapped run    INSERT a; INSERT b; DELETE a; DELETE b
+ *
+ * A sweep compares the data just before a delete (the *eraser*). Here they differ without a bug, and they could as well
+ * be equal in spite of one. So such a run is judged by its commits alone (`hasSameWrites`).
  */
 import { nameCommitValues } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
@@ -17,42 +22,51 @@ import {
   type TrapSite,
 } from './traced-run.ts';
 
-/** Whether writes and the commits of `eraser` overtake each other. */
+/** Whether writes and the commits of `eraser` overtake each other. Never so for a statement that empties a whole table. */
 export function isEraserConcurrent(site: TrapSite, eraser: Commit): boolean {
   if (!isNarrowEraser(eraser)) return false;
-  const repeat = findUseSurplus(site) > 0 ? findExactRetry(site) : undefined;
-  const clean = site.clean.map(listNeighbours);
-  const own = listNeighbours(site.trapped);
-  if ([own, ...clean].some((all) => isOvertakenWhileHeld(all, eraser))) return true;
-  // Either of the two attempts may be the one that a delete has overtaken.
-  const attempts = repeat === undefined ? [-1] : [site.trapped.at - 1, repeat.at];
-  return (
-    differInPhases(clean, eraser) ||
-    attempts.some((left) => differInPhases([own.filter(({ at }) => at !== left), clean[0]!], eraser))
-  );
+
+  const clean = site.clean.map(listCommitsOnTables);
+  const trapped = listCommitsOnTables(site.trapped);
+  if ([trapped, ...clean].some((commits) => isOvertakenWhileHeld(commits, eraser))) return true;
+  if (differInPhases(clean, eraser)) return true;
+
+  const retry = findUseSurplus(site) > 0 ? findExactRetry(site) : undefined;
+  if (retry === undefined) return differInPhases([trapped, clean[0]!], eraser);
+
+  // Leave out one of the two attempts. Either may be the one that a delete has overtaken.
+  return [site.trapped.at - 1, retry.at].some((attemptAt) => {
+    const withoutAttempt = trapped.filter(({ at }) => at !== attemptAt);
+    return differInPhases([withoutAttempt, clean[0]!], eraser);
+  });
 }
 
-/** Concurrent workers on Redis draw their ids in another order, so a key belongs to another job in each run. */
+/** Whether `eraser` deletes a Redis key that may belong to another job in each run, as workers draw their ids in any order. */
 export function maySwapKeys(site: TrapSite, eraser: Commit): boolean {
   return eraser.tables.length === 0 && !eraser.followsListing && isNarrowEraser(eraser) && maySwapIds(site);
 }
 
-/** The program raises counters or runs scripts more than once, and its writes have no fixed order. */
+/** Whether the program draws ids more than once, from counters or in scripts, and its writes have no fixed order. */
 export function maySwapIds({ trapped, clean }: TrapSite): boolean {
-  const [usual, ...others] = [...clean, trapped].map(({ run }) =>
-    run.commits.filter((one) => !onlyErases(one)),
+  const [usual = [], ...others] = [...clean, trapped].map(({ run }) =>
+    run.commits.filter((commit) => !onlyErases(commit)),
   );
-  const keepsOrder = (all: readonly Commit[]): boolean =>
-    all.reduce((met, { pattern }) => met + Number(pattern === usual![met]?.pattern), 0) === usual!.length;
-  return (
-    usual!.filter(
-      ({ isOpaque, writes }) =>
-        isOpaque ?? writes?.some((write) => beginsWith(write, 'incr', 'incrby', 'hincrby')),
-    ).length > 1 && others.some((all) => all.length >= usual!.length && !keepsOrder(all))
-  );
+  if (usual.filter(mayDrawId).length <= 1) return false;
+  return others.some((commits) => commits.length >= usual.length && !isSubsequence(usual, commits));
 }
 
-/** The run has committed the statement as often as a clean run, and its retry has changed no value. */
+function mayDrawId({ isOpaque, writes = [] }: Commit): boolean {
+  return isOpaque ?? writes.some((write) => beginsWith(write, 'incr', 'incrby', 'hincrby'));
+}
+
+/** Whether `whole` has the statements of `part` in their order, perhaps with others between them. */
+function isSubsequence(part: readonly Commit[], whole: readonly Commit[]): boolean {
+  let matched = 0;
+  for (const { pattern } of whole) if (pattern === part[matched]?.pattern) matched += 1;
+  return matched === part.length;
+}
+
+/** Whether the trapped commit took effect with its original values: as often as in a clean run, or once more without harm. */
 export function hasSameWrites(site: TrapSite): boolean {
   const { run, at, commit } = site.trapped;
   const surplus = findUseSurplus(site);
@@ -60,6 +74,7 @@ export function hasSameWrites(site: TrapSite): boolean {
     return listPositions(run, 'commit').some(
       (one) => one.at >= at - 1 && nameCommitValues(one.commit) === nameCommitValues(commit),
     );
+
   // Redis counts a repeated SADD as a commit. In SQL, a trigger could make a repeated UPDATE act twice.
   const isIdempotent =
     (onlyErases(commit) && !isNarrowEraser(commit)) ||
@@ -68,44 +83,49 @@ export function hasSameWrites(site: TrapSite): boolean {
 }
 
 /** The commits of the whole run on the tables of this one. */
-function listNeighbours({ run, commit }: RunPosition): readonly RunPosition[] {
+function listCommitsOnTables({ run, commit }: RunPosition): readonly RunPosition[] {
   const tables = new WrittenTables([commit]);
   return listPositions(run, 'commit').filter((one) => tables.overlaps(one.commit));
 }
 
-function isOvertakenWhileHeld(all: readonly RunPosition[], { pattern }: Commit): boolean {
-  return all.some(
-    ({ run, at, commit }, index) =>
-      index > 0 &&
-      !onlyErases(all[index - 1]!.commit) &&
-      commit.pattern === pattern &&
-      !run.steps.slice(all[index - 1]!.at, at).some(({ type }) => type === 'sent'),
-  );
+/** Whether a write has committed after the eraser was sent, and before the eraser committed. */
+function isOvertakenWhileHeld(commits: readonly RunPosition[], eraser: Commit): boolean {
+  return commits.some(({ run, at, commit }, index) => {
+    const previous = commits[index - 1];
+    if (commit.pattern !== eraser.pattern || previous === undefined || onlyErases(previous.commit))
+      return false;
+    return !run.steps.slice(previous.at, at).some(({ type }) => type === 'sent');
+  });
 }
 
-/** Two runs have the same commits, but not between the same commits of `eraser`. */
+/** Whether two runs have the same commits, but not between the same commits of `eraser`. */
 function differInPhases(runs: readonly (readonly RunPosition[])[], eraser: Commit): boolean {
-  const [first, second] = runs.map((all) => {
-    let phase = 0;
-    // Deletes that overtake only each other stay in one phase.
-    const erases = (at: number): boolean => all[at]?.commit.pattern === eraser.pattern;
-    const phased = all.map(({ commit }, at) => ({
-      commit,
-      phase: (phase += Number(erases(at) !== erases(at - 1))),
-    }));
-    return Map.groupBy(phased, ({ commit }) => commit.pattern);
+  const [first, second] = runs.map((commits) =>
+    Map.groupBy(numberPhases(commits, eraser), ({ commit }) => commit.pattern),
+  );
+  const patterns = new Set([...first!.keys(), ...second!.keys()]);
+  const pairs = Array.from(patterns, (pattern) => [first!.get(pattern) ?? [], second!.get(pattern) ?? []]);
+  if (pairs.some(([inFirst, inSecond]) => inFirst!.length !== inSecond!.length)) return false;
+
+  return pairs.some((pair) => {
+    // New ids and random values cannot tell which commit is which.
+    const hasSameValues = haveSameItems(pair, ({ commit }) => nameCommitValues(commit));
+    return !haveSameItems(
+      pair,
+      ({ commit, phase }) => `${phase} ${hasSameValues ? nameCommitValues(commit) : ''}`,
+    );
   });
-  const pairs = [...new Set([...first!.keys(), ...second!.keys()])].map((pattern) =>
-    [first!, second!].map((groups) => groups.get(pattern) ?? []),
-  );
-  return (
-    pairs.every((pair) => haveSameItems(pair, () => '')) &&
-    pairs.some((pair) => {
-      // New ids and random values cannot tell which commit is which.
-      const name = haveSameItems(pair, ({ commit }) => nameCommitValues(commit))
-        ? nameCommitValues
-        : () => '';
-      return !haveSameItems(pair, ({ commit, phase }) => `${phase} ${name(commit)}`);
-    })
-  );
+}
+
+/** INSERT, DELETE, DELETE, INSERT are in the phases 0, 1, 1, 2. So deletes that overtake only each other stay in one phase. */
+function numberPhases(
+  commits: readonly RunPosition[],
+  eraser: Commit,
+): readonly { readonly commit: Commit; readonly phase: number }[] {
+  const isEraserAt = (index: number): boolean => commits[index]?.commit.pattern === eraser.pattern;
+  let phase = 0;
+  return commits.map(({ commit }, index) => {
+    if (isEraserAt(index) !== isEraserAt(index - 1)) phase += 1;
+    return { commit, phase };
+  });
 }

@@ -1,7 +1,12 @@
 /**
- * A fixture that empties a table also removes a double write. So replab compares the tables of a statement just before
- * their next erasure, with those of the clean runs before the same erasure. It does so for the trapped statement, and for
- * each other that differs from the clean runs. Counts alone would accuse each repeated upsert.
+ * Gives a sweep's verdicts on writes that the program has erased before its end, as a test fixture does:
+ *
+ *     clean runs     INSERT order;                            TRUNCATE orders
+ *     trapped run    INSERT order (reply lost); INSERT order; TRUNCATE orders
+ *
+ * Both runs end with an empty table, so replab compares snapshots from just before the erasure. The verdict is `twice`
+ * only if the INSERT has committed more often (it has a *surplus*) and the snapshot has an extra row. Counts alone would
+ * accuse a repeated upsert, and data alone a program whose concurrent requests are at another point.
  */
 import type { Commit } from '../../model/commit.ts';
 import { shortenStatement } from '../../model/trap-words.ts';
@@ -33,41 +38,53 @@ import {
 
 export interface ErasedWrite {
   /**
-   * `equal`: the data were right, and differed from the start. `partial`: they differed, but the run has failed.
-   * `erased`: they may have been wrong. `differs`: a value that may be random may have been wrong.
+   * - `equal`: the data were right, and differed from the start.
+   * - `twice`, `absent`: a write was applied twice, or is missing.
+   * - `partial`: the data differed, but the run has failed.
+   * - `erased`: the data may have been wrong, and the evidence is gone.
+   * - `differs`: a value that may be random may have been wrong.
    */
   readonly verdict: 'equal' | 'partial' | 'twice' | 'absent' | 'erased' | 'differs';
   readonly details: readonly string[];
+  /** The tables, keys or fields that differ. */
   readonly places?: readonly string[] | undefined;
-  /** A correct program can cause this too. */
+  /** A correct program can cause this too, so it counts only with `--strict`. */
   readonly needsStrict?: boolean;
   readonly hasRepeatedStep?: true;
 }
 
+/** Judges the trapped statement (`site`), and each other statement that differs from the clean runs. */
 export function judgeErasedWrites(site: TrapSite, facts: RunFacts): readonly ErasedWrite[] {
-  const isWanted = (one: TrapSite): boolean =>
-    !isCommitIgnored(one.trapped.commit, facts.ignore) && !isOptionalWrite(one, facts);
+  const isWanted = (suspect: TrapSite): boolean =>
+    !isCommitIgnored(suspect.trapped.commit, facts.ignore) && !isOptionalWrite(suspect, facts);
+  // Statements that have committed more or less often, and those that are new, skipped, or have other values.
   const miscounted = [site, ...listMiscounted(site, facts.hasSucceeded)].filter(isWanted);
   const deviations = listDeviations(site, facts).filter(isWanted);
-  const judged = [
-    ...miscounted.flatMap((one) => [
-      judgeErasure(one, facts) ?? judgeLostDelete(one, facts),
-      judgeOverwrite(one, facts),
-    ]),
-    ...deviations.filter((one) => needsOwnComparison(one, site)).map((one) => judgeDeviation(one, facts)),
-  ].filter((one) => one !== null);
+
+  const results: (ErasedWrite | null)[] = [];
+  for (const suspect of miscounted) {
+    results.push(
+      judgeErasure(suspect, facts) ?? judgeLostDelete(suspect, facts),
+      judgeOverwrite(suspect, facts),
+    );
+  }
+  for (const deviation of deviations) {
+    if (needsOwnComparison(deviation, site)) results.push(judgeDeviation(deviation, facts));
+  }
+  const judged = results.filter((result) => result !== null);
   const masked = [...miscounted, ...deviations].flatMap((suspect) => judgeMaskedWrite(suspect, facts) ?? []);
   if (!facts.hasSucceeded) return [...judged, ...masked];
-  const known = new Set(judged.flatMap(({ places = [] }) => places));
+
+  const reported = new Set(judged.flatMap(({ places = [] }) => places));
   const wouldPass = judged.every(({ verdict }) => verdict === 'equal');
-  // The phases add only what the single statements have not shown.
-  const further = judgePhases(site, facts).filter(
-    ({ places }) => places?.some((location) => !known.has(location)) ?? wouldPass,
+  // A phase is all that one commit of a fixture removes. It is reported only if the single statements have not shown it.
+  const ofPhases = judgePhases(site, facts).filter(
+    ({ places }) => places?.some((location) => !reported.has(location)) ?? wouldPass,
   );
-  return [...judged, ...further, ...masked];
+  return [...judged, ...ofPhases, ...masked];
 }
 
-/** Looks for a split value just before the erasure of what the trapped commit has written. */
+/** Looks, just before the trapped write is erased, for a random value that two columns share only in the clean runs. */
 export function findErasedSplit(site: TrapSite, facts: RunFacts): SplitValue | undefined {
   const pair = countAtErasure(site, facts)?.pair;
   if (!pair || isEraserConcurrent(site, pair.trapped.commit)) return undefined;
@@ -75,6 +92,7 @@ export function findErasedSplit(site: TrapSite, facts: RunFacts): SplitValue | u
   return split && { ...split, details: [describeSnapshot(pair.trapped.commit), ...split.details] };
 }
 
+/** A commit that differs has written to a field that no comparison can check. */
 function judgeMaskedWrite(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const places = listMaskedWrites(site, facts);
   if (places.length === 0) return null;
@@ -86,7 +104,7 @@ function judgeMaskedWrite(site: Deviation, facts: RunFacts): ErasedWrite | null 
 }
 
 /** The data before an erasure differ, but that proves no bug. */
-function doubtSnapshot(eraser: Commit, { differences, places, needsStrict }: Comparison): ErasedWrite {
+function reportUnproven(eraser: Commit, { differences, places, needsStrict }: Comparison): ErasedWrite {
   const details = [describeSnapshot(eraser), ...differences];
   return { verdict: needsStrict ? 'differs' : 'erased', details, places, needsStrict: true };
 }
@@ -112,19 +130,27 @@ function judgePhase(
   facts: RunFacts,
 ): ErasedWrite | null {
   const { commit: eraser } = pair.trapped;
-  if (maySwapKeys(site, eraser) || [site, written].some((one) => isEraserConcurrent(one, eraser)))
+  if (maySwapKeys(site, eraser) || isEraserConcurrent(site, eraser) || isEraserConcurrent(written, eraser))
     return null;
+
   const compared = compareWithoutRandom(written, pair, facts);
   if (compared?.verdict === 'equal') return null;
-  if (compared !== null && compared.verdict !== 'unknown') return doubtSnapshot(eraser, compared);
+  if (compared !== null && compared.verdict !== 'unknown') return reportUnproven(eraser, compared);
+
+  // Without a comparison of the data, only the statements of the phase can show a difference.
   const details = ['the run made other writes than the clean runs', describeHiding(eraser)];
   return differs ? { verdict: 'erased', details, needsStrict: true } : null;
 }
 
-/** A correct program may take another way after an error, so this gives no finding. */
+/**
+ * Judges a statement that the run has skipped, added, or sent with other values. A correct program may take another path
+ * after an error, so the verdict is never `twice` or `absent`.
+ */
 function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const surplus = site.change === undefined ? findUseSurplus(site) : 0;
-  const doubt = { verdict: facts.hasSucceeded ? 'erased' : 'partial', needsStrict: true } as const;
+  const unproven = { verdict: facts.hasSucceeded ? 'erased' : 'partial', needsStrict: true } as const;
+
+  // Compare the data before the next fixture, unless concurrent requests make them differ anyway.
   const erasure = findFixture(site);
   const isComparable =
     erasure !== undefined &&
@@ -133,13 +159,16 @@ function judgeDeviation(site: Deviation, facts: RunFacts): ErasedWrite | null {
   const pair = isComparable ? countAtErasure(site, facts)?.pair : null;
   const compared = pair ? compareWithoutRandom(site, pair, facts) : null;
   if (compared !== null && compared.verdict !== 'unknown' && compared.verdict !== 'equal')
-    return { ...doubtSnapshot(pair!.trapped.commit, compared), ...(!facts.hasSucceeded && doubt) };
+    return { ...reportUnproven(pair!.trapped.commit, compared), ...(!facts.hasSucceeded && unproven) };
+
+  // The data show no difference. The statement stays suspect if a later write may have hidden one.
   const isSuspect = surplus !== 0 || site.change === 'value' || (site.change === 'maybe-id' && isComparable);
   if (!isSuspect || (surplus > 0 && recordsJobRetry(site.trapped))) return null;
   const overwrite = site.change === 'maybe-id' ? undefined : findHidingOfDeviation(site.trapped, surplus);
-  const later = overwrite ?? (compared?.verdict === 'equal' ? undefined : erasure);
-  if (later === undefined) return null;
-  return { ...doubt, details: [describeHiding(later), describeDeviation(site)] };
+  // An erasure has hidden nothing if the data were equal just before it.
+  const hiding = overwrite ?? (compared?.verdict === 'equal' ? undefined : erasure);
+  if (hiding === undefined) return null;
+  return { ...unproven, details: [describeHiding(hiding), describeDeviation(site)] };
 }
 
 /** The next erasure, apart from those with which a program cleans up after its error. */
@@ -167,6 +196,7 @@ function judgeLostDelete(site: TrapSite, { hasSucceeded, effect }: RunFacts): Er
   return { verdict: 'erased', details, needsStrict: findUseSurplus(site) >= 0 || commit.tables.length === 0 };
 }
 
+/** A later write, such as an UPDATE that sets the row back, may have hidden a repeated or missing commit. */
 function judgeOverwrite(site: TrapSite, { hasSucceeded, ignore }: RunFacts): ErasedWrite | null {
   const surplus = findUseSurplus(site);
   const later =
@@ -176,12 +206,14 @@ function judgeOverwrite(site: TrapSite, { hasSucceeded, ignore }: RunFacts): Era
   return { verdict: 'erased', details, needsStrict: true };
 }
 
+/** Judges by the data before the erasure, or by the commits if concurrent requests make those data incomparable. */
 function judgeErasure(site: TrapSite, facts: RunFacts): ErasedWrite | null {
   const counted = countAtErasure(site, facts);
   if (counted === null) return null;
   const { eraser } = counted;
   if (!facts.hasSucceeded || !isEraserConcurrent(site, eraser)) return judgeDataBefore(site, counted, facts);
   if (hasSameWrites(site)) return { verdict: 'equal', details: [] };
+
   const { commit } = site.trapped;
   const repeats = findUseSurplus(site) > 0;
   const details = [
@@ -195,19 +227,20 @@ function judgeErasure(site: TrapSite, facts: RunFacts): ErasedWrite | null {
   return { verdict: 'erased', details, needsStrict: !isEvident || facts.start === undefined };
 }
 
+/** `repeats` and `lacks`: the statement has committed more or less often. `isEvident`: those counts alone speak for a bug. */
 function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts): ErasedWrite | null {
   const { pair, repeats, lacks, ownWork, isEvident } = counted;
   const { commit } = site.trapped;
   const eraser = shortenStatement(counted.eraser.statement, 60);
   const needsStrict = !isEvident || facts.start === undefined;
   const compared = pair && compareBefore(site, pair, facts);
-  // If the erasure of the lost rows lacks too, equal data are those before the erasure of another request.
-  const isMispaired =
-    lacks &&
-    compared?.verdict === 'equal' &&
+
+  // If the run also lacks the erasure of the lost rows, then the equal data are those before the erasure of another request.
+  const lacksEraser = (): boolean =>
     tallySurplus(site, nameCommitGroup).some(
-      (one) => one.surplus < 0 && one.commit.pattern === counted.eraser.pattern,
+      (group) => group.surplus < 0 && group.commit.pattern === counted.eraser.pattern,
     );
+  const isMispaired = lacks && compared?.verdict === 'equal' && lacksEraser();
   if (compared === null || compared.verdict === 'unknown' || isMispaired) {
     if (!lacks && (!repeats || onlyErases(commit))) return null;
     const details = [
@@ -216,20 +249,18 @@ function judgeDataBefore(site: TrapSite, counted: ErasureCounts, facts: RunFacts
     ];
     return { verdict: 'erased', details: [...details, ...(compared?.differences ?? [])], needsStrict };
   }
+
   const { verdict, differences, places, isBlind } = compared;
   if (verdict === 'equal') return isBlind ? null : { verdict, details: [] };
-  if (compared.needsStrict && facts.hasSucceeded) return doubtSnapshot(counted.eraser, compared);
+  if (compared.needsStrict && facts.hasSucceeded) return reportUnproven(counted.eraser, compared);
+
+  // The counts and the data must agree, and the erasure must not be the program's own, as when a worker deletes its job.
   const details = [describeSnapshot(counted.eraser), ...differences];
-  if (ownWork === 'no' && ((verdict === 'twice' && repeats) || (verdict === 'absent' && lacks)))
-    return { verdict, details, places };
+  const doCountsAgree = (verdict === 'twice' && repeats) || (verdict === 'absent' && lacks);
+  if (ownWork === 'no' && doCountsAgree) return { verdict, details, places };
   if (ownWork === 'no' && compared.hasRepeatedStep)
     return { verdict: 'twice', details, places, hasRepeatedStep: true };
-  return {
-    verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial',
-    details,
-    places,
-    needsStrict,
-  };
+  return { verdict: repeats || facts.hasSucceeded ? 'erased' : 'partial', details, places, needsStrict };
 }
 
 function describeDeviation(site: Deviation): string {

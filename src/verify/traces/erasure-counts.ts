@@ -1,4 +1,11 @@
-/** Pairs an erasure of a run with the same one in the clean runs, and counts the commits before it. */
+/**
+ * Matches an erasure in a trapped run, such as a fixture's TRUNCATE, with the same erasure in the two clean runs of a
+ * sweep. It then compares how often a statement has committed before the erasure:
+ *
+ *     clean runs     INSERT;                      TRUNCATE
+ *     trapped run    INSERT (reply lost); INSERT; TRUNCATE    `repeats`
+ *     trapped run    INSERT (request lost);       TRUNCATE    `lacks`, if the run reports success
+ */
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { RunFacts } from './compare-before.ts';
@@ -15,63 +22,73 @@ export interface ErasureCounts {
   readonly repeats: boolean;
   /** It has committed less often in a whole run that reported success. */
   readonly lacks: boolean;
+  /** Whether the erasure is the program's own work, as when a worker deletes its job, and not that of a fixture. */
   readonly ownWork: OwnWork;
   /** The counts alone speak for a double or a lost write. */
   readonly isEvident: boolean;
 }
 
+/** Counts the commits of the site's statement. Null unless both clean runs erase what the statement writes. */
 export function countAtErasure(
   site: TrapSite,
   { hasSucceeded, end, hasOtherStore = false }: RunFacts,
 ): ErasureCounts | null {
-  const clean = [listErasures(site.clean[0]), listErasures(site.clean[1])] as const;
-  if (clean.some(({ length }) => length === 0)) return null;
+  const first = listErasures(site.clean[0]);
+  const second = listErasures(site.clean[1]);
+  if (first.length === 0 || second.length === 0) return null;
+
   const { commit } = site.trapped;
   const surplus = findUseSurplus(site);
   const lacks = surplus < 0 && hasSucceeded && !commit.isBlocking;
-  const own = listErasures(site.trapped);
-  const usual = [
-    ...keepUsualErasures(own, clean[0]),
-    ...(hasSucceeded ? [] : [endAsErasure(site.trapped, clean[0][0]!, end)]),
-  ];
+
+  const found = listErasures(site.trapped);
+  const candidates = [...keepUsualErasures(found, first)];
+  if (!hasSucceeded) candidates.push(endAsErasure(site.trapped, first[0]!, end));
   // A fixture that finds nothing to delete makes no commit, so the next erasure is that of another test.
-  const pair = lacks && own.length < clean[0].length ? null : pairErasures(usual, clean);
-  // Another request may only have overtaken this one. A failed run lacks later commits, so its total tells nothing.
-  const repeats =
-    (surplus > 0 || !hasSucceeded) &&
-    (pair?.clean.every(({ uses }) => uses < pair.trapped.uses) ?? surplus > 0);
-  const erasure = pair?.clean[0] ?? clean[0][0]!;
+  const pair = lacks && found.length < first.length ? null : pairErasures(candidates, [first, second]);
+
+  // More commits before the erasure may only mean that another request has overtaken this one, so the whole run must
+  // have more too. But a failed run lacks later commits, so its total tells nothing.
+  const hasMoreBefore =
+    pair === null ? surplus > 0 : pair.clean.every(({ uses }) => uses < pair.trapped.uses);
+  const repeats = hasMoreBefore && (surplus > 0 || !hasSucceeded);
+
+  const erasure = pair?.clean[0] ?? first[0]!;
   const work =
     repeats && pair
       ? weighConsumption(site.trapped, pair, hasOtherStore)
       : weighInvalidation(site.clean[0], erasure);
   const ownWork = hasSucceeded ? work : 'no';
-  const isEvident =
-    ownWork !== 'likely' &&
-    (lacks ? !commit.isOpaque : repeats && isCumulative(commit) && own.length <= clean[0].length);
+
+  // A script may write nothing, and a run with more erasures may have cleaned up its duplicate.
+  const isLackEvident = !commit.isOpaque;
+  const isRepeatEvident = repeats && isCumulative(commit) && found.length <= first.length;
+  const isEvident = ownWork !== 'likely' && (lacks ? isLackEvident : isRepeatEvident);
   return { eraser: erasure.commit, pair, repeats, lacks, ownWork, isEvident };
 }
 
-/** A test that fails may end the run before its fixture. */
+/** A test that fails may end the run before its fixture. The data at the end then serve as the snapshot before the erasure. */
 function endAsErasure(position: RunPosition, { commit }: Erasure, before: Dataset | undefined): Erasure {
   const { run, at } = position;
   return { run, at: run.steps.length, commit, uses: countUses(position), lastUseAt: at, before };
 }
 
 /** Leaves out the erasures with which a program cleans up after the error, or starts over. */
-function keepUsualErasures(own: readonly Erasure[], clean: readonly Erasure[]): readonly Erasure[] {
-  if (own.length <= clean.length) return own;
-  const usual = own.filter(({ commit }) => clean.some((one) => one.commit.pattern === commit.pattern));
+function keepUsualErasures(found: readonly Erasure[], clean: readonly Erasure[]): readonly Erasure[] {
+  if (found.length <= clean.length) return found;
+  const usual = found.filter(({ commit }) =>
+    clean.some((erasure) => erasure.commit.pattern === commit.pattern),
+  );
   const hasRepeatedBefore = (usual[0]?.uses ?? 0) > clean[0]!.uses;
   return hasRepeatedBefore ? usual : usual.slice(-clean.length);
 }
 
 /** Chooses the first erasure before which the counts differ, or else the first. */
 function pairErasures(
-  own: readonly Erasure[],
+  found: readonly Erasure[],
   [first, second]: readonly [readonly Erasure[], readonly Erasure[]],
 ): ErasureSite | null {
-  const pairs = own
+  const pairs = found
     .slice(0, Math.min(first.length, second.length))
     .map((trapped, at): ErasureSite => ({ trapped, clean: [first[at]!, second[at]!] }));
   return (

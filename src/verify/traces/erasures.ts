@@ -1,3 +1,11 @@
+/**
+ * Finds the *erasures* in the trace of a run: the commits that may remove what a statement has written. A sweep has to
+ * compare the data before them, because they would also remove a double write.
+ *
+ *     INSERT INTO t; TRUNCATE u; TRUNCATE t; DELETE FROM t
+ *
+ * This INSERT has one erasure, `TRUNCATE t`. The DELETE is no second one, because nothing has written to t in between.
+ */
 import type { Commit } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { TraceStep } from '../../model/trace.ts';
@@ -9,7 +17,7 @@ import { nameCommitGroup, type RunPosition } from './traced-run.ts';
 export interface Erasure extends RunPosition {
   /** How often the statement has committed by then. */
   readonly uses: number;
-  /** The index of the last of these steps. */
+  /** The index of the step in which the statement last committed. */
   readonly lastUseAt: number;
   /** The data just before the erasure, if a snapshot has seen them. */
   readonly before: Dataset | undefined;
@@ -21,31 +29,46 @@ export interface ErasureSite {
   readonly clean: readonly [Erasure, Erasure];
 }
 
-/** The erasures of the statement of `commit` after `at`. Those without a write between them count as one. */
-export function listErasures({ run, at: from, commit: own }: RunPosition): readonly Erasure[] {
-  const group = nameCommitGroup(own);
-  const tables = new WrittenTables([own]);
+/** The erasures after a position, of the tables or keys that its commit writes. */
+export function listErasures({ run, at: from, commit: write }: RunPosition): readonly Erasure[] {
+  const group = nameCommitGroup(write);
+  const tables = new WrittenTables([write]);
   const erasures: Erasure[] = [];
-  let [uses, lastUseAt, changedAt, isWritten] = [0, from, -1, true];
+  let uses = 0;
+  let lastUseAt = from;
+  let lastChangeAt = -1;
+  let hasDataToErase = true;
+
   for (const [at, step] of run.steps.entries()) {
     if (step.type !== 'commit' && step.type !== 'schema') continue;
     const { commit } = step;
     const isUse = nameCommitGroup(commit) === group;
-    if (isUse) [uses, lastUseAt] = [uses + 1, at];
-    const erases = !isUse && at > from && erasesFrom(step, tables);
-    if (erases && isWritten) {
-      // Another connection may have caused a later snapshot while the erasure ran.
-      const before = run.snapshots.find(
-        (snapshot) => snapshot.at > changedAt && snapshot.at <= Math.min(at, step.releasedAt ?? at),
-      )?.data;
-      erasures.push({ run, at, commit, uses, lastUseAt, before });
+    if (isUse) {
+      uses += 1;
+      lastUseAt = at;
     }
-    if (erases || (step.type === 'commit' && tables.overlaps(commit))) [changedAt, isWritten] = [at, !erases];
+
+    const erases = !isUse && at > from && erasesFrom(step, tables);
+    if (erases && hasDataToErase) {
+      // The plan of snapshots may be wrong. A snapshot counts only if it follows the last commit on these tables, and
+      // the erasure had not begun: another connection may have caused a snapshot while the erasure ran.
+      const begunAt = Math.min(at, step.releasedAt ?? at);
+      const snapshot = run.snapshots.find((taken) => taken.at > lastChangeAt && taken.at <= begunAt);
+      erasures.push({ run, at, commit, uses, lastUseAt, before: snapshot?.data });
+    }
+
+    if (erases || (step.type === 'commit' && tables.overlaps(commit))) {
+      lastChangeAt = at;
+      hasDataToErase = !erases;
+    }
   }
   return erasures;
 }
 
-/** A function, or a script without keys, counts too: a needless comparison does no harm. */
+/**
+ * Whether a step may erase from `tables`. A function, or a script without keys, counts too: a needless comparison does
+ * no harm.
+ */
 export function erasesFrom(
   { type, commit }: Extract<TraceStep, { readonly commit: Commit }>,
   tables: WrittenTables,

@@ -1,4 +1,12 @@
-/** An exit code cannot show that a failure was honest. These signs in the trace can speak against that. */
+/**
+ * Reads from a trace how a program has reacted to a fault (a trap) in a sweep, which its exit code cannot show. Each
+ * function is one sign, and most compare the trapped run with the two clean runs:
+ *
+ *     clean runs     INSERT order;              UPDATE stock
+ *     trapped run    INSERT order (reply lost); INSERT order    `hasResent`
+ *     trapped run    INSERT order (reply lost); SELECT order    `hasExtraRead`
+ *     trapped run    INSERT order (reply lost); UPDATE stock    neither: the program has ignored its error
+ */
 import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { beginsWith, mayChangeData } from '../../statements/effects.ts';
@@ -23,47 +31,51 @@ import {
 } from './traced-run.ts';
 
 /** After the trap, the program has retried the commit, or asked what became of it. */
-export function hasFollowedUp({ trapped, clean }: TrapSite): boolean {
-  return (
-    findSurplus(
-      listRelated(trapped).length,
-      clean.map((one) => listRelated(one).length),
-    ) > 0
-  );
+export function hasFollowedUp(site: TrapSite): boolean {
+  return exceedsCleanRuns(site, (position) => listRelated(position).length);
 }
 
 /** The run has sent the writes of the trapped commit more often than the clean runs. */
-export function hasResent({ trapped, clean }: TrapSite): boolean {
-  const writes = new Set(trapped.commit.writes?.map(({ pattern }) => pattern));
-  const count = ({ run }: RunPosition): number =>
-    listSent(run).filter(({ pattern }) => writes.has(pattern)).length;
+export function hasResent(site: TrapSite): boolean {
+  const writes = new Set(site.trapped.commit.writes?.map(({ pattern }) => pattern));
+  return exceedsCleanRuns(
+    site,
+    ({ run }) => listSent(run).filter(({ pattern }) => writes.has(pattern)).length,
+  );
+}
+
+/** After the trap, the program has read the commit's data more often than in the clean runs. */
+export function hasExtraRead(site: TrapSite): boolean {
+  return exceedsCleanRuns(
+    site,
+    (position) => listRelated(position).filter(({ kind }) => kind === 'read').length,
+  );
+}
+
+/** The program has sent the statement once more, and not because a read has found the rows, as a fixture would. */
+export function hasRetried(site: TrapSite): boolean {
+  const isSame = ({ pattern }: TracedStatement): boolean =>
+    site.trapped.commit.writes?.[0]?.pattern === pattern;
+  const next = listRelated(site.trapped).find((sent) => sent.kind === 'read' || isSame(sent));
+  return next?.kind !== 'read' && exceedsCleanRuns(site, ({ run }) => listSent(run).filter(isSame).length);
+}
+
+function exceedsCleanRuns({ trapped, clean }: TrapSite, count: (position: RunPosition) => number): boolean {
   return findSurplus(count(trapped), clean.map(count)) > 0;
 }
 
-/** After the trap, it has read the commit's data more often than the clean runs. */
-export function hasExtraRead({ trapped, clean }: TrapSite): boolean {
-  const count = (position: RunPosition): number =>
-    listRelated(position).filter(({ kind }) => kind === 'read').length;
-  return findSurplus(count(trapped), clean.map(count)) > 0;
-}
-
-/** It has sent the statement once more, and not because a read has found the rows, as a fixture would. */
-export function hasRetried({ trapped, clean }: TrapSite): boolean {
-  const isSame = ({ pattern }: TracedStatement): boolean => trapped.commit.writes?.[0]?.pattern === pattern;
-  const count = ({ run }: RunPosition): number => listSent(run).filter(isSame).length;
-  const next = listRelated(trapped).find((sent) => sent.kind === 'read' || isSame(sent));
-  return next?.kind !== 'read' && findSurplus(count(trapped), clean.map(count)) > 0;
-}
-
-/** The statement on the commit's data with which the program has gone on after the trap, just as the clean runs do. */
+/** The next statement on the commit's data after the trap, if the clean runs go on with the same statement. Otherwise null. */
 export function findUsualNext({ trapped, clean }: TrapSite): TracedStatement | null {
   const [next] = listRelated(trapped);
-  return next !== undefined && clean.every((one) => listRelated(one)[0]?.pattern === next.pattern)
+  return next !== undefined && clean.every((position) => listRelated(position)[0]?.pattern === next.pattern)
     ? next
     : null;
 }
 
-/** The later statements that concern a commit. */
+/**
+ * The later statements that repeat a commit, ask for the status of a transaction, list all keys, or name the commit's
+ * tables.
+ */
 function listRelated({ run, at, commit }: RunPosition): readonly TracedStatement[] {
   const tables = new WrittenTables([commit]);
   return listSent(run, at).filter(
@@ -76,27 +88,34 @@ function listRelated({ run, at, commit }: RunPosition): readonly TracedStatement
   );
 }
 
-/** A test that fails at its double write skips its later writes, so only the values show the repeat. */
+/**
+ * Finds an INSERT or the like that the run has repeated with the same values. A test that fails at its double write
+ * skips its later writes, so the mere number of commits does not show the repeat.
+ */
 export function findExactRepeat(site: TrapSite): Commit | undefined {
   return tallySurplus(site, ({ statements, parameters, tables }) =>
     JSON.stringify([statements, parameters, tables]),
   ).find(({ commit, surplus }) => surplus > 0 && isCumulative(commit))?.commit;
 }
 
-/** A runner has given a test to another worker, so a table has lost commits to its namesake in another schema or database. */
+/**
+ * Whether the test runner gave a test to another worker: `w1.orders` has fewer commits than usual, and `w2.orders` has
+ * more.
+ */
 export function hasSwappedWorkers(site: TrapSite): boolean {
   const nameTables = ({ database, tables }: Commit): string => [database, ...tables].join();
-  const nameBare = ({ tables, pattern }: Commit): string =>
+  const nameWithoutSchema = ({ tables, pattern }: Commit): string =>
     tables.map((name) => name.split('.').at(-1)).join() || pattern;
-  const [extra] = cancelEqual(
-    [site.trapped.run.commits, site.clean[0].run.commits],
-    (one) => nameTables(one) + nameBare(one),
-  );
-  return tallySurplus(site, (one) => nameTables(one) + nameBare(one)).some(
-    ({ commit, surplus }) => surplus < 0 && extra.some((one) => nameBare(one) === nameBare(commit)),
+  const nameInFull = (commit: Commit): string => nameTables(commit) + nameWithoutSchema(commit);
+
+  const [extra] = cancelEqual([site.trapped.run.commits, site.clean[0].run.commits], nameInFull);
+  const gained = new Set(extra.map(nameWithoutSchema));
+  return tallySurplus(site, nameInFull).some(
+    ({ commit, surplus }) => surplus < 0 && gained.has(nameWithoutSchema(commit)),
   );
 }
 
+/** How far a failed run has come, compared with the clean runs. */
 export interface RunExtent {
   readonly hasWritten: boolean;
   readonly hasAllCommits: boolean;
@@ -105,37 +124,45 @@ export interface RunExtent {
   readonly hidesData: boolean;
 }
 
-/** A run may lack any write to a `cache`, because the data show whether that has left a stale value. */
+/** Writes to the `cache` do not count as missing, because the data show whether that has left a stale value. */
 export function measureExtent(site: TrapMoment, cache: CacheKeys = new CacheKeys()): RunExtent {
   const { run, at } = site.trapped;
-  const countAll = (one: TracedRun): number =>
-    one.commits.filter((commit) => !cache.hasCommit(commit)).length + listPositions(one, 'schema').length;
+  const countAll = (counted: TracedRun): number =>
+    counted.commits.filter((commit) => !cache.hasCommit(commit)).length +
+    listPositions(counted, 'schema').length;
   const hasSchema = listPositions(run, 'schema').length > 0;
   const usual = collectPatterns(site.clean[0].run);
   // A fill counts as work, because its value may be one that the database never got.
   const work = listPositions(run, 'commit').filter(
     ({ commit }) => !(cache.hasCommit(commit) && onlyErases(commit)),
   );
-  const last = work.findLast((one) => one.at < at && !onlyErases(one.commit));
+
+  const reachesUsualCount = site.clean.some((clean) => countAll(run) >= countAll(clean.run));
+  const lacksNoStatement = tallySurplus(site, ({ pattern }) => pattern).every(
+    ({ commit, surplus }) => surplus > 0 || cache.hasCommit(commit),
+  );
+
+  const isOverwritten = work.some(
+    (later) => later.at > at && usual.has(later.commit.pattern) && !isCumulative(later.commit),
+  );
+  const lastWrite = work.findLast((earlier) => earlier.at < at && !onlyErases(earlier.commit));
+  const erasures = lastWrite === undefined ? [] : listErasures(lastWrite);
+  const isErased = erasures.some(
+    (later) => later.at > at && (usual.has(later.commit.pattern) || later.commit.tables.length === 0),
+  );
+
   return {
     hasWritten: hasSchema || work.length > 0,
-    hasAllCommits:
-      site.clean.some((one) => countAll(run) >= countAll(one.run)) &&
-      tallySurplus(site, ({ pattern }) => pattern).every(
-        ({ commit, surplus }) => surplus > 0 || cache.hasCommit(commit),
-      ),
-    hasMoreCommits: site.clean.every((one) => countAll(run) > countAll(one.run)),
-    hidesData:
-      hasSchema ||
-      work.some((one) => one.at > at && usual.has(one.commit.pattern) && !isCumulative(one.commit)) ||
-      (last !== undefined &&
-        listErasures(last).some(
-          (one) => one.at > at && (usual.has(one.commit.pattern) || one.commit.tables.length === 0),
-        )),
+    hasAllCommits: reachesUsualCount && lacksNoStatement,
+    hasMoreCommits: site.clean.every((clean) => countAll(run) > countAll(clean.run)),
+    hidesData: hasSchema || isOverwritten || isErased,
   };
 }
 
-/** The failed run has taken a lock that each run takes, and the next run has not got past it. */
+/**
+ * Whether the `failed` run has taken a lock that each run takes, and the `rerun` after it has not got past that lock.
+ * `control` is a run of the program after a successful one.
+ */
 export function stopsAtLock(failed: RunStatements, rerun: RunStatements, control: RunStatements): boolean {
   const taken = new Set(control.commits.map(({ pattern }) => pattern));
   const usual = collectPatterns(control);
@@ -152,22 +179,22 @@ export function reachesMigration(run: RunStatements, control: RunStatements): bo
 }
 
 /**
- * Time may free a program whose failed run has left one of these.
+ * A time in the data that a failed run has left. If it belongs to a lock, the program may work again once it has passed.
  * - `deadline`: a TTL, or a time that is still to come.
- * - `stamp`: any time in a row or key that the clean run does not leave so, such as `claimed_at`.
+ * - `stamp`: a time such as `claimed_at`, in a row or key that the clean run does not leave in that state.
  */
 export type LeftTime = 'deadline' | 'stamp' | null;
 
 export function findLeftTime(start: Dataset, clean: Dataset, failed: Dataset): LeftTime {
   const mask = createTextMask(start.readAtMs, []);
   const [written] = cancelEqual(new DataItems(failed).contrast(new DataItems(start)), ({ text }) => text);
-  const isAhead = (value: string): boolean => mask(value) === timeMark && readTimeMs(value) > failed.readAtMs;
-  if (
-    written.some(
-      (item) => item.expiresAtMs !== undefined || listLeaves(item).some(({ value }) => isAhead(value)),
-    )
-  )
-    return 'deadline';
+
+  const isFuture = (value: string): boolean =>
+    mask(value) === timeMark && readTimeMs(value) > failed.readAtMs;
+  for (const item of written) {
+    if (item.expiresAtMs !== undefined || listLeaves(item).some(({ value }) => isFuture(value)))
+      return 'deadline';
+  }
   const stamped = written.map(({ text }) => mask(text)).filter((text) => text.includes(timeMark));
   if (stamped.length === 0) return null;
   const wanted = new Set(stamped);

@@ -1,3 +1,11 @@
+/**
+ * Marks the deletes in a trace that follow a listing of all rows or keys, because that is how a test fixture cleans up:
+ *
+ *     SELECT id FROM users; DELETE FROM users WHERE id = 1; DELETE FROM users WHERE id = 2
+ *
+ * The program under test may use the same DELETE. Without the mark, a DELETE of the fixture would make up for one that
+ * the program has lost, and the number of commits would look right.
+ */
 import type { TracedStatement } from '../../model/commit.ts';
 import type { TraceStep } from '../../model/trace.ts';
 import { beginsWith } from '../../statements/effects.ts';
@@ -12,7 +20,7 @@ function listsAll(sent: TracedStatement): boolean {
   );
 }
 
-/** Sets `followsListing`. A fixture may use the same DELETE as the program, and would make up for one that lacks. */
+/** Sets `followsListing` on such commits. A listing counts until the next commit that does more than delete. */
 export function markListedDeletes(raw: readonly TraceStep[]): Pick<TracedRun, 'steps' | 'commits'> {
   let listings: TracedStatement[] = [];
   const steps = raw.map((step): TraceStep => {
@@ -20,10 +28,12 @@ export function markListedDeletes(raw: readonly TraceStep[]): Pick<TracedRun, 's
     if (step.type !== 'commit' && step.type !== 'trap') return step;
     const { commit } = step;
     if (!onlyErases(commit)) listings = [];
-    const follows =
-      isNarrowEraser(commit) &&
-      listings.some((one) => commit.tables.length === 0 || new WrittenTables([commit]).isNamedIn(one));
-    return follows ? { ...step, commit: { ...commit, followsListing: true } } : step;
+    if (!isNarrowEraser(commit)) return step;
+
+    // A Redis command has no tables, and may follow any listing.
+    const isListed = (listing: TracedStatement): boolean =>
+      commit.tables.length === 0 || new WrittenTables([commit]).isNamedIn(listing);
+    return listings.some(isListed) ? { ...step, commit: { ...commit, followsListing: true } } : step;
   });
   return { steps, commits: steps.flatMap((step) => (step.type === 'commit' ? [step.commit] : [])) };
 }

@@ -1,7 +1,11 @@
 /**
- * With `--with`, a run has a trace for each store, and only one of them has the trap. The traces come from two proxies and have
- * no common order, so the rules read each alone. In the trace without the trap, the first commit that differs from the clean run
- * stands in for it: a repeated commit looks like one whose reply was lost, and a skipped commit like a lost request.
+ * Lets the rules of a sweep read the trace of a store in which no trap has fired. With `--with`, a run has a trace for
+ * each store. They come from two proxies and have no common order, so the rules read each alone, and they need a trap in
+ * it. So the first commit that differs from the clean run *stands in* for the trap:
+ *
+ *     clean run    INCR a;         SET b
+ *     this run     INCR a; INCR a; SET b    as if the reply to the first INCR was lost
+ *     this run                     SET b    as if the request INCR was lost
  */
 import type { Commit, TrapEffect } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
@@ -24,31 +28,39 @@ export interface StandIn {
 /** Null if the run has the commits of the clean run, or if that has none. */
 export function locateStandIn(run: TracedRun, clean: readonly [TracedRun, TracedRun]): StandIn | null {
   if (clean.some(({ commits }) => commits.length === 0)) return null;
-  const [positions, expected] = [listPositions(run, 'commit'), clean[1].commits];
+  const positions = listPositions(run, 'commit');
+  const cleanCommits = clean[1].commits;
+
+  // Find the first difference after the real trap.
   const identify = (commit?: Commit): string =>
     commit ? nameCommitGroup(commit) + nameCommitValues(commit) : '';
   let index = positions.filter(({ at }) => at < (run.stepsBeforeTrap ?? 0)).length;
-  while (index < positions.length && identify(run.commits[index]) === identify(expected[index])) index += 1;
-  const [own, usual] = [run.commits[index], expected[index]];
-  if (own === undefined && usual === undefined) return null;
+  while (index < positions.length && identify(run.commits[index]) === identify(cleanCommits[index]))
+    index += 1;
+  const found = run.commits[index];
+  const expected = cleanCommits[index];
+  if (found === undefined && expected === undefined) return null;
+
   const countExtraUses = (commit: Commit): number =>
     countUses({ run, at: 0, commit }) - countUses({ run: clean[1], at: 0, commit });
-  const isLikeOwn = (commit?: Commit): boolean =>
-    !!own && !!commit && nameCommitGroup(commit) === nameCommitGroup(own);
-  const attempt = positions.slice(0, index).findLast(({ commit }) => isLikeOwn(commit));
-  if (attempt !== undefined && !isLikeOwn(usual) && countExtraUses(own!) > 0)
-    return {
-      site: locateTrap(insertTrap(run, attempt.at + 1, attempt.commit), clean, true)!,
-      effect: 'lose-reply',
-    };
-  const isSkipped = usual !== undefined && countExtraUses(usual) < 0;
-  const commit = isLikeOwn(usual) && !isSkipped ? own! : (usual ?? expected.at(-1)!);
-  return {
-    site: locateTrap(insertTrap(run, (positions[index - 1]?.at ?? -1) + 1, commit), clean, false)!,
-    effect: isSkipped ? 'lose-request' : 'lose-reply',
-  };
+  const isLikeFound = (commit?: Commit): boolean =>
+    !!found && !!commit && nameCommitGroup(commit) === nameCommitGroup(found);
+
+  // The run repeats a statement: put the trap after the earlier attempt.
+  const attempt = positions.slice(0, index).findLast(({ commit }) => isLikeFound(commit));
+  if (attempt !== undefined && !isLikeFound(expected) && countExtraUses(found!) > 0) {
+    const trapped = insertTrap(run, attempt.at + 1, attempt.commit);
+    return { site: locateTrap(trapped, clean, true)!, effect: 'lose-reply' };
+  }
+
+  // The run skips, changes or adds a commit: put the trap after the last commit that is as usual.
+  const isSkipped = expected !== undefined && countExtraUses(expected) < 0;
+  const commit = isLikeFound(expected) && !isSkipped ? found! : (expected ?? cleanCommits.at(-1)!);
+  const trapped = insertTrap(run, (positions[index - 1]?.at ?? -1) + 1, commit);
+  return { site: locateTrap(trapped, clean, false)!, effect: isSkipped ? 'lose-request' : 'lose-reply' };
 }
 
+/** A copy of the run with a trap as its step `at`. All later indexes of steps move by one. */
 function insertTrap(run: TracedRun, at: number, commit: Commit): TracedRun {
   const shift = (steps: number): number => steps + Number(steps >= at);
   return {
@@ -64,7 +76,10 @@ function insertTrap(run: TracedRun, at: number, commit: Commit): TracedRun {
   };
 }
 
-/** Tells the snapshots of `run` the new ids in `reads` of the other store, because a rollback there renames a key such as `order:7` here. */
+/**
+ * Adds to the snapshots of `run` the ids that the other store has given out, as `reads` of that store show them. A
+ * rollback there skips an id, and so turns a key such as `order:7` here into `order:8`.
+ */
 export function addOtherIds(run: TracedRun, otherStart: Dataset, reads: readonly Dataset[]): TracedRun {
   const otherIds = new Set(reads.flatMap((data) => [...findNewIds(otherStart, data, data).all]));
   return { ...run, snapshots: run.snapshots.map(({ at, data }) => ({ at, data: { ...data, otherIds } })) };

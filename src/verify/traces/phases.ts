@@ -1,8 +1,15 @@
 /**
- * A phase has the writes that one commit of a fixture removes, since its previous one. The other rules follow single statements,
- * whose text may hide a difference: think of COPY, a subquery, or two updates in another order.
+ * Divides the runs of a sweep into *phases*, so that their data can be compared at the end of each. A phase has the
+ * writes that one commit of a test fixture removes:
+ *
+ *     INSERT a; UPDATE a; TRUNCATE t;   INSERT b; TRUNCATE t
+ *     └─ phase 1 ──────┘                └─ phase 2
+ *
+ * The other rules follow single statements, whose text may hide a difference, as with COPY, a subquery, or two updates
+ * in another order. A phase is compared whatever its statements say.
  */
 import type { Commit } from '../../model/commit.ts';
+import type { TraceStep } from '../../model/trace.ts';
 import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
 import { erasesFrom, listErasures, type ErasureSite } from './erasures.ts';
 import {
@@ -18,49 +25,54 @@ import {
 export interface ErasedPhase {
   /** The position just before the erasure. Its commit stands for all writes of the phase. */
   readonly written: TrapSite;
+  /** The erasure that ends the phase, in the trapped run and in both clean runs. */
   readonly pair: ErasureSite;
   /** Apart from the trapped one, the run has other statements here than both clean runs. */
   readonly differs: boolean;
 }
 
-/** The phases after the trap that have a snapshot, or that differ. Only a fixture that each run commits equally often pairs them up. */
+/** The phases after the trap that have a snapshot, or whose statements differ from the clean runs. */
 export function listErasedPhases(
   { trapped, clean }: TrapSite,
   isWanted: (part: Commit) => boolean,
 ): readonly ErasedPhase[] {
-  const groups = [trapped, ...clean].map(({ run }) =>
+  const groupsOfRuns = [trapped, ...clean].map(({ run }) =>
     Map.groupBy([...listPositions(run, 'commit'), ...listPositions(run, 'schema')], ({ commit }) =>
       nameCommitGroup(commit),
     ),
   );
-  return [...groups[0]!].flatMap(([group, uses]) => {
-    const runs = groups.map((one) => one.get(group) ?? []);
+
+  const phases: ErasedPhase[] = [];
+  for (const [group, uses] of groupsOfRuns[0]!) {
     const mayErase = uses[0]!.commit.writes?.some(({ kind }) => kind === 'erase' || kind === 'call');
-    if (!mayErase || runs.some(({ length }) => length !== uses.length)) return [];
-    const seen = new Set(trapped.run.snapshots.map((snapshot) => uses.find(({ at }) => at >= snapshot.at)));
-    return uses.flatMap((use, index) => {
-      if (use.at < trapped.at) return [];
-      const parts = runs.map((all) =>
-        listErasedParts(all[index]!, all[index - 1]?.at ?? -1).filter(isWanted),
+    // The phases of the runs can be matched only by a fixture that each run commits equally often.
+    const usesOfRuns = groupsOfRuns.map((groups) => groups.get(group) ?? []);
+    if (!mayErase || usesOfRuns.some(({ length }) => length !== uses.length)) continue;
+
+    const withSnapshot = new Set(
+      trapped.run.snapshots.map((snapshot) => uses.find(({ at }) => at >= snapshot.at)),
+    );
+    for (const [index, use] of uses.entries()) {
+      if (use.at < trapped.at) continue;
+      const erasers = usesOfRuns.map((runUses) => runUses[index]!);
+      const parts = usesOfRuns.map((runUses) =>
+        listErasedParts(runUses[index]!, runUses[index - 1]?.at ?? -1).filter(isWanted),
       );
-      const others = parts.map((all) => all.filter(({ pattern }) => pattern !== trapped.commit.pattern));
-      // A narrow delete may be the program's own, and other requests may overtake it.
-      const differs =
-        onlyErases(use.commit) &&
-        !isNarrowEraser(use.commit) &&
-        haveSameItems(others.slice(1), nameCommitGroup) &&
-        !haveSameItems(others, nameCommitGroup);
-      return differs || seen.has(use)
-        ? pairUp(
-            runs.map((all) => all[index]!),
-            parts.flat(),
-            differs,
-          )
-        : [];
-    });
-  });
+
+      const others = parts.map((commits) =>
+        commits.filter(({ pattern }) => pattern !== trapped.commit.pattern),
+      );
+      // A delete with a WHERE may be the program's own, and other requests may overtake it.
+      const isFixture = onlyErases(use.commit) && !isNarrowEraser(use.commit);
+      const cleanRunsAgree = haveSameItems(others.slice(1), nameCommitGroup);
+      const differs = isFixture && cleanRunsAgree && !haveSameItems(others, nameCommitGroup);
+      if (differs || withSnapshot.has(use)) phases.push(...createPhase(erasers, parts.flat(), differs));
+    }
+  }
+  return phases;
 }
 
+/** The commits since `previousAt` that an eraser removes, each split into one part for each table. */
 function listErasedParts({ run, at, commit: eraser }: RunPosition, previousAt: number): readonly Commit[] {
   const type = run.steps[at]!.type === 'schema' ? 'schema' : 'commit';
   return run.steps
@@ -71,7 +83,8 @@ function listErasedParts({ run, at, commit: eraser }: RunPosition, previousAt: n
     .filter((part) => erasesFrom({ type, commit: eraser }, new WrittenTables([part])));
 }
 
-function pairUp(
+/** `erasers`: the end of the phase in the trapped run, and then in the clean runs. Empty if the phase has no erased writes. */
+function createPhase(
   erasers: readonly RunPosition[],
   parts: readonly Commit[],
   differs: boolean,
@@ -84,31 +97,39 @@ function pairUp(
     writes: parts.flatMap(({ writes = [] }) => writes),
   };
   const before = erasers.map(({ run, at }): RunPosition => ({ run, at: at - 1, commit }));
-  const [own, first, second] = before.map((one) => listErasures(one)[0]);
-  if (!own || !first || !second) return [];
+  const [trapped, first, second] = before.map((position) => listErasures(position)[0]);
+  if (!trapped || !first || !second) return [];
   const written: TrapSite = { trapped: before[0]!, clean: [before[1]!, before[2]!] };
-  return [{ written, pair: { trapped: own, clean: [first, second] }, differs }];
+  return [{ written, pair: { trapped: trapped, clean: [first, second] }, differs }];
 }
 
-/** A DELETE that finds no row makes no commit. These have found rows at other times than in both clean runs, which sent them as often. */
+/**
+ * The deletes that all runs have sent equally often, but that found rows at other times than in both clean runs. A
+ * DELETE that finds no row makes no commit, so the phases of such runs cannot be matched.
+ */
 export function listUnpairedDeletes({ trapped, clean }: TrapSite): readonly Commit[] {
   const runs = [trapped, ...clean].map(({ run }) => run);
-  const steps = runs.map((run) =>
-    Map.groupBy(run.steps, (step) =>
-      step.type === 'sent' ? step.statement.pattern : step.type === 'commit' && step.commit.pattern,
-    ),
-  );
+  const stepsByPattern = runs.map((run) => Map.groupBy(run.steps, patternOf));
   const deletes = runs.flatMap(({ commits }) =>
-    commits.filter((one) => onlyErases(one) && one.tables.length > 0),
+    commits.filter((commit) => onlyErases(commit) && commit.tables.length > 0),
   );
-  return [...Map.groupBy(deletes, ({ pattern }) => pattern)].flatMap(([pattern, commits]) => {
-    const types = steps.map((all) => (all.get(pattern) ?? []).map(({ type }) => type));
+
+  const unpaired: Commit[] = [];
+  for (const [pattern, commits] of Map.groupBy(deletes, (commit) => commit.pattern)) {
+    // For each run, such as `sent, commit, sent`: the first DELETE has found rows, and the second has not.
+    const types = stepsByPattern.map((steps) => (steps.get(pattern) ?? []).map(({ type }) => type));
+    const sent = types.map((ofRun) => ofRun.filter((type) => type === 'sent'));
+    if (sent[0]!.length === 0 || !haveSameItems(sent, String)) continue;
+
     // Among concurrent requests, and workers with their own tables, only the number counts.
     const hasOrder = !isNarrowEraser(commits[0]!) && new Set(commits.map(nameCommitGroup)).size === 1;
-    const [own, first, second] = types.map((all) => (hasOrder ? all.join() : all.length));
-    const sent = types.map((all) => all.filter((type) => type === 'sent'));
-    return first === second && own !== first && sent[0]!.length > 0 && haveSameItems(sent, String)
-      ? commits[0]!
-      : [];
-  });
+    const [found, first, second] = types.map((ofRun) => (hasOrder ? ofRun.join() : ofRun.length));
+    if (first === second && found !== first) unpaired.push(commits[0]!);
+  }
+  return unpaired;
+}
+
+function patternOf(step: TraceStep): string | null {
+  if (step.type === 'sent') return step.statement.pattern;
+  return step.type === 'commit' ? step.commit.pattern : null;
 }

@@ -1,5 +1,12 @@
-/** Tells a repeat that builds on its own first attempt from one that only overwrites it. */
-import type { Commit } from '../../model/commit.ts';
+/**
+ * Tells, for a sweep, whether a commit that was retried after a lost reply builds on its first attempt, or only
+ * overwrites it.
+ *
+ *     UPDATE t SET n = n - 20, twice                        builds on it: n has moved by 40
+ *     UPDATE t SET n = 80; SELECT n; UPDATE t SET n = 60    builds on it: the program has recomputed the value
+ *     UPDATE t SET n = 80, twice                            only overwrites it
+ */
+import type { Commit, TracedStatement } from '../../model/commit.ts';
 import { listSpelledTokens } from '../../statements/commit-values.ts';
 import { usesOldValue } from '../../statements/effects.ts';
 import { hasOpaqueWrite, WrittenTables } from '../../statements/written-tables.ts';
@@ -14,21 +21,21 @@ import {
   type TrapSite,
 } from './traced-run.ts';
 
-/** The program has read the data again, and then retried with other values: a read-modify-write that met its own write. */
+/**
+ * Whether the program has read the data again, and then retried with other values: a read-modify-write that met its own
+ * write.
+ */
 export function hasRecomputed(site: TrapSite): boolean {
   const { run, at, commit } = site.trapped;
   const retry = listPositions(run, 'commit').find(
     (later) => later.at > at && later.commit.pattern === commit.pattern,
   );
   const tables = new WrittenTables([commit]);
-  return (
-    findExactRetry(site) === undefined &&
-    listSent(run, at, retry?.at).some(
-      (sent) =>
-        (sent.kind === 'call' && sent.calls.length > 0) ||
-        (['read', 'call'].includes(sent.kind) && tables.isNamedIn(sent)),
-    )
-  );
+  const mayReadData = (sent: TracedStatement): boolean => {
+    if (sent.kind === 'call') return sent.calls.length > 0 || tables.isNamedIn(sent);
+    return sent.kind === 'read' && tables.isNamedIn(sent);
+  };
+  return findExactRetry(site) === undefined && listSent(run, at, retry?.at).some(mayReadData);
 }
 
 /** The columns that the trapped commit accumulates with a statement that has committed more often than in the clean runs. */
@@ -79,7 +86,7 @@ function listOperands(spelledWrites: readonly string[], column: string): readonl
     .map(({ text }) => text);
 }
 
-/** Each repeated commit only assigns values. It may draw or measure them anew, but it has not applied them twice. */
+/** Whether each repeated commit only assigns values. It may draw or measure them anew, but it has not applied them twice. */
 export function onlyOverwrites(site: TrapSite): boolean {
   const buildsOnItself = tallySurplus(site, nameCommitGroup).some(
     ({ commit, surplus }) =>

@@ -1,3 +1,14 @@
+/**
+ * Decides, while a program runs in a sweep, when replab takes a snapshot of its data: before a statement may remove rows
+ * that no snapshot has read yet.
+ *
+ *     INSERT INTO t; INSERT INTO u; (snapshot) TRUNCATE t; TRUNCATE u
+ *
+ * One snapshot serves all erasures up to the next write. It comes before the statement, and not before its commit,
+ * because TRUNCATE locks its table. A clean run gets a snapshot at each such point. A trapped run gets only the next
+ * four after the trap, those that the fields below ask for, and one before and after the retry of a function, script or
+ * trigger.
+ */
 import type { Commit, TracedStatement } from '../../model/commit.ts';
 import type { DataChoice, Dataset } from '../../model/dataset.ts';
 import { beginsWith, mayHideRows } from '../../statements/effects.ts';
@@ -8,7 +19,7 @@ import { erasesFrom, listErasures } from './erasures.ts';
 import { onlyErases, type DataSnapshot, type TracedRun } from './traced-run.ts';
 import { ValueChanges } from './value-changes.ts';
 
-/** The program waits during a snapshot, within its own timeouts, and a clean run keeps all its snapshots. */
+/** Snapshots must be few and small: the program's timeouts run on while it waits, and a clean run keeps them all in memory. */
 const limits = { snapshots: 500, snapshotsAfterTrap: 4, valuesPerSnapshot: 200_000, values: 1_000_000 };
 
 interface FollowedWrite {
@@ -16,21 +27,21 @@ interface FollowedWrite {
   readonly tables: WrittenTables;
 }
 
-/** Follows the trace of a run, and says when to look at its data: before a statement may remove what no snapshot has seen. */
 export class SnapshotPlan {
   readonly snapshots: DataSnapshot[] = [];
   readonly start: Dataset;
   readonly #changes: ValueChanges;
   readonly #written = new WrittenTables();
-  #unseen: Commit[] = [];
-  #steps = 0;
-  #values = 0;
+  /** The commits since the last snapshot. */
+  #sinceSnapshot: Commit[] = [];
+  #stepCount = 0;
+  #valuesRead = 0;
   #allowedSnapshots: number;
   readonly #retry = new RetryWatch();
   #isTrappedErased = false;
-  /** A skipped write leaves no step, so the next erasure needs a snapshot even if nothing is unseen. */
+  /** A skipped write leaves no step, so the next erasure needs a snapshot even if nothing was committed since the last one. */
   #mayLackWrite = false;
-  /** It gets snapshots beyond the allowed number, until its rows are erased. */
+  /** The trapped statement gets snapshots beyond the allowed number, until its rows are erased. */
   #trapped: FollowedWrite | null = null;
   /** Commits with other values than in the clean runs get further snapshots too, until their rows are erased. */
   #changed: FollowedWrite[] = [];
@@ -42,22 +53,21 @@ export class SnapshotPlan {
     this.#allowedSnapshots = clean === undefined ? limits.snapshots : 0;
   }
 
-  /** Takes the next steps, and returns what to read now; null if nothing. */
+  /** Takes the next steps of the trace. Returns the tables and keys to read now, or null if no snapshot is due. */
   follow(steps: readonly TraceStep[]): DataChoice | null {
-    this.#steps += steps.length;
-    const isWanted = steps.map((step) => this.#take(step)).includes(true);
+    this.#stepCount += steps.length;
+    const isWanted = steps.map((step) => this.#needsSnapshot(step)).includes(true);
     const boundaries = steps.filter((step) => this.#retry.isBoundary(step)).length;
     this.#allowedSnapshots += boundaries;
-    if (
-      (!isWanted && boundaries === 0) ||
-      this.snapshots.length >= limits.snapshots ||
-      this.#values > limits.values
-    )
-      return null;
+    if (!isWanted && boundaries === 0) return null;
+    if (this.snapshots.length >= limits.snapshots || this.#valuesRead > limits.values) return null;
     return this.chooseWritten();
   }
 
-  /** With two stores, call this when the trap fires in either. No commit tells what it will change in the other, so each later erasure counts. */
+  /**
+   * With two stores, call this when the trap fires in either. No commit tells what the trap will change in the other
+   * store, so each later erasure gets a snapshot.
+   */
   followAll(): void {
     this.#allowedSnapshots = limits.snapshots;
     this.#mayLackWrite = true;
@@ -70,34 +80,44 @@ export class SnapshotPlan {
   }
 
   add(data: Dataset): void {
-    this.snapshots.push({ at: this.#steps, data });
+    this.snapshots.push({ at: this.#stepCount, data });
     // Redis lists all its keys to find the chosen ones.
-    this.#values += countValues(data, () => true) + this.start.keys.length;
-    this.#unseen = [];
+    this.#valuesRead += countValues(data, () => true) + this.start.keys.length;
+    this.#sinceSnapshot = [];
     this.#mayLackWrite = false;
   }
 
-  #take(step: TraceStep): boolean {
-    if (step.type === 'sent')
-      return (
-        mayHideRows(step.statement) &&
-        (this.#mayLackWrite ||
-          this.#unseen.some((commit) => this.#isFollowed(commit) && endangers(step.statement, commit)))
+  /** Records a step, and returns whether a snapshot has to come before it. */
+  #needsSnapshot(step: TraceStep): boolean {
+    if (step.type === 'sent') {
+      if (!mayHideRows(step.statement)) return false;
+      if (this.#mayLackWrite) return true;
+      return this.#sinceSnapshot.some(
+        (commit) => this.#deservesSnapshot(commit) && endangers(step.statement, commit),
       );
+    }
     if (step.type !== 'commit' && step.type !== 'trap') return false;
+
     const { commit } = step;
     this.#written.add(commit);
-    this.#unseen.push(commit);
-    if (step.type === 'commit') this.#noteValues(commit);
+    this.#sinceSnapshot.push(commit);
     if (step.type === 'trap') {
       this.#allowedSnapshots = Math.max(this.#allowedSnapshots, limits.snapshotsAfterTrap);
       this.#trapped = { pattern: commit.pattern, tables: new WrittenTables([commit]) };
-    } else if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
+      return false;
+    }
+
+    this.#noteValues(commit);
+    if (this.#trapped?.pattern === commit.pattern) this.#trapped.tables.add(commit);
     else if (this.#trapped !== null && this.snapshots.length >= this.#allowedSnapshots)
       this.#isTrappedErased ||= erasesFrom(step, this.#trapped.tables);
     return false;
   }
 
+  /**
+   * Drops from `#changed` what this commit erases. Adds the commit if it has other values, and the clean run erases them
+   * later.
+   */
   #noteValues(commit: Commit): void {
     this.#changed = this.#changed.filter(
       ({ pattern, tables }) => pattern === commit.pattern || !erasesFrom({ type: 'commit', commit }, tables),
@@ -107,14 +127,17 @@ export class SnapshotPlan {
       this.#changed.push({ pattern: commit.pattern, tables: new WrittenTables([commit]) });
   }
 
-  #isFollowed(commit: Commit): boolean {
+  #deservesSnapshot(commit: Commit): boolean {
     if (this.snapshots.length < this.#allowedSnapshots) return true;
     if (this.#changed.some(({ tables }) => tables.overlaps(commit))) return true;
     return !this.#isTrappedErased && this.#trapped?.tables.overlaps(commit) === true;
   }
 }
 
-/** SQL can reach tables that it does not name. But a fixture that empties one table after the other needs only one snapshot. */
+/**
+ * Whether a statement may remove the rows of a commit. SQL can reach tables that it does not name. But a fixture that
+ * empties one table after the other needs only one snapshot.
+ */
 function endangers(statement: TracedStatement, commit: Commit): boolean {
   if (statement.pattern === commit.pattern) return false;
   const isNarrow =

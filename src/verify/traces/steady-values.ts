@@ -1,4 +1,11 @@
-/** Where replab cannot compare the data, the text of a statement has to tell a wrong value from an id that the trap has shifted. */
+/**
+ * Lists the *steady* values of a commit: those that have to be equal in all runs of a sweep. Where replab cannot compare
+ * the data, they tell a wrong value from an id that a rollback has shifted.
+ *
+ *     INSERT INTO payments (order_id, total) VALUES (7, 20)    a clean run
+ *     INSERT INTO payments (order_id, total) VALUES (8, 20)    the same steady values, because 8 may be a new id
+ *     INSERT INTO payments (order_id, total) VALUES (7, 40)    other steady values
+ */
 import {
   hasUnknownValue,
   listSpelledTokens,
@@ -13,13 +20,13 @@ import type { RunFacts } from './compare-before.ts';
 import { maySwapIds } from './concurrency.ts';
 import { isCumulative, type RunPosition, type TrapSite } from './traced-run.ts';
 
-/** Lists the values of a commit that neither a new id nor chance explains: whole statements, and their parts. Unknown ones are empty. */
+/** Lists the steady values of a commit: each whole statement, and its parts between commas. A value that is not known is ''. */
 export type SteadyValueLister = (position: RunPosition) => readonly string[];
 
 interface ColumnFacts {
   readonly isId: (column: string) => boolean;
   readonly isIgnored: (column: string) => boolean;
-  /** This number in a WHERE names no row that the run has added. */
+  /** Whether this number in a WHERE cannot be the id of a row that the run has added. */
   readonly isOld: (column: string, value: string) => boolean;
 }
 
@@ -28,13 +35,17 @@ export function prepareSteadyValues(
   { start, end, ignore, isStandIn }: RunFacts,
 ): SteadyValueLister {
   const { trapped, clean } = site;
-  const { run, commit: hit } = trapped;
-  const mayShift =
+  const { run, commit: trappedCommit } = trapped;
+
+  // In SQL, any rollback can skip an id. In Redis, that takes a script, a counter, concurrent workers or a trap in the
+  // other store.
+  const mayShiftIds =
     isStandIn === true ||
-    hit.tables.length > 0 ||
-    hit.isOpaque === true ||
-    isCumulative(hit) ||
+    trappedCommit.tables.length > 0 ||
+    trappedCommit.isOpaque === true ||
+    isCumulative(trappedCommit) ||
     maySwapIds(site);
+
   const idColumns = new Set(
     Array.from(start && end ? findSequenceColumns(start, end).keys() : [], (name) => name.split('.').at(-1)),
   );
@@ -45,29 +56,36 @@ export function prepareSteadyValues(
       key.map((column) => [`${name}.${column}`, findOldIds(start, name, column)] as const),
     ),
   );
-  const grown = new Set(run.commits.filter(mayAddRows).flatMap(({ tables }) => tables));
-  const cleanWords = clean.map((one) => new Set(one.run.commits.map(nameCommitValues).join().match(/\w+/g)));
-  // Without their digits, random words could be equal by chance.
+  const tablesWithNewRows = new Set(run.commits.filter(mayAddRows).flatMap(({ tables }) => tables));
+  const isOldIn = (table: string, column: string, value: string): boolean => {
+    // An id in another column than `id` may refer to a new row of another table.
+    if (!tablesWithNewRows.has(table) && (column === 'id' || !isId(column))) return true;
+    return oldKeys.get(`${table}.${column}`)?.has(value) === true;
+  };
+
+  const cleanWords = clean.map(
+    (position) => new Set(position.run.commits.map(nameCommitValues).join().match(/\w+/g)),
+  );
+  // A word that only one clean run has is random. It counts as unknown, because without their digits two such words
+  // could be equal.
   const markRandom = (word: string): string =>
     cleanWords.every((all) => all.has(word)) ? word : unknownMark;
+
   return ({ run: origin, commit }) => {
     const { tables } = commit;
     const columns: ColumnFacts = {
       isId,
       isIgnored: (column) => tables.some((table) => ignored.covers(table, true, [column])),
-      isOld: (column, value) =>
-        tables.length > 0 &&
-        tables.every(
-          (table) =>
-            (!grown.has(table) && (column === 'id' || !isId(column))) ||
-            oldKeys.get(`${table}.${column}`)?.has(value),
-        ),
+      isOld: (column, value) => tables.length > 0 && tables.every((table) => isOldIn(table, column, value)),
     };
-    return spellCommit(commit)
-      .map((text) => (origin === run ? text : text.replaceAll(/\w+/g, markRandom)))
-      .map((text) => (mayShift ? dropIds(text, columns) : text))
-      .flatMap((text) => [text, ...text.split(',')])
-      .map((value) => (hasUnknownValue(value) ? '' : value));
+
+    const values: string[] = [];
+    for (const spelled of spellCommit(commit)) {
+      const marked = origin === run ? spelled : spelled.replaceAll(/\w+/g, markRandom);
+      const text = mayShiftIds ? dropIds(marked, columns) : marked;
+      for (const value of [text, ...text.split(',')]) values.push(hasUnknownValue(value) ? '' : value);
+    }
+    return values;
   };
 }
 
@@ -78,20 +96,23 @@ function mayAddRows({ writes = [] }: Commit): boolean {
   );
 }
 
-/** Removes the numbers that may be new ids. Commas separate the values that remain. */
+/** Removes from the text of a statement the numbers that may be new ids. Commas separate the values that remain. */
 export function dropIds(spelled: string, { isId, isIgnored, isOld }: ColumnFacts): string {
   const parts = listSpelledTokens(spelled).map(({ text, clause, column = '' }, at, tokens) => {
     const value = text.replaceAll("'", '');
+    // A comma or a new clause begins the next value.
     if (text === ',' || clause !== tokens[at - 1]?.clause) return ',';
     if (clause === 'where') return isOld(column, value) ? text : dropNumbers(text);
     if (column !== '' && isIgnored(column)) return '';
     if (column === '' || isId(column)) return dropNumbers(text);
+    // In an INSERT, a number in any other column is a value of its own.
     if (clause === 'values') return Number.isNaN(Number(value)) ? dropNumbers(text) : `,${column}=${value},`;
     return text.replaceAll(jsonNumbers, (whole, field: string) => (isId(field) ? field : whole));
   });
   return parts.join('');
 }
 
+/** A field of JSON with a number, such as `"order_id": 7`. */
 const jsonNumbers = /(\w+)\\?": ?\\?"?\d\w*/g;
 
 function dropNumbers(text: string): string {

@@ -1,4 +1,14 @@
-/** A trap can change more than its own commit: a retry may repeat earlier steps, or meet its own write and take another branch. */
+/**
+ * Lists the statements, besides the trapped one, in which a run of a sweep differs from the two clean runs. A trap can
+ * change more than its own commit:
+ *
+ *     clean runs     INSERT log; INSERT order;              SET state = 'ok'
+ *     trapped run    INSERT log; INSERT order (reply lost); INSERT log; INSERT order (fails); SET state = 'failed'
+ *
+ * The retry has started over, so `INSERT log` is *miscounted*. It has then met its own order and taken another branch,
+ * so the last write is a *deviation*. Each result is a `TrapSite`, so that the rules for the trapped commit apply to it
+ * too.
+ */
 import { nameCommitValues } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import { splitByTable, WrittenTables } from '../../statements/written-tables.ts';
@@ -37,7 +47,10 @@ export function listDeviations(site: TrapSite, facts: RunFacts): readonly Deviat
   return [...listChangedWrites(site, facts), ...listChangedDeletes(site)];
 }
 
-/** The rules for the trapped commit compare its tables, but cannot see behind an overwrite. */
+/**
+ * Whether a deviation needs a comparison of its own. The one for the trapped commit covers only its tables, and no
+ * overwrite.
+ */
 export function needsOwnComparison(deviation: Deviation, site: TrapSite): boolean {
   const compared = new WrittenTables([site.trapped.commit]);
   return (
@@ -47,6 +60,7 @@ export function needsOwnComparison(deviation: Deviation, site: TrapSite): boolea
   );
 }
 
+/** Whether a later write may have hidden that the statement has committed more or less often. */
 function isSetBack(deviation: Deviation, site: TrapSite): boolean {
   const { commit } = deviation.trapped;
   const surplus = findUseSurplus(deviation);
@@ -56,34 +70,44 @@ function isSetBack(deviation: Deviation, site: TrapSite): boolean {
   return later !== undefined && !(onlyErases(commit) && findUseSurplus(site) !== 0);
 }
 
+/** The statements that no clean run has, and the commits with other values than in the clean runs. */
 function listChangedWrites(site: TrapSite, facts: RunFacts): readonly Deviation[] {
   const { run, at: trapAt } = site.trapped;
-  const changes = new ValueChanges(site.clean.map((one) => one.run));
+  const changes = new ValueChanges(site.clean.map((position) => position.run));
   const picked = new Set(
     listPositions(run, 'commit').flatMap(({ at, commit }) => (changes.take(commit, at > trapAt) ? at : [])),
   );
   const listSteady = prepareSteadyValues(site, facts);
-  const [own, first, second] = [site.trapped, ...site.clean].map((one) =>
-    Map.groupBy(listPositions(one.run, 'commit'), ({ commit }) => nameCommitGroup(commit)),
+  const [trapped, first, second] = [site.trapped, ...site.clean].map((position) =>
+    Map.groupBy(listPositions(position.run, 'commit'), ({ commit }) => nameCommitGroup(commit)),
   );
+
+  // A statement with a random name is new in each run. So if the clean runs have one, a new one with its verb is no suspect.
   const verbOf = ({ writes }: Commit): string | undefined => writes?.[0]?.verbs[0];
-  // A statement with a random name is new in each run.
-  const unsteady = new Set(
-    [...first!].filter(([group]) => !second!.has(group)).map(([, [use]]) => verbOf(use!.commit)),
-  );
-  return [...own!].flatMap(([group, uses]): readonly Deviation[] => {
+  const onlyInFirst = [...first!].filter(([group]) => !second!.has(group));
+  const unsteadyVerbs = new Set(onlyInFirst.map(([, [use]]) => verbOf(use!.commit)));
+
+  return [...trapped!].flatMap(([group, uses]): readonly Deviation[] => {
     const { at, commit } = uses[0]!;
     if (commit.followsListing) return [];
-    const [one = [], other = []] = [first!.get(group), second!.get(group)];
-    if (one.length + other.length === 0)
-      return unsteady.has(verbOf(commit)) || at < trapAt ? [] : [moveSite(site, commit)];
+
+    const inFirst = first!.get(group) ?? [];
+    const inSecond = second!.get(group) ?? [];
+    const isNew = inFirst.length === 0 && inSecond.length === 0;
+    if (isNew) return unsteadyVerbs.has(verbOf(commit)) || at < trapAt ? [] : [moveSite(site, commit)];
+
     const hasValues = !onlyErases(commit) || isNarrowEraser(commit);
-    return hasValues && one.length === other.length && uses.length >= one.length
-      ? listChangedUses([uses, one, other], trapAt, picked, listSteady)
+    const canPairUses = inFirst.length === inSecond.length && uses.length >= inFirst.length;
+    return hasValues && canPairUses
+      ? listChangedUses([uses, inFirst, inSecond], trapAt, picked, listSteady)
       : [];
   });
 }
 
+/**
+ * The deletes that the run has skipped, and those of chosen rows that it has added. A fixture's deletes after a listing
+ * do not count.
+ */
 function listChangedDeletes(site: TrapSite): readonly Deviation[] {
   return tallySurplus(site, nameCommitGroup)
     .filter(
@@ -92,7 +116,7 @@ function listChangedDeletes(site: TrapSite): readonly Deviation[] {
     )
     .map(({ commit: like, surplus }) => {
       const listUses = ({ run }: RunPosition): readonly Commit[] =>
-        run.commits.filter((one) => nameCommitGroup(one) === nameCommitGroup(like));
+        run.commits.filter((use) => nameCommitGroup(use) === nameCommitGroup(like));
       const [extra, skipped] = cancelEqual(
         [listUses(site.trapped), listUses(site.clean[0])],
         nameCommitValues,
@@ -101,6 +125,7 @@ function listChangedDeletes(site: TrapSite): readonly Deviation[] {
     });
 }
 
+/** The same positions, with a commit of the statement of `like`. */
 function moveSite({ trapped, clean }: TrapSite, like: Commit): TrapSite {
   return { trapped: pickUse(trapped, like), clean: [pickUse(clean[0], like), pickUse(clean[1], like)] };
 }
@@ -110,5 +135,5 @@ function pickUse({ run, at }: RunPosition, like: Commit): RunPosition {
   const uses = listPositions(run, 'commit').filter(
     ({ commit }) => nameCommitGroup(commit) === nameCommitGroup(like),
   );
-  return { run, at, commit: (uses.findLast((one) => one.at <= at) ?? uses[0])?.commit ?? like };
+  return { run, at, commit: (uses.findLast((use) => use.at <= at) ?? uses[0])?.commit ?? like };
 }

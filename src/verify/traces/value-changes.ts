@@ -1,3 +1,11 @@
+/**
+ * Picks the commits of a trapped run whose values differ from the two clean runs of a sweep, so that they get a
+ * snapshot. Snapshots are few, so each kind of change is picked only once for each statement:
+ *
+ *     clean runs     SET order:7 new      SET order:8 new      SET order:9 new
+ *     trapped run    SET order:8 new      SET order:9 new      SET order:10 lost
+ *                    picked: the id +1    the same change      picked: another word too
+ */
 import { nameCommitValues } from '../../statements/commit-values.ts';
 import type { Commit } from '../../model/commit.ts';
 import {
@@ -10,49 +18,54 @@ import {
   type TracedRun,
 } from './traced-run.ts';
 
-/** A statement with so many changes has lost step with the clean runs, as after a failed test. Then only new values count. */
+/**
+ * After so many changes, a statement is out of step with the clean runs, as after a failed test. Then only new values
+ * count.
+ */
 const changesInStep = 3;
 const numbers = /0x[\da-f]+|\d+/g;
 
-/**
- * Follows the commits of a run, and picks those whose values differ in a new way from the same use in the clean runs.
- * A trap may use up an id, which raises all later ones by one. That is one change of a statement, and needs only one snapshot.
- */
 export class ValueChanges {
+  /** For each clean run: the commits of each statement. */
   readonly #clean: readonly ReadonlyMap<string, readonly RunPosition[]>[];
-  readonly #usual: ReadonlySet<string>;
+  readonly #cleanValues: ReadonlySet<string>;
   readonly #randomWords = new Map<string, ReadonlySet<number>>();
-  readonly #seen = new Map<string, { uses: number; readonly changes: Set<string> }>();
+  /** The number of commits so far, and the changes that were picked. */
+  readonly #byStatement = new Map<string, { uses: number; readonly changes: Set<string> }>();
 
   constructor(clean: readonly TracedRun[]) {
     this.#clean = clean.map((run) =>
       Map.groupBy(listPositions(run, 'commit'), ({ commit }) => nameLiveGroup(commit)),
     );
-    this.#usual = new Set(clean[0]?.commits.map(nameCommitValues));
+    this.#cleanValues = new Set(clean[0]?.commits.map(nameCommitValues));
   }
 
-  /** Takes the next commit. For one that it picks, it returns the same use in the first clean run. */
+  /**
+   * Takes the next commit of the run. If it is picked, returns the matching commit of the first clean run, and otherwise
+   * null.
+   */
   take(commit: Commit, isAfterTrap: boolean): RunPosition | null {
     const group = nameLiveGroup(commit);
-    const { uses = 0, changes = new Set<string>() } = this.#seen.get(group) ?? {};
-    this.#seen.set(group, { uses: uses + 1, changes });
+    const { uses = 0, changes = new Set<string>() } = this.#byStatement.get(group) ?? {};
+    this.#byStatement.set(group, { uses: uses + 1, changes });
     const [first, second] = this.#clean.map((groups) => groups.get(group)?.[uses]);
     if (!isAfterTrap || !first || !second || (onlyErases(commit) && !isNarrowEraser(commit))) return null;
+
     const values = nameCommitValues(commit);
-    if (
-      values === nameCommitValues(first.commit) ||
-      (changes.size >= changesInStep && this.#usual.has(values))
-    )
-      return null;
-    const random = this.#findRandomWords(group);
-    const [found, other] = [splitWords(commit), splitWords(second.commit)];
-    const change = splitWords(first.commit)
-      .flatMap((word, at) =>
-        random.has(at) || word !== other[at] || word === found[at]
-          ? []
-          : `${at}:${nameShift(word, found[at] ?? '')}`,
-      )
-      .join(' ');
+    if (values === nameCommitValues(first.commit)) return null;
+    if (changes.size >= changesInStep && this.#cleanValues.has(values)) return null;
+
+    // Only the words on which the clean runs agree count.
+    const randomIndexes = this.#findRandomWords(group);
+    const foundWords = splitWords(commit);
+    const secondWords = splitWords(second.commit);
+    const shifts: string[] = [];
+    for (const [at, word] of splitWords(first.commit).entries()) {
+      if (randomIndexes.has(at) || word !== secondWords[at] || word === foundWords[at]) continue;
+      shifts.push(`${at}:${nameShift(word, foundWords[at] ?? '')}`);
+    }
+
+    const change = shifts.join(' ');
     if (change === '' || changes.has(change)) return null;
     changes.add(change);
     return first;
@@ -69,19 +82,22 @@ export class ValueChanges {
   }
 }
 
-/** Takes the values of each use of a statement in each clean run. One use proves little: its random value may be equal in both. */
+/**
+ * The indexes at which the values of a statement differ between the clean runs. Takes `runs[run][commit][index]`. It
+ * looks at all commits together, because a random value of a single one may be equal in both runs by chance.
+ */
 export function findRandomIndexes(runs: readonly (readonly (readonly string[])[])[]): ReadonlySet<number> {
   const length = runs.flat().reduce((max, values) => Math.max(max, values.length), 0);
   const indexes = Array.from({ length }, (_, at) => at);
   return new Set(indexes.filter((at) => !haveSameItems(runs, (values) => values[at] ?? '')));
 }
 
-/** A run that still goes on has no marks on its listed deletes. */
+/** Names the statement of a commit without `followsListing`, which is set only after the run has ended. */
 function nameLiveGroup(commit: Commit): string {
   return nameCommitGroup({ ...commit, followsListing: undefined });
 }
 
-/** The last item makes a longer text differ from its start. */
+/** The added last word makes a text differ from a longer one that begins with it. */
 function splitWords(commit: Commit): readonly string[] {
   return [...nameCommitValues(commit).split(/[\s,]+/), 'the end'];
 }
