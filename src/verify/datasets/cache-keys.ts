@@ -1,3 +1,12 @@
+/**
+ * The Redis keys that a user has declared as a cache for a sweep. A run with a fault may lack such a key, but a key that
+ * is there is compared. With `--cache 'user:*'`:
+ *
+ *     clean run        run with a fault    result
+ *     user:1 = Bob     no such key         equal: a cache miss
+ *     user:1 = Bob     user:1 = Ann        a difference: the value is stale
+ *     no such key      user:1 = Ann        `absent` if its DEL is missing, and `differs` if a retry has filled it
+ */
 import { escapeControls } from '../../lib/controls.ts';
 import type { Commit, CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
@@ -6,7 +15,6 @@ import type { DataDifference } from './differences.ts';
 import { IgnoreList } from './ignore-list.ts';
 import { cancelEqual, ttlField } from './items.ts';
 
-/** The keys of `--cache`. Such a key may be absent, but it is compared if it is there. */
 export class CacheKeys {
   readonly #patterns: readonly string[];
   readonly #list: IgnoreList;
@@ -20,7 +28,7 @@ export class CacheKeys {
     return this.#list.covers(key, false);
   }
 
-  /** The commit writes only to such keys. */
+  /** Whether a commit writes only to keys of the cache. */
   hasCommit({ tables, writes = [] }: Commit): boolean {
     return (
       tables.length === 0 &&
@@ -29,30 +37,37 @@ export class CacheKeys {
     );
   }
 
-  /** Returns a test whether a difference only says that `run` lacks such a key. `mask` hides the random parts of a name. */
+  /** Returns a test of whether a difference is only a cache miss in `run`. `mask` hides the random parts of a key's name. */
   locateAbsence(
     run: Dataset,
     clean: Dataset,
     mask: (key: string) => string,
   ): (difference: DataDifference) => boolean {
+    // A family has the keys whose names differ only in ids, such as `user:*`.
     const nameFamily = (key: string): string => mask(key).replaceAll(/\d+/g, '*');
+    const groupNames = ({ keys }: Dataset) =>
+      Map.groupBy(
+        Array.from(keys, ({ name }) => name),
+        nameFamily,
+      );
     let families: readonly ReadonlyMap<string, readonly string[]>[] | undefined;
+
     return ({ kind, one: { item } }) => {
       if (kind !== 'missing' || item.kind === 'row' || !this.has(item.owner)) return false;
       if (item.kind === 'key' && item.fields.some(([name]) => name !== ttlField)) return true;
-      // A list that only lacks a member or its TTL is wrong. Its name may have another id here, so the number of keys counts too.
-      families ??= [run, clean].map(({ keys }) =>
-        Map.groupBy(
-          Array.from(keys, ({ name }) => name),
-          nameFamily,
-        ),
-      );
-      const [found = [], expected = []] = families.map((all) => all.get(nameFamily(item.owner)));
+
+      // A member or a TTL is missing. That is a cache miss only if the whole key is gone. The key may have another id in
+      // this run, so its family must also have fewer keys.
+      families ??= [groupNames(run), groupNames(clean)];
+      const [found = [], expected = []] = families.map((byFamily) => byFamily.get(nameFamily(item.owner)));
       return !found.includes(item.owner) && found.length < expected.length;
     };
   }
 
-  /** Returns a test whether a difference is a key that only the run has filled. No clean value shows whether it is right. */
+  /**
+   * Returns a test of whether a difference is a key that an extra commit has filled. No clean value shows whether it is
+   * right.
+   */
   locateNewFill(
     clean: CommitList | undefined,
     found: CommitList | undefined,

@@ -1,3 +1,13 @@
+/**
+ * Decides whether a difference in the data shows that a run of a sweep has written more than the clean run, or less. The
+ * data alone cannot tell, because a second debit looks like a missing credit. For a balance of 460 in place of 480:
+ *
+ *     the debit has committed more often than in the clean runs    `more`
+ *     a credit has committed less often                            `less`
+ *
+ * So the number of commits of each statement decides. If that number varies between the clean runs, two weaker signs
+ * must agree: the way in which the clean run has moved the value, and whether the trap has lost a reply or a request.
+ */
 import type { CommitList } from '../../model/commit.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import { WrittenTables } from '../../statements/written-tables.ts';
@@ -10,23 +20,34 @@ import { isOneMoreStep, type RepeatedStep } from './repeated-steps.ts';
 /** Whether a run did more or less than the clean run. Null: the evidence does not tell. */
 export type WriteDirection = 'more' | 'less' | null;
 
-/** Only statements count that committed equally often in both clean runs. Undefined: the lists tell nothing. */
+/**
+ * The direction that the counts of commits show. Null: the counts are as in the clean runs. Undefined: they tell
+ * nothing. Only statements count that have committed equally often in both clean runs.
+ */
 export function weighCommits(clean: readonly CommitList[], found: CommitList): WriteDirection | undefined {
   if ([...clean, found].some(({ unlisted, unread }) => unlisted + unread.length > 0)) return undefined;
-  const [now, first, second] = [found, ...clean].map(({ commits }) =>
+  const [inRun, first, second] = [found, ...clean].map(({ commits }) =>
     Map.groupBy(commits, ({ pattern }) => pattern),
   );
   if (first === undefined) return undefined;
-  const steady = [...first].filter(([pattern, { length }]) => second?.get(pattern)?.length === length);
-  const surplus = steady.map(([pattern, { length }]) => (now!.get(pattern)?.length ?? 0) - length);
-  const hasMore = surplus.some((one) => one > 0);
-  // A worker that waits for data may stop just before its last pop.
-  const hasLess = surplus.some((one, at) => one < 0 && !steady[at]![1][0]!.isBlocking);
+
+  let hasMore = false;
+  let hasLess = false;
+  let isAsUsual = true;
+  for (const [pattern, commits] of first) {
+    const isSteady = second?.get(pattern)?.length === commits.length;
+    const surplus = (inRun!.get(pattern)?.length ?? 0) - commits.length;
+    if (!isSteady || surplus !== 0) isAsUsual = false;
+    if (isSteady && surplus > 0) hasMore = true;
+    // A worker that waits for data may stop just before its last pop.
+    if (isSteady && surplus < 0 && !commits[0]!.isBlocking) hasLess = true;
+  }
+
   if (hasMore !== hasLess) return hasMore ? 'more' : 'less';
-  return surplus.some((one) => one !== 0) || steady.length < first.size ? undefined : null;
+  return isAsUsual ? null : undefined;
 }
 
-/** Returns a test whether the commits that a run lacks can explain a difference. */
+/** Returns a test of whether the commits that a run lacks can explain a difference. Each explains only its own tables. */
 export function locateLack(
   clean: CommitList | undefined,
   found: CommitList | undefined,
@@ -40,31 +61,33 @@ export function locateLack(
     lacking.some(({ tables, writes, isOpaque, isBlocking }) => {
       // With two stores, a command of Redis explains no row.
       if (one.item.kind === 'row' && writes?.length && writes.every(({ keys }) => keys)) return false;
-      // The last poll of a worker may write nothing, and it leaves a signal behind if it does not come.
+      // A script or a blocking command may write nothing, as the last poll of a worker does. So its lack explains no
+      // extra item.
       if (isOpaque || isBlocking) return kind !== 'extra';
       // A commit may name a partition, whose rows the dataset has under another name.
       return tables.length === 0 || tables.some((name) => name === one.item.owner || !known.has(name));
     });
 }
 
-/** Returns a test whether the statements that a run has repeated can explain a difference. */
+/** Returns a test of whether the statements that a run has repeated can explain a difference: they write its table or key. */
 export function locateRepeats(
   clean: CommitList | undefined,
   found: CommitList | undefined,
   data: Dataset,
 ): CommitEvidence['mayRepeat'] {
   const all = found?.commits ?? [];
-  const extra = new Set(
-    cancelEqual([all, clean?.commits ?? []], ({ pattern }) => pattern)[0].map(({ pattern }) => pattern),
-  );
+  const [added] = cancelEqual([all, clean?.commits ?? []], ({ pattern }) => pattern);
+  const extra = new Set(added.map(({ pattern }) => pattern));
   const usual = new Set(clean?.commits.map(({ pattern }) => pattern));
   const repeated = all.filter(({ pattern }) => extra.has(pattern) && usual.has(pattern));
+
   const known = data.tables.map(({ name }) => name);
   const partitions = repeated.flatMap(({ tables, database }) =>
     tables.filter((name) => !known.includes(name) && !known.includes(`${database}.${name}`)),
   );
   const written = new WrittenTables(repeated);
-  // A dataset has the rows of a partition under its parent, with whose name that of the partition mostly begins.
+  // A dataset has the rows of a partition under the parent table. The name of a partition usually begins with that of
+  // its parent.
   const mayBeParent = (owner: string): boolean =>
     partitions.some((name) => name.startsWith(owner) || !known.some((one) => name.startsWith(one)));
   return ({ one: { item } }) => written.mayHave(item.owner) || mayBeParent(item.owner);
@@ -76,15 +99,22 @@ export interface CommitEvidence {
   readonly isSure: boolean;
   mayLack(difference: DataDifference): boolean;
   mayRepeat(difference: DataDifference): boolean;
+  /** Whether the difference is a key of `--cache` that only this run has filled. */
   isNewFill(difference: DataDifference): boolean;
 }
 
-/** Weighs differences against the changes that the clean run made to the start. */
+/**
+ * The changes that the clean run made to the data of the start. They show what a repeated or a missing write would look
+ * like.
+ */
 export class CleanChanges {
+  /** The texts of the items that the clean run has removed or changed, and of those that it has written. */
   readonly #removed: ReadonlySet<string>;
   readonly #written: ReadonlySet<string>;
   readonly #writtenShapes: ReadonlySet<string>;
+  /** The removed or changed items, by their table and primary key. */
   readonly #before: ReadonlyMap<string, readonly MaskedItem[]>;
+  /** By table or family of keys: the number of items that the clean run has added. Negative if it has removed more. */
   readonly #growth = new Map<string, number>();
 
   constructor([removed, written]: TwoSides<MaskedItem>) {
@@ -92,23 +122,23 @@ export class CleanChanges {
     this.#written = new Set(written.map(({ item }) => item.text));
     this.#writtenShapes = new Set(written.map(withoutNumbers));
     this.#before = Map.groupBy(removed, ({ item }) => identifyItem(item));
-    for (const [step, side] of [
-      [-1, removed],
-      [1, written],
-    ] as const)
-      for (const { family } of side) this.#growth.set(family, (this.#growth.get(family) ?? 0) + step);
+    for (const { family } of removed) this.#growth.set(family, (this.#growth.get(family) ?? 0) - 1);
+    for (const { family } of written) this.#growth.set(family, (this.#growth.get(family) ?? 0) + 1);
   }
 
+  /** Groups the differences by the direction that each shows. */
   weigh(
     differences: readonly DataDifference[],
     evidence: CommitEvidence,
   ): ReadonlyMap<WriteDirection, readonly DataDifference[]> {
-    // A blind retry writes only what the clean run wrote. A refund or a new kind of event shows that the program has noticed.
-    const noticed = new Set(differences.filter((one) => this.#isNovel(one)).map(({ one }) => one.item.owner));
+    // A blind retry writes only what the clean run wrote. A new kind of record, such as a refund, or a new counter shows
+    // that the program has noticed its error. Such a table or key proves no double write, but the others still can.
+    const novel = differences.filter((difference) => this.#isNovel(difference));
+    const recovered = new Set(novel.map((difference) => difference.one.item.owner));
     return Map.groupBy(differences, (difference) => {
       if (isAttemptCount(difference) || evidence.isNewFill(difference)) return null;
       const direction = this.#weighOne(difference, evidence);
-      return direction === 'more' && noticed.has(difference.one.item.owner) ? null : direction;
+      return direction === 'more' && recovered.has(difference.one.item.owner) ? null : direction;
     });
   }
 
@@ -119,9 +149,9 @@ export class CleanChanges {
   ): readonly DataDifference[] {
     return differences.filter((difference) => {
       if (difference.kind !== 'changed' || isAttemptCount(difference)) return false;
-      const then = readNumber(difference.expected);
+      const expected = readNumber(difference.expected);
       const before = readNumber(this.#findBefore(difference) ?? []);
-      return isOneMoreStep(difference, readNumber(difference.found) - then, then - before, steps);
+      return isOneMoreStep(difference, readNumber(difference.found) - expected, expected - before, steps);
     });
   }
 
@@ -141,45 +171,57 @@ export class CleanChanges {
     difference: DataDifference,
     { lean, isSure, mayLack, mayRepeat }: CommitEvidence,
   ): WriteDirection {
+    // Outside the tables of the missing commits, the data alone must show that a write is absent.
     if (isSure && lean === 'less')
       return mayLack(difference) || this.#weighData(difference, null, false) === 'less' ? 'less' : null;
+
     // A lock that was taken twice does not explain a higher number in another table.
-    const own = this.#weighData(difference, isSure && !mayRepeat(difference) ? null : lean, isSure);
+    const direction = this.#weighData(difference, isSure && !mayRepeat(difference) ? null : lean, isSure);
     // A run that has made all commits lacks none. It may have popped twice.
-    return isSure && lean === 'more' && own === 'less' ? null : own;
+    return isSure && lean === 'more' && direction === 'less' ? null : direction;
   }
 
+  /** The direction that the data show. `lean` and `isSure` are as in `CommitEvidence`, and matter only for a changed field. */
   #weighData(difference: DataDifference, lean: WriteDirection, isSure: boolean): WriteDirection {
     const { kind, one } = difference;
     if (kind === 'changed') return this.#weighChange(difference, lean, isSure);
+
+    // An extra item: the run has failed to remove it, or has added a second one like an item of the clean run.
     if (kind === 'extra') {
       if (this.#removed.has(one.item.text)) return 'less';
       return this.#writtenShapes.has(withoutNumbers(one)) ? 'more' : null;
     }
+
+    // A missing item: the run has failed to write it, or has removed one more from a table that shrinks.
     if (this.#written.has(one.item.text)) return 'less';
     return (this.#growth.get(one.family) ?? 0) < 0 ? 'more' : null;
   }
 
   #weighChange(change: FieldChange, lean: WriteDirection, isSure: boolean): WriteDirection {
     const { clean, found, expected } = change;
-    const [now, then] = [readNumber(found), readNumber(expected)];
-    const isNumeric = !Number.isNaN(now - then);
+    const excess = readNumber(found) - readNumber(expected);
+    const isNumeric = !Number.isNaN(excess);
     if (isNumeric && isSure) return lean;
     if (!this.#written.has(clean.item.text)) return null;
+
     const before = this.#findBefore(change);
     if (isSure && lean === 'more' && before !== undefined && isNextStep(before, expected, found))
       return 'more';
+    // The field is still as it was at the start.
     if (joinLeaves(before ?? []) === joinLeaves(found)) return 'less';
-    if (!isNumeric) return hasGrown(found, expected) ? 'more' : lean === 'less' ? 'less' : null;
-    const step = then - readNumber(before ?? []);
-    if (Number.isNaN(step)) return lean;
-    if (now - then === step) return 'more';
-    // A second debit among larger credits looks like a missing credit.
-    return ((now - then) * step > 0 ? 'more' : 'less') === lean ? lean : null;
+    if (!isNumeric && hasGrown(found, expected)) return 'more';
+    if (!isNumeric) return lean === 'less' ? 'less' : null;
+
+    const cleanMove = readNumber(expected) - readNumber(before ?? []);
+    if (Number.isNaN(cleanMove)) return lean;
+    if (excess === cleanMove) return 'more';
+    // A second debit among larger credits looks like a missing credit, so the move must agree with `lean`.
+    const byMove = excess * cleanMove > 0 ? 'more' : 'less';
+    return byMove === lean ? lean : null;
   }
 }
 
-/** The second row of a ledger has another running total. */
+/** The shape of an item. A repeated write may have other numbers: the second row of a ledger has another running total. */
 function withoutNumbers({ item, family, leaves }: MaskedItem): string {
   const hide = (text: string): string => text.replaceAll(/-?(?:\d+(?:\.\d+)?|<id>)/g, '#');
   return (
@@ -195,25 +237,26 @@ function isNextStep(
   expected: readonly MaskedLeaf[],
   found: readonly MaskedLeaf[],
 ): boolean {
-  const [now, then] = [found, expected].map((leaves) =>
+  const [foundShape, expectedShape] = [found, expected].map((leaves) =>
     leaves
       .map(({ value }) => value.replaceAll(/^(?:true|false)$|-?\d+(?: (?:day|mon|year)s?)?|<id>/g, '#'))
       .join(),
   );
-  return now === then && before.length > 0 && joinLeaves(before) !== joinLeaves(expected);
+  return foundShape === expectedShape && before.length > 0 && joinLeaves(before) !== joinLeaves(expected);
 }
 
-/** PostgreSQL prints the type `money` as `$1,000.00`. */
+/** The number in a field, or NaN. PostgreSQL prints the type `money` as `$1,000.00`. */
 function readNumber(leaves: readonly MaskedLeaf[]): number {
   const text = leaves.length === 1 ? leaves[0]!.value.replaceAll(/[$,]/g, '') : '';
   return /\d/.test(text) ? Number(text) : NaN;
 }
 
-/** True if an array has an element once more, or a text repeats a piece. */
+/** Whether an array has one of its elements once more, or a text repeats a piece, as `a,b,b` does in place of `a,b`. */
 function hasGrown(found: readonly MaskedLeaf[], expected: readonly MaskedLeaf[]): boolean {
   const known = new Set(expected.map(({ value }) => value));
   if (found.length !== 1 || expected.length !== 1)
     return found.length > expected.length && found.every(({ value }) => known.has(value));
+
   const [long, short] = [found[0]!.value, expected[0]!.value];
   let same = 0;
   while (same < short.length && long[same] === short[same]) same += 1;

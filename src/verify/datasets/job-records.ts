@@ -1,4 +1,11 @@
-/** A queue records each attempt in its job, so a correct retry changes the job. Only names can tell such a record from other data. */
+/**
+ * Recognizes the records that a job queue keeps of its attempts, so that a sweep does not report a correct retry:
+ *
+ *     clean run           jobs: state = done, attempts = 1
+ *     run with a fault    jobs: state = done, attempts = 2, last_error = 'connection lost'
+ *
+ * Neither difference counts. Only the names of tables and fields can tell such a record from other data.
+ */
 import type { DataDifference } from './differences.ts';
 import type { MaskedItem } from './masks.ts';
 
@@ -7,7 +14,7 @@ const attemptNames = /(?:^|\.)(?:num_?)?(?:attempts?|(?:re)?tries|retry)(?:_?(?:
 const errorNames = /(?:error|exception|backtrace|fail(?:ed|ure)_?reason)(?:_?(?:message|msg|class|text))?$/i;
 const workerNames = /^(?:worker(?:_?id)?|locked_?by)$/i;
 const leaseNames = /^(?:lock|lease|claim|reserved|run|next|retry|available)\w*(?:at|until|after|token)$/i;
-/** Most tables have such fields. */
+/** Most tables have such fields, so they are no sign of a queue. */
 const stateNames =
   /^(?:stat(?:e|us)|(?:delayed|retried|attempted|scheduled|started|finished|failed|updated)(?:_?at)?)$/i;
 
@@ -18,7 +25,7 @@ export function isJobQueue(owner: string, fields: readonly string[]): boolean {
   return queueNames.test(owner) || (fields.some((field) => attemptNames.test(field)) && signs.length > 1);
 }
 
-/** In such a field, a queue records the attempts of a job, their errors, or its lease. */
+/** Whether a field has a name under which queues record the attempts of a job, their errors, its worker or its lease. */
 export function isRetryField(field: string): boolean {
   return [attemptNames, errorNames, workerNames, leaseNames].some((names) => names.test(field));
 }
@@ -27,18 +34,24 @@ export function isJobField(field: string): boolean {
   return isRetryField(field) || stateNames.test(field);
 }
 
-/** A job has the record of a further attempt. A row that stays needs more signs than one that is about to be erased. */
+/**
+ * Whether a difference only records a further attempt of a job. `isErased`: the row is about to be erased. A row that
+ * stays needs more signs: two fields of a job, and another count of attempts beside an error.
+ */
 export function isJobRetryRecord(difference: DataDifference, isErased: boolean): boolean {
   if (difference.kind !== 'changed' || difference.found.length === 0) return false;
+
   const { field, expected, one: job, clean } = difference;
   const fields = [
     ...new Set([...job.item.fields.map(([name]) => name), ...job.leaves.map((leaf) => leaf.field)]),
   ];
   if (!isJobQueue(job.item.owner, fields) || (!isErased && fields.filter(isJobField).length < 2))
     return false;
+
   // Another worker may have finished the job. But if the clean run leaves no worker, the job is still locked.
   if (workerNames.test(field)) return expected.length > 0;
-  // Some queues count the remaining attempts down.
+
+  // The count may differ by 1 either way, because some queues count the remaining attempts down.
   const showsRetry = (name: string): boolean =>
     attemptNames.test(name) && Math.abs(readCount(job, name) - readCount(clean, name)) === 1;
   return showsRetry(field) || (errorNames.test(field) && (isErased || fields.some(showsRetry)));

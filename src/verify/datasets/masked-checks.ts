@@ -1,4 +1,13 @@
-/** A run that repeats or lacks a commit may differ only in what the masks hide. These checks look behind them. */
+/**
+ * Looks behind the masks of a sweep's comparison. The masks hide times, new ids, TTLs and the order of lists, and a run
+ * that repeats or lacks a commit may differ only there:
+ *
+ *     paid_until is 30 days later than after the clean run    the passing of time cannot explain that
+ *     token still has its value from before the run           the clean run has replaced it
+ *     the list `queue` has its members in another order       possible evidence, but no proof
+ *
+ * Below, `found` is from the run with the fault, `expected` from a clean run, and a *leaf* is one value of a row or key.
+ */
 import { pickEach } from '../../lib/paged.ts';
 import type { DataKey, Dataset } from '../../model/dataset.ts';
 import type { CacheKeys } from './cache-keys.ts';
@@ -27,8 +36,9 @@ export class MaskedChecks {
   readonly #masks: DataMasks;
   readonly #ignore: IgnoreList;
   readonly #cache: CacheKeys;
-  /** The items of the start that the clean run has changed. */
+  /** By field: the values of the start, in the items that the clean run has changed. */
   readonly #replaced: ReadonlyMap<string, readonly MaskedLeaf[]>;
+  /** The locations in which these checks find a change even between the two clean runs. */
   readonly #unsteady: ReadonlySet<string>;
 
   constructor(
@@ -43,6 +53,7 @@ export class MaskedChecks {
     this.#masks = masks;
     this.#ignore = ignore;
     this.#cache = cache;
+
     const [before, after] = masks.maskUnequal(start.contrast(ends[0]));
     this.#replaced = groupLeaves(before);
     const [, written] = cancelEqual(
@@ -60,6 +71,7 @@ export class MaskedChecks {
     );
   }
 
+  /** The times between which the clock can have moved the values of a run. */
   spanUntil({ readAtMs }: Dataset): ClockSpan {
     return { startMs: this.#start.data.readAtMs, cleanMs: this.#ends[1].data.readAtMs, endMs: readAtMs };
   }
@@ -74,21 +86,26 @@ export class MaskedChecks {
   *#compareFields(run: DataItems, clean: DataItems, lacksCommit: boolean): Iterable<HiddenChange> {
     const { shifted } = findNewIds(this.#start.data, clean.data, run.data);
     const sides = this.#masks.maskUnequal(run.contrast(clean), shifted, this.spanUntil(run.data));
-    const [here, there] = sides.map(groupLeaves);
-    for (const [name, all] of here!) {
-      const both: TwoSides<MaskedLeaf> = [all, there!.get(name) ?? []];
-      const [found, expected] = cancelEqual(both, ({ original }) => original);
+    const [inRun, inClean] = sides.map(groupLeaves);
+    for (const [name, runLeaves] of inRun!) {
+      const cleanLeaves = inClean!.get(name) ?? [];
+      const [found, expected] = cancelEqual([runLeaves, cleanLeaves], ({ original }) => original);
       if (found.length === 0 || found.length !== expected.length) continue;
-      const old = new Set(this.#replaced.get(name)?.map(({ original }) => original));
-      const kept = found.find(({ value, original }) => value !== original && old.has(original));
-      const moved = this.#findMovedTime(both, run.data, lacksCommit);
-      if (lacksCommit && kept !== undefined)
-        yield noteChange(name, `is still '${showName(kept.original)}'; the clean run changed it`, true);
-      else if (moved !== null) yield noteChange(name, moved, true);
-      // Requests that swap their ids use the same numbers. A step from `level 1` to `level 2` does not.
-      else if (listNumbers(both[0]) !== listNumbers(both[1]))
-        yield noteChange(name, contrast(found[0]!, expected[0]!));
+
+      const oldValues = new Set(this.#replaced.get(name)?.map(({ original }) => original));
+      const unchanged = found.find(({ value, original }) => value !== original && oldValues.has(original));
+      const movedTime = this.#findMovedTime([runLeaves, cleanLeaves], run.data, lacksCommit);
+      if (lacksCommit && unchanged !== undefined) {
+        yield noteChange(name, `is still '${showName(unchanged.original)}'; the clean run changed it`, true);
+      } else if (movedTime !== null) {
+        yield noteChange(name, movedTime, true);
+      } else if (listNumbers(runLeaves) !== listNumbers(cleanLeaves)) {
+        // Requests that swap their ids use the same numbers. A step from `level 1` to `level 2` does not.
+        yield noteChange(name, describeValues(found[0]!, expected[0]!));
+      }
     }
+
+    // A missing commit may only have changed the order of an array.
     if (!lacksCommit) return;
     const [reordered] = cancelEqual([listArrays(sides[0]), listArrays(sides[1])], (leaves) =>
       JSON.stringify(leaves.map(({ name, value }) => [name, value])),
@@ -97,46 +114,43 @@ export class MaskedChecks {
       yield noteChange(name, otherOrder);
   }
 
+  /** Checks the order of members, and the TTLs. */
   *#compareKeys(run: Dataset, clean: Dataset, lacksCommit: boolean): Iterable<HiddenChange> {
-    const [here, there] = [run, clean].map(({ keys }) =>
-      Map.groupBy(
-        pickEach(keys, (key) =>
-          ('members' in key || key.expiresAtMs !== undefined) && !this.#ignore.covers(key.name, false)
-            ? key
-            : undefined,
-        ),
-        ({ name }) => this.#masks.maskOwner(name),
-      ),
-    );
-    const names = new Set(Array.from(there!.values(), ([key]) => key!.name));
+    const inRun = this.#groupKeys(run);
+    const inClean = this.#groupKeys(clean);
+    const names = new Set(Array.from(inClean.values(), ([key]) => key!.name));
     const oldKeys = new Map<string, DataKey>();
     if (names.size > 0)
       for (const key of this.#start.data.keys) if (names.has(key.name)) oldKeys.set(key.name, key);
-    for (const [name, keys] of there!) {
-      const [expected, found] = [keys[0]!, here!.get(name)?.[0]];
+
+    for (const [name, keys] of inClean) {
+      const expected = keys[0]!;
+      const found = inRun.get(name)?.[0];
       const old = oldKeys.get(expected.name);
-      // A retry may overtake other new members, but it does not move those of the start.
-      if (
-        keys.length === 1 &&
-        isReordered(found, expected) &&
-        (lacksCommit || isReordered(old, expected) || isReordered(old, found))
-      )
-        yield noteChange(name, otherOrder);
+      const isOnlyKey = keys.length === 1;
+
+      if (isOnlyKey && isReordered(found, expected)) {
+        // A retry may overtake other new members, but it does not move those of the start.
+        const isSuspect = lacksCommit || isReordered(old, expected) || isReordered(old, found);
+        if (isSuspect) yield noteChange(name, otherOrder);
+      }
+
       if (!lacksCommit || expected.expiresAtMs === undefined) continue;
-      if (
-        found === undefined &&
-        old === undefined &&
-        expiresSoon(expected, clean) &&
-        !this.#cache.has(expected.name)
-      )
+      const wasNeverSeen = found === undefined && old === undefined;
+      if (wasNeverSeen && expiresSoon(expected, clean) && !this.#cache.has(expected.name))
         yield noteChange(name, 'is absent or has expired; the clean run left it');
-      if (
-        keys.length === 1 &&
-        found?.expiresAtMs !== undefined &&
-        this.#outrunsClock(found.expiresAtMs, expected.expiresAtMs, run)
-      )
+      if (!isOnlyKey || found?.expiresAtMs === undefined) continue;
+      if (this.#outrunsClock(found.expiresAtMs, expected.expiresAtMs, run))
         yield noteChange(name, 'has another TTL than the clean run left');
     }
+  }
+
+  /** The keys that have members or a TTL, by their masked names. */
+  #groupKeys({ keys }: Dataset): ReadonlyMap<string, readonly DataKey[]> {
+    const isChecked = (key: DataKey): boolean =>
+      ('members' in key || key.expiresAtMs !== undefined) && !this.#ignore.covers(key.name, false);
+    const checked = pickEach(keys, (key) => (isChecked(key) ? key : undefined));
+    return Map.groupBy(checked, ({ name }) => this.#masks.maskOwner(name));
   }
 
   /** Describes the first timestamp of a field that neither the clock nor a correct retry explains. */
@@ -148,7 +162,7 @@ export class MaskedChecks {
     const isPresent = expected.every(({ original }) => isStampedBetween(original, startMs, cleanMs));
     if (!lacksCommit && (isPresent || mayRetryStamp(found[0]!, this.writtenFields))) return null;
     const at = found.findIndex(({ ms }, i) => this.#outrunsClock(ms, expected[i]!.ms, run));
-    return at === -1 ? null : contrast(found[at]!, expected[at]!);
+    return at === -1 ? null : describeValues(found[at]!, expected[at]!);
   }
 
   #outrunsClock(foundMs: number, cleanMs: number, run: Dataset): boolean {
@@ -164,7 +178,7 @@ function noteChange(name: string, predicate: string, isProof = false): HiddenCha
   return { location, sentence: `${showName(location)} ${predicate}`, isProof };
 }
 
-function contrast(found: MaskedLeaf, expected: MaskedLeaf): string {
+function describeValues(found: MaskedLeaf, expected: MaskedLeaf): string {
   return `is '${showName(found.original)}'; the clean run left '${showName(expected.original)}'`;
 }
 
@@ -188,12 +202,14 @@ function listNumbers(leaves: readonly MaskedLeaf[]): string {
   return [...new Set(numbers)].toSorted().join();
 }
 
+/** The leaves of each field that has several, as a JSON array does. */
 function listArrays(items: readonly MaskedItem[]): readonly (readonly MaskedLeaf[])[] {
   return items
     .flatMap(({ leaves }) => [...Map.groupBy(leaves, ({ field }) => field).values()])
     .filter(({ length }) => length > 1);
 }
 
+/** Whether two keys have the same members in another order. */
 function isReordered(...keys: readonly [DataKey | undefined, DataKey | undefined]): boolean {
   const [one, other] = keys.map((key) =>
     key && 'members' in key ? key.members.map((member) => JSON.stringify(member)) : [],

@@ -1,3 +1,12 @@
+/**
+ * Hides the parts of rows and keys (*items*) that differ between correct runs of a program, so that a sweep can compare
+ * the rest. Each value of an item (a *leaf*) is masked by itself. The item stays, so a second row still counts:
+ *
+ *     orders (7, 'tea', '2027-01-15 08:00:01', 'x7Kq')    becomes    orders (<id>, 'tea', <time>, *)
+ *
+ * The `*` is learned: that column differs between the two clean runs. But two runs cannot teach everything. They have
+ * the same ids and often the same second, while a rollback skips an id. So sequences and times have rules of their own.
+ */
 import { dropCommon, pickEach } from '../../lib/paged.ts';
 import type { Dataset } from '../../model/dataset.ts';
 import type { CacheKeys } from './cache-keys.ts';
@@ -11,6 +20,7 @@ import { createTextMask, timeMark, tokenMark, uuidMark } from './text-mask.ts';
 /** An item without the parts that may differ between correct runs. */
 export interface MaskedItem {
   readonly item: DataItem;
+  /** The masked name of its table or key. */
   readonly owner: string;
   /** The table, or all keys whose names differ only in numbers. They share what the clean runs teach. */
   readonly family: string;
@@ -25,6 +35,7 @@ export interface MaskedLeaf {
   /** The same for the whole family, such as `order:*.total`. */
   readonly name: string;
   readonly field: string;
+  /** The value as it is compared, such as `<time>`. `original`: as it is stored. */
   readonly value: string;
   readonly original: string;
 }
@@ -41,7 +52,10 @@ export const leftOutReasons = {
 } as const;
 export type LeftOutReason = keyof typeof leftOutReasons;
 
-/** A run with a retry takes longer, so such a key may be gone when replab reads. */
+/**
+ * Whether a key expires shortly after its dataset was read. A run with a retry takes longer, so such a key may be gone
+ * in it.
+ */
 export function expiresSoon(
   { expiresAtMs = Infinity }: Pick<DataItem, 'expiresAtMs'>,
   { readAtMs }: Dataset,
@@ -55,21 +69,24 @@ const noIds: ReadonlySet<string> = new Set();
 
 /** Learns from two clean runs what a comparison must not see, and hides it. */
 export class DataMasks {
-  /** By the name of a table, a key or a field. */
+  /** Why something is not compared, by the name of a table, a key or a field. */
   readonly leftOut: Map<string, LeftOutReason> = new Map();
   /** The families whose number of items differs between the clean runs. */
   readonly unsteady: Set<string> = new Set();
   readonly #ignore: IgnoreList;
   readonly #maskText: (text: string) => string;
+  /** The random parts in the names of tables and keys. */
   readonly #owners: RandomNames;
+  /** By family: the random parts in the names of fields. */
   readonly #paths = new Map<string, RandomNames>();
   readonly #sequences = new Map<string, SequenceColumn>();
   /** The families that have a key which expires soon. A cache key needs no mask for that, because it may be absent. */
   readonly #expiring = new Set<string>();
   /** For each key with a TTL, whether it outlives the next minute in both clean runs. */
   readonly #isLasting = new Map<string, boolean>();
-  /** By the name of a field. With `value`, it still counts whether the field is there. */
+  /** The fields that differ between the clean runs, by name: in their `value` only, or even in their `presence`. */
   readonly #varying = new Map<string, 'value' | 'presence'>();
+  /** The families whose keys have other numbers in their names in each clean run. */
   readonly #renumbered = new Set<string>();
 
   constructor(
@@ -80,44 +97,30 @@ export class DataMasks {
   ) {
     this.#ignore = ignore;
     this.#maskText = createTextMask(start.data.readAtMs, [start, first, second]);
+
     const split = (name: string): readonly string[] => this.#splitOwner(name);
-    const listNew = ({ data }: DataItems) => {
+    const listNewNames = ({ data }: DataItems) => {
       const [keys] = dropCommon(data.keys, start.data.keys, { areUnique: true });
       return Array.from(listOwners({ ...data, keys }), split);
     };
-    this.#owners = new RandomNames(
-      () => pickEach(listOwners(start.data), split),
-      listNew(first),
-      listNew(second),
-    );
-    const rename = (data: Dataset): Dataset => ({
-      ...data,
-      tables: data.tables.map((table) => ({
-        ...table,
-        name: this.maskOwner(table.name),
-        references: table.references.map((one) => ({ ...one, table: this.maskOwner(one.table) })),
-      })),
-    });
-    for (const [name, column] of findSequenceColumns(start.data, rename(first.data)))
+    const listOldNames = () => pickEach(listOwners(start.data), split);
+    this.#owners = new RandomNames(listOldNames, listNewNames(first), listNewNames(second));
+
+    for (const [name, column] of findSequenceColumns(start.data, this.#maskTableNames(first.data)))
       this.#sequences.set(name, column);
-    for (const end of [first, second])
-      for (const key of end.data.keys)
-        if (expiresSoon(key, end.data) && !cache.has(key.name))
-          for (const item of end.listOfKey(key)) this.#expiring.add(this.#findFamily(item));
-    for (const { data } of this.#expiring.size > 0 ? [first, second] : [])
-      for (const key of data.keys) {
-        const name = key.expiresAtMs === undefined ? null : this.maskOwner(key.name);
-        if (name !== null)
-          this.#isLasting.set(name, this.#isLasting.get(name) !== false && !expiresSoon(key, data, minuteMs));
-      }
-    const sides = cancelEqual(first.contrast(second), ({ text }) => text);
-    const [here, there] = sides.map((items) => Map.groupBy(items, (item) => this.#findFamily(item)));
+    this.#learnExpiry([first, second], cache);
+
+    const unequal = cancelEqual(first.contrast(second), ({ text }) => text);
+    const [inFirst, inSecond] = unequal.map((items) => Map.groupBy(items, (item) => this.#findFamily(item)));
     const ids = findNewIds(start.data, first.data, second.data).all;
-    for (const family of new Set([...here!.keys(), ...there!.keys()]))
-      this.#learn(family, [here!.get(family) ?? [], there!.get(family) ?? []], ids);
+    for (const family of new Set([...inFirst!.keys(), ...inSecond!.keys()]))
+      this.#learnVaryingFields(family, [inFirst!.get(family) ?? [], inSecond!.get(family) ?? []], ids);
   }
 
-  /** The items that only one side has. `ids`: numbers that may come from a sequence. With `span`, the later run is first. */
+  /**
+   * The items that only one side has, even after masking. `ids`: numbers that may come from a sequence. With `span`,
+   * readings of the clock are hidden too, and the later run must be the first side.
+   */
   subtract(
     sides: TwoSides<DataItem>,
     ids: ReadonlySet<string> = noIds,
@@ -135,6 +138,7 @@ export class DataMasks {
     ids: ReadonlySet<string> = noIds,
     span?: ClockSpan,
   ): TwoSides<MaskedItem> {
+    // Exactly equal items cancel first. Only the rest is parsed and masked, so a large baseline costs little.
     const [left, right] = cancelEqual(sides, ({ text }) => text);
     const join = (items: readonly DataItem[]): string => items.map(({ text }) => this.#maskText(text)).join();
     const readings = span ? findClockReadings(join(left), join(right), span) : new Set<string>();
@@ -147,11 +151,44 @@ export class DataMasks {
     return this.#owners.mask(this.#splitOwner(name)).join('');
   }
 
-  /** A key that expires soon hides those siblings that may expire too, or whose names have an id that may have shifted. */
+  /**
+   * Whether a key is hidden because its family has a key that expires soon. That hides the keys of the family which may
+   * expire too, and those whose names have an id that may have shifted.
+   */
   isFleeting(item: DataItem, ids: ReadonlySet<string>): boolean {
     if (this.#expiring.size === 0 || !this.#expiring.has(this.#findFamily(item))) return false;
     const isLasting = this.#isLasting.get(this.maskOwner(item.owner)) ?? item.expiresAtMs === undefined;
     return !isLasting || item.owner.match(/\d+/g)?.some((number) => ids.has(number)) === true;
+  }
+
+  #maskTableNames(data: Dataset): Dataset {
+    const tables = data.tables.map((table) => ({
+      ...table,
+      name: this.maskOwner(table.name),
+      references: table.references.map((reference) => ({
+        ...reference,
+        table: this.maskOwner(reference.table),
+      })),
+    }));
+    return { ...data, tables };
+  }
+
+  #learnExpiry(ends: readonly DataItems[], cache: CacheKeys): void {
+    for (const end of ends) {
+      for (const key of end.data.keys) {
+        if (!expiresSoon(key, end.data) || cache.has(key.name)) continue;
+        for (const item of end.listOfKey(key)) this.#expiring.add(this.#findFamily(item));
+      }
+    }
+    if (this.#expiring.size === 0) return;
+
+    for (const { data } of ends) {
+      for (const key of data.keys) {
+        if (key.expiresAtMs === undefined) continue;
+        const name = this.maskOwner(key.name);
+        this.#isLasting.set(name, this.#isLasting.get(name) !== false && !expiresSoon(key, data, minuteMs));
+      }
+    }
   }
 
   #splitOwner(name: string): readonly string[] {
@@ -163,6 +200,7 @@ export class DataMasks {
     return kind === 'row' ? this.maskOwner(owner) : hideNumbers(this.maskOwner(owner));
   }
 
+  /** Null if the whole item is hidden. `readings`: the texts that are readings of the clock. */
   #mask(item: DataItem, ids: ReadonlySet<string>, readings: ReadonlySet<string>): MaskedItem | null {
     const isRow = item.kind === 'row';
     const family = this.#findFamily(item);
@@ -171,39 +209,40 @@ export class DataMasks {
       this.leftOut.set(family, 'expires');
       return null;
     }
-    const hideIds = (text: string): string =>
-      ids.size === 0 ? text : text.replaceAll(/\d+(?:\.\d+)?/g, (id) => (ids.has(unpad(id)) ? idMark : id));
-    // Zeros keep the shape of the text, by which a second row counts as a repetition.
-    const stopClock = (text: string): string =>
-      readings.size === 0
-        ? text
-        : text.replaceAll(clockLikeTexts, (one) => (readings.has(one) ? one.replaceAll(/\d+/g, '0') : one));
-    const all = listLeaves(item).flatMap(({ path, value: original }): readonly MaskedLeaf[] => {
-      if (this.#ignore.covers(item.owner, isRow, path)) return [];
+
+    const allLeaves: MaskedLeaf[] = [];
+    for (const { path, value: original } of listLeaves(item)) {
+      if (this.#ignore.covers(item.owner, isRow, path)) continue;
       const parts = path.map(this.#maskText);
       const field = (this.#paths.get(family)?.mask(parts) ?? parts).join('.');
       const name = nameField(family, field);
+
       const masked = this.#maskValue(name, original);
-      const value = stopClock(masked);
+      const value = hideReadings(masked, readings);
       if (value !== masked) this.#noteMask(name, 'timestamp');
+
+      // Unlike the name of a column, that of a field in JSON or in a hash may hold an id or a time.
+      const isColumn = isRow && path.length === 1;
       const hasIds = mayHoldIds(field, value) || (item.kind === 'member' && field === '');
-      return [
-        {
-          name,
-          field: isRow && path.length === 1 ? field : hideIds(stopClock(field)),
-          value: hasIds ? hideIds(value) : value,
-          original,
-        },
-      ];
-    });
-    const randomLeaves = all.filter(({ name }) => this.#varying.has(name));
-    const leaves = all
+      allLeaves.push({
+        name,
+        field: isColumn ? field : hideIds(hideReadings(field, readings), ids),
+        value: hasIds ? hideIds(value, ids) : value,
+        original,
+      });
+    }
+
+    const randomLeaves = allLeaves.filter(({ name }) => this.#varying.has(name));
+    const leaves = allLeaves
       .filter(({ name }) => this.#varying.get(name) !== 'presence')
       .map((leaf) => (this.#varying.has(leaf.name) ? { ...leaf, value: '*' } : leaf));
     // The key of a list has no other leaf than its TTL.
     if (leaves.length === 0 && item.kind === 'key') return null;
+
     const owner =
-      isRow || this.#renumbered.has(family) ? family : hideIds(stopClock(this.maskOwner(item.owner)));
+      isRow || this.#renumbered.has(family)
+        ? family
+        : hideIds(hideReadings(this.maskOwner(item.owner), readings), ids);
     return {
       item,
       owner,
@@ -231,39 +270,51 @@ export class DataMasks {
   }
 
   /** Admits one field after the other, as long as the clean runs stay equal. So they are equal in the end. */
-  #learn(family: string, items: TwoSides<DataItem>, ids: ReadonlySet<string>): void {
-    const [here, there] = items.map((side) =>
+  /**
+   * Learns which fields of a family differ between the clean runs. It adds one field after the other to the comparison,
+   * and keeps a field only if the runs stay equal. So the clean runs are equal under the masks in the end.
+   */
+  #learnVaryingFields(family: string, items: TwoSides<DataItem>, ids: ReadonlySet<string>): void {
+    const [firstPaths, secondPaths] = items.map((side) =>
       side.flatMap(listLeaves).map(({ path }) => path.map(this.#maskText)),
     );
     // A column that is null in one run is no random name.
     const columns = items
       .flat()
       .flatMap(({ kind, fields }) => (kind === 'row' ? fields.map(([name]) => [name]) : []));
-    this.#paths.set(family, new RandomNames(() => columns, here!, there!));
+    this.#paths.set(family, new RandomNames(() => columns, firstPaths!, secondPaths!));
+
     const sides = this.subtract(items, ids);
     const all = sides.flat();
-    let seen = new Map(all.map((one) => [one, '']));
-    const admit = (show: (one: MaskedItem) => string): boolean => {
-      const next = new Map(all.map((one) => [one, `${seen.get(one)}\n${show(one)}`]));
-      const isEqual = cancelEqual(sides, (one) => next.get(one)!).flat().length === 0;
-      if (isEqual) seen = next;
+    let comparedTexts = new Map(all.map((masked) => [masked, '']));
+    const addIfEqual = (show: (masked: MaskedItem) => string): boolean => {
+      const longer = new Map(all.map((masked) => [masked, `${comparedTexts.get(masked)}\n${show(masked)}`]));
+      const isEqual = cancelEqual(sides, (masked) => longer.get(masked)!).flat().length === 0;
+      if (isEqual) comparedTexts = longer;
       return isEqual;
     };
-    if (!admit(({ item }) => item.kind)) {
+
+    // First the number of items.
+    if (!addIfEqual(({ item }) => item.kind)) {
       this.unsteady.add(family);
       this.leftOut.set(family, 'varies');
       return;
     }
-    // Concurrent requests get their ids in any order, so the values say more than the numbers in the names of keys.
-    const fields = new Map(all.map((one) => [one, Map.groupBy(one.leaves, ({ name }) => name)]));
+
+    // Then each field: its values, or else only its presence.
+    const fields = new Map(all.map((masked) => [masked, Map.groupBy(masked.leaves, ({ name }) => name)]));
     for (const name of new Set([...fields.values()].flatMap((byName) => [...byName.keys()]))) {
-      const pick = (one: MaskedItem): readonly MaskedLeaf[] => fields.get(one)!.get(name) ?? [];
-      if (admit((one) => joinLeaves(pick(one)))) continue;
-      const isAlwaysThere = admit((one) => joinLeaves(pick(one).map((leaf) => ({ ...leaf, value: '' }))));
+      const pick = (masked: MaskedItem): readonly MaskedLeaf[] => fields.get(masked)!.get(name) ?? [];
+      if (addIfEqual((masked) => joinLeaves(pick(masked)))) continue;
+      const isAlwaysThere = addIfEqual((masked) =>
+        joinLeaves(pick(masked).map((leaf) => ({ ...leaf, value: '' }))),
+      );
       this.#varying.set(name, isAlwaysThere ? 'value' : 'presence');
       this.leftOut.set(name, 'varies');
     }
-    if (admit(({ owner }) => owner)) return;
+
+    // The names of keys come last. Concurrent requests get their ids in any order, so the values say more.
+    if (addIfEqual(({ owner }) => owner)) return;
     this.#renumbered.add(family);
     this.leftOut.set(`the numbers in ${family}`, 'varies');
   }
@@ -278,7 +329,7 @@ export function identifyItem({ kind, owner, key, fields }: DataItem): string {
   return JSON.stringify([kind, owner, fields.filter(([name]) => key.includes(name))]);
 }
 
-/** The order does not count. */
+/** A text that is equal for the same leaves in any order. */
 export function joinLeaves(leaves: readonly MaskedLeaf[]): string {
   return leaves
     .map(({ field, value }) => JSON.stringify([field, value]))
@@ -286,8 +337,22 @@ export function joinLeaves(leaves: readonly MaskedLeaf[]): string {
     .join();
 }
 
+/** Such as `order:*.items.*.price`: a part of the path that is a number becomes `*`. */
 export function nameField(family: string, field: string): string {
   return field === '' ? family : `${family}.${field.replaceAll(/(?<=^|[.:])\d+(?=$|[.:])/g, '*')}`;
+}
+
+function hideIds(text: string, ids: ReadonlySet<string>): string {
+  if (ids.size === 0) return text;
+  return text.replaceAll(/\d+(?:\.\d+)?/g, (number) => (ids.has(unpad(number)) ? idMark : number));
+}
+
+/** Turns `08:00:01` into `0:0:0`. Zeros keep the shape of the text, by which a second row counts as a repetition. */
+function hideReadings(text: string, readings: ReadonlySet<string>): string {
+  if (readings.size === 0) return text;
+  return text.replaceAll(clockLikeTexts, (time) =>
+    readings.has(time) ? time.replaceAll(/\d+/g, '0') : time,
+  );
 }
 
 /** `INV-0007` has the id 7. Two digits are more likely a part of a date. */
@@ -295,6 +360,7 @@ function unpad(number: string): string {
   return number.length > 2 ? number.replace(/^0+/, '') : number;
 }
 
+/** `order:7` becomes `order:*`. The numbers in `v2` and in the prefix `(db 1)` stay. */
 function hideNumbers(name: string): string {
   return name.replaceAll(/(?<![a-z\d]|^\(db )\d+(?![a-z\d])/gi, '*');
 }

@@ -1,4 +1,12 @@
-/** A correct program may keep records of its recovery, as job queues do. They must not pass for a double write. */
+/**
+ * Recognizes the records that a correct program keeps of its recovery from a fault, so that a sweep does not take them
+ * for a double write. Each function takes a value in which the run with the fault differs from the clean run:
+ *
+ *     field         clean run    run with the fault
+ *     attempts      1            2                     `isAttemptCount`: no proof of a double write
+ *     retries       0            1                     `isRetryCount`: no difference at all
+ *     stalled       not set      1                     `isNewCount`: the program has noticed the fault
+ */
 import type { DataDifference, FieldChange } from './differences.ts';
 import type { MaskedLeaf } from './masks.ts';
 
@@ -10,7 +18,7 @@ export function isAttemptCount(difference: DataDifference): boolean {
   return hasRisen(difference) && attemptNames.test(difference.field);
 }
 
-/** Such a count that the clean run never raised. It counts only the repetitions, so no write of that run can be in it. */
+/** A count of attempts that the clean run never raised. It counts only repetitions, so it cannot hold a write of that run. */
 export function isRetryCount(difference: DataDifference): boolean {
   return (
     hasRisen(difference) &&

@@ -1,9 +1,19 @@
+/**
+ * Finds the ids that sequences and counters have given out in the runs of a sweep, so that the comparison can mask them.
+ * A rollback skips an id, so a correct retry leaves other ids than the clean run:
+ *
+ *     start     clean run    run with a retry
+ *     ids 1, 2  ids 1, 2, 3  ids 1, 2, 4         3 and 4 are new ids, and the sequence is *shifted*
+ *
+ * The ids 1 and 2 are never masked, because they name the same rows in all runs.
+ */
 import { dropCommon, pickEach } from '../../lib/paged.ts';
 import type { DataKey, DataTable, Dataset } from '../../model/dataset.ts';
 import { createHashedSet, type TextSet } from './hashed-set.ts';
 import { cellToText, dropCommonRows } from './items.ts';
 
 export interface SequenceColumn {
+  /** The column is a foreign key to a sequence's column. */
   readonly isReference: boolean;
   /** The ids of the rows from before the run. They mean the same in all runs. */
   readonly oldIds: TextSet;
@@ -47,16 +57,17 @@ function readColumn({ rows, columns }: DataTable, column: string): Iterable<stri
   return pickEach(rows, (row) => cellToText(row[at] ?? null) ?? undefined);
 }
 
-/** The numbers that sequences gave out in a run and in the clean run. */
+/** The numbers that sequences gave out in a run and in the clean run. Any of them may be an id, even without a foreign key. */
 export interface NewIds {
   /** Concurrent requests may have swapped any of these. */
   readonly all: ReadonlySet<string>;
   /** Those of the sequences that went further than in the clean run. */
   readonly shifted: ReadonlySet<string>;
-  /** The keys that serve as such a sequence. */
+  /** The Redis keys that serve as a shifted sequence. */
   readonly counters: readonly string[];
 }
 
+/** The ids that one sequence gave out in both runs. `counter`: its key, if it is one in Redis. */
 interface SequenceUse {
   readonly ids: readonly string[];
   readonly isShifted: boolean;
@@ -64,6 +75,7 @@ interface SequenceUse {
 }
 
 export function findNewIds(start: Dataset, clean: Dataset, found: Dataset): NewIds {
+  // `otherIds` are from the other store of a sweep with two stores.
   const columns = [...listColumnUses(start, clean, found), compareIds(clean.otherIds, found.otherIds)];
   const shiftedRows = new Set(columns.flatMap(({ ids, isShifted }) => (isShifted ? ids : [])));
   const uses = [...columns, ...listCounterUses(start, clean, found, shiftedRows)];
@@ -98,8 +110,9 @@ function listColumnUses(start: Dataset, clean: Dataset, found: Dataset): readonl
 }
 
 /**
- * A counter is a sequence if its name says so, or if a new key has its value in the name in both runs: `order:3` here, and
- * `order:2` there. That proves nothing if the value is also in `rowIds`, because the key may be named after a row.
+ * The Redis counters that serve as sequences. A counter is one if its name says so, or if a new key is named after its
+ * value in both runs: `order:3` in this run, and `order:2` in the clean run. The second sign proves nothing if the value
+ * is also in `rowIds`, because the key may be named after a row.
  */
 function listCounterUses(
   start: Dataset,
@@ -108,29 +121,43 @@ function listCounterUses(
   rowIds: ReadonlySet<string>,
 ): readonly SequenceUse[] {
   // Only a counter that the clean run has changed can be a sequence.
-  const [expected, before] = dropCommon(clean.keys, start.keys, { areUnique: true }).map(readCounters);
-  if (expected!.size === 0) return [];
+  const [cleanCounters, oldCounters] = dropCommon(clean.keys, start.keys, { areUnique: true }).map(
+    readCounters,
+  );
+  if (cleanCounters!.size === 0) return [];
+
   const [oldNames, cleanNames] = [start, clean].map(({ keys }) =>
     createHashedSet(() => pickEach(keys, ({ name }) => name)),
   );
-  // A counter that is as at the start is below that of the clean run.
+  // Only the written keys matter: a counter that this run has left alone is below that of the clean run.
   const [written] = dropCommon(found.keys, start.keys, { areUnique: true });
-  const numbered = written.flatMap(({ name }) => (oldNames!.has(name) ? [] : [...name.matchAll(/\d+/g)]));
-  const byNumber = Map.groupBy(numbered, ([number]) => Number(number));
-  return [...readCounters(written)].flatMap(([counter, now]) => {
-    const [old = 0, then = 0] = [before!.get(counter), expected!.get(counter)];
-    if (then <= old || now < then || now - old > maxIds) return [];
-    const isShifted = now > then;
-    const namesKey = byNumber.get(now)?.some(({ 0: number, index, input: name }) => {
-      const twin = name.slice(0, index) + then + name.slice(index + number.length);
-      return cleanNames!.has(twin) && !(isShifted && cleanNames!.has(name));
+  const numbersInNames = written.flatMap(({ name }) =>
+    oldNames!.has(name) ? [] : [...name.matchAll(/\d+/g)],
+  );
+  const byNumber = Map.groupBy(numbersInNames, ([number]) => Number(number));
+
+  const uses: SequenceUse[] = [];
+  for (const [counter, value] of readCounters(written)) {
+    const oldValue = oldCounters!.get(counter) ?? 0;
+    const cleanValue = cleanCounters!.get(counter) ?? 0;
+    if (cleanValue <= oldValue || value < cleanValue || value - oldValue > maxIds) continue;
+
+    const isShifted = value > cleanValue;
+    const namesKey = byNumber.get(value)?.some(({ 0: number, index, input: name }) => {
+      const nameInClean = name.slice(0, index) + cleanValue + name.slice(index + number.length);
+      return cleanNames!.has(nameInClean) && !(isShifted && cleanNames!.has(name));
     });
-    if ((namesKey !== true || rowIds.has(String(now))) && !sequenceNames.test(counter)) return [];
-    return [{ counter, isShifted, ids: Array.from({ length: now - old }, (_, i) => String(old + i + 1)) }];
-  });
+    const isSequence = (namesKey === true && !rowIds.has(String(value))) || sequenceNames.test(counter);
+    if (!isSequence) continue;
+
+    const ids = Array.from({ length: value - oldValue }, (_, i) => String(oldValue + i + 1));
+    uses.push({ counter, isShifted, ids });
+  }
+  return uses;
 }
 
 const maxIds = 100_000;
+/** Such as `order:id`, `jobs.seq` or `next_order_id`. */
 const sequenceNames = /[:.](?:id|seq|sequence)$|(?:^|[:.])next(?:\w*[_-]id|\w*Id|id)$/;
 
 /** The keys that hold a small whole number. */
@@ -144,8 +171,8 @@ export function readCounters(keys: Iterable<DataKey>): ReadonlyMap<string, numbe
 }
 
 /**
- * Whether the numbers in a field may be ids, although no foreign key says so. A balance or a count must never be taken for
- * one, so a bare number needs a telling name.
+ * Whether the numbers in a field may be ids, although no foreign key says so. A count that is one too high looks like a
+ * shifted id, so a bare number needs a name such as `order_id`.
  */
 export function mayHoldIds(field: string, value: string): boolean {
   return Number.isNaN(Number(value)) || isIdName(field);
