@@ -1,10 +1,14 @@
+/**
+ * Gives equal elements of a list different names, so that checkers can treat a read as a set of names. The list `[7 7]`
+ * has the *copies* `7` and `7 (copy 2)`. So after two appends of 7, a read of `[7]` lacks `7 (copy 2)`. A set has each
+ * element once.
+ */
 import { formatValue, type Value } from '../../history/value.ts';
 import { elementsOf, type SubjectKind, type Subject } from '../subject.ts';
 import type { Operation } from '../../history/operation.ts';
 import { violated, type Finding } from '../checker.ts';
 import { describeOperation } from '../words.ts';
 
-/** A list has an element as often as it was appended, so claims count its copies. A set has an element once. */
 export function copyName(element: string, number: number): string {
   return number === 1 ? element : `${element} (copy ${number})`;
 }
@@ -21,27 +25,30 @@ export function countCopies(kind: SubjectKind): (element: Value) => string {
   };
 }
 
-/** The names of all that a read of a set or list shows. */
+/** The names of all elements that a read of a set or list shows. */
 export function copiesIn(value: Value, kind: SubjectKind): ReadonlySet<string> {
   const elements = elementsOf(value);
   const texts = new Set(elements.map(formatValue));
   return texts.size === elements.length ? texts : new Set(elements.map(countCopies(kind)));
 }
 
-function findAbsent(due: Iterable<string>, shown: ReadonlySet<string>): string | null {
-  for (const copy of due) if (!shown.has(copy)) return copy;
+function findAbsent(required: Iterable<string>, shown: ReadonlySet<string>): string | null {
+  for (const copy of required) if (!shown.has(copy)) return copy;
   return null;
 }
 
-/** Finds a copy that a read lacks. `due` has the copies of each key, each with the session's operation that showed or added it. */
+/**
+ * Finds a copy that a read of `operation` lacks, and returns a function that describes the violation. `required` has, by
+ * key, the copies that the read must show, each with the session's earlier operation that had `shown` or `added` it.
+ */
 export function findAbsentCopy(
   subject: Subject,
   operation: Operation,
-  due: ReadonlyMap<string, ReadonlyMap<string, Operation>>,
+  required: ReadonlyMap<string, ReadonlyMap<string, Operation>>,
   how: 'shown' | 'added',
 ): (() => Finding) | null {
   for (const { kind, key, value } of subject.steps[operation.id]!) {
-    const copies = due.get(key);
+    const copies = required.get(key);
     if (kind !== 'read' || copies === undefined) continue;
     const element = findAbsent(copies.keys(), copiesIn(value, subject.kind));
     if (element === null) continue;

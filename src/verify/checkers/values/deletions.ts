@@ -1,21 +1,27 @@
+/**
+ * Decides whether a read of a multi-value register has missed a write, if its key also has deletions. A deletion removes
+ * the values that its session has seen and leaves no mark, so the siblings that stay can be older than all that is gone:
+ *
+ *     ann: write x=a
+ *     bob:             write x=b   delete x   read x → a    correct: bob had not seen a, so he removed only b
+ *
+ * So after a possible deletion, old siblings prove no violation, and such reads do not count as observations. The
+ * deletion itself is missed if a read shows a value that it had to remove, here b. Other registers treat a deletion like
+ * any write.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, valuesIn } from '../../history/value.ts';
 import { firstSeen, WritesByEnd } from './replacements.ts';
 import { byKey, type Subject, type TakenStep } from '../subject.ts';
 import type { ValueVersion } from './versions.ts';
 
-/**
- * Decides what deletions of multi-value registers may have removed. Nothing shows that a value was deleted, and the
- * siblings that stay can all be older. So if a deletion was possible, old siblings alone do not prove that a read
- * missed a write. Other registers have one value, and a deletion replaces it like any write.
- */
 export class Deletions {
   readonly #byKey = new Map<string, DeletionsOfKey>();
 
   constructor(subject: Subject) {
     if (subject.kind !== 'multi-value-register') return;
-    for (const [key, taken] of byKey(subject)) {
-      if (taken.some(isDeletion)) this.#byKey.set(key, new DeletionsOfKey(taken));
+    for (const [key, keySteps] of byKey(subject)) {
+      if (keySteps.some(isDeletion)) this.#byKey.set(key, new DeletionsOfKey(keySteps));
     }
   }
 
@@ -29,15 +35,23 @@ export class Deletions {
   }
 
   /**
-   * Whether a read that began after a write shows an older version. Null: no version could prove that. `finds`: a
-   * deletion by a session that had not used the key has to find all acknowledged values.
+   * Whether a read that began after `write` shows an older version. Null: no version could prove that.
+   * `newSessionsFindAll`: a deletion that is its session's first use of the key has to remove all acknowledged values,
+   * as `staleness` demands.
    */
-  isBehind(version: ValueVersion, read: Operation, write: Operation, finds = false): boolean | null {
+  isBehind(
+    version: ValueVersion,
+    read: Operation,
+    write: Operation,
+    newSessionsFindAll = false,
+  ): boolean | null {
     const { key, value, until } = version;
-    const own = this.#byKey.get(key);
-    if (own?.has(write) === true) {
-      if (!own.removesAny(write, finds)) return null;
-      return valuesIn(value).some((one) => own.removes(write, formatValue(one), read, finds));
+    const deletions = this.#byKey.get(key);
+    if (deletions?.has(write) === true) {
+      if (!deletions.removesAny(write, newSessionsFindAll)) return null;
+      return valuesIn(value).some((sibling) =>
+        deletions.removes(write, formatValue(sibling), read, newSessionsFindAll),
+      );
     }
     return this.mayHide(key, write.start, read.end) ? null : until < write.start;
   }
@@ -47,7 +61,10 @@ function isDeletion({ step }: TakenStep): boolean {
   return step.kind === 'write' && step.value === null;
 }
 
-/** By value: the moment from which a deletion removes it. `first`: the earliest of these. */
+/**
+ * The values that a deletion has to remove. `since` has, by value, the moment from which that holds. `first` is the
+ * earliest.
+ */
 interface Removable {
   readonly since: ReadonlyMap<string, number>;
   readonly first: number;
@@ -62,23 +79,29 @@ class DeletionsOfKey {
   readonly #deletions: ReadonlySet<Operation>;
   /** By value: its writes. */
   readonly #puts: ReadonlyMap<string, readonly TakenStep[]>;
-  /** Values whose first write was acknowledged. */
-  readonly #there: Removable;
+  /** All values, each from the acknowledgement of its first write on. */
+  readonly #acknowledged: Removable;
   /** By session: the acknowledged values that it has seen. */
-  readonly #seen: ReadonlyMap<string, Removable>;
+  readonly #seenBySession: ReadonlyMap<string, Removable>;
   /** The first operation of each session. */
-  readonly #first: ReadonlySet<Operation>;
+  readonly #firstOfSessions: ReadonlySet<Operation>;
 
-  constructor(taken: readonly TakenStep[]) {
-    const deletions = taken.filter(isDeletion).map(({ operation }) => operation);
+  constructor(keySteps: readonly TakenStep[]) {
+    const deletions = keySteps.filter(isDeletion).map(({ operation }) => operation);
     this.all = new WritesByEnd(deletions);
     this.#deletions = new Set(deletions);
-    const puts = taken.filter(({ step }) => step.kind === 'write' && step.value !== null);
+
+    const puts = keySteps.filter(({ step }) => step.kind === 'write' && step.value !== null);
     this.#puts = Map.groupBy(puts, ({ step }) => formatValue(step.value));
-    this.#there = removable(new Map([...this.#puts].map(([text, [put]]) => [text, put!.operation.end])));
-    const sessions = Map.groupBy(taken, ({ operation }) => operation.session);
-    this.#first = new Set([...sessions.values()].map(([first]) => first!.operation));
-    this.#seen = new Map([...sessions].map(([session, own]) => [session, this.#seenBy(own)]));
+    this.#acknowledged = removable(
+      new Map([...this.#puts].map(([text, [put]]) => [text, put!.operation.end])),
+    );
+
+    const sessions = Map.groupBy(keySteps, ({ operation }) => operation.session);
+    this.#firstOfSessions = new Set([...sessions.values()].map(([first]) => first!.operation));
+    this.#seenBySession = new Map(
+      [...sessions].map(([session, steps]) => [session, this.#findSeenValues(steps)]),
+    );
   }
 
   has(operation: Operation): boolean {
@@ -86,44 +109,43 @@ class DeletionsOfKey {
   }
 
   /** Whether it is certain that a deletion has removed each write of a value that a read may show. */
-  removes(deletion: Operation, text: string, read: Operation, finds: boolean): boolean {
-    const known = this.#removable(deletion, finds);
-    if ((known.since.get(text) ?? Infinity) > deletion.start || !this.#isAlone(deletion)) return false;
+  removes(deletion: Operation, text: string, read: Operation, newSessionsFindAll: boolean): boolean {
+    const values = this.#removable(deletion, newSessionsFindAll);
+    if ((values.since.get(text) ?? Infinity) > deletion.start || !this.#isAlone(deletion)) return false;
+
     const puts = this.#puts.get(text)!.filter(({ operation }) => operation.start < read.end);
+    if (puts.length === 1) return true;
     // If a value has several writes, a session is only known to have seen its own.
-    return (
-      puts.length === 1 ||
-      puts.every(
-        ({ operation: { end, session } }) =>
-          end < deletion.start && (known === this.#there || session === deletion.session),
-      )
+    const findsAll = values === this.#acknowledged;
+    return puts.every(
+      ({ operation: put }) => put.end < deletion.start && (findsAll || put.session === deletion.session),
     );
   }
 
-  removesAny(deletion: Operation, finds: boolean): boolean {
-    return this.#removable(deletion, finds).first < deletion.start && this.#isAlone(deletion);
+  removesAny(deletion: Operation, newSessionsFindAll: boolean): boolean {
+    return this.#removable(deletion, newSessionsFindAll).first < deletion.start && this.#isAlone(deletion);
   }
 
-  #removable(deletion: Operation, finds: boolean): Removable {
-    return finds && this.#first.has(deletion) ? this.#there : this.#seen.get(deletion.session)!;
+  #removable(deletion: Operation, newSessionsFindAll: boolean): Removable {
+    return newSessionsFindAll && this.#firstOfSessions.has(deletion)
+      ? this.#acknowledged
+      : this.#seenBySession.get(deletion.session)!;
   }
 
   /**
-   * While another deletion is under way, this one may find nothing, and then writes nothing. Later reads can miss the
-   * other one.
+   * Whether no other deletion overlaps this one. Otherwise this one may have found nothing and written nothing, and
+   * later reads can miss the other one. So neither is judged.
    */
   #isAlone(deletion: Operation): boolean {
     return this.all.firstStart(deletion.start, deletion) > deletion.end;
   }
 
-  #seenBy(own: readonly TakenStep[]): Removable {
-    return removable(
-      new Map(
-        [...firstSeen(own)].flatMap(([text, moment]) => {
-          const there = this.#there.since.get(text);
-          return there === undefined ? [] : [[text, Math.max(moment, there)] as const];
-        }),
-      ),
-    );
+  #findSeenValues(sessionSteps: readonly TakenStep[]): Removable {
+    const since = new Map<string, number>();
+    for (const [text, seenAt] of firstSeen(sessionSteps)) {
+      const acknowledgedAt = this.#acknowledged.since.get(text);
+      if (acknowledgedAt !== undefined) since.set(text, Math.max(seenAt, acknowledgedAt));
+    }
+    return removable(since);
   }
 }

@@ -1,3 +1,7 @@
+/**
+ * Splits a string into the texts that were appended to it, so that it can be checked as a list. If clients have appended
+ * `a1;` and `b2;`, a read of `b2;a1;` becomes `['b2;', 'a1;']`. That needs texts of which none is a prefix of another.
+ */
 import type { Value } from '../../history/value.ts';
 
 /** The text of a string; a string that was never written reads as nil. */
@@ -5,10 +9,6 @@ export function stringIn(value: Value): string {
   return typeof value === 'string' ? value : '';
 }
 
-/**
- * Splits strings into the texts that they were made of. No text is a prefix of another one, so there is only one way
- * to do this.
- */
 export class Pieces {
   readonly #known: ReadonlySet<string>;
   readonly #lengths: readonly number[];
@@ -18,8 +18,8 @@ export class Pieces {
     const known = new Set(texts);
     const sorted = [...known].toSorted();
     // In this order, the texts that begin with a text come directly after it.
-    const begins = sorted.some((text, i) => text === '' || sorted[i + 1]?.startsWith(text) === true);
-    return begins ? null : new Pieces(known);
+    const hasPrefix = sorted.some((text, i) => text === '' || sorted[i + 1]?.startsWith(text) === true);
+    return hasPrefix ? null : new Pieces(known);
   }
 
   private constructor(known: ReadonlySet<string>) {
@@ -31,7 +31,7 @@ export class Pieces {
   split(text: string): readonly string[] {
     const pieces: string[] = [];
     for (let at = 0; at < text.length;) {
-      const length = this.#lengths.find((one) => this.#known.has(text.slice(at, at + one)));
+      const length = this.#lengths.find((size) => this.#known.has(text.slice(at, at + size)));
       pieces.push(text.slice(at, length === undefined ? undefined : at + length));
       at += length ?? text.length;
     }

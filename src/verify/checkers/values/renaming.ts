@@ -1,3 +1,12 @@
+/**
+ * Lets a checker that needs unique values judge a history in which values repeat. Each write of a repeated value (a
+ * *source* of it) gets a name of its own, and a search tries the names that the reads may show:
+ *
+ *     write x=1              write x=1              read x → 1
+ *     write x=1 (source 1)   write x=1 (source 2)   read x → 1 (source 2), or else 1 (source 1)
+ *
+ * The claim holds if it holds for some choice. The search has a fixed amount of work, and then gives `unknown`.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { KeyStep } from '../../history/steps.ts';
 import { formatValue, isList, printValue, type Value } from '../../history/value.ts';
@@ -15,24 +24,23 @@ interface Source {
   readonly name: Value;
 }
 
-/** A step that shows a value with several sources. */
-interface OpenRead {
+/** A step that shows a value with several sources. `index` is that of the step in its operation. */
+interface AmbiguousRead {
   readonly operation: Operation;
   readonly index: number;
 }
 
 /** The most steps and elements to check in one search, which takes one to a few seconds. */
-const workMax = 500_000;
-/** With more open reads, one check for each of them is too much work already. */
-const openMax = 300;
+const maxWork = 500_000;
+/** With more ambiguous reads, one check for each of them is too much work already. */
+const maxAmbiguousReads = 300;
 
 const tooMany =
   'values are written more than once, and there are too many ways to match reads with their writes';
 
 /**
- * Decides a claim whose checker needs unique values. Writes of equal values get different names, and the claim holds if
- * the reads can show these names so that it does. Reads without a choice so far are left out: that never makes a violation.
- * `inRealTime`, for sets and lists: a read shows no write that began after its end.
+ * `check` is the checker for unique values. `inRealTime`, for sets and lists: a read shows no write that began after its
+ * end.
  */
 export function checkRenamed(
   subject: Subject,
@@ -40,69 +48,81 @@ export function checkRenamed(
   outOfTime: OutOfTime,
   inRealTime = false,
 ): Finding {
-  const names = renameWrites(subject);
-  if (names === null) return check(subject);
-  const { open, steps, size, added, sources } = names;
-  const others = inRealTime ? check(withoutRepeated(subject, sources)) : null;
-  if (others !== null && others.verdict !== 'valid') return others;
-  if (added > workMax || (open.length > openMax && !inRealTime)) return unknown(tooMany);
-  const chosen = new Map<OpenRead, KeyStep>();
-  const choicesOf = ({ operation, index }: OpenRead): Generator<KeyStep> =>
-    renameRead(subject, { operation, index }, steps[operation.id]![index]!, sources, inRealTime);
+  const renamed = renameWrites(subject);
+  if (renamed === null) return check(subject);
+  const { ambiguous, steps, checkWork, namingWork, sources } = renamed;
+
+  const ofUniqueElements = inRealTime ? check(withoutRepeated(subject, sources)) : null;
+  if (ofUniqueElements !== null && ofUniqueElements.verdict !== 'valid') return ofUniqueElements;
+  if (namingWork > maxWork || (ambiguous.length > maxAmbiguousReads && !inRealTime)) return unknown(tooMany);
+
   let work = 0;
-  const checkWith = (choice: (read: OpenRead) => KeyStep | undefined): Finding => {
-    work += size + added;
-    const all = [...steps];
-    for (const read of open.toReversed()) {
-      const own = all[read.operation.id]!;
-      const step = choice(read);
-      all[read.operation.id] = own.toSpliced(
-        read.index,
-        1,
-        ...(step === undefined ? withoutRead(own[read.index]!) : [step]),
-      );
-    }
-    return check({ ...subject, steps: all });
+  const checkWith = (choose: Choose): Finding => {
+    work += checkWork + namingWork;
+    return check({ ...subject, steps: applyChoices(renamed, choose) });
   };
+  const choicesOf = (read: AmbiguousRead): Generator<KeyStep> =>
+    renameRead(subject, read, steps[read.operation.id]![read.index]!, sources, inRealTime);
+
+  // Two checks often decide: the most likely choice for each read, and the history without the ambiguous reads.
   const likely = checkWith((read) => choicesOf(read).next().value as KeyStep);
-  if (likely.verdict !== 'violated' || open.length === 0) return likely;
-  const certain = checkWith(() => undefined);
-  if (certain.verdict !== 'valid') return certain;
+  if (likely.verdict !== 'violated' || ambiguous.length === 0) return likely;
+  const withoutAmbiguous = checkWith(() => undefined);
+  if (withoutAmbiguous.verdict !== 'valid') return withoutAmbiguous;
+
+  // Otherwise backtrack. The read that has most often had no choice left goes first, so that the search does not vary
+  // reads that have no part in its failure. The search returns null if no choice fits.
+  const chosen = new Map<AmbiguousRead, KeyStep>();
   const involved = new Set<Operation>();
-  // Reads that had no choice left go first, so that the search does not vary reads that have no part in their failure.
   const failures = new Map(
-    open.map((read) => [read, Number(likely.witness.operations.includes(read.operation))]),
+    ambiguous.map((read) => [read, Number(likely.witness.operations.includes(read.operation))]),
   );
   const search = (soFar: Finding): Finding | null => {
-    const left = open.filter((read) => !chosen.has(read));
-    if (left.length === 0) return soFar;
-    const read = left.reduce((a, b) => (failures.get(b)! > failures.get(a)! ? b : a));
-    let fitted = false;
+    const undecided = ambiguous.filter((read) => !chosen.has(read));
+    if (undecided.length === 0) return soFar;
+    const read = undecided.reduce((a, b) => (failures.get(b)! > failures.get(a)! ? b : a));
+
+    let hasFitted = false;
     for (const step of choicesOf(read)) {
-      if (work > workMax) return unknown(tooMany);
+      if (work > maxWork) return unknown(tooMany);
       if (outOfTime()) return unknown(timeIsUp);
       chosen.set(read, step);
-      const finding = checkWith((one) => chosen.get(one));
+      const finding = checkWith((other) => chosen.get(other));
       if (finding.verdict === 'violated') {
-        for (const one of [read.operation, ...finding.witness.operations]) involved.add(one);
+        for (const operation of [read.operation, ...finding.witness.operations]) involved.add(operation);
         continue;
       }
-      fitted = true;
-      const found = finding.verdict === 'valid' ? search(finding) : finding;
-      if (found !== null) return found;
+      hasFitted = true;
+      const result = finding.verdict === 'valid' ? search(finding) : finding;
+      if (result !== null) return result;
     }
+
     chosen.delete(read);
-    if (!fitted) failures.set(read, failures.get(read)! + 1);
+    if (!hasFitted) failures.set(read, failures.get(read)! + 1);
     return null;
   };
-  const found = search(certain);
-  if (found !== null) return found;
-  const few = [...involved].toSorted((a, b) => a.start - b.start);
-  return violated(
-    null,
-    [`whichever writes of equal values the reads show, these contradict each other: ${listed(few)}`],
-    few,
-  );
+  return search(withoutAmbiguous) ?? describeNoChoice(involved);
+}
+
+/** Gives the step with which a read shows the new names. Undefined: leave the read out, which never makes a violation. */
+type Choose = (read: AmbiguousRead) => KeyStep | undefined;
+
+function applyChoices({ ambiguous, steps }: Renamed, choose: Choose): Subject['steps'] {
+  const result = [...steps];
+  // From the last read to the first, so that removing a step does not move the indexes of the others.
+  for (const read of ambiguous.toReversed()) {
+    const ofOperation = result[read.operation.id]!;
+    const step = choose(read);
+    const replacement = step === undefined ? withoutRead(ofOperation[read.index]!) : [step];
+    result[read.operation.id] = ofOperation.toSpliced(read.index, 1, ...replacement);
+  }
+  return result;
+}
+
+function describeNoChoice(involved: ReadonlySet<Operation>): Finding {
+  const operations = [...involved].toSorted((a, b) => a.start - b.start);
+  const why = `whichever writes of equal values the reads show, these contradict each other: ${listed(operations)}`;
+  return violated(null, [why], operations);
 }
 
 /** Sets or lists with only their unique elements. A violation among these needs no search. */
@@ -112,17 +132,17 @@ function withoutRepeated(subject: Subject, sources: Renamed['sources']): Subject
     if (step.kind === 'read') return [{ ...step, value: elementsOf(step.value).filter(isUnique) }];
     return isUnique(step.value) ? [step] : [];
   };
-  return { ...subject, steps: subject.steps.map((own) => own.flatMap(keep)) };
+  return { ...subject, steps: subject.steps.map((steps) => steps.flatMap(keep)) };
 }
 
 interface Renamed {
   /** The steps of the history, with the new names in its writes. */
   readonly steps: Subject['steps'];
-  readonly open: readonly OpenRead[];
+  readonly ambiguous: readonly AmbiguousRead[];
   /** The work of one check. */
-  readonly size: number;
-  /** The work to choose names for all open reads once. */
-  readonly added: number;
+  readonly checkWork: number;
+  /** The work to choose names for all ambiguous reads once. */
+  readonly namingWork: number;
   /** The sources of a value in the order in which they began, if it has several. */
   sources(key: string, value: Value): readonly Source[] | undefined;
 }
@@ -130,86 +150,102 @@ interface Renamed {
 /** Null: all values are unique. */
 const renameWrites = oncePerSubject((subject): Renamed | null => {
   const { kind, operations, initial } = subject;
-  const atFirst = isCollection(kind) ? (isList(initial) ? initial : []) : [initial];
-  const initials = new Set(atFirst.map(formatValue));
+  const initialValues = isCollection(kind) ? (isList(initial) ? initial : []) : [initial];
+  const initialTexts = new Set(initialValues.map(formatValue));
   const happened = operations.filter(({ outcome }) => outcome !== 'fail');
+
+  // Find the values that are written twice, or that are written and also initial.
   const written = new Map<string, Set<string>>();
   const repeated = new Map<string, Map<string, Source[]>>();
   for (const { id } of happened) {
-    for (const { kind: does, key, value } of subject.steps[id]!) {
-      if (does === 'read') continue;
+    for (const { kind: stepKind, key, value } of subject.steps[id]!) {
+      if (stepKind === 'read') continue;
       const text = formatValue(value);
-      const known = entry(written, key, () => new Set(initials));
-      if (known.size < known.add(text).size) continue;
+      const texts = entry(written, key, () => new Set(initialTexts));
+      if (!texts.has(text)) {
+        texts.add(text);
+        continue;
+      }
       entry(repeated, key, () => new Map<string, Source[]>()).set(
         text,
-        initials.has(text) ? [{ write: null, index: 0, name: value }] : [],
+        initialTexts.has(text) ? [{ write: null, index: 0, name: value }] : [],
       );
     }
   }
   if (repeated.size === 0) return null;
+
+  // Give each write of such a value its name, and collect the reads that show such a value.
   const sources = (key: string, value: Value): Source[] | undefined =>
     repeated.get(key)?.get(formatValue(value));
   const steps = [...subject.steps];
-  const open: OpenRead[] = [];
-  let [size, added] = [0, 0];
+  const ambiguous: AmbiguousRead[] = [];
+  let checkWork = 0;
+  let namingWork = 0;
   for (const operation of happened) {
     steps[operation.id] = steps[operation.id]!.map((step, index) => {
-      const seen = operation.outcome === 'ok' ? valuesSeen(step, kind) : [];
-      size += Math.max(1, seen.length);
-      for (const value of isCollection(kind) ? seen : []) added += sources(step.key, value)?.length ?? 0;
-      if (seen.some((value) => sources(step.key, value) !== undefined)) open.push({ operation, index });
-      const others = step.kind === 'read' ? undefined : sources(step.key, step.value);
-      if (others === undefined) return step;
-      let name = `${printValue(step.value)} (source ${others.length + 1})`;
+      const shown = operation.outcome === 'ok' ? valuesSeen(step, kind) : [];
+      checkWork += Math.max(1, shown.length);
+      for (const value of isCollection(kind) ? shown : [])
+        namingWork += sources(step.key, value)?.length ?? 0;
+      if (shown.some((value) => sources(step.key, value) !== undefined)) ambiguous.push({ operation, index });
+
+      const sourcesSoFar = step.kind === 'read' ? undefined : sources(step.key, step.value);
+      if (sourcesSoFar === undefined) return step;
+      let name = `${printValue(step.value)} (source ${sourcesSoFar.length + 1})`;
       while (written.get(step.key)!.has(formatValue(name))) name += "'";
-      others.push({ write: operation, index, name });
+      sourcesSoFar.push({ write: operation, index, name });
       return { ...step, value: name };
     });
   }
-  return { steps, open, size, added, sources };
+  return { steps, ambiguous, checkWork, namingWork, sources };
 });
 
 /** Each way in which a step can show the new names, the most likely one first. */
 function* renameRead(
   { kind }: Subject,
-  { operation: read, index }: OpenRead,
+  { operation: read, index }: AmbiguousRead,
   step: KeyStep,
   sources: Renamed['sources'],
   inRealTime: boolean,
 ): Generator<KeyStep> {
-  const namesOf = (value: Value, min: number): readonly Value[] => {
+  // A register most likely shows the last write that had begun. A set or list most likely shows the earliest ones.
+  const namesOf = (value: Value, minCount: number): readonly Value[] => {
+    const hasBegun = ({ write, index: writeIndex }: Source): boolean =>
+      write === read ? writeIndex < index : write === null || write.start < read.end;
     const all = sources(step.key, value)!;
-    const { begun = [], later = [] } = Object.groupBy(all, ({ write, index: at }) =>
-      (write === read ? at < index : write === null || write.start < read.end) ? 'begun' : 'later',
-    );
+    const begun = all.filter(hasBegun);
+    const later = all.filter((source) => !hasBegun(source));
     const names = [...(isCollection(kind) ? begun : begun.toReversed()), ...later].map(({ name }) => name);
-    return inRealTime ? names.slice(0, Math.max(begun.length, min)) : names;
+    return inRealTime ? names.slice(0, Math.max(begun.length, minCount)) : names;
   };
+
   if (!isCollection(kind)) {
     for (const name of namesOf(step.kind === 'cas' ? step.from : step.value, 1)) {
       yield step.kind === 'cas' ? { ...step, from: name } : { ...step, value: name };
     }
     return;
   }
+
+  // In a set or list, each repeated value has its own choices, and every combination of them counts.
   const elements = elementsOf(step.value);
   const repeated = elements.filter((element) => sources(step.key, element) !== undefined);
   const groups = [...Map.groupBy(repeated, formatValue)];
-  const ways = groups.map(([, copies]) => {
+  const choicesByValue = groups.map(([, copies]) => {
     const names = namesOf(copies[0]!, copies.length);
-    return () => (kind === 'set' ? someOf(names) : arrange(names, copies.length));
+    return () => (kind === 'set' ? nonEmptySubsets(names) : arrange(names, copies.length));
   });
-  for (const way of combine(ways)) {
-    const left = new Map(groups.map(([text], i) => [text, [...way[i]!]]));
+  for (const choice of combine(choicesByValue)) {
+    const unusedNames = new Map(groups.map(([text], i) => [text, [...choice[i]!]]));
     const value = elements.flatMap(
-      (element) => left.get(formatValue(element))?.splice(0, kind === 'set' ? Infinity : 1) ?? [element],
+      (element) =>
+        unusedNames.get(formatValue(element))?.splice(0, kind === 'set' ? Infinity : 1) ?? [element],
     );
     yield { ...step, value };
   }
 }
 
 /** An element of a set stands for one or more of its additions. */
-function* someOf(names: readonly Value[]): Generator<readonly Value[]> {
+function* nonEmptySubsets(names: readonly Value[]): Generator<readonly Value[]> {
   for (const taken of combine(names.toReversed().map((name) => () => [[name], []].values()))) {
     if (taken.some(({ length }) => length > 0)) yield taken.flatMap((one) => one);
   }
@@ -231,12 +267,18 @@ function* arrange(names: readonly Value[], copies: number): Generator<readonly V
 /** Each combination of one item from each sequence, as an odometer counts. No sequence is empty. */
 function* combine<T>(sequences: readonly (() => Iterator<T>)[]): Generator<readonly T[]> {
   const running = sequences.map((begin) => begin());
-  const items = running.map((one) => one.next().value as T);
+  const items = running.map((iterator) => iterator.next().value as T);
   for (let i = 0; i < running.length;) {
     if (i === 0) yield items;
     const next = running[i]!.next();
-    if (next.done === true) running[i] = sequences[i]!();
-    items[i] = (next.done === true ? running[i]!.next() : next).value as T;
-    i = next.done === true ? i + 1 : 0;
+    if (next.done === true) {
+      // Start this sequence again, and carry over to the next one.
+      running[i] = sequences[i]!();
+      items[i] = running[i]!.next().value as T;
+      i += 1;
+    } else {
+      items[i] = next.value;
+      i = 0;
+    }
   }
 }

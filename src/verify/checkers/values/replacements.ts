@@ -1,3 +1,13 @@
+/**
+ * Says how long each written value of a multi-value register has to stay, so that checkers can tell a lost write from a
+ * replaced one. In a load, a write replaces the values that its session has seen, and no others:
+ *
+ *     ann: write x=a
+ *     bob:             write x=b   read x → a|b   write x=c
+ *
+ * `write x=b` cannot replace a, because bob had not seen a. So a has to stay until `write x=c` begins, and c for ever.
+ * In a history that is not from a load, any write may replace every value.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, isSiblings, valuesIn } from '../../history/value.ts';
 import { countBefore } from '../../../lib/sorted.ts';
@@ -10,38 +20,42 @@ import { entry } from '../walk.ts';
  * without an outcome shows it no values of others. In other histories any write may replace everything.
  */
 export class Replacements {
-  readonly #from = new Map<Operation, number>();
+  readonly #replacedFrom = new Map<Operation, number>();
 
   constructor(subject: Subject) {
-    for (const taken of byKey(subject).values()) this.#addKey(taken, subject);
+    for (const keySteps of byKey(subject).values()) this.#addKey(keySteps, subject);
   }
 
   /** The earliest moment at which another write may have replaced what this one wrote. Infinity: none may have. */
   from(write: Operation): number {
-    return this.#from.get(write) ?? -Infinity;
+    return this.#replacedFrom.get(write) ?? -Infinity;
   }
 
-  #addKey(taken: readonly TakenStep[], subject: Subject): void {
-    const sessions = [...Map.groupBy(taken, ({ operation }) => operation.session).values()];
-    const all = taken.filter(isWrite).map(({ operation }) => operation);
-    const blind = new WritesByEnd([
-      ...new Set([
-        ...sessions.flatMap(blindDeletions),
-        ...all.filter((write) => isBlindWrite(subject, write)),
-      ]),
+  #addKey(keySteps: readonly TakenStep[], subject: Subject): void {
+    const stepsOfSessions = [...Map.groupBy(keySteps, ({ operation }) => operation.session).values()];
+    const writeSteps = keySteps.filter(isWrite);
+
+    // A blind write may replace values that its session has not seen.
+    const blindPuts = writeSteps
+      .map(({ operation }) => operation)
+      .filter((write) => isBlindWrite(subject, write));
+    const blindWrites = new WritesByEnd([
+      ...new Set([...stepsOfSessions.flatMap(listBlindDeletions), ...blindPuts]),
     ]);
-    const seenBy = new Map<string, SessionWrites[]>();
-    for (const own of sessions) {
-      const session = new SessionWrites(own);
-      for (const text of session.seen.keys()) entry(seenBy, text, () => []).push(session);
+
+    const viewersByValue = new Map<string, SessionWrites[]>();
+    for (const sessionSteps of stepsOfSessions) {
+      const session = new SessionWrites(sessionSteps);
+      for (const text of session.seenAt.keys()) entry(viewersByValue, text, () => []).push(session);
     }
-    const byValue = Map.groupBy(taken.filter(isWrite), ({ step }) => formatValue(step.value));
-    for (const [text, equal] of byValue) {
-      for (const { operation: write, step } of equal) {
-        // A deletion leaves nothing to see.
+
+    for (const [text, writesOfValue] of Map.groupBy(writeSteps, ({ step }) => formatValue(step.value))) {
+      const viewers = viewersByValue.get(text) ?? [];
+      for (const { operation: write, step } of writesOfValue) {
+        // A deletion leaves no value that would have to stay.
         if (step.value === null || write.f === 'txn') continue;
-        const starts = (seenBy.get(text) ?? []).map((session) => session.findReplacement(text, write));
-        this.#from.set(write, Math.min(blind.firstStart(write.start, write), ...starts));
+        const starts = viewers.map((session) => session.findReplacement(text, write));
+        this.#replacedFrom.set(write, Math.min(blindWrites.firstStart(write.start, write), ...starts));
       }
     }
   }
@@ -49,59 +63,65 @@ export class Replacements {
 
 /** The writes of one session to one key, and the values that it has seen there. */
 class SessionWrites {
-  readonly seen: ReadonlyMap<string, number>;
-  readonly #asked: ReadonlyMap<string, number>;
-  readonly #ended: WritesByEnd;
-  /** The writes without an outcome, in the order in which they began. */
-  readonly #open: readonly Operation[];
+  /** By value: the earliest end of an operation that showed the value to the session. */
+  readonly seenAt: ReadonlyMap<string, number>;
+  /** By value: the earliest start of such an operation. */
+  readonly #requestedAt: ReadonlyMap<string, number>;
+  readonly #completedWrites: WritesByEnd;
+  /** The writes with an unknown outcome, in the order in which they began. */
+  readonly #unknownWrites: readonly Operation[];
 
-  constructor(own: readonly TakenStep[]) {
-    const writes = own.filter(isWrite).map(({ operation }) => operation);
-    this.seen = firstSeen(own);
-    this.#asked = firstSeen(own, 'start');
-    this.#ended = new WritesByEnd(writes.filter(({ end }) => end !== Infinity));
-    this.#open = writes.filter(({ end }) => end === Infinity);
+  constructor(sessionSteps: readonly TakenStep[]) {
+    const writes = sessionSteps.filter(isWrite).map(({ operation }) => operation);
+    this.seenAt = firstSeen(sessionSteps);
+    this.#requestedAt = firstSeen(sessionSteps, 'start');
+    this.#completedWrites = new WritesByEnd(writes.filter(({ end }) => end !== Infinity));
+    this.#unknownWrites = writes.filter(({ end }) => end === Infinity);
   }
 
-  /**
-   * Returns the start of the first write that may have replaced a value that the session has seen, or Infinity. A write
-   * without an outcome can take effect at any later time, but only with the context that it was sent with.
-   */
+  /** The start of the session's first write that may have replaced the value `text` of `writer`, or Infinity. */
   findReplacement(text: string, writer: Operation): number {
-    const open = this.#open;
-    const index = countBefore(open.length, (i) => open[i]!.start > this.#asked.get(text)!);
-    const first = open[open[index] === writer ? index + 1 : index];
-    // If the session saw the value before this write began, it saw another write.
-    const seen = Math.max(this.seen.get(text)!, writer.start);
-    return Math.min(this.#ended.firstStart(seen, writer), first?.start ?? Infinity);
-  }
-}
+    // A write with an unknown outcome can take effect at any later time, but it replaces no value that its session saw
+    // only after sending it.
+    const unknown = this.#unknownWrites;
+    const index = countBefore(unknown.length, (i) => unknown[i]!.start > this.#requestedAt.get(text)!);
+    const firstUnknown = unknown[index] === writer ? unknown[index + 1] : unknown[index];
 
-/** By value: the earliest end, or start, of an operation that showed it to the session. */
-export function firstSeen(
-  own: readonly TakenStep[],
-  moment: 'start' | 'end' = 'end',
-): ReadonlyMap<string, number> {
-  const seen = new Map<string, number>();
-  for (const { operation, step } of own) {
-    if (operation.outcome !== 'ok') continue;
-    const left = isSiblings(operation.output) ? valuesIn(operation.output) : [];
-    for (const value of step.kind === 'read' ? valuesIn(step.value) : [step.value, ...left]) {
-      const text = formatValue(value);
-      seen.set(text, Math.min(operation[moment], seen.get(text) ?? Infinity));
-    }
+    // If the session saw the value before `writer` began, it saw another write of the same value.
+    const seenAt = Math.max(this.seenAt.get(text)!, writer.start);
+    return Math.min(this.#completedWrites.firstStart(seenAt, writer), firstUnknown?.start ?? Infinity);
   }
-  return seen;
 }
 
 /**
- * Deletions by a session that had no answer about the key yet. The cluster reads the key for them, and removes what it
- * finds.
+ * By value: the earliest end, or start, of an operation that showed the value to a session. A session sees the results
+ * of its reads, its own writes, and the siblings in the replies to them. An operation with an unknown outcome shows it
+ * nothing.
  */
-function blindDeletions(own: readonly TakenStep[]): readonly Operation[] {
-  const known = Math.min(...own.map(({ operation }) => operation.end));
-  return own.flatMap(({ operation, step }) =>
-    step.kind === 'write' && step.value === null && operation.start < known ? [operation] : [],
+export function firstSeen(
+  sessionSteps: readonly TakenStep[],
+  moment: 'start' | 'end' = 'end',
+): ReadonlyMap<string, number> {
+  const moments = new Map<string, number>();
+  for (const { operation, step } of sessionSteps) {
+    if (operation.outcome !== 'ok') continue;
+    const siblingsInReply = isSiblings(operation.output) ? valuesIn(operation.output) : [];
+    for (const value of step.kind === 'read' ? valuesIn(step.value) : [step.value, ...siblingsInReply]) {
+      const text = formatValue(value);
+      moments.set(text, Math.min(operation[moment], moments.get(text) ?? Infinity));
+    }
+  }
+  return moments;
+}
+
+/**
+ * The deletions of a session that had no reply about the key yet. The cluster reads the key for them, and removes what
+ * it finds.
+ */
+function listBlindDeletions(sessionSteps: readonly TakenStep[]): readonly Operation[] {
+  const firstReplyAt = Math.min(...sessionSteps.map(({ operation }) => operation.end));
+  return sessionSteps.flatMap(({ operation, step }) =>
+    step.kind === 'write' && step.value === null && operation.start < firstReplyAt ? [operation] : [],
   );
 }
 
@@ -112,22 +132,22 @@ function isWrite({ step }: TakenStep): boolean {
 /** Finds the write that began first among those that ended after a moment. */
 export class WritesByEnd {
   readonly #byEnd: readonly Operation[];
-  /** For each write and all after it: the two that began first. */
-  readonly #first: (readonly Operation[])[] = [];
+  /** For each index of `#byEnd`: the two writes from there on that began first. The second serves if the first is excepted. */
+  readonly #earliestTwo: (readonly Operation[])[] = [];
 
   constructor(writes: readonly Operation[]) {
     this.#byEnd = writes.toSorted((a, b) => (a.end < b.end ? -1 : 1));
-    let first: readonly Operation[] = [];
+    let earliestTwo: readonly Operation[] = [];
     for (const write of this.#byEnd.toReversed()) {
-      first = [...first, write].toSorted((a, b) => a.start - b.start).slice(0, 2);
-      this.#first.push(first);
+      earliestTwo = [...earliestTwo, write].toSorted((a, b) => a.start - b.start).slice(0, 2);
+      this.#earliestTwo.push(earliestTwo);
     }
-    this.#first.reverse();
+    this.#earliestTwo.reverse();
   }
 
-  /** `except`: a write does not replace itself. Infinity: there is none. */
+  /** The earliest start of a write that ended after a moment, or Infinity. `except`: a write does not replace itself. */
   firstStart(after: number, except: Operation | null): number {
     const index = countBefore(this.#byEnd.length, (i) => this.#byEnd[i]!.end > after);
-    return this.#first[index]?.find((write) => write !== except)?.start ?? Infinity;
+    return this.#earliestTwo[index]?.find((write) => write !== except)?.start ?? Infinity;
   }
 }

@@ -1,3 +1,14 @@
+/**
+ * Checks a session guarantee on registers whose values may repeat. A read then has several possible writes (*sources*),
+ * and the guarantee holds if some choice of one source for each read satisfies it. For monotonic reads:
+ *
+ *     write x=1, write x=2, write x=1    at the same time as    read x → 1, read x → 2, read x → 1
+ *
+ * This is valid if the first read takes the first write of 1, and the last read the other one. Each read takes the
+ * earliest source that it can, because that demands the least of later reads. If a read has none, the search goes back
+ * to the last read that had a part in this (conflict-directed backjumping, Prosser 1993). With unique values it never
+ * goes back.
+ */
 import { countBefore } from '../../../lib/sorted.ts';
 import type { Operation } from '../../history/operation.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from '../checker.ts';
@@ -12,8 +23,8 @@ export interface RegisterRead {
 }
 
 /**
- * The other sources of a read that would raise the same objection: none, the later writes of the same session, or all
- * later writes. Each includes those before it.
+ * When a read is blamed for a conflict, this says which of its other sources would cause the same conflict, and need no
+ * try: none, the later writes of the same session, or all later writes. Each level includes those before it.
  */
 export const alike = { none: 0, laterOfSession: 1, later: 2 } as const;
 
@@ -30,20 +41,24 @@ export interface Objection {
 export interface SourceLimits {
   /** The source must not have ended before this moment. */
   readonly floor: number;
+  /** The objection to a source that ended before `floor`. */
   tooOld(): Objection;
   /** Objects to a source that is known to be replaced, although real time does not show that. */
   replaced?(source: ValueVersion): Objection | null;
 }
 
-/** A session guarantee. It keeps all that it learns in `ReadsByEnd`, so that the search can take it back. */
+/**
+ * A session guarantee, as the search sees it. It must store all that it learns in `ReadsByEnd`, so that the search can
+ * undo it.
+ */
 export interface SourceRule {
   /** Null: this read could not show a violation. */
   limitsOf(read: RegisterRead): SourceLimits | null;
-  /** The version of this read is the one source that was chosen for it. */
+  /** Takes a read whose `version` is the one source that was chosen for it. */
   learn(read: RegisterRead, trail: Trail): void;
 }
 
-/** The timelines that got an entry, in order. */
+/** The undo log of the search: for each read that a rule has stored, the list that it went into. */
 export type Trail = { removeLast(): void }[];
 
 /** Reads in the order in which they ended. */
@@ -63,7 +78,7 @@ export class ReadsByEnd<T extends RegisterRead = RegisterRead> {
     trail.push(this);
   }
 
-  /** Keeps only a read whose source began after those of all others. */
+  /** Adds a read only if its source began after the sources of all stored reads. */
   addIfNewer(read: T, trail: Trail): void {
     if (read.version.from > (this.#reads.at(-1)?.version.from ?? -Infinity)) this.add(read, trail);
   }
@@ -79,45 +94,50 @@ interface Retry {
   next: number;
   /** Sessions whose remaining writes need no try. */
   readonly sessions: Set<string | undefined>;
-  /** By earlier read that had a part in the failures: a value of `alike`. */
+  /** By the index of an earlier read that had a part in the failures: a value of `alike`. */
   readonly blamed: Map<number, number>;
 }
 
-/**
- * Searches a source for each read so that a guarantee holds. Each read takes the earliest source that it can, because
- * that demands the least of later reads. If a read has none, the search goes back to the last read that had a part in
- * this (conflict-directed backjumping, Prosser 1993). With unique values it never goes back.
- */
+/** The source that the search has chosen for a read, and what it needs to come back to that read. */
+interface Choice {
+  readonly source: number;
+  /** The length of the trail before the choice. */
+  readonly trailLength: number;
+  /** Whether the read could have shown a violation. */
+  readonly isLimited: boolean;
+  readonly retry: Retry | null;
+}
+
 export function searchSources(
-  { operations }: Subject,
+  subject: Subject,
   versions: ValueVersions,
   rule: SourceRule,
   outOfTime: OutOfTime,
 ): Finding {
-  const reads: RegisterRead[] = [];
-  for (const operation of operations
-    .filter(({ outcome }) => outcome === 'ok')
-    .toSorted((a, b) => a.end - b.end)) {
-    for (const version of versions.shownIn(operation))
-      reads.push({ index: reads.length, operation, version });
-  }
+  const reads = listReads(subject, versions);
   const trail: Trail = [];
-  const path: { source: number; mark: number; isLimited: boolean; retry: Retry | null }[] = [];
+  const choices: Choice[] = [];
+  let retry: Retry | null = null;
+  // For the witness: the operations of all conflicts, and the explanation of the first.
   const involved = new Set<Operation>();
   let why: readonly string[] | null = null;
-  let retry: Retry | null = null;
   let hadChoice = false;
-  while (path.length < reads.length) {
+
+  while (choices.length < reads.length) {
     if (outOfTime()) return unknown(timeIsUp);
-    const read = reads[path.length]!;
+
+    // Go forward if the next read has a source.
+    const read = reads[choices.length]!;
     const limits = rule.limitsOf(read);
     const source = findSource(read.version, limits, retry);
     if (source !== null) {
-      path.push({ source, mark: trail.length, isLimited: limits !== null, retry });
+      choices.push({ source, trailLength: trail.length, isLimited: limits !== null, retry });
       rule.learn(read.version.count > 1 ? { ...read, version: sourceAt(read.version, source) } : read, trail);
       retry = null;
       continue;
     }
+
+    // Otherwise blame the earlier reads that rule out its sources, and that could have chosen otherwise.
     const blamed: Map<number, number> = retry?.blamed ?? new Map<number, number>();
     if (why === null) for (const write of read.version.writers) involved.add(write);
     involved.add(read.operation);
@@ -126,19 +146,32 @@ export function searchSources(
       why ??= objection.why();
       for (const write of objection.writes ?? []) involved.add(write);
       for (const [{ index, operation, version }, scope] of objection.reads) {
-        for (const one of [operation, ...version.writers]) involved.add(one);
+        involved.add(operation);
+        for (const write of version.writers) involved.add(write);
         if (reads[index]!.version.count > 1) blame(blamed, index, scope);
       }
     }
     if (blamed.size === 0) return violated(null, hadChoice ? [...why!, noOtherChoice] : why!, [...involved]);
+
+    // Jump back to the last of them, and undo all that the rule has learned since.
     hadChoice = true;
-    const back = [...blamed.keys()].reduce((a, b) => Math.max(a, b));
-    const taken = path[back]!;
-    path.length = back;
-    while (trail.length > taken.mark) trail.pop()!.removeLast();
-    retry = ruleOut(reads[back]!, taken.source, blamed, taken.retry);
+    const target = [...blamed.keys()].reduce((a, b) => Math.max(a, b));
+    const failed = choices[target]!;
+    choices.length = target;
+    while (trail.length > failed.trailLength) trail.pop()!.removeLast();
+    retry = ruleOut(reads[target]!, failed.source, blamed, failed.retry);
   }
-  return { verdict: 'valid', seen: path.filter(({ isLimited }) => isLimited).length };
+  return { verdict: 'valid', seen: choices.filter(({ isLimited }) => isLimited).length };
+}
+
+function listReads({ operations }: Subject, versions: ValueVersions): readonly RegisterRead[] {
+  const byEnd = operations.filter(({ outcome }) => outcome === 'ok').toSorted((a, b) => a.end - b.end);
+  const reads: RegisterRead[] = [];
+  for (const operation of byEnd) {
+    for (const version of versions.shownIn(operation))
+      reads.push({ index: reads.length, operation, version });
+  }
+  return reads;
 }
 
 const noOtherChoice =
@@ -152,6 +185,7 @@ function countTooOld(version: ValueVersion, floor: number): number {
   return version instanceof AmbiguousVersion ? version.countEnded(floor) : 0;
 }
 
+/** The index of the earliest source that the limits allow and that is not ruled out. Null: there is none. */
 function findSource(version: ValueVersion, limits: SourceLimits | null, retry: Retry | null): number | null {
   const floor = limits?.floor ?? -1;
   for (let i = retry?.next ?? countTooOld(version, floor); i < Math.max(1, version.count); i += 1) {
@@ -186,12 +220,13 @@ function ruleOut(
   read: RegisterRead,
   source: number,
   blamed: ReadonlyMap<number, number>,
-  known: Retry | null,
+  earlierRetry: Retry | null,
 ): Retry {
-  const retry: Retry = known ?? { next: 0, sessions: new Set(), blamed: new Map() };
-  const own = blamed.get(read.index);
-  retry.next = own === alike.later ? Infinity : source + 1;
-  if (own === alike.laterOfSession) retry.sessions.add(sourceAt(read.version, source).writers[0]!.session);
+  const retry: Retry = earlierRetry ?? { next: 0, sessions: new Set(), blamed: new Map() };
+  const ownScope = blamed.get(read.index);
+  retry.next = ownScope === alike.later ? Infinity : source + 1;
+  if (ownScope === alike.laterOfSession)
+    retry.sessions.add(sourceAt(read.version, source).writers[0]!.session);
   for (const [index, scope] of blamed) if (index !== read.index) blame(retry.blamed, index, scope);
   return retry;
 }

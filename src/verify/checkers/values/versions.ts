@@ -1,3 +1,13 @@
+/**
+ * Finds the writes that a read of a register may have seen, and when they happened. The possible writes of a value are
+ * its *sources*, and a *version* is a value with its sources:
+ *
+ *     write x=1   write x=2   write x=1   read x → 1    two sources: the first write and the third
+ *     write x=1   read x → 1   write x=1                one source: the second write began after the read had ended
+ *
+ * nil is a value like any other, and the beginning of the history is a source of the initial value. Times are indexes of
+ * events.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { KeyStep } from '../../history/steps.ts';
 import { formatValue, isSiblings, type Value } from '../../history/value.ts';
@@ -20,8 +30,9 @@ export interface ValueVersion {
 }
 
 /**
- * Compares two versions by real time: `a` is older if all its possible writes had ended before any write of `b`
- * began. In all other cases the order is not known.
+ * Compares two versions by real time: `a` is older if all its possible writes had ended before any write of `b` began.
+ * In all other cases the order is not known. A store that orders writes by its clocks may break this order, and its
+ * users notice.
  */
 export function isOlder(a: ValueVersion, b: ValueVersion): boolean {
   return a.until < b.from;
@@ -33,21 +44,24 @@ interface Sources {
   readonly ends: number[];
 }
 
-/** The sources that one read may show: the first ones of the value, and some that ran at the same time as the read. */
+/**
+ * A version with several sources for one read: the first `before` sources of the value, which began before the read, and
+ * those that began `during` it.
+ */
 export class AmbiguousVersion implements ValueVersion {
   readonly key: string;
   readonly value: Value;
   readonly count: number;
   readonly from: number;
   readonly until: number;
-  readonly #all: Sources;
-  readonly #before: number;
-  readonly #during: readonly ValueVersion[];
+  readonly #sources: Sources;
+  readonly #countBeforeRead: number;
+  readonly #duringRead: readonly ValueVersion[];
 
   constructor(all: Sources, before: number, during: readonly ValueVersion[]) {
-    this.#all = all;
-    this.#before = before;
-    this.#during = during;
+    this.#sources = all;
+    this.#countBeforeRead = before;
+    this.#duringRead = during;
     ({ key: this.key, value: this.value, from: this.from } = this.source(0));
     this.count = before + during.length;
     this.until = during.reduce((last, { until }) => Math.max(last, until), all.ends[before - 1] ?? -1);
@@ -55,23 +69,27 @@ export class AmbiguousVersion implements ValueVersion {
 
   /** Made on demand, because thousands of reads can each have thousands of writers. */
   get writers(): readonly Operation[] {
-    return [...this.#all.each.slice(0, this.#before), ...this.#during].flatMap(({ writers }) => writers);
+    return [...this.#sources.each.slice(0, this.#countBeforeRead), ...this.#duringRead].flatMap(
+      ({ writers }) => writers,
+    );
   }
 
   source(index: number): ValueVersion {
-    return index < this.#before ? this.#all.each[index]! : this.#during[index - this.#before]!;
+    return index < this.#countBeforeRead
+      ? this.#sources.each[index]!
+      : this.#duringRead[index - this.#countBeforeRead]!;
   }
 
-  /** A number of sources, from the first one on, that had all ended before a moment. */
+  /** The number of leading sources that had all ended before a moment. */
   countEnded(moment: number): number {
-    return countBefore(this.#before, (i) => this.#all.ends[i]! >= moment);
+    return countBefore(this.#countBeforeRead, (i) => this.#sources.ends[i]! >= moment);
   }
 }
 
 /** The versions of registers, by key and value. Each source has one object, so that callers can compare them. */
 export class ValueVersions {
   readonly #byKey = new Map<string, Map<string, ValueVersion | Sources>>();
-  readonly #writes = new Map<string, Operation[]>();
+  readonly #acknowledged = new Map<string, Operation[]>();
   readonly #steps: Subject['steps'];
   readonly #initial: string;
   /** By the id of an operation: the result of `shownIn`, which each claim asks for. */
@@ -87,7 +105,7 @@ export class ValueVersions {
       for (const step of steps[operation.id]!) {
         if (step.kind === 'read') continue;
         this.#add(step.key, step.value, operation);
-        if (operation.outcome === 'ok') entry(this.#writes, step.key, () => []).push(operation);
+        if (operation.outcome === 'ok') entry(this.#acknowledged, step.key, () => []).push(operation);
       }
     }
   }
@@ -103,26 +121,33 @@ export class ValueVersions {
    */
   of(key: string, value: Value, read: Operation, step?: KeyStep): ValueVersion {
     if (isSiblings(value)) {
-      return together(
+      return joinSiblings(
         key,
         value,
-        value.siblings.map((one) => this.of(key, one, read, step)),
+        value.siblings.map((sibling) => this.of(key, sibling, read, step)),
       );
     }
     const text = formatValue(value);
-    const known = entry(this.#ofKey(key), text, () => this.#unwritten(key, value));
-    if (!('each' in known)) return known;
-    const { each } = known;
-    const begunBy = (moment: number): number => countBefore(each.length, (i) => each[i]!.from >= moment);
-    const before = begunBy(read.start);
+    const stored = entry(this.#ofKey(key), text, () => this.#unwritten(key, value));
+    if (!('each' in stored)) return stored;
+
+    const { each } = stored;
+    const countBegunBy = (moment: number): number => countBefore(each.length, (i) => each[i]!.from >= moment);
+    const before = countBegunBy(read.start);
+
+    // A transaction can read its own writes, but only those of its earlier steps.
     const steps = this.#steps[read.id]!;
-    const own = steps
+    const earlierOwnWrites = steps
       .slice(0, step === undefined ? undefined : steps.indexOf(step))
-      .filter((one) => one.kind !== 'read' && one.key === key && formatValue(one.value) === text).length;
+      .filter(
+        (earlier) => earlier.kind !== 'read' && earlier.key === key && formatValue(earlier.value) === text,
+      ).length;
     const during = each
-      .slice(before, begunBy(read.end))
-      .filter(({ writers }, i) => writers[0] !== read || i < own);
-    return before + during.length > 1 ? new AmbiguousVersion(known, before, during) : (during[0] ?? each[0]!);
+      .slice(before, countBegunBy(read.end))
+      .filter(({ writers }, i) => writers[0] !== read || i < earlierOwnWrites);
+
+    if (before + during.length > 1) return new AmbiguousVersion(stored, before, during);
+    return during[0] ?? each[0]!;
   }
 
   /** The versions that an operation saw, in the order of its steps. */
@@ -134,14 +159,14 @@ export class ValueVersions {
 
   /** All operations that may have written a value, in order of invocation. */
   writersOf(key: string, value: Value): readonly Operation[] {
-    const known = this.#byKey.get(key)?.get(formatValue(value));
-    if (known === undefined) return [];
-    return 'each' in known ? known.each.flatMap(({ writers }) => writers) : known.writers;
+    const stored = this.#byKey.get(key)?.get(formatValue(value));
+    if (stored === undefined) return [];
+    return 'each' in stored ? stored.each.flatMap(({ writers }) => writers) : stored.writers;
   }
 
   /** Acknowledged writes of a key, in order of invocation. */
   acknowledged(key: string): readonly Operation[] {
-    return this.#writes.get(key) ?? [];
+    return this.#acknowledged.get(key) ?? [];
   }
 
   #ofKey(key: string): Map<string, ValueVersion | Sources> {
@@ -152,12 +177,12 @@ export class ValueVersions {
     const versions = this.#ofKey(key);
     const text = formatValue(value);
     const version = { key, value, writers: [write], count: 1, from: write.start, until: write.end };
-    const known = versions.get(text) ?? (text === this.#initial ? this.#unwritten(key, value) : undefined);
-    if (known === undefined) {
+    const stored = versions.get(text) ?? (text === this.#initial ? this.#unwritten(key, value) : undefined);
+    if (stored === undefined) {
       versions.set(text, version);
       return;
     }
-    const sources = 'each' in known ? known : { each: [known], ends: [known.until] };
+    const sources = 'each' in stored ? stored : { each: [stored], ends: [stored.until] };
     sources.each.push(version);
     sources.ends.push(Math.max(sources.ends.at(-1)!, write.end));
     versions.set(text, sources);
@@ -176,8 +201,8 @@ export class ValueVersions {
 
 export const valueVersionsOf = oncePerSubject((subject) => new ValueVersions(subject));
 
-/** Siblings are older than a version if all of them are, and newer than a version if one of them is. */
-function together(key: string, value: Value, each: readonly ValueVersion[]): ValueVersion {
+/** One version for all siblings. They are older than another version if all of them are, and newer if one of them is. */
+function joinSiblings(key: string, value: Value, each: readonly ValueVersion[]): ValueVersion {
   return {
     key,
     value,
