@@ -1,3 +1,12 @@
+/**
+ * Checks, for registers, that each node applies writes in the order that a guarantee demands. A node that has shown a
+ * write has applied it, and so it must have applied all writes that the guarantee puts before that one:
+ *
+ *     write x=1, write y=1    then at node n2: read y → 1, read x → nil    n2 has the second write without the first
+ *
+ * The order across keys is judged for each node, and not for each reader. If a session moves from an up-to-date replica
+ * to an old one, its reads go back, but the order of writes is intact.
+ */
 import type { Operation } from '../../history/operation.ts';
 import {
   alike,
@@ -10,13 +19,12 @@ import type { Subject } from '../subject.ts';
 import { entry, lastBegunByEnd } from '../walk.ts';
 import { keyIs, describeOperation } from '../words.ts';
 
-/** Null: the claim does not tell sessions apart. */
+/** Writes are ordered only within their group, such as their session. Null: all writes are in one group. */
 type GroupOf = (write: Operation) => string | null;
 
 /**
- * The reads in which nodes have shown writes of registers. A node that has shown a write has applied it, and so it has
- * applied all writes that the guarantee puts before this one. The reads of one operation are in order, and come from one
- * node even if the history does not name it.
+ * The reads in which nodes have shown writes. The reads of one operation are in order, and come from one node even if
+ * the history does not name it.
  */
 export class ShownAtNodes {
   readonly #groupOf: GroupOf;
@@ -31,6 +39,7 @@ export class ShownAtNodes {
   learn(read: RegisterRead, trail: Trail): void {
     this.#reads[read.index] = read;
     const { node } = read.operation;
+    // A version from before time 0 is the initial value, which is no write.
     if (node === null || read.version.from < 0) return;
     const byKey = entry(this.#newest, node, () => new Map<string | null, Map<string | null, ReadsByEnd>>());
     for (const key of [null, read.version.key]) {
@@ -47,6 +56,8 @@ export class ShownAtNodes {
       const newest = timeline.before(operation.start);
       if (newest !== undefined) found.push(newest);
     }
+
+    // The earlier reads of the same transaction.
     for (let i = index - 1; this.#reads[i]?.operation === operation; i -= 1) {
       const { version } = this.#reads[i]!;
       if (version.from >= 0 && (key === null || version.key === key)) found.push(this.#reads[i]!);
@@ -55,13 +66,14 @@ export class ShownAtNodes {
   }
 }
 
+/** The write that a read has seen. The search has chosen one if there are several. */
 export function writerOf({ version }: RegisterRead): Operation {
   return version.writers[0]!;
 }
 
 /**
  * The rule that a node has each write that it has shown, and the writes of the same group that were acknowledged before
- * that one began. `because`: a clause that says why such an earlier write is due.
+ * that one began. `because`: a clause that says why the node must have such an earlier write.
  */
 export function writesInOrder(
   { operations, steps }: Subject,
@@ -75,35 +87,43 @@ export function writesInOrder(
       if (kind !== 'read') entry(acknowledged, key, () => []).push(operation);
     }
   }
-  const lasts = new Map(
+
+  // By key and group: a function that finds the last write that was acknowledged before a moment.
+  const lastWriteFinders = new Map(
     [...acknowledged].map(([key, writes]) => [
       key,
-      new Map([...Map.groupBy(writes, groupOf)].map(([group, own]) => [group, lastBegunByEnd(own)])),
+      new Map([...Map.groupBy(writes, groupOf)].map(([group, ofGroup]) => [group, lastBegunByEnd(ofGroup)])),
     ]),
   );
+
   const shown = new ShownAtNodes(groupOf);
   return {
     learn: (read, trail) => shown.learn(read, trail),
     limitsOf(read) {
       const { key } = read.version;
-      let strictest: readonly [seen: RegisterRead, due: Operation] | undefined;
-      for (const seen of shown.before(read, key)) {
-        if (seen.version.from > (strictest?.[1].start ?? -1)) strictest = [seen, writerOf(seen)];
+
+      // Find the newest write of this key that the node must have, and the earlier read that proves it.
+      let strictest: { readonly proof: RegisterRead; readonly write: Operation } | undefined;
+      const floor = (): number => strictest?.write.start ?? -1;
+      for (const proof of shown.before(read, key)) {
+        if (proof.version.from > floor()) strictest = { proof, write: writerOf(proof) };
       }
-      for (const seen of shown.before(read, null)) {
-        if (seen.version.from <= (strictest?.[1].start ?? -1)) continue;
-        const due = lasts.get(key)?.get(groupOf(writerOf(seen)))?.(seen.version.from) ?? null;
-        if (due !== null && due.start > (strictest?.[1].start ?? -1)) strictest = [seen, due];
+      for (const proof of shown.before(read, null)) {
+        if (proof.version.from <= floor()) continue;
+        const findLastWrite = lastWriteFinders.get(key)?.get(groupOf(writerOf(proof)));
+        const write = findLastWrite?.(proof.version.from) ?? null;
+        if (write !== null && write.start > floor()) strictest = { proof, write };
       }
       if (strictest === undefined) return null;
-      const [seen, due] = strictest;
-      const isShown = due === writerOf(seen);
+
+      const { proof, write } = strictest;
+      const wasShown = write === writerOf(proof);
       return {
-        floor: due.start,
+        floor: write.start,
         tooOld: () => ({
-          reads: [[seen, isShown || groupOf(due) === null ? alike.later : alike.laterOfSession]],
-          writes: [due],
-          why: () => describeOldRead(read, seen, isShown ? 'it had applied it' : because(due)),
+          reads: [[proof, wasShown || groupOf(write) === null ? alike.later : alike.laterOfSession]],
+          writes: [write],
+          why: () => describeOldRead(read, proof, wasShown ? 'it had applied it' : because(write)),
         }),
       };
     },

@@ -1,3 +1,11 @@
+/**
+ * Consistent prefix: a node may lag, but it never shows a write without the writes that were acknowledged before it
+ * began.
+ *
+ *     ann: write question=1
+ *     bob:                    write answer=1
+ *     at node n2:                              read answer → 1   read question → nil    violated
+ */
 import { writesInOrder } from './at-nodes.ts';
 import type { Checker } from '../checker.ts';
 import { checkInCollections, type Demand, type KeyElements } from './in-collections.ts';
@@ -16,15 +24,21 @@ export const consistentPrefix: Checker = {
   minimum: { count: 1, of: 'read at a node that has shown a second write' },
   check(subject, outOfTime) {
     if (isCollection(subject.kind)) return checkInCollections(subject, demandsOf, outOfTime);
+    // All writes are in one order, whichever session has made them.
+    const groupOf = (): null => null;
     const rule = writesInOrder(
       subject,
-      () => null,
+      groupOf,
       (earlier) => `${describeOperation(earlier)} had been acknowledged before it began`,
     );
     return searchSources(subject, valueVersionsOf(subject), rule, outOfTime);
   },
 };
 
+/**
+ * For sets and lists: a read that shows an element must show each element that was acknowledged before the write of that
+ * one began.
+ */
 function demandsOf({ elements }: KeyElements): readonly Demand[] {
   return elements
     .filter(({ write }) => write.outcome === 'ok')

@@ -1,3 +1,14 @@
+/**
+ * Checks guarantees about the order of writes on sets and lists. A guarantee is given as *demands*: whoever shows this
+ * later element must show that earlier one. If a session appends 1 and then 2, monotonic writes are violated by:
+ *
+ *     read x → [2]                                  a gap
+ *     read x → [2 1]                                the wrong order
+ *     read y → [2], then read x → [] at that node   if 1 went to x, and 2 to y
+ *
+ * A node that has shown a write must have applied all writes before it, on every key. The reads of one operation come
+ * from one node.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue } from '../../history/value.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from '../checker.ts';
@@ -19,7 +30,7 @@ interface View {
   readonly key: string;
   /** The index of its step in the operation. */
   readonly index: number;
-  /** The index of each element. */
+  /** The position of each element in the read, by its text. */
   readonly indexes: ReadonlyMap<string, number>;
   /** The elements whose write is known. */
   readonly elements: readonly Element[];
@@ -39,16 +50,13 @@ export interface Demand {
   because(later: Element): string;
 }
 
+/** All writes and reads of one key. */
 export interface KeyElements {
   readonly key: string;
   readonly elements: readonly Element[];
   readonly views: readonly View[];
 }
 
-/**
- * Checks sets and lists read by read. A node that has shown a write has applied it, and so it has applied all writes
- * that the guarantee puts before this one, on every key. The reads of one operation come from one node.
- */
 export function checkInCollections(
   subject: Subject,
   demandsOf: (key: KeyElements) => readonly Demand[],
@@ -68,48 +76,52 @@ function checkUnique(
     keys.flatMap((key) => key.views),
     ({ read }) => read,
   );
+
   let seen = 0;
-  const check = (view: View, shown: Shown): Finding | null => {
-    const laters = new LaterElements(view);
-    let some = false;
+  const check = (view: View, shownAtNode: Shown): Finding | null => {
+    const laterElements = new LaterElements(view);
+    let isTested = false;
     for (const demand of demands.get(view.key)!) {
-      const index = view.indexes.get(demand.earlier.text);
-      const here = laters.firstPlaced(demand);
-      const before = here === null && (index === undefined || !some) ? shown.lastAfter(demand) : null;
-      if (here === null && before === null) continue;
-      some = true;
-      const behind =
-        subject.kind === 'list' &&
-        here !== null &&
-        index !== undefined &&
-        index > view.indexes.get(here.text)!;
-      if (behind || (index === undefined && here !== null)) return describeGap(view, demand, here, behind);
-      if (index === undefined) return describeMissing(view, demand, before!);
+      const earlierIndex = view.indexes.get(demand.earlier.text);
+      const laterInView = laterElements.firstPlaced(demand);
+      if (laterInView !== null) {
+        if (earlierIndex === undefined) return describeGap(view, demand, laterInView, false);
+        const isReversed = subject.kind === 'list' && earlierIndex > view.indexes.get(laterInView.text)!;
+        if (isReversed) return describeGap(view, demand, laterInView, true);
+      } else {
+        // The demand applies only if the node has shown a later element before.
+        if (earlierIndex !== undefined && isTested) continue;
+        const laterAtNode = shownAtNode.lastAfter(demand);
+        if (laterAtNode === null) continue;
+        if (earlierIndex === undefined) return describeMissing(view, demand, laterAtNode);
+      }
+      isTested = true;
       if (outOfTime()) return unknown(timeIsUp);
     }
-    if (some) seen += 1;
+    if (isTested) seen += 1;
     return null;
   };
+
+  // A read without a node counts as the only read of its node.
   const byNode = Map.groupBy(views.keys(), (read) => read.node ?? read.id);
   for (const reads of byNode.values()) {
-    const shown = new Shown();
-    const found = walkInTime(
-      reads,
-      (read) => {
-        for (const view of views.get(read)!) shown.add(view);
-      },
-      (read) => {
-        const steps = views.get(read)!.toSorted((a, b) => a.index - b.index);
-        const local = steps.length > 1 ? shown.copy() : shown;
-        for (const view of steps) {
-          const one = check(view, local);
-          if (one !== null) return one;
-          if (steps.length > 1) local.add(view);
-        }
-        return null;
-      },
-    );
-    if (found !== null) return found;
+    const shownAtNode = new Shown();
+    const onEnd = (read: Operation): void => {
+      for (const view of views.get(read)!) shownAtNode.add(view);
+    };
+    const onStart = (read: Operation): Finding | null => {
+      // The later reads of a transaction also have to agree with its earlier ones.
+      const steps = views.get(read)!.toSorted((a, b) => a.index - b.index);
+      const shownSoFar = steps.length > 1 ? shownAtNode.copy() : shownAtNode;
+      for (const view of steps) {
+        const finding = check(view, shownSoFar);
+        if (finding !== null) return finding;
+        if (steps.length > 1) shownSoFar.add(view);
+      }
+      return null;
+    };
+    const finding = walkInTime(reads, onEnd, onStart);
+    if (finding !== null) return finding;
   }
   return { verdict: 'valid', seen };
 }
@@ -134,6 +146,7 @@ class Shown {
     }
   }
 
+  /** An element that the node has shown, and to which the demand applies. Null: there is none. */
   lastAfter({ moment, session }: Demand): ShownElement | null {
     const last = this.#last.get(session);
     return last !== undefined && last.element.write.start > moment ? last : null;
@@ -169,10 +182,11 @@ class LaterElements {
   #group(session: string | null): { readonly starts: readonly number[]; readonly first: readonly Element[] } {
     const elements = session === null ? this.#view.elements : (this.#bySession.get(session) ?? []);
     const byStart = elements.toSorted((a, b) => a.write.start - b.write.start);
+    // `first[i]`: of the elements from `byStart[i]` on, the one that stands first in the read.
     const first = [...byStart];
     for (let i = first.length - 2; i >= 0; i -= 1) {
-      const [here, next] = [first[i]!, first[i + 1]!];
-      if (this.#view.indexes.get(next.text)! < this.#view.indexes.get(here.text)!) first[i] = next;
+      const [current, next] = [first[i]!, first[i + 1]!];
+      if (this.#view.indexes.get(next.text)! < this.#view.indexes.get(current.text)!) first[i] = next;
     }
     return { starts: byStart.map(({ write }) => write.start), first };
   }
@@ -198,12 +212,12 @@ function describeGap(
   { read }: View,
   { earlier, because, knownBy }: Demand,
   later: Element,
-  behind: boolean,
+  isReversed: boolean,
 ): Finding {
   return violated(
     null,
     [
-      `${describeOperation(read)} shows ${later.text}${behind ? ` before ${earlier.text}` : `, and not ${earlier.text}`}`,
+      `${describeOperation(read)} shows ${later.text}${isReversed ? ` before ${earlier.text}` : `, and not ${earlier.text}`}`,
       because(later),
     ],
     [earlier.write, later.write, read, ...(knownBy === null ? [] : [knownBy])],
@@ -228,11 +242,11 @@ function keysOf({ operations, steps }: Subject): readonly KeyElements[] {
     }
   }
   return [...reads].map(([key, views]): KeyElements => {
-    const known = writes.get(key) ?? [];
-    const byText = new Map(known.map((element) => [element.text, element]));
+    const elements = writes.get(key) ?? [];
+    const byText = new Map(elements.map((element) => [element.text, element]));
     return {
       key,
-      elements: known,
+      elements,
       views: views.map(({ read, index, texts }) => ({
         read,
         key,

@@ -1,3 +1,13 @@
+/**
+ * Monotonic reads: the reads of a session never go back in time. There are two ways to violate that:
+ *
+ *     ann: write x=1   write x=2          bob: read x → 2   read x → 1                 an older version
+ *     concurrent writes of 1 and 2        bob: read x → 1   read x → 2   read x → 1    a return to a replaced version
+ *
+ * There is a rule for registers, one for registers with siblings, and one for sets and lists. Each learns from the
+ * operations of a session that have ended, and judges the next. The figures count every violation, and the witness is
+ * the first.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, valuesIn } from '../../history/value.ts';
 import { Ancestry } from '../values/ancestry.ts';
@@ -33,11 +43,15 @@ export const monotonicReads: Checker = {
     const { seen, found } = judgeSessions(subject.operations, () =>
       ruleFor(subject, versions, deletions, ancestry),
     );
-    // So far each read had the benefit of all its sources, but one choice of them has to fit all reads.
+
+    // If a value has several writes (sources), each read has so far taken the one that suits it best. But one choice has
+    // to fit all reads, which needs a search. Siblings get no search: that raises no false alarm, but it misses a
+    // violation that only the choices of several reads together show.
     const hasChoice = versions.repeats && (subject.kind === 'register' || subject.kind === 'cas-register');
-    const finding: Finding =
-      found[0]?.() ??
-      (hasChoice ? searchSources(subject, versions, sourceRule(), outOfTime) : { verdict: 'valid', seen });
+    let finding: Finding = { verdict: 'valid', seen };
+    if (found.length > 0) finding = found[0]!();
+    else if (hasChoice) finding = searchSources(subject, versions, sourceRule(), outOfTime);
+
     const backwards = { valid: 0, violated: Math.max(1, found.length), unknown: null }[finding.verdict];
     return { ...finding, figures: { rereads: seen, backwards } };
   },
@@ -61,7 +75,7 @@ interface Read {
 }
 
 /** The reads of one key in a session. */
-interface Known {
+interface KeyReads {
   /** The read whose version began last. */
   newest: Read;
   /** By value: the read of it that ended first. */
@@ -72,24 +86,26 @@ interface Known {
 }
 
 function registerRule(versions: ValueVersions): SessionRule {
-  const known = new Map<string, Known>();
-  const reads = (operation: Operation): readonly Read[] =>
+  const byKey = new Map<string, KeyReads>();
+  const readsOf = (operation: Operation): readonly Read[] =>
     versions.shownIn(operation).map((version) => ({ operation, version }));
   return {
     learn(operation) {
-      for (const read of reads(operation)) recordRead(known, read);
+      for (const read of readsOf(operation)) recordRead(byKey, read);
     },
-    expected: (operation) => reads(operation).filter(({ version }) => known.has(version.key)).length,
+    expected: (operation) => readsOf(operation).filter(({ version }) => byKey.has(version.key)).length,
     missed(operation) {
-      for (const read of reads(operation)) {
-        const before = known.get(read.version.key);
+      for (const read of readsOf(operation)) {
+        const before = byKey.get(read.version.key);
         if (before === undefined) continue;
         const { newest } = before;
         if (isOlder(read.version, newest.version)) return () => describeOlderRead(newest, read);
+
+        // Has the session seen this value, then another, and now this value again, although it was written only once?
         const first = before.first.get(formatValue(read.version.value));
         const replaced = isSame(before.last, read) ? before.other : before.last;
         if (first === undefined || replaced === null || read.version.count !== 1) continue;
-        // A return to a newer version is no violation: the step back before it was reported.
+        // A return to a newer version is no second violation: the step back before it was reported.
         if (isOlder(replaced.version, read.version)) continue;
         if (first.operation.end < replaced.operation.start)
           return () => describeReturn(first, replaced, read);
@@ -99,26 +115,26 @@ function registerRule(versions: ValueVersions): SessionRule {
   };
 }
 
-/** The same rule for reads whose sources are chosen. */
+/** The rule for registers again, for the search that chooses one write (source) for each read. */
 function sourceRule(): SourceRule {
-  const known = new SessionReads();
+  const sessionReads = new SessionReads();
   /** By session and key. `last`: the read that began last, and the last one of another source. */
   const recent = new Map<string, ReadsByEnd<RegisterRead & { readonly last: readonly RegisterRead[] }>>();
   const recentOf = ({ operation, version }: Read) =>
     entry(recent, JSON.stringify([operation.session, version.key]), () => new ReadsByEnd());
   return {
     learn(read, trail) {
-      known.learn(read, trail);
+      sessionReads.learn(read, trail);
       const timeline = recentOf(read);
-      const all = [read, ...(timeline.before(Infinity)?.last ?? [])].toSorted(
+      const byStart = [read, ...(timeline.before(Infinity)?.last ?? [])].toSorted(
         (a, b) => b.operation.start - a.operation.start,
       );
-      const last = all.filter(({ version }, i) => i === 0 || version !== all[0]!.version).slice(0, 2);
+      const last = byStart.filter(({ version }, i) => i === 0 || version !== byStart[0]!.version).slice(0, 2);
       timeline.add({ ...read, last }, trail);
     },
     limitsOf(read) {
       const { session, start } = read.operation;
-      const newest = known.newest(session, read.version.key, start);
+      const newest = sessionReads.newest(session, read.version.key, start);
       if (newest === undefined) return null;
       const { last } = recentOf(read).before(start)!;
       return {
@@ -127,7 +143,7 @@ function sourceRule(): SourceRule {
         replaced(source) {
           const other = last.find(({ version }) => version !== source);
           if (other === undefined || source.count === 0) return null;
-          const first = known.first(session, source, other.operation.start);
+          const first = sessionReads.first(session, source, other.operation.start);
           if (first === undefined) return null;
           return {
             reads: [
@@ -142,22 +158,29 @@ function sourceRule(): SourceRule {
   };
 }
 
+/** Whether two reads show the same value. */
 function isSame(a: Read, b: Read): boolean {
   return formatValue(a.version.value) === formatValue(b.version.value);
 }
 
 /** Records a read. Called in the order in which reads end. */
-function recordRead(known: Map<string, Known>, read: Read): void {
+function recordRead(byKey: Map<string, KeyReads>, read: Read): void {
   const { key, value, from } = read.version;
-  const one = entry(known, key, (): Known => ({ newest: read, first: new Map(), last: read, other: null }));
-  if (from > one.newest.version.from) one.newest = read;
-  entry(one.first, formatValue(value), () => read);
-  const isLast = read.operation.start >= one.last.operation.start;
-  if (!isSame(read, one.last)) {
-    if (isLast) one.other = one.last;
-    else if (one.other === null || one.other.operation.start < read.operation.start) one.other = read;
+  const reads = entry(byKey, key, (): KeyReads => ({
+    newest: read,
+    first: new Map(),
+    last: read,
+    other: null,
+  }));
+  if (from > reads.newest.version.from) reads.newest = read;
+  entry(reads.first, formatValue(value), () => read);
+
+  const isLast = read.operation.start >= reads.last.operation.start;
+  if (!isSame(read, reads.last)) {
+    if (isLast) reads.other = reads.last;
+    else if (reads.other === null || reads.other.operation.start < read.operation.start) reads.other = read;
   }
-  if (isLast) one.last = read;
+  if (isLast) reads.last = read;
 }
 
 function explainOlderRead(before: Read, read: Read): string {
@@ -204,7 +227,7 @@ function describeReturn(first: Read, replaced: Read, read: Read): Finding {
 }
 
 /** The values of one multi-value register in a session. */
-interface KnownSiblings {
+interface SiblingReads {
   /** The read whose newest value began last. */
   newest: Read;
   /** Values that no later read has missed yet: the read that showed them and ended first. */
@@ -220,8 +243,8 @@ function siblingsRule(
   deletions: Deletions,
   ancestry: Ancestry,
 ): SessionRule {
-  const known = new Map<string, KnownSiblings>();
-  const reads = (operation: Operation): readonly Read[] =>
+  const byKey = new Map<string, SiblingReads>();
+  const readsOf = (operation: Operation): readonly Read[] =>
     steps[operation.id]!.flatMap(({ kind, key, value }) =>
       kind === 'read' ? [{ operation, version: versions.of(key, value, operation) }] : [],
     );
@@ -230,53 +253,59 @@ function siblingsRule(
   const isBehind = (read: Read, version: ValueVersion): boolean =>
     isOlder(read.version, version) && !mayBeDeleted(read, version);
   /** The values that the session was shown, and that this read neither shows nor can have seen replaced. */
-  const findMissing = (read: Read, { shown }: KnownSiblings): readonly Read[] => {
+  const findMissing = (read: Read, { shown }: SiblingReads): readonly Read[] => {
     const lacks = ancestry.lackedBy(read.version, read.operation);
     return [...shown.values()].filter(
       ({ version }) => version.from >= 0 && version.writers.every(lacks) && !mayBeDeleted(read, version),
     );
   };
-  const eachIn = ({ operation, version: { key, value } }: Read): readonly Read[] =>
-    valuesIn(value).map((one) => ({ operation, version: versions.of(key, one, operation) }));
+  /** One read for each sibling. */
+  const splitSiblings = ({ operation, version: { key, value } }: Read): readonly Read[] =>
+    valuesIn(value).map((sibling) => ({ operation, version: versions.of(key, sibling, operation) }));
   return {
     learn(operation) {
-      for (const read of reads(operation)) {
+      for (const read of readsOf(operation)) {
         const { key, from } = read.version;
-        const before = entry(known, key, (): KnownSiblings => ({
+        const before = entry(byKey, key, (): SiblingReads => ({
           newest: read,
           shown: new Map(),
           replaced: new Map(),
         }));
         if (from > before.newest.version.from) before.newest = read;
-        const own = new Map(eachIn(read).map((one) => [formatValue(one.version.value), one]));
+
+        const shownNow = new Map(
+          splitSiblings(read).map((sibling) => [formatValue(sibling.version.value), sibling]),
+        );
         const missing = new Set(findMissing(read, before));
         for (const [text, first] of before.shown) {
           // After a step back to older values, which is reported, the newer ones may return.
-          if (own.has(text) || missing.has(first) || first.operation.end > operation.start) continue;
+          if (shownNow.has(text) || missing.has(first) || first.operation.end > operation.start) continue;
           before.shown.delete(text);
           before.replaced.set(text, { first, missing: read });
         }
-        for (const [text, one] of own) if (!before.replaced.has(text)) entry(before.shown, text, () => one);
+        for (const [text, sibling] of shownNow)
+          if (!before.replaced.has(text)) entry(before.shown, text, () => sibling);
       }
     },
     expected: (operation) =>
-      reads(operation).filter((read) => {
-        const before = known.get(read.version.key);
+      readsOf(operation).filter((read) => {
+        const before = byKey.get(read.version.key);
         if (before === undefined) return false;
         return before.replaced.size > 0 || !mayBeDeleted(read, before.newest.version);
       }).length,
     missed(operation) {
-      for (const read of reads(operation)) {
-        const before = known.get(read.version.key);
+      for (const read of readsOf(operation)) {
+        const before = byKey.get(read.version.key);
         if (before === undefined) continue;
         const { newest } = before;
         if (isBehind(read, newest.version)) return () => describeOlderRead(newest, read);
+
         const [missing] = findMissing(read, before);
         if (missing !== undefined) return () => describeMissingSibling(missing, read);
-        for (const one of eachIn(read)) {
-          const gone = before.replaced.get(formatValue(one.version.value));
-          if (gone !== undefined && one.version.count === 1)
-            return () => describeReturn(gone.first, gone.missing, one);
+        for (const sibling of splitSiblings(read)) {
+          const gone = before.replaced.get(formatValue(sibling.version.value));
+          if (gone !== undefined && sibling.version.count === 1)
+            return () => describeReturn(gone.first, gone.missing, sibling);
         }
       }
       return null;
@@ -284,18 +313,19 @@ function siblingsRule(
   };
 }
 
+/** A read of a set or list must show each element that its session has seen before. */
 function collectionRule(subject: Subject): SessionRule {
   const { steps, kind: model } = subject;
-  const known = new Map<string, Map<string, Operation>>();
+  const shownByKey = new Map<string, Map<string, Operation>>();
   return {
     learn(operation) {
       for (const { kind, key, value } of steps[operation.id]!) {
         if (kind !== 'read') continue;
-        const seen = entry(known, key, () => new Map<string, Operation>());
-        for (const element of copiesIn(value, model)) entry(seen, element, () => operation);
+        const shown = entry(shownByKey, key, () => new Map<string, Operation>());
+        for (const element of copiesIn(value, model)) entry(shown, element, () => operation);
       }
     },
-    expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && known.has(key)).length,
-    missed: (operation) => findAbsentCopy(subject, operation, known, 'shown'),
+    expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && shownByKey.has(key)).length,
+    missed: (operation) => findAbsentCopy(subject, operation, shownByKey, 'shown'),
   };
 }

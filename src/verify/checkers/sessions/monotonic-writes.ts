@@ -1,3 +1,9 @@
+/**
+ * Monotonic writes: each node applies the writes of a session in the order in which the session made them.
+ *
+ *     ann: write x=1   write y=1
+ *     at node n2:                  read y → 1   read x → nil    violated: n2 has ann's second write without her first
+ */
 import { writesInOrder } from './at-nodes.ts';
 import type { Checker } from '../checker.ts';
 import { checkInCollections, type Demand, type KeyElements } from './in-collections.ts';
@@ -25,6 +31,7 @@ export const monotonicWrites: Checker = {
   },
 };
 
+/** For sets and lists: a read that shows an element must show each element that the same session had added before. */
 function demandsOf({ elements }: KeyElements): readonly Demand[] {
   return elements
     .filter(({ write }) => write.outcome === 'ok')

@@ -1,3 +1,11 @@
+/**
+ * Read your writes: a session never reads a version that is older than its own acknowledged write.
+ *
+ *     ann: write x=1   write x=2   read x → 1    violated
+ *
+ * With siblings, the read must show the session's value, or one that may have replaced it. The figures count every
+ * violation, and the witness is the first.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Value } from '../../history/value.ts';
 import { Ancestry } from '../values/ancestry.ts';
@@ -7,7 +15,7 @@ import { Deletions } from '../values/deletions.ts';
 import { isCollection } from '../values/provenance.ts';
 import type { Subject } from '../subject.ts';
 import { entry, judgeSessions, type SessionRule } from '../walk.ts';
-import { valueVersionsOf, type ValueVersions } from '../values/versions.ts';
+import { valueVersionsOf, type ValueVersion, type ValueVersions } from '../values/versions.ts';
 import { keyIs, describeOperation } from '../words.ts';
 
 export const readYourWrites: Checker = {
@@ -34,25 +42,34 @@ export const readYourWrites: Checker = {
   },
 };
 
+/** A read of a key that its session had written before. */
+interface ReadAfterWrite {
+  readonly version: ValueVersion;
+  readonly write: Operation;
+  /** The read shows siblings that are not older than the write, but that cannot have replaced it either. */
+  readonly isConcurrent: boolean;
+  /** Null: the read cannot tell, because a deletion may have removed the value. */
+  readonly missesWrite: boolean | null;
+}
+
 function registerRule(
   { steps }: Subject,
   versions: ValueVersions,
   deletions: Deletions,
   ancestry: Ancestry,
 ): SessionRule {
-  /** By key: the write that began last, of those that have ended. */
+  /** By key: the session's write that began last, of those that have ended. */
   const latest = new Map<string, Operation>();
-  /** Its reads of keys that the session had written before. `isBehind`: null if such a read cannot tell. */
-  const readsOfOwn = (operation: Operation) =>
+  const judgeReads = (operation: Operation): readonly ReadAfterWrite[] =>
     versions.shownIn(operation).flatMap((version) => {
-      const own = latest.get(version.key);
-      if (own === undefined) return [];
-      const isOld = deletions.isBehind(version, operation, own);
-      const isBeside =
-        isOld === false &&
-        !deletions.mayHide(version.key, own.start, operation.end) &&
-        ancestry.lackedBy(version, operation)(own);
-      return [{ version, own, isBeside, isBehind: isBeside || isOld }];
+      const write = latest.get(version.key);
+      if (write === undefined) return [];
+      const isOlder = deletions.isBehind(version, operation, write);
+      const isConcurrent =
+        isOlder === false &&
+        !deletions.mayHide(version.key, write.start, operation.end) &&
+        ancestry.lackedBy(version, operation)(write);
+      return [{ version, write, isConcurrent, missesWrite: isConcurrent || isOlder }];
     });
   return {
     learn(operation) {
@@ -62,36 +79,37 @@ function registerRule(
           latest.set(key, operation);
       }
     },
-    expected: (operation) => readsOfOwn(operation).filter(({ isBehind }) => isBehind !== null).length,
+    expected: (operation) => judgeReads(operation).filter(({ missesWrite }) => missesWrite !== null).length,
     missed(operation) {
-      const found = readsOfOwn(operation).find(({ isBehind }) => isBehind === true);
+      const found = judgeReads(operation).find(({ missesWrite }) => missesWrite === true);
       if (found === undefined) return null;
-      const { version, own, isBeside } = found;
+      const { version, write, isConcurrent } = found;
       return () =>
         violated(
           null,
           [
-            `${describeOperation(operation)} saw ${keyIs(version.key, version.value)}, which ${isBeside ? 'did not replace' : 'is older than'} ${describeOperation(own)}, the session's own write before it`,
+            `${describeOperation(operation)} saw ${keyIs(version.key, version.value)}, which ${isConcurrent ? 'did not replace' : 'is older than'} ${describeOperation(write)}, the session's own write before it`,
           ],
-          [own, operation, ...version.writers],
+          [write, operation, ...version.writers],
         );
     },
   };
 }
 
+/** A read of a set or list must show each element that its session has added, and in a list as many copies of it. */
 function collectionRule(subject: Subject): SessionRule {
   const { steps, kind: model } = subject;
-  const copies = new Map<string, (element: Value) => string>();
-  const own = new Map<string, Map<string, Operation>>();
+  const copyNamers = new Map<string, (element: Value) => string>();
+  const addedByKey = new Map<string, Map<string, Operation>>();
   return {
     learn(operation) {
       for (const { kind, key, value } of steps[operation.id]!) {
         if (kind === 'read') continue;
-        const copy = entry(copies, key, () => countCopies(model))(value);
-        entry(own, key, () => new Map<string, Operation>()).set(copy, operation);
+        const copy = entry(copyNamers, key, () => countCopies(model))(value);
+        entry(addedByKey, key, () => new Map<string, Operation>()).set(copy, operation);
       }
     },
-    expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && own.has(key)).length,
-    missed: (operation) => findAbsentCopy(subject, operation, own, 'added'),
+    expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && addedByKey.has(key)).length,
+    missed: (operation) => findAbsentCopy(subject, operation, addedByKey, 'added'),
   };
 }

@@ -1,3 +1,10 @@
+/**
+ * Writes follow reads: a node that shows a write also has all that the writer had read before it.
+ *
+ *     ann: write question=1
+ *     bob:                    read question → 1   write answer=1
+ *     at node n2:                                                  read answer → 1   read question → nil    violated
+ */
 import { describeOldRead, ShownAtNodes, writerOf } from './at-nodes.ts';
 import type { Checker } from '../checker.ts';
 import { checkInCollections, type Demand, type KeyElements } from './in-collections.ts';
@@ -29,33 +36,38 @@ export const writesFollowReads: Checker = {
   },
 };
 
+/** For registers. If a value has several writes, the search picks the one that each read saw (its source). */
 function registerRule(): SourceRule {
   const shown = new ShownAtNodes(({ session }) => session);
-  const known = new SessionReads();
+  const sessionReads = new SessionReads();
   return {
     learn(read, trail) {
       shown.learn(read, trail);
-      known.learn(read, trail);
+      sessionReads.learn(read, trail);
     },
     limitsOf(read) {
       const { key } = read.version;
-      let strictest: readonly [seen: RegisterRead, cause: RegisterRead] | undefined;
-      for (const seen of shown.before(read, null)) {
-        const cause = known.newest(writerOf(seen).session, key, seen.version.from);
-        if (cause !== undefined && cause.version.from > (strictest?.[1].version.from ?? -Infinity))
-          strictest = [seen, cause];
+
+      // Each earlier read at this node (`proof`) has shown a write. Its writer may have read this key before (`cause`).
+      // The newest of these causes is the oldest version that the node may show.
+      let strictest: { readonly proof: RegisterRead; readonly cause: RegisterRead } | undefined;
+      for (const proof of shown.before(read, null)) {
+        const cause = sessionReads.newest(writerOf(proof).session, key, proof.version.from);
+        if (cause !== undefined && cause.version.from > (strictest?.cause.version.from ?? -Infinity))
+          strictest = { proof, cause };
       }
       if (strictest === undefined) return null;
+
       const ofKey = shown.before(read, key);
       return {
-        floor: strictest[1].version.from,
-        tooOld: () => objectTo(read, ...strictest, alike.later),
+        floor: strictest.cause.version.from,
+        tooOld: () => objectTo(read, strictest.proof, strictest.cause, alike.later),
         // A session's write of this key comes after all versions that the session had read, whenever these were written.
         replaced(source) {
-          for (const seen of ofKey) {
-            const cause = known.first(writerOf(seen).session, source, seen.version.from);
-            if (cause !== undefined && seen.version !== source)
-              return objectTo(read, seen, cause, alike.none);
+          for (const proof of ofKey) {
+            const cause = sessionReads.first(writerOf(proof).session, source, proof.version.from);
+            if (cause !== undefined && proof.version !== source)
+              return objectTo(read, proof, cause, alike.none);
           }
           return null;
         },
@@ -64,30 +76,36 @@ function registerRule(): SourceRule {
   };
 }
 
-/** `seen` showed a write whose session had made the read `cause` before. */
-function objectTo(read: RegisterRead, seen: RegisterRead, cause: RegisterRead, scope: number): Objection {
+/**
+ * Why `read` is too old: `proof` showed a write whose session had made the read `cause` before. `scope` is a value of
+ * `alike`.
+ */
+function objectTo(read: RegisterRead, proof: RegisterRead, cause: RegisterRead, scope: number): Objection {
   const { key, value } = cause.version;
   return {
     reads: [
-      [seen, alike.laterOfSession],
+      [proof, alike.laterOfSession],
       [cause, scope],
     ],
     why: () =>
       describeOldRead(
         read,
-        seen,
+        proof,
         `before making it, its session had seen ${keyIs(key, value)} in ${describeOperation(cause.operation)}`,
       ),
   };
 }
 
-/** Once a read of a session has shown an element, all elements that the session adds later come after it. */
+/**
+ * For sets and lists: once a read of a session has shown an element, all elements that the session adds later come after
+ * it.
+ */
 function demandsOf({ views }: KeyElements): readonly Demand[] {
-  return [...Map.groupBy(views, ({ read }) => read.session)].flatMap(([session, own]) => {
-    const known = new Map<string, Demand>();
-    for (const { read, elements } of own.toSorted((a, b) => a.read.end - b.read.end)) {
+  return [...Map.groupBy(views, ({ read }) => read.session)].flatMap(([session, sessionViews]) => {
+    const byElement = new Map<string, Demand>();
+    for (const { read, elements } of sessionViews.toSorted((a, b) => a.read.end - b.read.end)) {
       for (const earlier of elements) {
-        entry(known, earlier.text, () => ({
+        entry(byElement, earlier.text, () => ({
           earlier,
           moment: read.end,
           session,
@@ -97,6 +115,6 @@ function demandsOf({ views }: KeyElements): readonly Demand[] {
         }));
       }
     }
-    return Array.from(known.values());
+    return Array.from(byElement.values());
   });
 }
