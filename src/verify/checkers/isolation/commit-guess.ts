@@ -1,3 +1,11 @@
+/**
+ * Guesses the order of the versions of each key, where the reads of a history of transactions leave it open. A *run* is
+ * a sequence of versions that are known to follow each other directly, so only the order of the runs is open.
+ *
+ * The guess comes from a plausible sequence of commits. If T1 writes x=1, T2 writes x=2, and nothing else is known, then
+ * the one that ends first commits first, and its version comes first. The guess may be wrong, so the caller checks it
+ * for cycles.
+ */
 import type { OutOfTime } from '../checker.ts';
 import type { ForbiddenCycles } from './cycles.ts';
 import { Graph, pass } from './graph.ts';
@@ -18,63 +26,69 @@ export interface Guess {
 }
 
 /**
- * Guesses a sequence of commits, and the order of versions that follows from it. The sequence respects the known
- * dependencies, and transactions that read a version commit before the next version. Where several sequences are
- * possible, it follows `before`. The guess may be wrong.
+ * The sequence respects the known dependencies, and transactions that read a version commit before the next version.
+ * Where several sequences are possible, it follows `preferred`, a sequence of nodes.
  */
 export function commitsByGuess(
   { graph, transactions }: TransactionGraph,
   keys: readonly KeyRuns[],
   { mask, apart }: ForbiddenCycles,
-  before: readonly number[],
+  preferred: readonly number[],
   outOfTime: OutOfTime,
 ): Guess {
   const nodes = new Map(transactions.map((operation, node) => [operation, node]));
-  // Real time is a good guess, even if the level does not require it.
-  const back = reverseGraph(graph, (apart ? mask & ~rw : mask) | realTime);
+  // Real time is a good guess, even if the level does not require it. Under snapshot isolation (`apart`), a reader may
+  // commit after the next version, so rw edges do not order commits.
+  const reversed = reverseGraph(graph, (apart ? mask & ~rw : mask) | realTime);
+
+  // A run is added to the order of its key when the writer of its first version commits.
   const orders = keys.map((key) => ({ key, runs: [] as VersionRun[] }));
-  const begins = new Map<number, { readonly runs: VersionRun[]; readonly run: VersionRun }[]>();
+  const runsBegunBy = new Map<number, { readonly runs: VersionRun[]; readonly run: VersionRun }[]>();
   for (const { key, runs } of orders) {
     for (const run of key.runs.slice(1)) {
-      entry(begins, nodes.get(run[0]!.writer!)!, () => []).push({ runs, run });
+      entry(runsBegunBy, nodes.get(run[0]!.writer!)!, () => []).push({ runs, run });
     }
   }
+
   const sequence: number[] = [];
-  const begun = new Uint8Array(graph.size);
-  function* earlier(node: number): Generator<number> {
-    for (const edge of back.edgesOf(node)) yield back.to(edge);
-    for (const { runs } of begins.get(node) ?? []) {
+  const isVisited = new Uint8Array(graph.size);
+  function* listPredecessors(node: number): Generator<number> {
+    for (const edge of reversed.edgesOf(node)) yield reversed.to(edge);
+    // A new run of a key comes after the run that was added last, so it waits for the writers and readers of that one.
+    for (const { runs } of runsBegunBy.get(node) ?? []) {
       for (const { writer, readers } of runs.at(-1) ?? []) {
         yield nodes.get(writer!)!;
-        // With snapshots, a reader may commit after the next version.
         if (!apart) for (const reader of readers) yield nodes.get(reader)!;
       }
     }
   }
+
+  // A depth-first search without recursion: a transaction commits after all its predecessors.
   const commit = (first: number): void => {
-    const path = [{ node: first, rest: earlier(first) }];
-    begun[first] = 1;
+    const path = [{ node: first, rest: listPredecessors(first) }];
+    isVisited[first] = 1;
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
       const next = top.rest.next();
       if (next.done === true) {
         path.pop();
         if (top.node < transactions.length) sequence.push(top.node);
-        for (const { runs, run } of begins.get(top.node) ?? []) runs.push(run);
-      } else if (begun[next.value] === 0) {
-        begun[next.value] = 1;
-        path.push({ node: next.value, rest: earlier(next.value) });
+        for (const { runs, run } of runsBegunBy.get(top.node) ?? []) runs.push(run);
+      } else if (isVisited[next.value] === 0) {
+        isVisited[next.value] = 1;
+        path.push({ node: next.value, rest: listPredecessors(next.value) });
       }
     }
   };
-  for (const node of before) if (begun[node] === 0 && !outOfTime()) commit(node);
+
+  for (const node of preferred) if (isVisited[node] === 0 && !outOfTime()) commit(node);
   return { orders, sequence };
 }
 
 function reverseGraph(graph: Graph, mask: number): Graph {
-  const back = new Graph(graph.size);
+  const reversed = new Graph(graph.size);
   for (let edge = 0; edge < graph.edges; edge += 1) {
     const kind = graph.kind(edge);
-    if (kind === pass || (kind & mask) !== 0) back.addEdge(graph.to(edge), graph.from(edge), kind);
+    if (kind === pass || (kind & mask) !== 0) reversed.addEdge(graph.to(edge), graph.from(edge), kind);
   }
-  return back;
+  return reversed;
 }

@@ -1,9 +1,10 @@
+/**
+ * A directed graph with the nodes 0 to n - 1, for finding cycles among transactions or operations. The kind of an edge
+ * is one bit, so a query takes a mask of the kinds that it may follow. With the edges 0 → 1 of kind 1 and 1 → 0 of kind
+ * 2, `components(3)` finds a cycle, and `components(1)` does not.
+ */
 import { assert } from '../../../lib/assert.ts';
 
-/**
- * A directed graph with the nodes 0 to n - 1. The kinds of edges are bits, so that a set of kinds is a mask. The kind
- * `pass` belongs to every mask: it is the second half of an edge that leads through a node without an operation.
- */
 export class Graph {
   readonly #from: number[] = [];
   readonly #to: number[] = [];
@@ -63,24 +64,24 @@ export class Graph {
     return this.#kinds[edge]!;
   }
 
-  /** Visits each edge after all edges that lead to its start. False: a cycle kept it from some edges. */
+  /** Visits the edges in topological order: each after all edges that lead to its start. False: a cycle has blocked some. */
   walkInOrder(visit: (from: number, to: number) => void): boolean {
     const { first, edges } = this.#indexed();
-    const open = new Int32Array(this.#size);
-    for (const to of this.#to) open[to]! += 1;
+    const edgesLeft = new Int32Array(this.#size);
+    for (const to of this.#to) edgesLeft[to]! += 1;
     const ready: number[] = [];
-    for (let node = 0; node < this.#size; node += 1) if (open[node] === 0) ready.push(node);
-    let left = this.#size;
+    for (let node = 0; node < this.#size; node += 1) if (edgesLeft[node] === 0) ready.push(node);
+    let nodesLeft = this.#size;
     for (let node = ready.pop(); node !== undefined; node = ready.pop()) {
-      left -= 1;
+      nodesLeft -= 1;
       for (let i = first[node]!; i < first[node + 1]!; i += 1) {
         const to = this.#to[edges[i]!]!;
         visit(node, to);
-        open[to]! -= 1;
-        if (open[to] === 0) ready.push(to);
+        edgesLeft[to]! -= 1;
+        if (edgesLeft[to] === 0) ready.push(to);
       }
     }
-    return left === 0;
+    return nodesLeft === 0;
   }
 
   /**
@@ -141,8 +142,8 @@ export class Graph {
   }
 
   /**
-   * The shortest path from `from` to `to` over edges of `mask`, with at least one edge, as edge numbers. Null: the
-   * component contains none, or `outOfTime`.
+   * The shortest path from `from` to `to` over edges of `mask`, with at least one edge, as edge numbers. It stays in the
+   * component of `from`, which `within` gives for each node. Null: there is none, or `outOfTime`.
    */
   path(
     from: number,
@@ -191,6 +192,7 @@ export class Graph {
   }
 }
 
+/** A kind that belongs to every mask: the second half of an edge that leads through a helper node. */
 export const pass = 0;
 
 function matches(kind: number, mask: number): boolean {

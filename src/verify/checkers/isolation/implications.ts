@@ -1,3 +1,13 @@
+/**
+ * Helps the search for an order of versions after a tried order has made a cycle of dependencies. It finds the pairs of
+ * *runs* (versions of a key that directly follow each other) for which only one order is possible:
+ *
+ *     T1: write x=1, write y=1
+ *     T2: read y → 1, write x=2    T2 depends on T1, so x=2 cannot come before x=1
+ *
+ * Such a proof uses only edges that are certain, and none that come from the tried order. All proofs lie inside the
+ * cycles that the tried order made, so only its strongly connected components are searched.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { OutOfTime } from '../checker.ts';
 import type { RunOrder } from './commit-guess.ts';
@@ -13,40 +23,40 @@ type ReachedBy = ReadonlyMap<number, number>;
 /** The most nodes that a short search visits, to avoid trying an order that would fail. */
 const nearMax = 500;
 
-/**
- * Finds out which pairs of runs have only one possible order, without using orders that are only tried. All reasons
- * are inside the cycles that the tried orders made, so only strongly connected components are searched.
- */
 export class Implications {
   readonly #txns: TransactionGraph;
   readonly #tried: ReadonlySet<Assumed>;
   readonly #forbidden: ForbiddenCycles;
   readonly #nodes: ReadonlyMap<Operation, number>;
-  /** Has each transaction twice if two rw edges in a row are allowed: see `forbiddenGraph`. */
+  /**
+   * If two rw edges in a row are allowed, it has each transaction twice: as copy 1 after an rw edge, and otherwise as
+   * copy 0.
+   */
   readonly #graph: Graph;
+  /** For each edge of `#graph`: the edge of `#txns.graph` that it comes from. Null if the two are the same graph. */
   readonly #original: readonly number[] | null;
   readonly #component: Int32Array;
   readonly #reachedBy = new Map<number, ReachedBy>();
 
   constructor(txns: TransactionGraph, tried: ReadonlySet<Assumed>, forbidden: ForbiddenCycles) {
-    const { of, original } = forbiddenGraph(txns.graph, forbidden);
+    const { searched, original } = forbiddenGraph(txns.graph, forbidden);
     this.#txns = txns;
     this.#tried = tried;
     this.#forbidden = forbidden;
     this.#nodes = new Map(txns.transactions.map((operation, node) => [operation, node]));
-    this.#graph = of;
+    this.#graph = searched;
     this.#original = original;
-    this.#component = of.components(forbidden.mask);
+    this.#component = searched.components(forbidden.mask);
   }
 
-  /** Pairs of runs whose tried order is impossible, in the reverse order. */
+  /** Finds the pairs of runs whose tried order is impossible, and returns them in the opposite order. */
   againstOrder(orders: readonly RunOrder[], outOfTime: OutOfTime): readonly Assumed[] {
     const forced: Assumed[] = [];
     for (const { key, runs } of orders) {
-      const within = runs.filter((run) => this.#isWithin(run));
-      for (const [i, later] of within.entries()) {
+      const inCycles = runs.filter((run) => this.#touchesCycle(run));
+      for (const [i, later] of inCycles.entries()) {
         if (outOfTime()) return forced;
-        for (const earlier of within.slice(0, i)) {
+        for (const earlier of inCycles.slice(0, i)) {
           const because = this.#findPath(later, earlier);
           if (because !== null) forced.push({ key, before: later, after: earlier, because: because() });
         }
@@ -55,12 +65,14 @@ export class Implications {
     return forced;
   }
 
-  /** The tried orders in a cycle; those that could be reversed, as far as a short search can tell, come first. */
+  /** The tried pairs in a cycle. Those that could be reversed, as far as a short search can tell, come first. */
   choicesIn(cycle: readonly number[]): readonly Assumed[] {
     const assumed = [...new Set(cycle.flatMap((edge) => this.#txns.assumedBy(edge) ?? []))];
-    const choices = assumed.filter((one) => this.#tried.has(one));
-    const isImplied = new Set(choices.filter((one) => this.#hasShortPath(one.before, one.after)));
-    return [...choices.filter((one) => !isImplied.has(one)), ...isImplied];
+    const choices = assumed.filter((assumption) => this.#tried.has(assumption));
+    const isImplied = new Set(
+      choices.filter((assumption) => this.#hasShortPath(assumption.before, assumption.after)),
+    );
+    return [...choices.filter((assumption) => !isImplied.has(assumption)), ...isImplied];
   }
 
   /** Whether a short path leads from the first run to the end of the second. The path may leave the component. */
@@ -70,61 +82,65 @@ export class Implications {
       for (const node of seen) {
         if (node === end && seen.size > 1) return true;
         if (seen.size > nearMax) return false;
-        for (const edge of this.#graph.edgesOf(node)) if (this.#isKnown(edge)) seen.add(this.#graph.to(edge));
+        for (const edge of this.#graph.edgesOf(node))
+          if (this.#isCertain(edge)) seen.add(this.#graph.to(edge));
       }
       return false;
     });
   }
 
-  #isWithin(run: VersionRun): boolean {
+  #touchesCycle(run: VersionRun): boolean {
     const { writer, readers } = run.at(-1)!;
     return [run[0]!.writer!, writer!, ...readers].some((operation) =>
-      [0, 1].some((flag) => this.#component[this.#nodeOf(operation, flag)]! >= 0),
+      [0, 1].some((copy) => this.#component[this.#nodeOf(operation, copy)]! >= 0),
     );
   }
 
-  /** Finds a path from the first run to the end of the second, which then cannot come before the first. */
+  /**
+   * Finds a path from the start of `from` to the end of `to`, which proves that `to` cannot come first. Returns a
+   * function that lists the operations on the path, or null.
+   */
   #findPath(from: VersionRun, to: VersionRun): (() => readonly Operation[]) | null {
     const found = this.#endsOf(from, to).find(({ begin, end }) => this.#reachableFrom(begin).has(end));
     return found === undefined ? null : () => this.#operations(found.begin, found.end);
   }
 
   /**
-   * If the second run came before the first, an edge would lead from each `end` to its `begin`: ww from the writer,
-   * rw from the readers.
+   * The pairs of nodes between which such a path can lead. If `to` came before `from`, an edge from each `end` to its
+   * `begin` would close a cycle: ww from the last writer of `to`, or rw from a reader of its last version.
    */
   #endsOf(from: VersionRun, to: VersionRun): readonly { readonly begin: number; readonly end: number }[] {
     const head = from[0]!.writer!;
     const { writer, readers } = to.at(-1)!;
     return [
-      ...[0, 1].map((flag) => ({ begin: this.#nodeOf(head, 0), end: this.#nodeOf(writer!, flag) })),
+      ...[0, 1].map((copy) => ({ begin: this.#nodeOf(head, 0), end: this.#nodeOf(writer!, copy) })),
       ...readers.map((reader) => ({ begin: this.#nodeOf(head, 1), end: this.#nodeOf(reader, 0) })),
     ];
   }
 
-  #nodeOf(operation: Operation, flag: number): number {
+  #nodeOf(operation: Operation, copy: number): number {
     const node = this.#nodes.get(operation)!;
-    return this.#forbidden.apart ? 2 * node + flag : node;
+    return this.#forbidden.apart ? 2 * node + copy : node;
   }
 
   #reachableFrom(begin: number): ReachedBy {
     return entry(this.#reachedBy, begin, () => {
-      const ways = new Map<number, number>();
+      const reachedBy = new Map<number, number>();
       const component = this.#component[begin]!;
       const queue = component < 0 ? [] : [begin];
       for (const node of queue) {
         for (const edge of this.#graph.edgesOf(node)) {
           const next = this.#graph.to(edge);
-          if (this.#component[next] !== component || ways.has(next) || !this.#isKnown(edge)) continue;
-          ways.set(next, edge);
+          if (this.#component[next] !== component || reachedBy.has(next) || !this.#isCertain(edge)) continue;
+          reachedBy.set(next, edge);
           queue.push(next);
         }
       }
-      return ways;
+      return reachedBy;
     });
   }
 
-  #isKnown(edge: number): boolean {
+  #isCertain(edge: number): boolean {
     const kind = this.#graph.kind(edge);
     if (kind !== pass && (kind & this.#forbidden.mask) === 0) return false;
     const assumed = this.#txns.assumedBy(this.#original?.[edge] ?? edge);
@@ -132,10 +148,10 @@ export class Implications {
   }
 
   #operations(begin: number, end: number): readonly Operation[] {
-    const ways = this.#reachableFrom(begin);
+    const reachedBy = this.#reachableFrom(begin);
     const edges: number[] = [];
     for (let node = end; node !== begin || edges.length === 0;) {
-      const edge = ways.get(node)!;
+      const edge = reachedBy.get(node)!;
       edges.push(this.#original?.[edge] ?? edge);
       node = this.#graph.from(edge);
     }

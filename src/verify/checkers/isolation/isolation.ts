@@ -1,3 +1,14 @@
+/**
+ * Checks the isolation levels of transactions as Elle does (Kingsbury and Alvaro, VLDB 2020). Reads show an order of
+ * versions, that order gives dependencies between transactions, and each level forbids some cycles of dependencies:
+ *
+ *     T1: read x → nil, write y=1
+ *     T2: read y → nil, write x=1    write skew: each has an anti-dependency (rw) on the other
+ *
+ * This is not serializable, but snapshot isolation allows it. If some order of all versions has no forbidden cycle, some
+ * order of commits explains every read (Adya 1999; for snapshots: Cerone and Gotsman 2018). If the reads leave the order
+ * of versions open, as with registers, it is searched for. In a long history that search may run out of time.
+ */
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from '../checker.ts';
 import { hasCycle, nameCycle, type ForbiddenCycles } from './cycles.ts';
 import { findUnwrittenRead } from '../values/provenance.ts';
@@ -19,6 +30,10 @@ interface Level extends ForbiddenCycles {
   readonly snapshots: boolean;
 }
 
+/**
+ * `mask`: the dependencies that count, such as `wr` from a writer to its reader. `apart`: a cycle is a violation only if
+ * its anti-dependencies (`rw`) are apart, so that no two are in a row.
+ */
 export const levels = {
   readCommitted: { mask: ww | wr, apart: false, snapshots: false },
   snapshotIsolation: { mask: ww | wr | rw, apart: true, snapshots: true },
@@ -26,40 +41,35 @@ export const levels = {
   strictSerializable: { mask: ww | wr | rw | realTime, apart: false, snapshots: true },
 } as const satisfies Record<string, Level>;
 
-/**
- * Checks transactions as Elle does (Kingsbury and Alvaro, VLDB 2020). Reads show an order of versions, this order
- * gives dependencies, and a cycle of dependencies is a contradiction. If reads leave the order open, one is searched
- * for. If some order of all versions has no forbidden cycle, some order of commits explains every read (Adya 1999;
- * for snapshots: Cerone and Gotsman 2018).
- */
+/** If values repeat, it tries each way to match reads with writes. With many such values the verdict is `unknown`. */
 export function checkIsolation(subject: Subject, level: Level, outOfTime: OutOfTime): Finding {
-  const known = transactionsOf(subject);
-  return 'verdict' in known && known.verdict === 'unknown'
+  const transactions = transactionsOf(subject);
+  return 'verdict' in transactions && transactions.verdict === 'unknown'
     ? checkRenamed(subject, (unique) => checkUnique(transactionsOf(unique), level, outOfTime), outOfTime)
-    : checkUnique(known, level, outOfTime);
+    : checkUnique(transactions, level, outOfTime);
 }
 
-function checkUnique(known: Transactions | Finding, level: Level, outOfTime: OutOfTime): Finding {
-  if ('verdict' in known) return known;
+function checkUnique(transactions: Transactions | Finding, level: Level, outOfTime: OutOfTime): Finding {
+  if ('verdict' in transactions) return transactions;
   if (outOfTime()) return unknown(timeIsUp);
-  const { committed, unrepeatable } = known;
+  const { committed, unrepeatable } = transactions;
   if (level.snapshots && unrepeatable !== null) return unrepeatable;
-  const runs = runsOf(known, level.snapshots);
+
+  const runs = runsOf(transactions, level.snapshots);
   if ('verdict' in runs) return runs;
   const { keys, graph } = runs;
   if (hasCycle(graph, level)) return nameCycle(graph, level, outOfTime);
   const valid = { verdict: 'valid', seen: graph.dependencies } as const;
   if (!level.snapshots || !needsSearch(keys, graph, level)) return valid;
+
   // A strict serializable history is valid at every level, and real time leaves the fewest orders to try.
-  const strict = hasCycle(graph, levels.strictSerializable) ? level : levels.strictSerializable;
-  const first = someVersionOrder(committed, keys, strict, outOfTime);
-  const answer =
-    typeof first === 'string' || strict === level
-      ? first
-      : someVersionOrder(committed, keys, level, outOfTime);
-  if (answer === 'yes') return valid;
-  if (answer === 'out of time') return unknown(timeIsUp);
-  const operations = [...new Set(answer.operations)];
+  const firstLevel = hasCycle(graph, levels.strictSerializable) ? level : levels.strictSerializable;
+  let result = someVersionOrder(committed, keys, firstLevel, outOfTime);
+  if (typeof result !== 'string' && firstLevel !== level)
+    result = someVersionOrder(committed, keys, level, outOfTime);
+  if (result === 'yes') return valid;
+  if (result === 'out of time') return unknown(timeIsUp);
+  const operations = [...new Set(result.operations)];
   const why = `whatever the order of the versions that they wrote, no order of these ${operations.length} explains what they read: ${listed(operations)}`;
   return violated(null, [why], operations);
 }
@@ -69,6 +79,7 @@ function checkUnique(known: Transactions | Finding, level: Level, outOfTime: Out
  * graph allows. This is not enough for snapshots, because each order makes other cycles with two rw edges in a row.
  */
 function needsSearch(keys: readonly KeyRuns[], graph: TransactionGraph, { mask, apart }: Level): boolean {
+  // The first run of a key is known to come first, so only a key with two more runs has an open order.
   const open = keys.filter(({ runs }) => runs.length > 2);
   const isRead = open.some(({ runs }) =>
     runs.slice(1).some((run) => run.length > 1 || run[0]!.readers.length > 0),
@@ -77,40 +88,41 @@ function needsSearch(keys: readonly KeyRuns[], graph: TransactionGraph, { mask, 
 }
 
 /** A cache, because four claims use the same transactions. */
-const transactionsKnown = new WeakMap<Subject, Transactions | Finding>();
+const transactionsCache = new WeakMap<Subject, Transactions | Finding>();
 
 function transactionsOf(subject: Subject): Transactions | Finding {
-  const known = transactionsKnown.get(subject);
-  if (known !== undefined) return known;
-  const made =
+  const cached = transactionsCache.get(subject);
+  if (cached !== undefined) return cached;
+  const computed =
     findUnwrittenRead(subject) ??
     (subject.kind === 'list' ? listTransactions(subject) : registerTransactions(subject)) ??
     unknown('a value was written twice, or was there at the beginning: reads do not say whose they saw');
-  transactionsKnown.set(subject, made);
-  return made;
+  transactionsCache.set(subject, computed);
+  return computed;
 }
 
+/** A run is a sequence of versions of a key that are known to follow each other directly. */
 interface Runs {
   readonly keys: readonly KeyRuns[];
   readonly graph: TransactionGraph;
 }
 
 /** Caches for levels without and with snapshots. */
-const runsKnown = [new WeakMap<Transactions, Runs | Finding>(), new WeakMap<Transactions, Runs | Finding>()];
+const runsCache = [new WeakMap<Transactions, Runs | Finding>(), new WeakMap<Transactions, Runs | Finding>()];
 
 function runsOf(transactions: Transactions, snapshots: boolean): Runs | Finding {
-  const known = runsKnown[Number(snapshots)]!;
-  const made = known.get(transactions) ?? makeRuns(transactions, snapshots);
-  known.set(transactions, made);
-  return made;
+  const cache = runsCache[Number(snapshots)]!;
+  const computed = cache.get(transactions) ?? makeRuns(transactions, snapshots);
+  cache.set(transactions, computed);
+  return computed;
 }
 
 function makeRuns({ keys, committed }: Transactions, snapshots: boolean): Runs | Finding {
   const runs: KeyRuns[] = [];
   for (const key of keys) {
-    const one = snapshots ? linkedRuns(key) : unlinkedRuns(key);
-    if ('verdict' in one) return one;
-    runs.push(one);
+    const keyRuns = snapshots ? linkedRuns(key) : unlinkedRuns(key);
+    if ('verdict' in keyRuns) return keyRuns;
+    runs.push(keyRuns);
   }
   return { keys: runs, graph: transactionGraph(committed, runs) };
 }

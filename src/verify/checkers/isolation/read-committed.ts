@@ -1,3 +1,7 @@
+/**
+ * A transaction sees its own writes at every level, as in Adya's histories. At this level, its reads of other
+ * transactions' writes may differ: `read x → 1, read x → 2` in one transaction is allowed.
+ */
 import type { Checker } from '../checker.ts';
 import { checkIsolation, levels } from './isolation.ts';
 

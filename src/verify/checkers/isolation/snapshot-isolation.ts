@@ -1,3 +1,7 @@
+/**
+ * A snapshot may be old: the claim asks for some order of commits, and not for that of real time. So this is Elle's
+ * `snapshot-isolation`, and not its `strong-snapshot-isolation`.
+ */
 import type { Checker } from '../checker.ts';
 import { checkIsolation, levels } from './isolation.ts';
 

@@ -1,3 +1,11 @@
+/**
+ * Builds the graph of dependencies between transactions (Adya 1999) from the known order of each key's versions.
+ *
+ *     T1: write x=1    T2: read x → 1    T3: read x → 1, write x=2
+ *
+ * Here T2 and T3 read the version of T1 (`wr`), T3 overwrites it (`ww` from T1), and T2 must come before T3 because it
+ * has not seen 2 (`rw`). A *run* is a sequence of versions of one key that are known to follow each other directly.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, type Value } from '../../history/value.ts';
 import { Graph, pass } from './graph.ts';
@@ -5,7 +13,7 @@ import { countBefore } from '../../../lib/sorted.ts';
 import type { KeyRuns, VersionRun, TransactionVersion } from './txn-keys.ts';
 import { describeOperation, ofKey } from '../words.ts';
 
-/** The kinds of edges: the reasons why one transaction comes before another (Adya 1999). */
+/** The kinds of edges, as bits of a mask. */
 export const ww = 1;
 export const wr = 2;
 export const rw = 4;
@@ -22,8 +30,8 @@ export interface Assumed {
 }
 
 /**
- * A graph of transactions and their dependencies. The first nodes are the transactions. The other nodes stand for no
- * operation: they join edges that many transactions share.
+ * The first nodes of the graph are the transactions. The others are helpers that join the edges which many transactions
+ * share. An edge that leaves a helper has the kind `pass`.
  */
 export interface TransactionGraph {
   readonly graph: Graph;
@@ -32,14 +40,14 @@ export interface TransactionGraph {
   readonly dependencies: number;
   /** The assumption that an edge rests on; undefined: the edge is certain. */
   assumedBy(edge: number): Assumed | undefined;
-  /** The reason for an edge, or for the first half of one. */
+  /** A sentence that explains an edge. For an edge through a helper node, give the first half. */
   because(edge: number, from: Operation, to: Operation): string;
   /** Other operations that prove the edge. */
   shownBy(edge: number): readonly Operation[];
 }
 
-/** The key that an edge is about, and the version that was read, not read, or written next; null: several versions. */
-interface About {
+/** What an edge is about: the key, and the value that was read or written next. Null stands for several versions. */
+interface EdgeSubject {
   readonly key: KeyRuns;
   readonly value: Value;
   readonly assumed?: Assumed;
@@ -52,7 +60,7 @@ export function transactionGraph(
 ): TransactionGraph {
   const graph = new Graph(committed.length);
   const nodes = new Map(committed.map((operation, node) => [operation, node]));
-  const about = new Map<number, About>();
+  const about = new Map<number, EdgeSubject>();
   const builder: Builder = {
     graph,
     node: (operation) => nodes.get(operation)!,
@@ -61,6 +69,7 @@ export function transactionGraph(
     },
   };
   for (const key of keys) addRuns(key, builder);
+
   const dependencies = graph.edges;
   addRealTime(committed, graph);
   for (const assumed of assumptions) {
@@ -81,7 +90,7 @@ export function transactionGraph(
 interface Builder {
   readonly graph: Graph;
   node(operation: Operation): number;
-  add(from: number, to: number, kind: number, about: About): void;
+  add(from: number, to: number, kind: number, about: EdgeSubject): void;
 }
 
 function addRuns(key: KeyRuns, builder: Builder): void {
@@ -97,19 +106,20 @@ function addRuns(key: KeyRuns, builder: Builder): void {
       for (const reader of readers) builder.add(from, builder.node(reader), wr, { key, value });
     });
   }
+
   const [first, ...others] = key.runs;
   if (others.length === 0) return;
   // All other runs came after the first run, whatever their order is. The edges to them share one node.
-  const after = builder.graph.addNode();
-  addSuccessor(first!.at(-1)!, after, { key, value: null }, builder);
-  for (const [version] of others) builder.graph.addEdge(after, builder.node(version!.writer!), pass);
+  const helper = builder.graph.addNode();
+  addSuccessor(first!.at(-1)!, helper, { key, value: null }, builder);
+  for (const [version] of others) builder.graph.addEdge(helper, builder.node(version!.writer!), pass);
 }
 
 /** `next` wrote the version after this one, so it comes after the writer and the readers of this one. */
 function addSuccessor(
   { writer, readers }: TransactionVersion,
   next: number,
-  about: About,
+  about: EdgeSubject,
   builder: Builder,
 ): void {
   if (writer !== null) builder.add(builder.node(writer), next, ww, about);
@@ -137,7 +147,7 @@ function addRealTime(committed: readonly Operation[], graph: Graph): void {
   });
 }
 
-function proveEdge(kind: number, about: About | undefined): readonly Operation[] {
+function proveEdge(kind: number, about: EdgeSubject | undefined): readonly Operation[] {
   if (about === undefined) return [];
   const { assumed } = about;
   if (assumed !== undefined) {
@@ -150,7 +160,7 @@ function proveEdge(kind: number, about: About | undefined): readonly Operation[]
   return about.value === null ? runs[0]!.flatMap(({ writer }) => writer ?? []) : [];
 }
 
-function explainEdge(kind: number, about: About | undefined, from: Operation, to: Operation): string {
+function explainEdge(kind: number, about: EdgeSubject | undefined, from: Operation, to: Operation): string {
   const [a, b] = [describeOperation(from), describeOperation(to)];
   if (kind === realTime || about === undefined) return `${a} had ended before ${b} began`;
   const { key, value, assumed } = about;

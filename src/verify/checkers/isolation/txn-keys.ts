@@ -1,3 +1,12 @@
+/**
+ * What the reads of a history of transactions show about the order of each key's versions. Versions that are known to
+ * follow each other directly are a *run*. Under snapshot isolation, these transactions give the runs [nil, 1] and [5,
+ * 6]:
+ *
+ *     read x → nil, write x=1        write x=5        read x → 5, write x=6
+ *
+ * The run of the initial value comes first, and the order of the other runs is open.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Value } from '../../history/value.ts';
 import { violated, type Finding } from '../checker.ts';
@@ -44,8 +53,8 @@ export interface KeyRuns extends Pick<TransactionKey, 'key' | 'shownBy'> {
 }
 
 /**
- * The runs for read committed, where the version that a transaction read says nothing about the rank of its own
- * version.
+ * The runs for read committed, where other versions may lie between the one that a transaction read and the one that it
+ * wrote.
  */
 export function unlinkedRuns({ key, shownBy, known, others }: TransactionKey): KeyRuns {
   return { key, shownBy, runs: [known, ...others.map((version) => [version])] };
@@ -57,17 +66,18 @@ export function unlinkedRuns({ key, shownBy, known, others }: TransactionKey): K
  * lost update instead.
  */
 export function linkedRuns({ key, shownBy, known, others }: TransactionKey): KeyRuns | Finding {
-  const own = new Map(others.map((version) => [version.writer, version]));
-  const written = new Set([...known, ...others].map(({ writer }) => writer));
+  const versionByWriter = new Map(others.map((version) => [version.writer, version]));
+  const writers = new Set([...known, ...others].map(({ writer }) => writer));
   const next = new Map<TransactionVersion, TransactionVersion>();
   for (const version of [...known, ...others]) {
-    const updaters = version.readers.filter((reader) => written.has(reader));
+    const updaters = version.readers.filter((reader) => writers.has(reader));
     if (updaters.length > 1) return lostUpdate(key, version, updaters);
     const [updater] = updaters;
-    const following = updater === undefined ? undefined : own.get(updater);
+    const following = updater === undefined ? undefined : versionByWriter.get(updater);
     if (following !== undefined) next.set(version, following);
   }
-  const followed = new Set(next.values());
+
+  const successors = new Set(next.values());
   const placed = new Set<TransactionVersion>();
   const runFrom = (begun: VersionRun): VersionRun => {
     const run = [...begun];
@@ -78,10 +88,11 @@ export function linkedRuns({ key, shownBy, known, others }: TransactionKey): Key
     }
     return run;
   };
+
   const first = runFrom(known);
   const runs = [first];
   // Versions that follow each other in a circle have no first one. They are a cycle of reads, which the graph shows.
-  for (const version of [...others.filter((one) => !followed.has(one)), ...others]) {
+  for (const version of [...others.filter((candidate) => !successors.has(candidate)), ...others]) {
     if (placed.has(version)) continue;
     placed.add(version);
     runs.push(runFrom([version]));

@@ -1,3 +1,11 @@
+/**
+ * Finds the order of versions for transactions on lists, as Elle does: the longest read shows it.
+ *
+ *     T1: append x 1, append x 2    T2: append x 3    T3: read x → [1 2 3]    the versions are [], [1 2] and [1 2 3]
+ *
+ * A transaction appends all its elements at once. So a read of [1], which shows only some of them, or of [1 3 2], which
+ * shows another between them, is a violation at every isolation level.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, type Value } from '../../history/value.ts';
 import { violated, type Finding } from '../checker.ts';
@@ -11,7 +19,7 @@ interface ListRead {
   readonly reader: Operation;
   readonly elements: readonly Value[];
   /** The number of elements that the reader itself had appended before. */
-  readonly own: number;
+  readonly ownAppends: number;
 }
 
 /** All operations on one list. */
@@ -33,28 +41,29 @@ interface Stretch {
 }
 
 /**
- * Finds the order of versions for transactions on lists, as Elle does: the longest read shows it. A transaction
- * appends all its elements at once, so a read that shows only some of them, or others between them, is a
- * contradiction at every level. Null: an element was appended twice, so reads do not identify their writes.
+ * Returns the versions of each list, or a violation. Null: an element was appended twice, so reads do not identify their
+ * writes.
  */
 export function listTransactions(subject: Subject): Transactions | Finding | null {
-  const before = elementsOf(Array.isArray(subject.initial) ? subject.initial : null);
-  const lists = stepsByList(subject, before);
+  const initial = elementsOf(Array.isArray(subject.initial) ? subject.initial : null);
+  const lists = stepsByList(subject, initial);
   if (lists === null) return null;
-  const seen = new Set<Operation>();
+  const shownWriters = new Set<Operation>();
   const orders = new Map<ListSteps, Order>();
   let unrepeatable: Finding | null = null;
   for (const list of lists) {
-    const order = orderOf(list, before);
+    const order = orderOf(list, initial);
     if ('verdict' in order) return order;
     orders.set(list, order);
-    for (const { writer } of order.stretches) if (writer !== null) seen.add(writer);
-    const read = placeReads(list, order);
-    if (read?.always === true) return read.finding;
-    unrepeatable ??= read?.finding ?? null;
+    for (const { writer } of order.stretches) if (writer !== null) shownWriters.add(writer);
+    const problem = placeReads(list, order);
+    if (problem?.always === true) return problem.finding;
+    unrepeatable ??= problem?.finding ?? null;
   }
+
   const committed = subject.operations.filter(
-    (operation) => operation.outcome === 'ok' || (operation.outcome === 'info' && seen.has(operation)),
+    (operation) =>
+      operation.outcome === 'ok' || (operation.outcome === 'info' && shownWriters.has(operation)),
   );
   const happened = new Set(committed);
   return {
@@ -64,16 +73,19 @@ export function listTransactions(subject: Subject): Transactions | Finding | nul
   };
 }
 
-function stepsByList({ operations, steps }: Subject, before: readonly Value[]): readonly ListSteps[] | null {
+function stepsByList(
+  { operations, steps }: Subject,
+  initialElements: readonly Value[],
+): readonly ListSteps[] | null {
   const lists = new Map<string, ListSteps>();
-  const initial = new Set(before.map(formatValue));
+  const initial = new Set(initialElements.map(formatValue));
   for (const operation of operations) {
     if (operation.outcome === 'fail') continue;
     for (const { kind, key, value } of steps[operation.id]!) {
       const list = entry(lists, key, () => ({ key, writers: new Map(), appended: new Map(), reads: [] }));
       if (kind === 'read') {
-        const own = list.appended.get(operation)?.length ?? 0;
-        list.reads.push({ reader: operation, elements: elementsOf(value), own });
+        const ownAppends = list.appended.get(operation)?.length ?? 0;
+        list.reads.push({ reader: operation, elements: elementsOf(value), ownAppends });
         continue;
       }
       const text = formatValue(value);
@@ -95,21 +107,22 @@ interface Order {
  * Every read must be a prefix of the longest one, which must show the elements of each transaction completely and
  * without others between them.
  */
-function orderOf(list: ListSteps, before: readonly Value[]): Order | Finding {
+function orderOf(list: ListSteps, initial: readonly Value[]): Order | Finding {
   const { key, reads, writers, appended } = list;
-  const first: Stretch = { writer: null, from: 0, until: before.length, readers: new Set() };
-  if (reads.length === 0) return { elements: before, shownBy: null, stretches: [first] };
-  const longest = reads.reduce((best, one) => (one.elements.length > best.elements.length ? one : best));
+  const first: Stretch = { writer: null, from: 0, until: initial.length, readers: new Set() };
+  if (reads.length === 0) return { elements: initial, shownBy: null, stretches: [first] };
+  const longest = reads.reduce((best, read) => (read.elements.length > best.elements.length ? read : best));
   const { elements, reader } = longest;
-  const bad = findDisorder(key, longest, reads) ?? findMissingInitial(key, reads, before);
-  if (bad !== null) return bad;
+  const violation = findDisorder(key, longest, reads) ?? findMissingInitial(key, reads, initial);
+  if (violation !== null) return violation;
+
   const stretches = [first];
-  for (let from = before.length; from < elements.length;) {
+  for (let from = initial.length; from < elements.length;) {
     const writer = writers.get(formatValue(elements[from]!))!;
-    const all = appended.get(writer)!;
-    const shown = elements.slice(from, from + all.length);
-    const at = shown.findIndex((element, i) => !isSame(element, all[i]!));
-    if (at >= 0) return describeInterruption(list, longest, writer, all[at]!, shown[at]!);
+    const ofWriter = appended.get(writer)!;
+    const shown = elements.slice(from, from + ofWriter.length);
+    const at = shown.findIndex((element, i) => !isSame(element, ofWriter[i]!));
+    if (at >= 0) return describeInterruption(list, longest, writer, ofWriter[at]!, shown[at]!);
     stretches.push({ writer, from, until: from + shown.length, readers: new Set() });
     from += shown.length;
   }
@@ -121,35 +134,45 @@ function placeReads(
   { key, reads, appended }: ListSteps,
   { elements: order, stretches }: Order,
 ): { readonly finding: Finding; readonly always: boolean } | null {
-  const own = new Map(stretches.map((stretch, i) => [stretch.writer, i]));
-  const at = new Int32Array(order.length + 1);
-  stretches.forEach(({ from, until }, i) => at.fill(i, from + 1, until + 1));
-  const first = new Map<Operation, number>();
+  const stretchOfWriter = new Map(stretches.map((stretch, i) => [stretch.writer, i]));
+  // By the length of a read: the stretch that has its last element.
+  const stretchOfLength = new Int32Array(order.length + 1);
+  stretches.forEach(({ from, until }, i) => stretchOfLength.fill(i, from + 1, until + 1));
+  const lastReadBy = new Map<Operation, number>();
   let unrepeatable: Finding | null = null;
-  for (const { reader, elements, own: done } of reads) {
-    const mine = own.get(reader);
-    const shown = elements.length;
-    if (done > 0 && (mine === undefined || stretches[mine]!.from + done !== shown)) {
-      const last = formatValue(appended.get(reader)![done - 1]!);
+
+  for (const { reader, elements, ownAppends } of reads) {
+    const { length } = elements;
+    const ownIndex = stretchOfWriter.get(reader);
+    const hasAppended = ownAppends > 0;
+    if (hasAppended && (ownIndex === undefined || stretches[ownIndex]!.from + ownAppends !== length)) {
+      const last = formatValue(appended.get(reader)![ownAppends - 1]!);
       const why = `${describeOperation(reader)} had appended ${last}${ofKey(key)}, and then read a list that does not end with it`;
       return { always: true, finding: violated('internal', [why], [reader]) };
     }
-    const index = done > 0 ? mine! - 1 : at[shown]!;
+
+    // After its own appends, a transaction has read the version before its own.
+    const index = hasAppended ? ownIndex! - 1 : stretchOfLength[length]!;
     const { writer, from, readers } = stretches[index]!;
-    if (done === 0 && mine !== undefined && index >= mine) {
-      const early = formatValue(order[stretches[mine]!.from]!);
+    if (!hasAppended && ownIndex !== undefined && index >= ownIndex) {
+      const early = formatValue(order[stretches[ownIndex]!.from]!);
       const why = `${describeOperation(reader)} read ${early}${ofKey(key)} before it appended that itself`;
       return { always: true, finding: violated('future read', [why], [reader]) };
     }
-    const missing = done > 0 || writer === null ? undefined : appended.get(writer)![shown - from];
+
+    const missing = hasAppended || writer === null ? undefined : appended.get(writer)![length - from];
     if (missing !== undefined) {
-      return { always: true, finding: describePartialRead(key, reader, writer!, order[shown - 1]!, missing) };
+      return {
+        always: true,
+        finding: describePartialRead(key, reader, writer!, order[length - 1]!, missing),
+      };
     }
-    if ((first.get(reader) ?? index) !== index) {
+
+    if ((lastReadBy.get(reader) ?? index) !== index) {
       const why = `${describeOperation(reader)} read two versions of the list${ofKey(key)}, and did not change it in between`;
       unrepeatable ??= violated('internal', [why], [reader]);
     }
-    first.set(reader, index);
+    lastReadBy.set(reader, index);
     readers.add(reader);
   }
   return unrepeatable === null ? null : { always: false, finding: unrepeatable };
@@ -189,8 +212,8 @@ function describeInterruption(
   found: Value,
 ): Finding {
   const other = writers.get(formatValue(found))!;
-  const later = elements.some((element) => isSame(element, expected));
-  if (!later) {
+  const isShownLater = elements.some((element) => isSame(element, expected));
+  if (!isShownLater) {
     const shown = appended.get(writer)!.find((one) => elements.some((element) => isSame(element, one)))!;
     return describePartialRead(key, reader, writer, shown, expected);
   }
@@ -206,10 +229,10 @@ function describeInterruption(
 function findMissingInitial(
   key: string,
   reads: readonly ListRead[],
-  before: readonly Value[],
+  initial: readonly Value[],
 ): Finding | null {
   for (const { reader, elements } of reads) {
-    const missing = before.find((element, i) => i >= elements.length || !isSame(element, elements[i]!));
+    const missing = initial.find((element, i) => i >= elements.length || !isSame(element, elements[i]!));
     if (missing === undefined) continue;
     const why = `${describeOperation(reader)} does not show ${formatValue(missing)}${ofKey(key)} in its place, where it was at the beginning`;
     return violated('incompatible order', [why], [reader]);

@@ -1,3 +1,12 @@
+/**
+ * Finds the versions of each key, and their readers, for transactions on registers. A read shows which write it saw, if
+ * each value was written only once:
+ *
+ *     T1: write x=1, write x=2    T2: read x → 2    T1 has committed the version 2, and T2 has read it
+ *
+ * A read of 1 would be a violation at every isolation level. Unlike reads of lists, these show little about the order of
+ * versions.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, type Value } from '../../history/value.ts';
 import { violated, type Finding } from '../checker.ts';
@@ -16,51 +25,52 @@ interface RegisterWrite {
 /** The writes of one key, by the text of their values. */
 type Writes = Map<string, RegisterWrite>;
 
-/**
- * Finds the versions for transactions on registers. Reads show which write they saw if each value was written once
- * and differs from the initial one. They show little about the order of versions. Null: a value was written twice, or
- * equals the initial one.
- */
+/** Returns the versions, or a violation. Null: a value was written twice, or equals the initial one. */
 export function registerTransactions(subject: Subject): Transactions | Finding | null {
   const { operations, steps, initial } = subject;
   const writes = writesByKey(subject);
   if (writes === null) return null;
+
+  // By the write that they saw, or by the key if they saw its initial value.
   const readers = new Map<RegisterWrite | string, Set<Operation>>();
-  const seen = new Set<Operation>();
+  const shownWriters = new Set<Operation>();
   let unrepeatable: Finding | null = null;
   for (const reader of operations) {
     if (reader.outcome !== 'ok') continue;
-    /** By key: the value that the transaction itself wrote. `read`: the value that it read from others. */
-    const own = new Map<string, Value>();
-    const read = new Map<string, Value>();
+    /** By key: the value that this transaction has written, and the value that it has read from others. */
+    const ownWrites = new Map<string, Value>();
+    const earlierReads = new Map<string, Value>();
     for (const { kind, key, value } of steps[reader.id]!) {
       if (kind !== 'read') {
-        own.set(key, value);
+        ownWrites.set(key, value);
         continue;
       }
       const write =
         formatValue(value) === formatValue(initial) ? undefined : writes.get(key)!.get(formatValue(value))!;
-      const bad = findWrongRead(reader, key, value, write, own.get(key));
-      if (bad !== null) return bad;
-      if (own.has(key)) continue;
-      if (read.has(key) && formatValue(read.get(key)!) !== formatValue(value)) {
+      const violation = findWrongRead(reader, key, value, write, ownWrites.get(key));
+      if (violation !== null) return violation;
+
+      if (ownWrites.has(key)) continue;
+      if (earlierReads.has(key) && formatValue(earlierReads.get(key)!) !== formatValue(value)) {
         const why = `${describeOperation(reader)} read two versions${ofKey(key)}, and did not change it in between`;
         unrepeatable ??= violated('internal', [why], [reader]);
       }
-      read.set(key, value);
+      earlierReads.set(key, value);
       entry(readers, write ?? key, () => new Set()).add(reader);
-      if (write !== undefined) seen.add(write.writer);
+      if (write !== undefined) shownWriters.add(write.writer);
     }
   }
+
   const committed = operations.filter(
-    (operation) => operation.outcome === 'ok' || (operation.outcome === 'info' && seen.has(operation)),
+    (operation) =>
+      operation.outcome === 'ok' || (operation.outcome === 'info' && shownWriters.has(operation)),
   );
   const happened = new Set(committed);
-  const keys = [...writes].map(([key, all]) => ({
+  const keys = [...writes].map(([key, keyWrites]) => ({
     key,
     shownBy: null,
     known: [{ writer: null, value: initial, readers: [...(readers.get(key) ?? [])] }],
-    others: [...all.values()]
+    others: [...keyWrites.values()]
       .filter(({ writer, overwritten }) => overwritten === undefined && happened.has(writer))
       .map((write) => ({ ...write, readers: [...(readers.get(write) ?? [])] })),
   }));
@@ -97,25 +107,25 @@ function findWrongRead(
   key: string,
   value: Value,
   write: RegisterWrite | undefined,
-  own: Value | undefined,
+  ownValue: Value | undefined,
 ): Finding | null {
-  const is = keyIs(key, value);
-  if (own !== undefined) {
-    if (formatValue(own) === formatValue(value)) return null;
+  const shown = keyIs(key, value);
+  if (ownValue !== undefined) {
+    if (formatValue(ownValue) === formatValue(value)) return null;
     return violated(
       'internal',
-      [`${describeOperation(reader)} had written ${keyIs(key, own)}, and then read ${is}`],
+      [`${describeOperation(reader)} had written ${keyIs(key, ownValue)}, and then read ${shown}`],
       [reader],
     );
   }
   if (write?.writer === reader) {
     return violated(
       'future read',
-      [`${describeOperation(reader)} read ${is} before it wrote that itself`],
+      [`${describeOperation(reader)} read ${shown} before it wrote that itself`],
       [reader],
     );
   }
   if (write?.overwritten === undefined) return null;
-  const why = `${describeOperation(reader)} read ${is}, and ${describeOperation(write.writer)} went on to write ${keyIs(key, write.overwritten)}`;
+  const why = `${describeOperation(reader)} read ${shown}, and ${describeOperation(write.writer)} went on to write ${keyIs(key, write.overwritten)}`;
   return violated('G1b, intermediate read', [why], [reader, write.writer]);
 }

@@ -1,3 +1,11 @@
+/**
+ * Searches for an order of all versions that gives no forbidden cycle of dependencies, if the reads of a history do not
+ * show the whole order. If T1 writes x=1 and T2 writes x=2 without reading x, either version may have come first.
+ *
+ * A *run* is a sequence of versions that are known to follow each other directly. The search guesses an order of the
+ * runs of each key. If that makes a cycle, some *tried* pair of runs in it is wrong. Pairs that have only one possible
+ * order are then *settled*, and for the others the search tries both orders.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { OutOfTime } from '../checker.ts';
 import { findCycles, operationsOn, type ForbiddenCycles } from './cycles.ts';
@@ -7,27 +15,27 @@ import { transactionGraph, type Assumed, type TransactionGraph } from './txn-gra
 import type { KeyRuns, VersionRun } from './txn-keys.ts';
 
 /** `operations`: these contradict each other in every order of the versions. */
-type Answer = 'yes' | 'out of time' | { readonly operations: readonly Operation[] };
+type SearchResult = 'yes' | 'out of time' | { readonly operations: readonly Operation[] };
 
-/**
- * Is there an order of all versions without a forbidden cycle, if reads do not show the whole order? The search tries
- * one order. If that makes a cycle, not all tried pairs in it can be right. Pairs of versions that have only one
- * possible order are settled, and for the others both orders are tried.
- */
 export function someVersionOrder(
   committed: readonly Operation[],
   keys: readonly KeyRuns[],
   forbidden: ForbiddenCycles,
   outOfTime: OutOfTime,
-): Answer {
+): SearchResult {
   const open = keys.filter(({ runs }) => runs.length > 2);
+  // The first guess follows the order in which the transactions ended, and each later one follows the guess before it.
   let sequence: readonly number[] = committed
     .map((_, node) => node)
     .toSorted((a, b) => (committed[a]!.end < committed[b]!.end ? -1 : 1));
-  const explore = (settled: readonly Assumed[]): Answer => {
+
+  const explore = (settled: readonly Assumed[]): SearchResult => {
+    // The settled pairs alone may already make a cycle.
     const known = transactionGraph(committed, keys, settled);
     const [contradiction] = settled.length === 0 ? [] : findCycles(known, forbidden);
     if (contradiction !== undefined) return { operations: operationsOn(known, contradiction) };
+
+    // Guess the rest, and test the guess.
     const guess = commitsByGuess(known, open, forbidden, sequence, outOfTime);
     if (outOfTime()) return 'out of time';
     ({ sequence } = guess);
@@ -38,32 +46,37 @@ export function someVersionOrder(
     const txns = transactionGraph(committed, keys, [...settled, ...tried]);
     const cycles = findCycles(txns, forbidden);
     if (cycles.length === 0) return 'yes';
+
+    // Settle the pairs that can only have the opposite order. If there are none, try the alternatives.
     const implications = new Implications(txns, new Set(tried), forbidden);
     const forced = implications.againstOrder(orders, outOfTime);
-    if (forced.length === 0) return split(txns, cycles, implications, settled);
+    if (forced.length === 0) return tryAlternatives(txns, cycles, implications, settled);
     return explore([...settled, ...forced]);
   };
-  const split = (
+
+  const tryAlternatives = (
     txns: TransactionGraph,
     cycles: readonly (readonly number[])[],
     implications: Implications,
     settled: readonly Assumed[],
-  ): Answer => {
+  ): SearchResult => {
     const choices = cycles.map((cycle) => implications.choicesIn(cycle));
     if (cycles.length > 1 && choices.every(({ length }) => length > 0)) {
       // These cycles are separate, and often all of them can be broken at once.
-      const answer = explore([...settled, ...choices.map(([first]) => reversed(first!))]);
-      if (typeof answer === 'string') return answer;
+      const result = explore([...settled, ...choices.map(([first]) => reversed(first!))]);
+      if (typeof result === 'string') return result;
     }
+
     // At least one tried pair in the cycle is wrong: the first, or the second, …
     const operations = [...operationsOn(txns, cycles[0]!)];
     for (const [i, choice] of choices[0]!.entries()) {
-      const answer = explore([...settled, ...choices[0]!.slice(0, i), reversed(choice)]);
-      if (typeof answer === 'string') return answer;
-      operations.push(...answer.operations);
+      const result = explore([...settled, ...choices[0]!.slice(0, i), reversed(choice)]);
+      if (typeof result === 'string') return result;
+      operations.push(...result.operations);
     }
     return { operations };
   };
+
   return explore([]);
 }
 
@@ -77,7 +90,7 @@ function reversed({ key, before, after }: Assumed): Assumed {
  */
 function applySettled(settled: readonly Assumed[], { key, runs }: RunOrder): RunOrder {
   const earlier = Map.groupBy(
-    settled.filter((one) => one.key === key),
+    settled.filter((pair) => pair.key === key),
     ({ after }) => after,
   );
   if (earlier.size === 0) return { key, runs };
