@@ -1,3 +1,13 @@
+/**
+ * Checks in O(n log n) whether one list is linearizable, if all its appended elements are different.
+ *
+ *     append 1   append 2   read → [1]    violated: the read belongs before `append 2`, which had ended
+ *
+ * The longest read gives the order of the appends, and each read shows how many appends came before it. So each
+ * operation has an *ordinal*. Appends that the longest read does not show come after all others. The list is
+ * linearizable if and only if every read is a prefix of the longest one, and no operation ended before another one with
+ * a lower ordinal began.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue } from '../../history/value.ts';
 import type { Witness } from '../checker.ts';
@@ -7,19 +17,14 @@ import { describeOperation, ofKey } from '../words.ts';
 interface Placed {
   readonly operation: Operation;
   readonly isRead: boolean;
-  /** The number of elements in the list when the operation takes effect. */
+  /**
+   * For a read, the number of its elements. The append of the n-th element has n - 0.5, so it comes before the reads
+   * that show it.
+   */
   readonly ordinal: number;
 }
 
-/**
- * Checks one list whose appended elements are all different. The longest read gives the order of the appends, and
- * each read shows how many appends came before it, so each operation has an ordinal. The list is linearizable if and
- * only if every read is a prefix of the longest one, and no operation ended before another one with a lower ordinal
- * began. Appends that the longest read does not show come after all others. O(n log n), besides reading the elements.
- *
- * Returns the contradiction, or null if the list is linearizable. The elements must be unique: see
- * `hasUniqueValues`.
- */
+/** Takes the steps on one list. Returns the contradiction, or null if the list is linearizable. */
 export function listContradiction(taken: readonly TakenStep[]): Witness | null {
   const reads = taken.filter(({ step }) => step.kind === 'read');
   const appends = new Map(
@@ -82,7 +87,6 @@ function placeAll(
 ): readonly Placed[] {
   const rank = new Map(order.map((element, i) => [element, i + 1]));
   const placed: Placed[] = [];
-  // Appends first: a read comes after the append of the last element it shows.
   for (const [element, operation] of appends) {
     const ordinal = rank.get(element);
     if (ordinal !== undefined) placed.push({ operation, isRead: false, ordinal: ordinal - 0.5 });
@@ -100,22 +104,26 @@ function orderContradiction(placed: readonly Placed[], key: string): Witness | n
   const byEnd = placed.toSorted((a, b) => a.operation.end - b.operation.end);
   let ended = 0;
   let greatest: Placed | null = null;
-  for (const one of byStart) {
-    while (ended < byEnd.length && byEnd[ended]!.operation.end < one.operation.start) {
+  for (const current of byStart) {
+    while (ended < byEnd.length && byEnd[ended]!.operation.end < current.operation.start) {
       const other = byEnd[ended]!;
       if (greatest === null || other.ordinal > greatest.ordinal) greatest = other;
       ended += 1;
     }
-    if (greatest !== null && greatest.ordinal > one.ordinal)
-      return describeBackwards(greatest, one, placed, key);
+    if (greatest !== null && greatest.ordinal > current.ordinal)
+      return describeBackwards(greatest, current, placed, key);
   }
   return null;
 }
 
 function describeBackwards(later: Placed, earlier: Placed, placed: readonly Placed[], key: string): Witness {
   const when = `although ${describeOperation(later.operation)} had ended before it began`;
-  const seer = placed.find(({ isRead, ordinal }) => isRead && ordinal > earlier.ordinal);
-  const operations = [later.operation, earlier.operation, ...(seer === undefined ? [] : [seer.operation])];
+  const readThatShows = placed.find(({ isRead, ordinal }) => isRead && ordinal > earlier.ordinal);
+  const operations = [
+    later.operation,
+    earlier.operation,
+    ...(readThatShows === undefined ? [] : [readThatShows.operation]),
+  ];
   return {
     anomaly: earlier.isRead ? 'stale read' : null,
     why: [

@@ -1,3 +1,13 @@
+/**
+ * Linearizability: each key behaves like a single copy, on which each operation takes effect at one moment while it
+ * runs.
+ *
+ *     ann: |------------ write x=1 ------------|
+ *     bob:   |- read x → 1 -| |- read x → nil -|    violated: the first read shows that the write had taken effect
+ *
+ * Keys are checked one by one: a history is linearizable if and only if each of its objects is (Herlihy and Wing,
+ * theorem 1). Registers, lists and strings with unique values take O(n log n). Other keys need a search, and come last.
+ */
 import { listContradiction } from './appended.ts';
 import { timeIsUp, unknown, violated, type Checker, type Finding, type Witness } from '../checker.ts';
 import { sameTurnTwice } from './locks.ts';
@@ -13,10 +23,6 @@ import { listed, ofKey } from '../words.ts';
 import { formatValue, type Value } from '../../history/value.ts';
 import { zoneContradiction } from './zones.ts';
 
-/**
- * Checks keys one by one: a history is linearizable if and only if each of its objects is (Herlihy and Wing, theorem
- * 1). Only keys whose values are not unique need a search.
- */
 export const linearizable: Checker = {
   name: 'linearizable',
   claim:
@@ -27,10 +33,10 @@ export const linearizable: Checker = {
   transactions: false,
   minimum: { count: 1, of: 'read of a written key, or use of a lock' },
   check(subject, outOfTime) {
-    const known = checkWithoutSearch(subject);
-    if ('verdict' in known) return known;
-    const found = searchKeys(known.open, models[subject.kind], subject.initial, outOfTime);
-    if (found === 'yes') return { verdict: 'valid', seen: known.seen };
+    const quick = checkWithoutSearch(subject);
+    if ('verdict' in quick) return quick;
+    const found = searchKeys(quick.open, models[subject.kind], subject.initial, outOfTime);
+    if (found === 'yes') return { verdict: 'valid', seen: quick.seen };
     if (found === 'out of time') return unknown(timeIsUp);
     if (found === 'out of memory') return unknown('there are too many orders to try');
     return { verdict: 'violated', witness: describeDeadEnd(found, subject) };
@@ -43,9 +49,10 @@ interface OpenKeys {
   readonly seen: number;
 }
 
+/** Decides all keys that need no search. Returns the verdict, or else the keys that are left. */
 export const checkWithoutSearch = oncePerSubject((subject): Finding | OpenKeys => {
-  const stray = findUnwrittenRead(subject);
-  if (stray !== null) return stray;
+  const unwritten = findUnwrittenRead(subject);
+  if (unwritten !== null) return unwritten;
   let seen = 0;
   const open: (readonly TakenStep[])[] = [];
   for (const taken of byKey(subject).values()) {
@@ -58,7 +65,7 @@ export const checkWithoutSearch = oncePerSubject((subject): Finding | OpenKeys =
   return open.length === 0 ? { verdict: 'valid', seen } : { open, seen };
 });
 
-/** Null: linearizable. Undefined: only a search can tell. */
+/** Null: linearizable. Undefined: only a search can tell. The quick tests of locks and counters can only find a violation. */
 function findContradiction(
   taken: readonly TakenStep[],
   { kind, initial }: Subject,
@@ -90,17 +97,20 @@ function hasUniqueValues(
   });
 }
 
+/** The witness for a key that has no valid order: its operations up to the moment at which the search got stuck. */
 function describeDeadEnd({ taken, moment }: DeadEnd, { kind, initial, operations }: Subject): Witness {
-  const describe = (few: readonly TakenStep[]): Witness => ({
+  const describe = (steps: readonly TakenStep[]): Witness => ({
     anomaly: null,
     why: [
-      `no order of these ${few.length} operations${ofKey(few[0]!.step.key)} explains what they saw: ${listed(few.map(({ operation }) => operation))}`,
+      `no order of these ${steps.length} operations${ofKey(steps[0]!.step.key)} explains what they saw: ${listed(steps.map(({ operation }) => operation))}`,
     ],
     // Takes the operations from the history again, because some have lost their ends.
-    operations: few.map(({ operation }) => operations[operation.id]!),
+    operations: steps.map(({ operation }) => operations[operation.id]!),
   });
-  const goesOn = taken.some(({ operation }) => operation.outcome === 'ok' && operation.end > moment);
-  const prefix = goesOn ? upTo(taken, moment) : taken;
+  const hasLaterOperations = taken.some(
+    ({ operation }) => operation.outcome === 'ok' && operation.end > moment,
+  );
+  const prefix = hasLaterOperations ? upTo(taken, moment) : taken;
   return {
     ...describe(prefix),
     shrink: (outOfTime) =>

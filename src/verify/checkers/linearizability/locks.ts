@@ -1,3 +1,9 @@
+/**
+ * A quick test that can prove a lock not linearizable without a search. A lock is the mutex of Knossos: `acquire` and
+ * `release` alternate, and any process may release it.
+ *
+ *     acquire   acquire    violated, unless a release may have taken effect between the two
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Witness } from '../checker.ts';
 import { countBefore } from '../../../lib/sorted.ts';
@@ -5,42 +11,39 @@ import type { TakenStep } from '../subject.ts';
 import { describeOperation, ofKey } from '../words.ts';
 
 /**
- * Finds two operations of the same kind on a lock with nothing between them: it was acquired twice and not released,
- * or the reverse. Null: there are none, but longer contradictions are possible.
+ * Finds two acquires, or two releases, with nothing between them. Null: there are none, but longer contradictions are
+ * possible.
  */
 export function sameTurnTwice(taken: readonly TakenStep[]): Witness | null {
   const turns = { acquire: [] as Operation[], release: [] as Operation[] };
   for (const { operation, step } of taken) {
     if (step.kind === 'acquire' || step.kind === 'release') turns[step.kind].push(operation);
   }
+  const lock = `the lock${ofKey(taken[0]!.step.key)}`;
   return (
-    findTwice(
-      turns.acquire,
-      turns.release,
-      `the lock${ofKey(taken[0]!.step.key)} was not released between them`,
-    ) ??
-    findTwice(
-      turns.release,
-      turns.acquire,
-      `the lock${ofKey(taken[0]!.step.key)} was not acquired between them`,
-    )
+    findTwice(turns.acquire, turns.release, `${lock} was not released between them`) ??
+    findTwice(turns.release, turns.acquire, `${lock} was not acquired between them`)
   );
 }
 
 /** Both lists are in order of invocation. */
 function findTwice(same: readonly Operation[], others: readonly Operation[], why: string): Witness | null {
-  const known = same.filter(({ outcome }) => outcome === 'ok');
-  // `next[i]`: among the operations from i on, the first to end.
-  const next = [...known];
-  for (let i = known.length - 2; i >= 0; i -= 1) if (next[i + 1]!.end < next[i]!.end) next[i] = next[i + 1]!;
-  // `ends[i]`: when the last of the others up to i ended.
-  let last = -1;
-  const ends = others.map(({ end }) => (last = Math.max(last, end)));
-  for (const first of known) {
-    const second = next[countBefore(known.length, (i) => known[i]!.start > first.end)];
+  const succeeded = same.filter(({ outcome }) => outcome === 'ok');
+  // `firstToEnd[i]`: among the operations from i on, the one that ends first.
+  const firstToEnd = [...succeeded];
+  for (let i = succeeded.length - 2; i >= 0; i -= 1) {
+    if (firstToEnd[i + 1]!.end < firstToEnd[i]!.end) firstToEnd[i] = firstToEnd[i + 1]!;
+  }
+  // `latestEnds[i]`: the latest end among the others up to i.
+  const latestEnds: number[] = [];
+  for (const { end } of others) latestEnds.push(Math.max(latestEnds.at(-1) ?? -1, end));
+
+  for (const first of succeeded) {
+    const second = firstToEnd[countBefore(succeeded.length, (i) => succeeded[i]!.start > first.end)];
     if (second === undefined) continue;
-    const begun = countBefore(others.length, (i) => others[i]!.start > second.end);
-    if ((ends[begun - 1] ?? -1) > first.start) continue;
+    // Another operation may lie between the two if it began before `second` ended, and ended after `first` began.
+    const begunCount = countBefore(others.length, (i) => others[i]!.start > second.end);
+    if ((latestEnds[begunCount - 1] ?? -1) > first.start) continue;
     return {
       anomaly: null,
       why: [`${describeOperation(first)}, then ${describeOperation(second)}: ${why}`],

@@ -1,3 +1,7 @@
+/**
+ * Each type of key as a sequential state machine, against which the searches test an order of operations. For a counter
+ * in the state 3, `add 2` gives the state 5, `read → 3` keeps the state, and `read → 4` gives null: it cannot come next.
+ */
 import { findBoundary } from '../../../lib/sorted.ts';
 import type { KeyStep } from '../../history/steps.ts';
 import { isList, formatValue, type Value } from '../../history/value.ts';
@@ -12,7 +16,10 @@ export interface KeyModel {
   initial(value: Value): ModelState;
   /** The state after the step, or null: it could not have had this outcome in this state. */
   step(state: ModelState, step: KeyStep): ModelState | null;
-  /** The model for these steps only, which has the one state `unread` for all that their reads cannot tell apart. */
+  /**
+   * A model for these steps only. It merges all states that none of their reads can show into one, `unread`, to shorten
+   * a search.
+   */
   narrow?(steps: readonly KeyStep[]): KeyModel;
 }
 

@@ -1,3 +1,14 @@
+/**
+ * Searches for an order of the operations on one key that both real time and the key's model allow. This is Wing and
+ * Gong's search, with Lowe's memory of visited configurations ("Testing for linearizability", 2017).
+ *
+ *     ann: |---- write x=1 ----|
+ *     bob:   |- write x=2 -|      |- read x → 1 -|
+ *
+ * The search takes 1 and then 2, finds that the read does not fit, backtracks, and succeeds with 2, 1, read. An
+ * *unknown* operation has no outcome, and may take effect at any later time, or never. No shortcut below changes the
+ * result.
+ */
 import { formatValue, type Value } from '../../history/value.ts';
 import type { OutOfTime } from '../checker.ts';
 import { unread, type KeyModel, type ModelState } from './models.ts';
@@ -9,17 +20,7 @@ export type SearchResult = 'yes' | 'no' | 'out of time' | 'out of memory';
 /** The most configurations that are remembered: a few hundred MB of them. */
 const memoryMax = 3_000_000;
 
-/**
- * Is there an order of these operations on one key that real time and the model allow? This is Wing and Gong's search
- * with Lowe's memory of configurations ("Testing for linearizability", 2017), and five shortcuts that lose no
- * answer:
- * - a read that fits the state is taken at once, because it changes nothing;
- * - of several unknown operations that do the same, only the earliest is tried: if there is an order with another
- *   one, there is one with the earliest;
- * - no write directly follows an unknown operation, because the same order without that operation is valid too;
- * - all states that no read can show, now or after more appends, count as one, and no unknown operation leads there;
- * - the search ends when all `ok` operations are taken, because unknown operations need not have happened.
- */
+/** Whether the operations on one key have such an order. */
 export function searchOrder(
   taken: readonly TakenStep[],
   model: KeyModel,
@@ -61,23 +62,26 @@ export function searchKeys(
   while (running.size > 0) {
     for (const search of running) {
       const before = search.remembered;
-      const answer = search.takeTurn(outOfTime);
+      const outcome = search.takeTurn(outOfTime);
       remembered += search.remembered - before;
-      if (answer === 'no') return search.deadEnd;
-      if (answer === 'out of time') return answer;
-      if (answer === 'yes') end(search);
+      if (outcome === 'no') return search.deadEnd;
+      if (outcome === 'out of time') return outcome;
+      if (outcome === 'yes') end(search);
+
       if (remembered <= maxRemembered) continue;
       const largest = [...running].reduce((a, b) => (b.remembered > a.remembered ? b : a));
       if (running.size === 1) result = 'out of memory';
       else postponed.push(largest.deadEnd.taken);
       end(largest);
     }
+
     const next = running.size === 0 ? postponed.shift() : undefined;
     if (next !== undefined) running.add(new Search(next, model, model.initial(initial)));
   }
   return result;
 }
 
+/** An operation that the search has taken, with the state and the `minEnd` from before it. */
 interface Frame {
   readonly index: number;
   readonly state: ModelState;
@@ -89,20 +93,22 @@ interface Frame {
 class Search {
   readonly #taken: readonly TakenStep[];
   readonly #model: KeyModel;
+  /** A doubly linked list of the operations that are not taken yet, in the order in which they began. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   readonly #done: Uint8Array;
   /** By operation: an unknown one that does the same and began before; -1: none. */
-  readonly #twin: Int32Array;
+  readonly #earlierTwin: Int32Array;
   readonly #stack: Frame[] = [];
-  readonly #seen = new Set<string>();
+  readonly #visited = new Set<string>();
   readonly #tail: number;
   #state: ModelState;
-  #open = 0;
+  /** The number of `ok` operations that are not taken. At 0 the search ends, because unknown ones need not have happened. */
+  #okLeft = 0;
   /** Where the next turn goes on. */
   #paused: { readonly at: number; readonly minEnd: number };
   /** The latest end of an operation that the search could not pass. */
-  #furthest = -1;
+  #stuckAt = -1;
 
   constructor(taken: readonly TakenStep[], model: KeyModel, state: ModelState) {
     this.#taken = taken.toSorted((a, b) => a.operation.start - b.operation.start);
@@ -110,18 +116,20 @@ class Search {
     this.#state = state;
     const n = taken.length;
     this.#tail = n;
-    // The open operations are a ring. Its tail comes before the first operation and after the last one.
+
+    // The list is a ring. Its tail comes before the first operation and after the last one.
     this.#next = Int32Array.from({ length: n + 1 }, (_, i) => (i === n ? 0 : i + 1));
     this.#previous = Int32Array.from({ length: n + 1 }, (_, i) => (i === 0 ? n : i - 1));
     this.#done = new Uint8Array(n);
-    this.#twin = new Int32Array(n).fill(-1);
-    const last = new Map<string, number>();
+    this.#earlierTwin = new Int32Array(n).fill(-1);
+
+    const lastUnknown = new Map<string, number>();
     this.#taken.forEach(({ operation, step }, i) => {
-      if (operation.outcome === 'ok') this.#open += 1;
+      if (operation.outcome === 'ok') this.#okLeft += 1;
       else {
         const text = `${step.kind} ${step.kind === 'cas' ? formatValue(step.from) : ''} ${formatValue(step.value)}`;
-        this.#twin[i] = last.get(text) ?? -1;
-        last.set(text, i);
+        this.#earlierTwin[i] = lastUnknown.get(text) ?? -1;
+        lastUnknown.set(text, i);
       }
     });
     this.#takeReads();
@@ -129,22 +137,24 @@ class Search {
   }
 
   get remembered(): number {
-    return this.#seen.size;
+    return this.#visited.size;
   }
 
   get deadEnd(): DeadEnd {
-    return { taken: this.#taken, moment: this.#furthest };
+    return { taken: this.#taken, moment: this.#stuckAt };
   }
 
   /** Null: it needs another turn. */
   takeTurn(outOfTime: OutOfTime): Exclude<SearchResult, 'out of memory'> | null {
     let { at, minEnd } = this.#paused;
-    for (let steps = 0; this.#open > 0; steps += 1) {
+    for (let steps = 0; this.#okLeft > 0; steps += 1) {
       if (outOfTime()) return 'out of time';
       if (steps === turnSteps) {
         this.#paused = { at, minEnd };
         return null;
       }
+
+      // An operation can be next only if it began before `minEnd`, the earliest end of those before it in the list.
       const candidate = at === this.#tail ? undefined : this.#taken[at]!;
       if (candidate !== undefined && candidate.operation.start < minEnd) {
         minEnd = Math.min(minEnd, candidate.operation.end);
@@ -157,7 +167,9 @@ class Search {
           minEnd = Infinity;
           continue;
         }
-      } else this.#furthest = Math.max(this.#furthest, minEnd);
+      } else this.#stuckAt = Math.max(this.#stuckAt, minEnd);
+
+      // No candidate is left, or this configuration was visited before.
       const frame = this.#backtrack();
       if (frame === null) return 'no';
       at = this.#next[frame.index]!;
@@ -169,10 +181,15 @@ class Search {
   /** Takes an operation if the model allows it, and then every read that fits. */
   #tryAt(index: number, minEnd: number): boolean {
     const { operation, step } = this.#taken[index]!;
-    const twin = this.#twin[index]!;
-    if (step.kind === 'read' || (twin >= 0 && this.#done[twin] === 0)) return false;
+    if (step.kind === 'read') return false;
+
+    // Of equal unknown operations, only the earliest is tried: if another one gives an order, so does the earliest.
+    const twin = this.#earlierTwin[index]!;
+    if (twin >= 0 && this.#done[twin] === 0) return false;
+    // No write directly follows an unknown operation, because the same order without that operation is valid too.
     const last = this.#stack.at(-1);
     if (step.kind === 'write' && last !== undefined && isUnknown(this.#taken[last.index]!)) return false;
+    // `unread` stands for all states that no read can show, now or after more appends. No unknown operation leads there.
     const state = this.#model.step(this.#state, step);
     if (state === null || (state === unread && operation.outcome !== 'ok')) return false;
     this.#stack.push({ index, state: this.#state, minEnd, forced: false });
@@ -182,6 +199,7 @@ class Search {
     return true;
   }
 
+  /** A read that fits the state is taken at once, because it changes nothing. */
   #takeReads(): void {
     let minEnd = Infinity;
     for (let at = this.#next[this.#tail]!; at !== this.#tail; at = this.#next[at]!) {
@@ -212,14 +230,14 @@ class Search {
     this.#done[index] = 1;
     this.#next[this.#previous[index]!] = this.#next[index]!;
     this.#previous[this.#next[index]!] = this.#previous[index]!;
-    if (ok) this.#open -= 1;
+    if (ok) this.#okLeft -= 1;
   }
 
   #putBack(index: number, ok: boolean): void {
     this.#done[index] = 0;
     this.#next[this.#previous[index]!] = index;
     this.#previous[this.#next[index]!] = index;
-    if (ok) this.#open += 1;
+    if (ok) this.#okLeft += 1;
   }
 
   /**
@@ -237,9 +255,9 @@ class Search {
       minEnd = Math.min(minEnd, end);
       config += encodeOffset(at - first);
     }
-    const known = this.#seen.size;
-    this.#seen.add(config);
-    return this.#seen.size > known;
+    const known = this.#visited.size;
+    this.#visited.add(config);
+    return this.#visited.size > known;
   }
 }
 

@@ -1,3 +1,13 @@
+/**
+ * Sequential consistency: one order of all operations keeps the order of each session, but need not keep real time.
+ *
+ *     ann: write x=1   read y → nil
+ *     bob: write y=1   read x → nil    violated: each read would have to come before the other session's write
+ *
+ * Deciding this is NP-complete, even with unique values (Gibbons and Korach, theorem 4). So the checker tries cheaper
+ * ways first. A linearizable history is sequential. Then it derives the pairs that have the same order in every valid
+ * order, because a cycle of them is a contradiction. Only without a cycle does it search for an order.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { causalFindingOf } from '../causality/causality.ts';
 import { chainsOf, type ChainNode, type Chains } from '../values/chains.ts';
@@ -22,11 +32,6 @@ import { sessionSumContradiction } from './session-sums.ts';
 import type { Subject } from '../subject.ts';
 import { listed, describeOperation } from '../words.ts';
 
-/**
- * Deciding this claim is NP-complete, even with unique values (Gibbons and Korach, theorem 4). A linearizable history
- * is sequential. For other histories the checker first derives pairs that have the same order in every valid order: a
- * cycle of them is a contradiction. Without a cycle it searches for an order.
- */
 export const sequential: Checker = {
   name: 'sequential',
   claim:
@@ -37,17 +42,21 @@ export const sequential: Checker = {
   transactions: false,
   minimum: { count: 1, of: 'read of a written key, or use of a lock' },
   check(subject, outOfTime) {
-    const stray = findUnwrittenRead(subject);
-    if (stray !== null) return stray;
-    const strong = linearizable.check(subject, outOfTime);
-    if (strong.verdict === 'valid') return strong;
+    const unwritten = findUnwrittenRead(subject);
+    if (unwritten !== null) return unwritten;
+    const asLinearizable = linearizable.check(subject, outOfTime);
+    if (asLinearizable.verdict === 'valid') return asLinearizable;
+
     const chains = chainsOf(subject);
-    const tooLittle = subject.kind === 'counter' ? sessionSumContradiction(chains, subject.initial) : null;
-    const tooShort = subject.kind === 'string' ? sessionStringContradiction(chains) : null;
+    if (subject.kind === 'counter')
+      return sessionSumContradiction(chains, subject.initial) ?? searchForOrder(chains, subject, outOfTime);
+    if (subject.kind === 'string')
+      return sessionStringContradiction(chains) ?? searchForOrder(chains, subject, outOfTime);
+
+    // Pairs can be derived only for registers with unique values.
     const order = subject.kind.endsWith('register') ? HappensBefore.of(chains, subject) : null;
-    if (order === null || 'verdict' in order)
-      return tooLittle ?? tooShort ?? searchForOrder(chains, subject, outOfTime);
-    // A read that is not even causal makes a cycle without the many pairs of all other reads.
+    if (order === null || 'verdict' in order) return searchForOrder(chains, subject, outOfTime);
+    // If the history is not even causal, the reads near that violation make a cycle without the many pairs of all other reads.
     const causal = causalFindingOf(subject, order, outOfTime);
     const reads = causal.verdict === 'violated' ? readsNear(causal.witness, order) : order.reads;
     return checkForcedOrder(order, reads, outOfTime) ?? searchForOrder(chains, subject, outOfTime, order);
@@ -68,15 +77,15 @@ function checkForcedOrder(
   reads: readonly ReadFrom[],
   outOfTime: OutOfTime,
 ): Finding | null {
-  for (let grown = true; grown;) {
+  for (let hasGrown = true; hasGrown;) {
     const cycle = order.settle('cycle');
     if (cycle !== null) return cycle;
-    grown = false;
+    hasGrown = false;
     for (const read of reads) {
       if (outOfTime()) return unknown(timeIsUp);
       const found = findEarlierWrite(order, read);
       if (found !== null) return found;
-      if (addForced(order, read)) grown = true;
+      if (addForced(order, read)) hasGrown = true;
     }
   }
   return null;
@@ -85,16 +94,10 @@ function checkForcedOrder(
 /** Finds a write that comes before a read of the initial value in every order. */
 function findEarlierWrite(order: HappensBefore, { reader, writer }: ReadFrom): Finding | null {
   if (writer !== null) return null;
-  for (const other of order.writesBefore(reader.step.key, reader)) {
-    return violated(
-      null,
-      [
-        `${describeOperation(other.operation)} comes before ${describeOperation(reader.operation)} in every order, and that saw the beginning`,
-      ],
-      [other.operation, reader.operation],
-    );
-  }
-  return null;
+  const [write] = order.writesBefore(reader.step.key, reader);
+  if (write === undefined) return null;
+  const why = `${describeOperation(write.operation)} comes before ${describeOperation(reader.operation)} in every order, and that saw the beginning`;
+  return violated(null, [why], [write.operation, reader.operation]);
 }
 
 /**
@@ -103,21 +106,22 @@ function findEarlierWrite(order: HappensBefore, { reader, writer }: ReadFrom): F
  */
 function addForced(order: HappensBefore, { reader, writer }: ReadFrom): boolean {
   const { key } = reader.step;
-  let grown = false;
+  let hasGrown = false;
   if (writer !== null) {
     for (const other of order.writesBefore(key, reader)) {
       if (other === writer || order.isBefore(other, writer)) continue;
       const why = (): string =>
         `${describeOperation(other.operation)} came before ${describeOperation(reader.operation)}, and so before ${describeOperation(writer.operation)}, which that read`;
-      if (order.add(other, writer, why)) grown = true;
+      if (order.add(other, writer, why)) hasGrown = true;
     }
   }
+
   const after = writer === null ? order.firstWrites(key) : order.writesAfter(key, writer);
   for (const other of after) {
     if (other === reader || order.isBefore(reader, other)) continue;
-    if (order.add(reader, other, explainOverwrite)) grown = true;
+    if (order.add(reader, other, explainOverwrite)) hasGrown = true;
   }
-  return grown;
+  return hasGrown;
 }
 
 function explainOverwrite(reader: ChainNode, other: ChainNode): string {
@@ -132,11 +136,13 @@ function searchForOrder(
 ): Finding {
   const search = (of: Chains, isOver: OutOfTime, order?: HappensBefore): SearchResult =>
     searchSessions(of, models[subject.kind], subject.initial, isOver, order);
-  const answer = search(chains, outOfTime, forced);
-  if (answer === 'out of time') return unknown(timeIsUp);
-  if (answer === 'out of memory') return unknown('there are too many orders to try');
+  const result = search(chains, outOfTime, forced);
+  if (result === 'out of time') return unknown(timeIsUp);
+  if (result === 'out of memory') return unknown('there are too many orders to try');
+  if (result === 'yes') return { verdict: 'valid', seen: readsOfWritten(chains) };
+
+  // The witness can do without each read whose removal still leaves no order.
   const isRead = ({ id }: Operation): boolean => subject.steps[id]!.some(({ kind }) => kind === 'read');
-  if (answer === 'yes') return { verdict: 'valid', seen: readsOfWritten(chains) };
   const all = chains.nodes.map(({ operation }) => operation);
   const shrink = (isOver: OutOfTime): Witness =>
     describeNoOrder(

@@ -1,3 +1,13 @@
+/**
+ * Searches for one order of all operations on all keys that keeps the order of each session, and in which each read fits
+ * the state of its key. That is sequential consistency.
+ *
+ *     ann: write x=1   write x=2
+ *     bob: read x → 1                 the order is: write x=1, read x → 1, write x=2
+ *
+ * A *chain* is the operations of a session in their order. The search takes the next operation of some chain, then at
+ * once each read that fits, and backtracks at a dead end. It remembers the configurations that it has visited.
+ */
 import type { Value } from '../../history/value.ts';
 import type { ChainNode, Chains } from '../values/chains.ts';
 import type { OutOfTime } from '../checker.ts';
@@ -5,13 +15,10 @@ import type { HappensBefore, ReadFrom } from '../causality/happens-before.ts';
 import type { KeyModel, ModelState } from './models.ts';
 import type { SearchResult } from './search.ts';
 
+/** The most configurations that are remembered. */
 const memoryMax = 1_000_000;
 
-/**
- * Is there one order of all operations on all keys that keeps the order of each session and that the model allows?
- * The search is that of `searchOrder`, with the order of sessions instead of real time. Reads are taken as soon as
- * they fit. `order`, for registers with unique values, has pairs that every such order keeps.
- */
+/** `order`, for registers with unique values, has pairs of operations that every valid order keeps. It prunes the search. */
 export function searchSessions(
   chains: Chains,
   model: KeyModel,
@@ -44,8 +51,9 @@ class Search {
   /** The state of every key. The order of the keys is fixed, because the states are part of a configuration. */
   readonly #states: Map<string, ModelState>;
   readonly #stack: Frame[] = [];
-  readonly #seen = new Set<string>();
-  #open: number;
+  readonly #visited = new Set<string>();
+  /** The number of `ok` operations that are not taken. Unknown operations need not have happened. */
+  #okLeft: number;
 
   constructor({ chains, nodes }: Chains, model: KeyModel, initial: ModelState, order?: HappensBefore) {
     this.#order = order;
@@ -59,15 +67,15 @@ class Search {
     this.#model = model;
     this.#taken = new Int32Array(chains.length);
     this.#states = new Map(nodes.map(({ step }) => [step.key, initial]));
-    this.#open = nodes.filter(({ operation }) => operation.outcome === 'ok').length;
+    this.#okLeft = nodes.filter(({ operation }) => operation.outcome === 'ok').length;
   }
 
   run(outOfTime: OutOfTime): SearchResult {
     this.#takeReads();
     let choice: number | null = 0;
-    while (this.#open > 0) {
+    while (this.#okLeft > 0) {
       if (outOfTime()) return 'out of time';
-      if (this.#seen.size > memoryMax) return 'out of memory';
+      if (this.#visited.size > memoryMax) return 'out of memory';
       if (this.#tryFrom(choice) && this.#isNew()) {
         choice = 0;
         continue;
@@ -86,11 +94,11 @@ class Search {
     const heads = this.#chains
       .flatMap((_, chain) => this.#head(chain) ?? [])
       .toSorted((a, b) => a.operation.start - b.operation.start);
-    const unused = this.#unusedKey();
+    const keyOfUnknown = this.#keyOfUnknown();
     for (let i = choice; i < heads.length; i += 1) {
       const node = heads[i]!;
-      if (unused !== null && (node.step.key !== unused || node.step.kind === 'write')) continue;
-      const state = node.step.kind === 'read' ? null : this.#after(node);
+      if (keyOfUnknown !== null && (node.step.key !== keyOfUnknown || node.step.kind === 'write')) continue;
+      const state = node.step.kind === 'read' ? null : this.#stateAfter(node);
       if (state === null || this.#isTooEarly(node)) continue;
       this.#take(node, state, false, i + 1);
       this.#takeReads();
@@ -100,23 +108,23 @@ class Search {
   }
 
   /**
-   * The key of the last operation, if that is unknown. No session waits for such an operation, so it is enough to try it
-   * directly before one that uses its result.
+   * The key of the last operation taken, if its outcome is unknown. No session waits for such an operation, so it is
+   * enough to try it directly before one that uses its result: an operation on the same key that does not overwrite it.
    */
-  #unusedKey(): string | null {
+  #keyOfUnknown(): string | null {
     const last = this.#stack.at(-1)?.node;
     return last?.operation.outcome === 'info' ? last.step.key : null;
   }
 
   #takeReads(): void {
-    for (let some = true; some;) {
-      some = false;
+    for (let hasTaken = true; hasTaken;) {
+      hasTaken = false;
       for (let chain = 0; chain < this.#chains.length; chain += 1) {
         for (let node = this.#head(chain); node?.step.kind === 'read'; node = this.#head(chain)) {
-          const state = this.#after(node);
+          const state = this.#stateAfter(node);
           if (state === null) break;
           this.#take(node, state, true, 0);
-          some = true;
+          hasTaken = true;
         }
       }
     }
@@ -132,14 +140,15 @@ class Search {
     );
   }
 
+  /** The next operation of a chain. */
   #head(chain: number): ChainNode | undefined {
     return this.#chains[chain]![this.#taken[chain]!];
   }
 
   /** The state of its key after the operation; null: it cannot be next. */
-  #after({ after, step }: ChainNode): ModelState | null {
-    const waits = after.some((one) => {
-      const { chain, index } = this.#nodes[one]!;
+  #stateAfter({ after, step }: ChainNode): ModelState | null {
+    const waits = after.some((earlier) => {
+      const { chain, index } = this.#nodes[earlier]!;
       return this.#taken[chain]! <= index;
     });
     return waits ? null : this.#model.step(this.#states.get(step.key)!, step);
@@ -150,7 +159,7 @@ class Search {
     this.#stack.push({ node, state: this.#states.get(step.key)!, forced, choice });
     this.#states.set(step.key, state);
     this.#taken[chain]! += 1;
-    if (operation.outcome === 'ok') this.#open -= 1;
+    if (operation.outcome === 'ok') this.#okLeft -= 1;
   }
 
   /** Undoes all steps up to the last choice, and returns the next one to try. Null: no choice is left. */
@@ -159,15 +168,18 @@ class Search {
       const { step, chain, operation } = frame.node;
       this.#states.set(step.key, frame.state);
       this.#taken[chain]! -= 1;
-      if (operation.outcome === 'ok') this.#open += 1;
+      if (operation.outcome === 'ok') this.#okLeft += 1;
       if (!frame.forced) return frame.choice;
     }
     return null;
   }
 
+  /** Remembers the configuration, and returns whether it is new. */
   #isNew(): boolean {
-    const known = this.#seen.size;
-    this.#seen.add(JSON.stringify([this.#taken.join(','), this.#unusedKey(), ...this.#states.values()]));
-    return this.#seen.size > known;
+    const known = this.#visited.size;
+    this.#visited.add(
+      JSON.stringify([this.#taken.join(','), this.#keyOfUnknown(), ...this.#states.values()]),
+    );
+    return this.#visited.size > known;
   }
 }

@@ -1,3 +1,12 @@
+/**
+ * Checks without a search whether one string is linearizable, if clients put, append and read, all written texts differ,
+ * and each read can be split into them. A read then shows the last put before it, and all appends since:
+ *
+ *     put a   append b   read → ab   put c   read → c    two *growths*: the lists [a b] and [c]
+ *
+ * The key is linearizable if and only if each of these lists is, and real time allows them one after the other. An
+ * append that no read shows was the last one of some list, so it comes between two lists.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { printValue, type Value } from '../../history/value.ts';
 import { listContradiction } from './appended.ts';
@@ -14,19 +23,14 @@ interface Growth {
   readonly taken: TakenStep[];
 }
 
-/**
- * Checks one string that is put, appended to and read, if all written texts are different and each read can be split
- * into them. Each read then shows the last put before it, and all appends since. So the key had one growing list
- * after another. It is linearizable if and only if each of these lists is, and no two of them overlap (see
- * `zones.ts`). An append that no read shows was the last one of some list, so it comes between two lists.
- *
- * Null: linearizable. Undefined: this cannot be decided in this way.
- */
+/** Returns the contradiction, or null if the string is linearizable. Undefined: only a search can tell. */
 export function stringContradiction(taken: readonly TakenStep[], initial: Value): Witness | null | undefined {
   const writes = taken.filter(({ step }) => step.kind !== 'read');
-  const byText = new Map(writes.map((one) => [stringIn(one.step.value), one]));
+  const byText = new Map(writes.map((write) => [stringIn(write.step.value), write]));
   const pieces = Pieces.of(byText.keys());
   if (pieces === null || byText.size < writes.length || (initial ?? '') !== '') return undefined;
+
+  // Assign each read to a growth, and each write to the growth in which a read shows it.
   const growths = new Map<string | null, Growth>([[null, { put: null, taken: [] }]]);
   const seenIn = new Map<TakenStep, { readonly growth: Growth; readonly read: Operation }>();
   for (const read of taken) {
@@ -46,6 +50,8 @@ export function stringContradiction(taken: readonly TakenStep[], initial: Value)
         return describeSharedText(before.read, read.operation, write.operation);
     }
   }
+
+  // Within its growth, a write counts as an append. An acknowledged write that no read shows stands alone.
   const { key } = taken[0]!.step;
   const alone: ValueOperations[] = [];
   for (const write of writes) {
@@ -56,14 +62,15 @@ export function stringContradiction(taken: readonly TakenStep[], initial: Value)
       alone.push({ was, initial: false, operations: [write.operation] });
     }
   }
+
   for (const growth of growths.values()) {
     const found = growth.taken.length === 0 ? null : listContradiction(growth.taken);
     if (found !== null) return found;
   }
-  return findOverlap([...alone, ...[...growths.values()].map((growth) => clusterOf(growth, key))]);
+  return findOverlap([...alone, ...[...growths.values()].map((growth) => operationsOf(growth, key))]);
 }
 
-function clusterOf({ put, taken }: Growth, key: string): ValueOperations {
+function operationsOf({ put, taken }: Growth, key: string): ValueOperations {
   const others = taken.flatMap(({ operation }) => (operation === put?.operation ? [] : [operation]));
   return {
     was: () =>

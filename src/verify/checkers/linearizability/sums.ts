@@ -1,3 +1,9 @@
+/**
+ * Checks the reads of a counter against the additions, without a search. A read cannot show less than the sum that was
+ * acknowledged before it began, or more than the sum that was attempted before it ended:
+ *
+ *     add 2   add 3 (outcome unknown)   read    the read may show 2 to 5; 1 is a lost update
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Value } from '../../history/value.ts';
 import { nameAlike, type Witness } from '../checker.ts';
@@ -5,10 +11,7 @@ import { countBefore } from '../../../lib/sorted.ts';
 import type { TakenStep } from '../subject.ts';
 import { describeOperation, ofKey } from '../words.ts';
 
-/**
- * Finds a read of a counter that shows less than the sum that was acknowledged before it began, or more than the sum
- * that was attempted before it ended. `compared`: the number of reads that came after an addition.
- */
+/** `found`: the first read outside its bounds. `compared`: the number of reads that came after an addition. */
 export function sumContradiction(
   key: string,
   taken: readonly TakenStep[],
@@ -23,6 +26,7 @@ export function sumContradiction(
     const { low, high, ended } = bounds(operation);
     if (ended > 0) compared += 1;
     if (value >= low && value <= high) continue;
+
     const before = adds.map((add) => add.operation).filter(({ end }) => end < operation.start);
     const why =
       value < low
@@ -55,21 +59,25 @@ function boundsOf(adds: readonly TakenStep[], initial: number): (read: Operation
     .filter(({ operation }) => operation.outcome === 'ok')
     .toSorted((a, b) => a.operation.end - b.operation.end);
   const begun = adds.toSorted((a, b) => a.operation.start - b.operation.start);
-  const sums = (list: readonly TakenStep[], sign: number): readonly number[] => {
+  /** The running totals of the positive (1) or the negative (-1) amounts. */
+  const runningTotals = (list: readonly TakenStep[], sign: 1 | -1): readonly number[] => {
     let sum = 0;
-    return list.map(
-      ({ step }) => (sum += Math.sign(step.value as number) === sign ? (step.value as number) : 0),
-    );
+    return list.map(({ step }) => {
+      const amount = step.value as number;
+      if (Math.sign(amount) === sign) sum += amount;
+      return sum;
+    });
   };
-  const sure = { plus: sums(acknowledged, 1), minus: sums(acknowledged, -1) };
-  const perhaps = { plus: sums(begun, 1), minus: sums(begun, -1) };
+  const certain = { plus: runningTotals(acknowledged, 1), minus: runningTotals(acknowledged, -1) };
+  const possible = { plus: runningTotals(begun, 1), minus: runningTotals(begun, -1) };
+
   return (read) => {
     const ended = countBefore(acknowledged.length, (i) => acknowledged[i]!.operation.end >= read.start);
     const started = countBefore(begun.length, (i) => begun[i]!.operation.start >= read.end);
-    const at = (list: readonly number[], count: number): number => list[count - 1] ?? 0;
+    const totalOf = (list: readonly number[], count: number): number => list[count - 1] ?? 0;
     return {
-      low: initial + at(sure.plus, ended) + at(perhaps.minus, started),
-      high: initial + at(perhaps.plus, started) + at(sure.minus, ended),
+      low: initial + totalOf(certain.plus, ended) + totalOf(possible.minus, started),
+      high: initial + totalOf(possible.plus, started) + totalOf(certain.minus, ended),
       ended,
     };
   };

@@ -1,40 +1,50 @@
+/**
+ * Leaves out the writes of one key that no read shows. An order that explains the other operations with such a write
+ * explains them without it too. Checkers use this for writes with an unknown outcome, which need not have happened:
+ *
+ *     write x=1   write x=2 (unknown)   write x=3 (unknown)   read x → 3    `write x=2` is left out
+ */
 import type { KeyStep } from '../../history/steps.ts';
 import { formatValue, valuesIn } from '../../history/value.ts';
 import { stringIn } from '../values/pieces.ts';
 import { elementsOf, type SubjectKind, type TakenStep } from '../subject.ts';
 
 /**
- * Leaves out writes on one key that no read shows, if `mayGo` allows it: an order that explains the rest with such a
- * write explains it without the write too. Counters keep all writes, because their amounts cannot be distinguished,
- * and so do locks, where each operation allows the next one. A cas that is left out may have been the only operation
- * that saw another write, so this is repeated until nothing changes.
+ * Only the writes that `mayDrop` accepts are left out. Counters keep all writes, because their amounts cannot be told
+ * apart, and so do locks, where each operation allows the next one.
  */
 export function withoutUnseen(
   taken: readonly TakenStep[],
   kind: SubjectKind,
-  mayGo: (one: TakenStep) => boolean,
+  mayDrop: (candidate: TakenStep) => boolean,
 ): readonly TakenStep[] {
-  if (kind === 'counter' || kind === 'lock' || !taken.some(mayGo)) return taken;
-  if (kind === 'string') return withoutUnseenText(taken, mayGo);
+  if (kind === 'counter' || kind === 'lock' || !taken.some(mayDrop)) return taken;
+  if (kind === 'string') return withoutUnseenText(taken, mayDrop);
+
+  // A cas that is left out may have been the only operation that saw another write, so repeat until nothing changes.
   let rest = taken;
   for (;;) {
     const seen = new Set(rest.flatMap(({ step }) => seenBy(step, kind)));
-    const left = rest.filter(
-      (one) => one.step.kind === 'read' || !mayGo(one) || seen.has(formatValue(one.step.value)),
+    const remaining = rest.filter(
+      (candidate) =>
+        candidate.step.kind === 'read' || !mayDrop(candidate) || seen.has(formatValue(candidate.step.value)),
     );
-    if (left.length === rest.length) return rest;
-    rest = left;
+    if (remaining.length === rest.length) return rest;
+    rest = remaining;
   }
 }
 
 /** Does the same for strings. A text that no read contains was replaced before all reads, or written after them. */
 function withoutUnseenText(
   taken: readonly TakenStep[],
-  mayGo: (one: TakenStep) => boolean,
+  mayDrop: (candidate: TakenStep) => boolean,
 ): readonly TakenStep[] {
   const reads = new Set(taken.flatMap(({ step }) => (step.kind === 'read' ? [stringIn(step.value)] : [])));
   const isSeen = (text: string): boolean => [...reads].some((read) => read.includes(text));
-  return taken.filter((one) => one.step.kind === 'read' || !mayGo(one) || isSeen(stringIn(one.step.value)));
+  return taken.filter(
+    (candidate) =>
+      candidate.step.kind === 'read' || !mayDrop(candidate) || isSeen(stringIn(candidate.step.value)),
+  );
 }
 
 function seenBy(step: KeyStep, kind: SubjectKind): readonly string[] {
@@ -45,6 +55,7 @@ function seenBy(step: KeyStep, kind: SubjectKind): readonly string[] {
     : valuesIn(step.value).map(formatValue);
 }
 
+/** Whether the operation has no known outcome. Failed operations never get here. */
 export function isUnknown({ operation }: TakenStep): boolean {
   return operation.outcome !== 'ok';
 }

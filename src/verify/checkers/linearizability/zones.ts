@@ -1,3 +1,14 @@
+/**
+ * Checks in O(n log n) whether one register is linearizable, if all its values are unique (Gibbons and Korach, "Testing
+ * Shared Memories", SIAM J. Comput. 26(4), 1997, §4). The *zone* of a value lies between the first end and the last
+ * start of its write and its reads. It is *forward* if that end comes first: the key must have had the value all that
+ * time. Otherwise it is *backward*: the key had the value at some moment in it.
+ *
+ *     write x=1   write x=2   read x → 1    the backward zone of 2 is inside the forward zone of 1
+ *
+ * The register is linearizable if and only if no read ends before its write begins, no two forward zones overlap, and no
+ * backward zone is inside a forward one.
+ */
 import type { Operation } from '../../history/operation.ts';
 import { formatValue, type Value } from '../../history/value.ts';
 import type { Witness } from '../checker.ts';
@@ -15,7 +26,7 @@ export interface ValueOperations {
 }
 
 interface Zone {
-  readonly cluster: ValueOperations;
+  readonly ofValue: ValueOperations;
   /** The first end and the last start of its operations, and the operations that they belong to. */
   readonly firstEnd: number;
   readonly ended: Operation | null;
@@ -23,17 +34,7 @@ interface Zone {
   readonly started: Operation | null;
 }
 
-/**
- * Checks one register whose written values are all different, and differ from the initial one, so that the write of
- * each read is known. It is linearizable if and only if no write began after a read of its value had ended; no two
- * forward zones overlap (each value would have to be older than the other); and no backward zone is inside a forward
- * one (the key would have two values at the same time). Gibbons and Korach, "Testing Shared Memories", SIAM J.
- * Comput. 26(4), 1997, §4. O(n log n).
- *
- * An unknown write that no read shows need not have happened. One that a read shows did happen, and has no end.
- * Returns the contradiction, or null if the register is linearizable. The values must be unique: see
- * `hasUniqueValues`.
- */
+/** Returns the contradiction, or null if the register is linearizable. No value may be written twice, or equal `initial`. */
 export function zoneContradiction(taken: readonly TakenStep[], initial: Value): Witness | null {
   const { key } = taken[0]!.step;
   const values = valuesOf(taken, initial);
@@ -42,7 +43,7 @@ export function zoneContradiction(taken: readonly TakenStep[], initial: Value): 
     if (early !== undefined) return describeFutureRead(keyIs(key, value), write!, early);
   }
   return findOverlap(
-    values.filter(wasSeen).map(({ value, write, reads }) => ({
+    values.filter(hasHappened).map(({ value, write, reads }) => ({
       was: () => keyWas(key, value),
       initial: write === null,
       operations: write === null ? reads : [write, ...reads],
@@ -51,8 +52,8 @@ export function zoneContradiction(taken: readonly TakenStep[], initial: Value): 
 }
 
 /** Finds two values of one key that real time does not allow one after the other; null: there are none. */
-export function findOverlap(clusters: readonly ValueOperations[]): Witness | null {
-  const zones = clusters.map(zoneOf);
+export function findOverlap(values: readonly ValueOperations[]): Witness | null {
+  const zones = values.map(zoneOf);
   const forward = zones
     .filter(({ firstEnd, lastStart }) => firstEnd < lastStart)
     .toSorted((a, b) => a.firstEnd - b.firstEnd);
@@ -60,6 +61,7 @@ export function findOverlap(clusters: readonly ValueOperations[]): Witness | nul
     if (forward[i]!.firstEnd < forward[i - 1]!.lastStart)
       return describeOverlap(forward[i - 1]!, forward[i]!);
   }
+
   for (const zone of zones.filter(({ firstEnd, lastStart }) => lastStart < firstEnd)) {
     const around = findLastBefore(forward, zone.lastStart);
     if (around !== null && zone.firstEnd < around.lastStart) return describeOverlap(around, zone);
@@ -89,21 +91,22 @@ function valuesOf(taken: readonly TakenStep[], initial: Value): readonly Written
   return [...values.values()];
 }
 
-function wasSeen({ write, reads }: Written): boolean {
+/** An unknown write that no read shows need not have happened. One that a read shows did happen, and has no end. */
+function hasHappened({ write, reads }: Written): boolean {
   return write === null || write.outcome === 'ok' || reads.length > 0;
 }
 
-function zoneOf(cluster: ValueOperations): Zone {
+function zoneOf(ofValue: ValueOperations): Zone {
   // The initial value was written before everything else.
-  let firstEnd = cluster.initial ? -1 : Infinity;
-  let lastStart = cluster.initial ? -2 : -Infinity;
+  let firstEnd = ofValue.initial ? -1 : Infinity;
+  let lastStart = ofValue.initial ? -2 : -Infinity;
   let ended: Operation | null = null;
   let started: Operation | null = null;
-  for (const operation of cluster.operations) {
+  for (const operation of ofValue.operations) {
     if (operation.end < firstEnd) [firstEnd, ended] = [operation.end, operation];
     if (operation.start > lastStart) [lastStart, started] = [operation.start, operation];
   }
-  return { cluster, firstEnd, ended, lastStart, started };
+  return { ofValue, firstEnd, ended, lastStart, started };
 }
 
 function findLastBefore(forward: readonly Zone[], instant: number): Zone | null {
@@ -121,27 +124,27 @@ function describeFutureRead(is: string, write: Operation, read: Operation): Witn
 }
 
 function describeOverlap(a: Zone, b: Zone): Witness {
-  const between = ({ cluster, firstEnd, ended, lastStart, started }: Zone): string => {
-    const was = cluster.was();
+  const describeZone = ({ ofValue, firstEnd, ended, lastStart, started }: Zone): string => {
+    const was = ofValue.was();
     const from = ended === null ? 'from the beginning' : `when ${describeOperation(ended)} ended`;
-    return firstEnd < lastStart
-      ? `${was} ${from}, and still had this value when ${describeOperation(started!)} began`
-      : started === ended
-        ? `${was} at some moment during ${describeOperation(ended!)}`
-        : `${was} at some moment after ${describeOperation(started!)} began and before ${describeOperation(ended!)} ended`;
+    if (firstEnd < lastStart)
+      return `${was} ${from}, and still had this value when ${describeOperation(started!)} began`;
+    if (started === ended) return `${was} at some moment during ${describeOperation(ended!)}`;
+    return `${was} at some moment after ${describeOperation(started!)} began and before ${describeOperation(ended!)} ended`;
   };
+
   const inside = b.lastStart < b.firstEnd;
   const conclusion = inside
     ? 'so the key had both values at the same time, which a single copy cannot'
     : 'these times overlap, so each value would have to be older than the other one';
-  const operations = [a, b].flatMap(({ cluster, ended, started }) => [
-    cluster.initial ? null : cluster.operations[0]!,
+  const operations = [a, b].flatMap(({ ofValue, ended, started }) => [
+    ofValue.initial ? null : ofValue.operations[0]!,
     ended,
     started,
   ]);
   return {
     anomaly: null,
-    why: [between(a), between(b), conclusion],
+    why: [describeZone(a), describeZone(b), conclusion],
     operations: operations.filter((operation) => operation !== null),
   };
 }
