@@ -1,3 +1,13 @@
+/**
+ * Checks causal consistency for sets and lists whose elements are unique. A read must show all elements that were added
+ * to its key in its causal past, and that past includes the writes of all elements that it shows:
+ *
+ *     ann: append x 1
+ *     bob: read x → [1]   append x 2
+ *     eve: read x → [2]    violated, because 2 depends on 1. So is [2 1]: a list must show causes before effects
+ *
+ * So each read can be checked by itself against the smallest possible causal order.
+ */
 import { formatValue } from '../../history/value.ts';
 import { firstRepeated } from '../linearizability/appended.ts';
 import { chainsOf, uniqueWriters, type ChainNode } from '../values/chains.ts';
@@ -13,16 +23,12 @@ interface View {
   readonly shown: readonly ChainNode[];
 }
 
-/**
- * Checks sets and lists whose elements are unique. A read must show all elements that were added to its key in its
- * causal past, and this past includes the writes of all elements that it shows. A list must show causes before their
- * effects. So each read can be checked by itself against the smallest possible causal order. `converge`: in addition,
- * the orders of all lists together must not make a cycle.
- */
+/** `converge`: in addition, the orders of all lists together must not make a cycle. */
 export function checkCollectionCausality(subject: Subject, converge: boolean, outOfTime: OutOfTime): Finding {
   const chains = chainsOf(subject);
   const writers = uniqueWriters(chains, subject.initial);
   if (writers === null) return unknown('values are written more than once: reads do not say whose they saw');
+
   const views: View[] = [];
   for (const reader of chains.nodes) {
     if (reader.step.kind !== 'read') continue;
@@ -35,9 +41,10 @@ export function checkCollectionCausality(subject: Subject, converge: boolean, ou
         [reader.operation],
       );
     }
-    const known = writers.get(reader.step.key);
-    views.push({ reader, shown: texts.flatMap((text) => known?.get(text) ?? []) });
+    const writersOfKey = writers.get(reader.step.key);
+    views.push({ reader, shown: texts.flatMap((text) => writersOfKey?.get(text) ?? []) });
   }
+
   const order = HappensBefore.from(
     chains,
     views.flatMap(({ reader, shown }) => readFromAll(reader, shown)),
@@ -45,12 +52,14 @@ export function checkCollectionCausality(subject: Subject, converge: boolean, ou
   if ('verdict' in order) return order;
   const cyclic = order.settle('CyclicCO');
   if (cyclic !== null) return cyclic;
+
   let seen = 0;
   for (const view of views) {
     if (outOfTime()) return unknown(timeIsUp);
     const missing = findMissingCause(order, view);
     if (missing !== null) return missing;
-    if (!order.firstWrites(view.reader.step.key).next().done) seen += 1;
+    const isKeyWritten = !order.firstWrites(view.reader.step.key).next().done;
+    if (isKeyWritten) seen += 1;
   }
   const disordered = subject.kind === 'list' ? checkOrders(order, views, converge, outOfTime) : null;
   return disordered ?? { verdict: 'valid', seen };
@@ -59,19 +68,20 @@ export function checkCollectionCausality(subject: Subject, converge: boolean, ou
 /** Finds an element that the read does not show although it was added causally before the read. */
 function findMissingCause(order: HappensBefore, { reader, shown }: View): Finding | null {
   const { key } = reader.step;
+  // A chain is the operations of one session. For each, the read must show as many writes as come causally before it.
   const counts = new Map<number, number>();
   for (const { chain } of shown) counts.set(chain, (counts.get(chain) ?? 0) + 1);
   for (const { writes, count } of order.allWritesBefore(key, reader)) {
     if (count === (counts.get(writes[0]!.chain) ?? 0)) continue;
     const missing = writes.slice(0, count).find((write) => !shown.includes(write))!;
-    const way = order.explainOrder(missing, reader);
+    const path = order.explainOrder(missing, reader);
     return violated(
       null,
       [
         `${describeOperation(reader.operation)} does not show ${formatValue(missing.step.value)}${ofKey(key)}, which ${describeOperation(missing.operation)} added causally before the read`,
-        ...way.why,
+        ...path.why,
       ],
-      way.operations,
+      path.operations,
     );
   }
   return null;
@@ -84,21 +94,23 @@ function checkOrders(
   converge: boolean,
   outOfTime: OutOfTime,
 ): Finding | null {
-  const known = new Map<string, (readonly ChainNode[])[]>();
-  const fresh: View[] = [];
+  const listsByKey = new Map<string, (readonly ChainNode[])[]>();
+  const longestViews: View[] = [];
   for (const view of views.toSorted((a, b) => b.shown.length - a.shown.length)) {
-    const lists = entry(known, view.reader.step.key, () => []);
+    const lists = entry(listsByKey, view.reader.step.key, () => []);
     if (lists.some((list) => view.shown.every((write, i) => list[i] === write))) continue;
     lists.push(view.shown);
-    fresh.push(view);
+    longestViews.push(view);
   }
-  for (const view of fresh) {
+
+  for (const view of longestViews) {
     if (outOfTime()) return unknown(timeIsUp);
     const found = findReversedCause(order, view);
     if (found !== null) return found;
   }
+
   if (!converge) return null;
-  for (const { reader, shown } of fresh) {
+  for (const { reader, shown } of longestViews) {
     for (const [i, later] of shown.slice(1).entries()) {
       order.add(shown[i]!, later, (from, to) => {
         const [a, b] = [describeOperation(from.operation), describeOperation(to.operation)];
@@ -116,10 +128,10 @@ function findReversedCause(order: HappensBefore, { reader, shown }: View): Findi
   for (const write of shown) {
     const before = maxByChain.get(write.chain);
     if (before !== undefined && before.count > write.index) {
-      const way = order.explainOrder(write, before.by);
+      const path = order.explainOrder(write, before.by);
       const [a, b] = [formatValue(before.by.step.value), formatValue(write.step.value)];
       const why = `${describeOperation(reader.operation)} shows ${a} before ${b}${ofKey(reader.step.key)}, and it was added causally after that`;
-      return violated(null, [why, ...way.why], [...way.operations, reader.operation]);
+      return violated(null, [why, ...path.why], [...path.operations, reader.operation]);
     }
     order.countsBefore(write).forEach((count, chain) => {
       if (count > (maxByChain.get(chain)?.count ?? 0)) maxByChain.set(chain, { count, by: write });

@@ -1,3 +1,9 @@
+/**
+ * Causal convergence: the history is causal, and all sessions agree on the order of concurrent writes.
+ *
+ *     ann: write x=1   read x → 2
+ *     bob: write x=2   read x → 1    causal, but violated: 2 wins for ann, and 1 for bob
+ */
 import { checkCausality, findBadPattern } from './causality.ts';
 import type { Checker } from '../checker.ts';
 
@@ -10,5 +16,5 @@ export const causalConvergence: Checker = {
   transactions: false,
   minimum: { count: 1, of: 'read of a key that was written' },
   check: (subject, outOfTime) =>
-    checkCausality(subject, (unique) => findBadPattern(unique, true, outOfTime), outOfTime),
+    checkCausality(subject, (unique) => findBadPattern(unique, { converge: true }, outOfTime), outOfTime),
 };

@@ -1,3 +1,11 @@
+/**
+ * Causal memory: the history is causal, and each session keeps to one order of concurrent writes.
+ *
+ *     ann: write x=1
+ *     bob: write x=2   read x → 1   read x → 2    causal, but violated: for bob, first 1 wins and then 2
+ *
+ * Sessions may disagree with each other. Loads are checked for this claim only with `--as`.
+ */
 import { addConflicts, checkCausality, checkCausalOrder } from './causality.ts';
 import { unknown, timeIsUp, violated, type Checker, type Finding, type OutOfTime } from '../checker.ts';
 import type { HappensBefore, ReadFrom } from './happens-before.ts';
@@ -19,6 +27,7 @@ export const causalMemory: Checker = {
     ),
 };
 
+/** `order` is the causal order. Each session adds its own pairs to it, and they are removed before the next session. */
 function checkSessions(order: HappensBefore, outOfTime: OutOfTime): Finding | null {
   for (const reads of Map.groupBy(order.reads, ({ reader }) => reader.operation.session).values()) {
     order.removeAdded();
@@ -28,16 +37,21 @@ function checkSessions(order: HappensBefore, outOfTime: OutOfTime): Finding | nu
   return null;
 }
 
-/** Adds the order that the reads of one session imply until nothing is new. Looks for CyclicHB and WriteHBInitRead. */
+/**
+ * Adds the order of writes that the reads of one session imply, until nothing is new. The session violates the claim if
+ * that makes a cycle (CyclicHB in the paper), or puts a write before a read of the initial value (WriteHBInitRead).
+ */
 function checkSession(
   order: HappensBefore,
   reads: readonly ReadFrom[],
   outOfTime: OutOfTime,
 ): Finding | null {
-  do {
-    const ended = outOfTime() ? unknown(timeIsUp) : order.settle('CyclicHB');
-    if (ended !== null) return ended;
-  } while (reads.map((read) => addConflicts(order, read)).includes(true));
+  for (let hasGrown = true; hasGrown;) {
+    const finding = outOfTime() ? unknown(timeIsUp) : order.settle('CyclicHB');
+    if (finding !== null) return finding;
+    hasGrown = false;
+    for (const read of reads) if (addConflicts(order, read)) hasGrown = true;
+  }
   for (const { reader } of reads.filter(({ writer }) => writer === null)) {
     const [missed] = order.writesBefore(reader.step.key, reader);
     if (missed === undefined) continue;

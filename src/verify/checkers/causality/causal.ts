@@ -1,3 +1,9 @@
+/**
+ * Causal consistency: no read shows a value that its session can know to be overwritten.
+ *
+ *     ann: write x=1   write x=2   write y=1
+ *     bob: read y → 1   read x → 1              violated: bob has seen y=1, which depends on x=2
+ */
 import { checkCausality, findBadPattern } from './causality.ts';
 import type { Checker } from '../checker.ts';
 
@@ -10,5 +16,5 @@ export const causal: Checker = {
   transactions: false,
   minimum: { count: 1, of: 'read of a key that was written' },
   check: (subject, outOfTime) =>
-    checkCausality(subject, (unique) => findBadPattern(unique, false, outOfTime), outOfTime),
+    checkCausality(subject, (unique) => findBadPattern(unique, { converge: false }, outOfTime), outOfTime),
 };

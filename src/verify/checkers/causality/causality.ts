@@ -1,3 +1,13 @@
+/**
+ * The steps that the causal claims share. The *causal order* puts each operation after the earlier ones of its session,
+ * and each read after the write that it saw. A history of registers with unique values is causal if and only if it has
+ * none of these *bad patterns* (Bouajjani et al., POPL 2017, theorem 2 and table 2):
+ *
+ *     a read of a value that nobody wrote
+ *     CyclicCO           a cycle in the causal order
+ *     WriteCOInitRead    write x=1, and causally after it read x → nil
+ *     WriteCORead        write x=1, causally after it write x=2, and after that read x → 1
+ */
 import { checkCollectionCausality } from './causal-collections.ts';
 import { chainsOf } from '../values/chains.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from '../checker.ts';
@@ -15,26 +25,28 @@ export function checkCausality(
   outOfTime: OutOfTime,
 ): Finding {
   // A linearizable history keeps every causal claim, and that is much quicker to see.
-  const strong = checkWithoutSearch(subject);
-  if ('verdict' in strong && strong.verdict === 'valid') return strong;
+  const asLinearizable = checkWithoutSearch(subject);
+  if ('verdict' in asLinearizable && asLinearizable.verdict === 'valid') return asLinearizable;
   return findUnwrittenRead(subject) ?? checkRenamed(subject, check, outOfTime);
 }
 
-/**
- * Looks for the bad patterns of registers whose values are unique. A history has one if and only if it is not
- * causally consistent (Bouajjani et al., POPL 2017, theorem 2 and table 2): thin-air reads, cycles in the causal
- * order, reads of the initial value after a write, and reads of a value that was overwritten before. `converge`: also
- * looks for CyclicCF.
- */
-export function findBadPattern(subject: Subject, converge: boolean, outOfTime: OutOfTime): Finding {
+/** With `converge`, it also looks for CyclicCF: reads that disagree on which of several concurrent writes has won. */
+export function findBadPattern(
+  subject: Subject,
+  { converge }: { readonly converge: boolean },
+  outOfTime: OutOfTime,
+): Finding {
   if (isCollection(subject.kind)) return checkCollectionCausality(subject, converge, outOfTime);
   return checkCausalOrder(subject, outOfTime, converge ? findConflictCycle : undefined);
 }
 
-/** Four claims begin with the same patterns. They share the finding, and not the order, which is large. */
+/**
+ * The three causal claims and `sequential` begin with the same patterns. They share the finding, but not the order,
+ * which is large.
+ */
 const causalFindings = new WeakMap<Subject, Finding>();
 
-/** Whether registers are causal. `order` is theirs, without added pairs. */
+/** Whether the registers of `subject` are causal. `order` is their causal order, without added pairs. */
 export function causalFindingOf(subject: Subject, order: HappensBefore, outOfTime: OutOfTime): Finding {
   const found = causalFindings.get(subject) ?? findPatternIn(order, outOfTime);
   if (found.verdict !== 'unknown') causalFindings.set(subject, found);
@@ -47,8 +59,8 @@ export function checkCausalOrder(
   outOfTime: OutOfTime,
   checkMore?: (order: HappensBefore) => Finding | null,
 ): Finding {
-  const known = causalFindings.get(subject);
-  if (known !== undefined && (known.verdict === 'violated' || checkMore === undefined)) return known;
+  const cached = causalFindings.get(subject);
+  if (cached !== undefined && (cached.verdict === 'violated' || checkMore === undefined)) return cached;
   const order = HappensBefore.of(chainsOf(subject), subject);
   if ('verdict' in order) return order;
   const found = causalFindingOf(subject, order, outOfTime);
@@ -69,12 +81,13 @@ function findPatternIn(order: HappensBefore, outOfTime: OutOfTime): Finding {
     if (outOfTime()) return unknown(timeIsUp);
     const found = findOverwrittenRead(order, read);
     if (found !== null) return found;
-    if (!order.firstWrites(read.reader.step.key).next().done) seen += 1;
+    const isKeyWritten = !order.firstWrites(read.reader.step.key).next().done;
+    if (isKeyWritten) seen += 1;
   }
   return { verdict: 'valid', seen };
 }
 
-/** Looks for WriteCOInitRead and WriteCORead. */
+/** Looks for WriteCOInitRead and WriteCORead: another write lies causally between the read and the write that it saw. */
 function findOverwrittenRead(order: HappensBefore, { reader, writer }: ReadFrom): Finding | null {
   const { key } = reader.step;
   for (const other of order.writesBefore(key, reader)) {

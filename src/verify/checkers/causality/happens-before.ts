@@ -1,3 +1,13 @@
+/**
+ * The happens-before order of a history: a partial order of operations, to which checkers can add pairs. It begins with
+ * the order of each session (a *chain*), and with each read after the write that it saw:
+ *
+ *     ann: write x=1   write y=1
+ *     bob:                         read y → 1   read x → 1    `write x=1` comes before both reads
+ *
+ * For each operation, a vector clock says how many operations of each chain come before it: here [2, 1] for the last
+ * read. Call `settle` to compute the clocks before any query, and again after each change.
+ */
 import { formatValue } from '../../history/value.ts';
 import { type ChainNode, type Chains, uniqueWriters } from '../values/chains.ts';
 import { unknown, violated, type Finding, type Witness } from '../checker.ts';
@@ -30,27 +40,29 @@ export function readFromAll(reader: ChainNode, shown: readonly ChainNode[]): rea
   return Array.from(last.values(), (writer) => ({ reader, writer }));
 }
 
-/** The most numbers in the order: about 200 MB. */
+/** The most numbers in all vector clocks together: about 200 MB. */
 const cellsMax = 50_000_000;
 
-/** In a larger graph than this, so many searches of so many nodes look for a shorter cycle than the first one. */
+/**
+ * In a graph with more nodes than this, so many searches look for a shorter cycle than the first one. Each visits so
+ * many nodes.
+ */
 const triesMax = 200;
 
-const any = 1;
+/** The graph has only one kind of edge. */
+const anyEdge = 1;
 
-/**
- * A partial order of operations, to which pairs can be added. It begins with the order of each session, and each read
- * after its write. For each operation it stores how many operations of each chain come before it, as a vector clock.
- */
 export class HappensBefore {
   readonly reads: readonly ReadFrom[];
   readonly #chains: Chains;
   readonly #graph: Graph;
+  /** By edge: its explanation. */
   readonly #because: Because[] = [];
   /** The pairs that `add` got. They are the last edges of the graph. */
   readonly #added = new Set<number>();
   /** By key and chain: the writes, in order. */
   readonly #writes = new Map<string, Map<number, ChainNode[]>>();
+  /** The vector clocks of all operations, one after the other. */
   #clock: Int32Array | null = null;
 
   /** Returns a finding if the order would be too large. */
@@ -81,7 +93,7 @@ export class HappensBefore {
     for (const node of chains.nodes) {
       const before = chains.chains[node.chain]![node.index - 1];
       const all = before === undefined ? node.after : [before.node, ...node.after];
-      for (const one of all) this.#addEdge(chains.nodes[one]!, node, inSession);
+      for (const earlier of all) this.#addEdge(chains.nodes[earlier]!, node, inSession);
       if (node.step.kind !== 'read') {
         const ofKey = entry(this.#writes, node.step.key, () => new Map<number, ChainNode[]>());
         entry(ofKey, node.chain, () => []).push(node);
@@ -92,8 +104,9 @@ export class HappensBefore {
 
   /** Adds a pair. False: it was added before. Queries use the pair only after `settle`. */
   add(from: ChainNode, to: ChainNode, because: Because): boolean {
-    const known = this.#added.size;
-    if (this.#added.add(from.node * this.#graph.size + to.node).size === known) return false;
+    const pair = from.node * this.#graph.size + to.node;
+    if (this.#added.has(pair)) return false;
+    this.#added.add(pair);
     this.#addEdge(from, to, because);
     return true;
   }
@@ -105,7 +118,7 @@ export class HappensBefore {
     this.#added.clear();
   }
 
-  /** Computes the order. Returns the contradiction if there is a cycle. */
+  /** Computes the vector clocks. If the order has a cycle, it returns the violation, under the name `anomaly`. */
   settle(anomaly: string): Finding | null {
     const { nodes, chains } = this.#chains;
     const width = chains.length;
@@ -155,9 +168,9 @@ export class HappensBefore {
 
   /** Explains why `from` comes before `to`. */
   explainOrder(from: ChainNode, to: ChainNode): Pick<Witness, 'why' | 'operations'> {
-    const everywhere = new Int32Array(this.#graph.size);
+    const oneComponent = new Int32Array(this.#graph.size);
     return this.#describePath(
-      this.#graph.path(from.node, to.node, any, everywhere, () => false)!,
+      this.#graph.path(from.node, to.node, anyEdge, oneComponent, () => false)!,
       to,
     );
   }
@@ -178,17 +191,17 @@ export class HappensBefore {
   }
 
   #addEdge(from: ChainNode, to: ChainNode, because: Because): void {
-    this.#graph.addEdge(from.node, to.node, any);
+    this.#graph.addEdge(from.node, to.node, anyEdge);
     this.#because.push(because);
   }
 
   #cycle(anomaly: string): Finding {
-    const component = this.#graph.components(any);
+    const component = this.#graph.components(anyEdge);
     const starts = this.#chains.nodes.filter(({ node }) => component[node]! >= 0).slice(0, triesMax);
     let path: readonly number[] | null = null;
     for (const { node } of starts) {
-      let visits: number = path === null ? Infinity : triesMax;
-      const other = this.#graph.path(node, node, any, component, () => (visits -= 1) < 0);
+      let visitsLeft: number = path === null ? Infinity : triesMax;
+      const other = this.#graph.path(node, node, anyEdge, component, () => (visitsLeft -= 1) < 0);
       if (path === null || (other !== null && other.length < path.length)) path = other!;
       if (this.#graph.size <= triesMax) break;
     }
